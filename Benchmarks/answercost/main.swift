@@ -98,10 +98,10 @@ for number in 0..<names {
 for number in 0..<50 { try register("fifty", "f\(number)", tags: [], names + number) }
 
 /// Publishes one A record the way the forwarder's cache does for the worker threads.
-func keep(_ name: String, in kept: KeptAnswers) throws {
+func keep(_ name: String, in kept: ForwardCache) throws {
     let question = try DomainName(name).wire + [0, 1, 0, 1]
     var answer = ComposedAnswer(type: .a, authoritative: false)
-    answer.keptSince = now - 10_000
+    answer.cachedSince = now - 10_000
     answer.validUntil = now + 3_600_000
     answer.answerCount = 1
     answer.records = [.init(ttlOffset: 6, end: 16, deadlineSlot: LeaseDeadlines.none, ttl: 3600)]
@@ -109,8 +109,8 @@ func keep(_ name: String, in kept: KeptAnswers) throws {
     kept.publish(answer, for: QuestionKey(question: question, dnssecOK: false, checkingDisabled: false))
 }
 let now = clock.monotonicMilliseconds()
-let kept = KeptAnswers(ndots: 2)
-kept.clients = ClientNetwork.ofPrivateUse
+let kept = ForwardCache(ndots: 2)
+kept.clients = ClientNetwork.privateUse
 for number in 0..<names { try keep("www.host\(number).example.org", in: kept) }
 
 guard

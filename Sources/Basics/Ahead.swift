@@ -4,7 +4,7 @@ import Synchronization
 /// The result of work that runs on a background thread while the caller does something else.
 ///
 /// Used for work that would take seconds if done serially, such as loading data at startup.
-package final class Ahead<Value: Sendable>: Sendable {
+package final class BackgroundResult<Value: Sendable>: Sendable {
     private enum State {
         case waiting(@Sendable () -> Value)
         case begun
@@ -49,22 +49,22 @@ package final class Ahead<Value: Sendable>: Sendable {
     }
 }
 
-extension Ahead where Value == Void {
+extension BackgroundResult where Value == Void {
     /// Releases a large value on a background thread. The caller must pass the last reference.
     package static func free(_ value: consuming some Sendable) {
         let last = value
-        _ = Ahead { withExtendedLifetime(last) {} }
+        _ = BackgroundResult { withExtendedLifetime(last) {} }
     }
 }
 
 /// A sequence that yields the parts of a long computation in order, computing the next few in the background.
-package struct AheadParts<Part: Sendable>: Sequence, IteratorProtocol {
+package struct PrefetchingSequence<Part: Sendable>: Sequence, IteratorProtocol {
     /// The number of parts to prefetch: enough to keep a few processors busy, but small because each part may be large.
-    private static var aheadMax: Int { 3 }
+    private static var maxPrefetchCount: Int { 3 }
 
     private let count: Int
     private let work: @Sendable (Int) -> Part
-    private var ahead: [Ahead<Part>] = []
+    private var ahead: [BackgroundResult<Part>] = []
     private var begun = 0
 
     /// - Parameter work: Computes the part with the given index.
@@ -74,9 +74,9 @@ package struct AheadParts<Part: Sendable>: Sequence, IteratorProtocol {
     }
 
     package mutating func next() -> Part? {
-        while ahead.count <= Self.aheadMax, begun < count {
+        while ahead.count <= Self.maxPrefetchCount, begun < count {
             let (work, number) = (work, begun)
-            ahead.append(Ahead { work(number) })
+            ahead.append(BackgroundResult { work(number) })
             begun += 1
         }
         return ahead.isEmpty ? nil : ahead.removeFirst().take()

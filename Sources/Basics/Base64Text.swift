@@ -33,9 +33,10 @@ package enum Base64Text {
     /// Decodes `text`. Returns nil if it has an invalid character, or if padding is missing, misplaced or not allowed
     /// by `form`.
     ///
-    /// - Parameter isOnlyForm: Whether to accept only the canonical encoding, by rejecting nonzero trailing bits.
+    /// - Parameter requiresCanonical: Whether to accept only the canonical encoding, by rejecting nonzero trailing
+    ///   bits.
     package static func decode(
-        _ text: some Collection<UInt8>, _ form: Form = .padded, isOnlyForm: Bool = false
+        _ text: some Collection<UInt8>, _ form: Form = .padded, requiresCanonical: Bool = false
     ) -> [UInt8]? {
         var text = Array(text)
         if form == .padded {
@@ -58,7 +59,7 @@ package enum Base64Text {
                 octets.append(UInt8(truncatingIfNeeded: bits >> UInt32(held)))
             }
         }
-        return isOnlyForm && bits & (1 << UInt32(held) - 1) != 0 ? nil : octets
+        return requiresCanonical && bits & (1 << UInt32(held) - 1) != 0 ? nil : octets
     }
 
     private static func value(_ letter: UInt8, _ last: [UInt8]) -> UInt32? {

@@ -26,7 +26,7 @@ package struct HTTP2Head: Sendable {
 }
 
 /// Creates a handler for each request on one connection.
-package protocol HTTP2Requests: AnyObject {
+package protocol HTTP2RequestHandlerFactory: AnyObject {
     /// Returns the handler for a new request whose response is written to `stream`.
     func request(on stream: any HTTP2Stream) -> any HTTP2Request
 }
@@ -57,9 +57,9 @@ package protocol HTTP2Stream: AnyObject {
 
     /// Sends a chunk of the response body.
     ///
-    /// - Parameter whenTaken: Called with true once the client's flow-control window has admitted all the bytes, or
+    /// - Parameter onWritten: Called with true once the client's flow-control window has admitted all the bytes, or
     ///   with false if it never will.
-    func send(_ octets: [UInt8], isLast: Bool, whenTaken: @escaping (Bool) -> Void)
+    func send(_ octets: [UInt8], isLast: Bool, onWritten: @escaping (Bool) -> Void)
 
     /// Aborts the response in a way that the client can detect.
     func breakOff()

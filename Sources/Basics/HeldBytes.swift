@@ -1,7 +1,7 @@
 import Synchronization
 
 /// A memory budget shared by the requests and responses of all connections.
-package final class HeldBytes: Sendable {
+package final class MemoryBudget: Sendable {
     private let held = Atomic<Int>(0)
     private let bound: Int
 

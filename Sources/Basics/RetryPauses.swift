@@ -2,22 +2,22 @@
 ///
 /// Each delay is random, up to a limit that grows by a factor of 1.6. The jitter keeps clients that lost the same
 /// server from reconnecting at the same time.
-package struct RetryPauses: Sendable {
+package struct RetryBackoff: Sendable {
     package var first: Int64
     package var longest: Int64
     /// A connection that lasted at least this long resets the backoff.
-    package var goodUse: Int64
+    package var resetThreshold: Int64
     private var bound: Int64 = 0
 
-    package init(first: Int64 = 100, longest: Int64 = 5_000, goodUse: Int64 = 10_000) {
+    package init(first: Int64 = 100, longest: Int64 = 5_000, resetThreshold: Int64 = 10_000) {
         self.first = first
         self.longest = longest
-        self.goodUse = goodUse
+        self.resetThreshold = resetThreshold
     }
 
     /// Returns the next delay, given that the previous connection was usable for `use` milliseconds.
     package mutating func next(afterUse use: Int64, random: inout some RandomNumberGenerator) -> Int64 {
-        if use >= goodUse { bound = 0 }
+        if use >= resetThreshold { bound = 0 }
         bound = bound == 0 ? first : min(longest, bound * 8 / 5)
         return Int64.random(in: 0...max(0, bound), using: &random)
     }

@@ -2,7 +2,7 @@ import Synchronization
 
 /// A FIFO counting semaphore for async tasks. The wait queue has no limit of its own: callers must limit their number
 /// of tasks.
-package final class Turns: Sendable {
+package final class AsyncSemaphore: Sendable {
     private struct State {
         var free: Int
         /// The waiters, keyed by increasing ticket number. The lowest ticket goes next and is at least `first`.
@@ -29,7 +29,7 @@ package final class Turns: Sendable {
     }
 
     /// Waits for a permit, then runs `work`. Returns nil without running it if the task is cancelled while waiting.
-    package nonisolated(nonsending) func takeIfWanted<Result, Failure: Error>(
+    package nonisolated(nonsending) func takeUnlessCancelled<Result, Failure: Error>(
         _ work: () async throws(Failure) -> Result
     ) async throws(Failure) -> Result? {
         guard await enter() else { return nil }

@@ -1,7 +1,7 @@
 import RegistryStore
 
 /// A source's status, for the status pages and metrics.
-package struct CatalogAccount: Sendable {
+package struct CatalogStatus: Sendable {
     package var source: String
     /// `connecting`, `connected`, `lost`.
     package var state: String
@@ -26,7 +26,7 @@ package struct CatalogAccount: Sendable {
     package var awaitsInitialLoad: Bool
 }
 
-extension CatalogAccount {
+extension CatalogStatus {
     init(_ core: CatalogCore, entries: Int, isSettled: Bool, awaitsInitialLoad: Bool = false) {
         source = core.rules.source
         state = core.phase.rawValue

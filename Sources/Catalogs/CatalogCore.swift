@@ -50,7 +50,7 @@ struct CatalogCore: Sendable {
     private(set) var taken: [CatalogKey] = []
     private(set) var complaints: [String] = []
     private var refusals: [CatalogKey: Refusal] = [:]
-    private var pauses: RetryPauses
+    private var pauses: RetryBackoff
     private var connectedAt: Int64?
     /// When an established connection to the source was last lost.
     private var lostAt: Int64?
@@ -74,9 +74,9 @@ struct CatalogCore: Sendable {
     private(set) var isWriter: Bool?
     private var nextRenewal = Int64.min
     /// Incremented by every listing and event.
-    private var newsCount = 0
-    /// The registry's change count and `newsCount` when the difference was last empty.
-    private var rest: (catalogChanges: Int, newsCount: Int)?
+    private var eventCount = 0
+    /// The registry's change count and `eventCount` when the difference was last empty.
+    private var rest: (catalogChanges: Int, eventCount: Int)?
     var counters = Counters()
 
     init(_ rules: CatalogRules) {
@@ -86,7 +86,7 @@ struct CatalogCore: Sendable {
 
     // MARK: The source
 
-    mutating func take(_ news: CatalogNews<CatalogReading>, now: Moment) {
+    mutating func take(_ news: CatalogEvent<CatalogReading>, now: Moment) {
         switch news {
         case .all(let all):
             things = all
@@ -106,7 +106,7 @@ struct CatalogCore: Sendable {
     }
 
     /// Records that the source failed. Returns the retry delay in milliseconds.
-    mutating func lose(_ fault: CatalogFault, now: Moment, random: inout some RandomNumberGenerator) -> Int64 {
+    mutating func lose(_ fault: CatalogError, now: Moment, random: inout some RandomNumberGenerator) -> Int64 {
         let use = connectedAt.map { now.monotonic - $0 } ?? 0
         connectedAt = nil
         if phase == .connected { lostAt = now.monotonic }
@@ -192,7 +192,7 @@ struct CatalogCore: Sendable {
     var needsList: Bool { isWriter == true && session <= foreignSession }
 
     private mutating func settleWanted() {
-        newsCount += 1
+        eventCount += 1
         let before = wanted ?? [:]
         var items: [CatalogKey: (item: CatalogItem, thing: String)] = [:]
         var complaints: [String] = []
@@ -234,10 +234,10 @@ struct CatalogCore: Sendable {
     /// Whether the comparison can be skipped because nothing changed since the last empty difference.
     ///
     /// - Parameter catalogChanges: `Registry.catalogChanges`, read before the entries.
-    func isAtRest(_ catalogChanges: Int, now: Int64) -> Bool {
+    func isUpToDate(_ catalogChanges: Int, now: Int64) -> Bool {
         // A conflicting ID may have become free, and a rejected instance may be due for a retry.
         guard let rest, taken.isEmpty, refusals.isEmpty, now < nextRenewal else { return false }
-        return rest == (catalogChanges, newsCount)
+        return rest == (catalogChanges, eventCount)
     }
 
     /// Returns the changes to write now.
@@ -260,7 +260,7 @@ struct CatalogCore: Sendable {
     mutating func settled(
         _ difference: CatalogDifference, of earlier: CatalogCore, _ catalogChanges: Int, at time: Int64
     ) {
-        rest = difference.changes.isEmpty ? (catalogChanges, earlier.newsCount) : nil
+        rest = difference.changes.isEmpty ? (catalogChanges, earlier.eventCount) : nil
         taken = difference.taken
         refusals = refusals.filter { key, refusal in wanted?[key] == refusal.item }
         if !earlier.isOutdated {

@@ -27,7 +27,7 @@ struct CatalogDifference {
     private(set) var taken: [CatalogKey] = []
 
     /// The maximum number of witnesses (nodes that see the instance) recorded in an entry. Further nodes only renew it.
-    static let witnessesMax = 3
+    static let maxWitnesses = 3
 
     init(rules: CatalogRules, layout: KeyLayout, writesWhole: Bool = false) {
         self.rules = rules
@@ -87,7 +87,7 @@ struct CatalogDifference {
         let isSame = registration.says(item.registration)
         if !isSame && (isFresh || others.isEmpty) {
             put(item.registration, key, witnesses: joined(others), over: entry)
-        } else if !isKnown && (isFresh || others.count < Self.witnessesMax) {
+        } else if !isKnown && (isFresh || others.count < Self.maxWitnesses) {
             put(registration, key, witnesses: joined(others), over: entry)
         } else if renews {
             renew(entry, key)
@@ -95,7 +95,7 @@ struct CatalogDifference {
     }
 
     /// Adds this witness. A full list drops its oldest witness, which may be gone permanently.
-    private func joined(_ others: [String]) -> [String] { [witness] + others.prefix(Self.witnessesMax - 1) }
+    private func joined(_ others: [String]) -> [String] { [witness] + others.prefix(Self.maxWitnesses - 1) }
 
     /// Removes this witness from the entry, and deletes the entry if it was the last one.
     private mutating func leave(_ entry: Entry, _ key: CatalogKey) {

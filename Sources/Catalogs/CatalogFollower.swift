@@ -28,13 +28,13 @@ package final class CatalogFollower: Sendable {
         case told
         /// The next full listing is due.
         case due
-        case lost(CatalogFault)
+        case lost(CatalogError)
     }
 
-    private typealias Tell = @Sendable (CatalogNews<CatalogReading>) -> Void
+    private typealias EventHandler = @Sendable (CatalogEvent<CatalogReading>) -> Void
 
     private let rules: CatalogRules
-    private let follow: @Sendable (@escaping Tell) async throws(CatalogFault) -> Void
+    private let follow: @Sendable (@escaping EventHandler) async throws(CatalogError) -> Void
     /// Nil for a source that only this node can see.
     private let shared: (any SharedCatalogSource)?
     private let initialLoad: InitialLoad?
@@ -51,13 +51,13 @@ package final class CatalogFollower: Sendable {
     /// When this node last changed an entry; `Int64.min` before that.
     private let lastWriteAt = Atomic<Int64>(.min)
     /// Wakes the write loop. Pending wake-ups are coalesced.
-    private let wishes: AsyncStream<Void>
-    private let wish: AsyncStream<Void>.Continuation
+    private let wakeups: AsyncStream<Void>
+    private let wakeup: AsyncStream<Void>.Continuation
     /// Interrupts the wait for the next listing.
-    private let listWish = Mutex<AsyncStream<Void>.Continuation?>(nil)
+    private let relistWakeup = Mutex<AsyncStream<Void>.Continuation?>(nil)
 
     /// The maximum number of immediate attempts when writes conflict with concurrent changes.
-    private static let attemptsMax = 5
+    private static let maxAttempts = 5
 
     /// - Parameters:
     ///   - isComplete: Whether the registry has synced with the other nodes. Nothing is written until this has been
@@ -74,7 +74,7 @@ package final class CatalogFollower: Sendable {
         self.rules = rules
         shared = source as? any SharedCatalogSource
         self.initialLoad = initialLoad
-        follow = { tell throws(CatalogFault) in
+        follow = { tell throws(CatalogError) in
             try await source.follow { news in tell(news.map { source.read($0) }) }
         }
         self.registry = registry
@@ -84,7 +84,7 @@ package final class CatalogFollower: Sendable {
         self.time = time
         self.logger = logger
         core = Mutex(CatalogCore(rules))
-        (wishes, wish) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
+        (wakeups, wakeup) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
     }
 
     /// Follows the source until the task is cancelled. Its entries stay in the registry, so they survive a restart.
@@ -94,19 +94,19 @@ package final class CatalogFollower: Sendable {
             group.addTask { await self.probeSource() }
             group.addTask {
                 while !Task.isCancelled {
-                    self.wish.yield()
-                    await self.waitForLook()
+                    self.wakeup.yield()
+                    await self.waitForNextCheck()
                 }
             }
-            group.addTask { for await _ in self.wishes { await self.settle() } }
+            group.addTask { for await _ in self.wakeups { await self.settle() } }
         }
     }
 
-    package var account: CatalogAccount {
+    package var account: CatalogStatus {
         if isStalled { isSettled.store(true, ordering: .releasing) }
         let isSettled = isSettled.load(ordering: .acquiring)
         let entries = registry.entryCount(ownedBy: rules.witness, of: rules.source)
-        return CatalogAccount(
+        return CatalogStatus(
             core.withLock { $0 }, entries: entries, isSettled: isSettled, awaitsInitialLoad: awaitsInitialLoad)
     }
 
@@ -159,7 +159,7 @@ package final class CatalogFollower: Sendable {
         if hasOtherWriters { shared?.discardCache() }
         return await withTaskGroup(of: End.self) { group in
             group.addTask {
-                do throws(CatalogFault) {
+                do throws(CatalogError) {
                     try await self.follow { self.take($0) }
                     return .told
                 } catch {
@@ -192,24 +192,24 @@ package final class CatalogFollower: Sendable {
                 core.recordProbe(succeeded: succeeded, sentAt: sentAt, now: now)
                 return core.isUnreachable != wasUnreachable
             }
-            if isChanged { wish.yield() }
+            if isChanged { wakeup.yield() }
         }
     }
 
     /// Returns after the given milliseconds, or earlier if a listing is needed immediately.
     private func waitForList(_ milliseconds: Int64) async {
-        let (wishes, wish) = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
-        listWish.withLock { $0 = wish }
+        let (wakeups, wakeup) = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
+        relistWakeup.withLock { $0 = wakeup }
         guard !core.withLock({ $0.needsList }) else { return }
         await withTaskGroup { group in
             group.addTask { await self.time.sleep(milliseconds) }
-            group.addTask { for await _ in wishes { return } }
+            group.addTask { for await _ in wakeups { return } }
             await group.next()
             group.cancelAll()
         }
     }
 
-    private func take(_ news: CatalogNews<CatalogReading>) {
+    private func take(_ news: CatalogEvent<CatalogReading>) {
         let now = time.clock.now
         let (complaints, isBack) = core.withLock { core in
             let known = Set(core.complaints)
@@ -218,14 +218,14 @@ package final class CatalogFollower: Sendable {
             return (core.complaints.filter { !known.contains($0) }, isBack && core.phase == .connected)
         }
         if isBack { logger.info("\(rules.source): connected") }
-        for complaint in complaints.prefix(Self.complaintsToldMax) { logger.warning("\(complaint)") }
-        if complaints.count > Self.complaintsToldMax {
-            logger.warning("\(rules.source): \(complaints.count - Self.complaintsToldMax) more warnings not shown")
+        for complaint in complaints.prefix(Self.maxLoggedWarnings) { logger.warning("\(complaint)") }
+        if complaints.count > Self.maxLoggedWarnings {
+            logger.warning("\(rules.source): \(complaints.count - Self.maxLoggedWarnings) more warnings not shown")
         }
-        wish.yield()
+        wakeup.yield()
     }
 
-    private static let complaintsToldMax = 20
+    private static let maxLoggedWarnings = 20
 
     // MARK: The registry
 
@@ -245,7 +245,7 @@ package final class CatalogFollower: Sendable {
     private static let memberPause: Int64 = 1_000
 
     /// Returns when the next comparison is due, or when this node gains or loses the writer role.
-    private func waitForLook() async {
+    private func waitForNextCheck() async {
         let clock = time.clock
         let end = clock.monotonicMilliseconds() + (canWrite ? rules.check : Self.shortPause)
         while !Task.isCancelled, case let rest = end - clock.monotonicMilliseconds(), rest > 0 {
@@ -288,22 +288,22 @@ package final class CatalogFollower: Sendable {
             // Another node is the writer.
             return isSettled.store(true, ordering: .releasing)
         }
-        if needsList { listWish.withLock { _ = $0?.yield() } }
-        for attempt in 0..<Self.attemptsMax where !Task.isCancelled {
+        if needsList { relistWakeup.withLock { _ = $0?.yield() } }
+        for attempt in 0..<Self.maxAttempts where !Task.isCancelled {
             let core = self.core.withLock { $0 }
             let now = time.clock.monotonicMilliseconds()
             let changes = registry.catalogChanges
-            if core.isAtRest(changes, now: now) { return }
+            if core.isUpToDate(changes, now: now) { return }
             let owned = registry.entries(ownedBy: rules.witness, of: rules.source) + replaced(core)
             let difference = core.difference(
                 registry.layout, owned: owned, now: now, writesWhole: writer.takesSingleWrites
             ) { self.find($0) }
             if core.undoesOtherWriter(difference) {
                 self.core.withLock { $0.markListOutdated() }
-                wish.yield()
+                wakeup.yield()
                 return
             }
-            switch await write(difference, core, size: attempt == 0 ? rules.groupMax : 1) {
+            switch await write(difference, core, size: attempt == 0 ? rules.maxBatchSize : 1) {
             case .done:
                 self.core.withLock { $0.settled(difference, of: core, changes, at: now) }
                 guard core.wanted != nil, !core.isOutdated else { return }

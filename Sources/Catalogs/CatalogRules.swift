@@ -23,7 +23,7 @@ package struct CatalogRules: Sendable {
     package var patience: Int64 = 10_000
     /// A node that cannot reach the source for this long hands the writer role to a node that can.
     package var breakTime: Int64 = 5_000
-    package var pauses = RetryPauses(first: 250, longest: 30_000, goodUse: 60_000)
+    package var pauses = RetryBackoff(first: 250, longest: 30_000, resetThreshold: 60_000)
     /// The maximum number of registrations from one source. The excess, in object ID order, is skipped with a warning.
     package var itemsMax = 100_000
     /// Given the listing, returns a predicate for the client registrations that the source replaces. They are deleted
@@ -32,7 +32,7 @@ package struct CatalogRules: Sendable {
     /// The delay before retrying a registration that the store rejected.
     package var refusalTime: Int64 = 600_000
     /// The maximum number of changes per batch. External stores accept only small transactions.
-    package var groupMax = 32
+    package var maxBatchSize = 32
 
     package init(source: String, node: String, scope: CatalogScope = .node, lease: Int64) {
         self.source = source

@@ -13,7 +13,7 @@ package protocol CatalogSource: Sendable {
     /// This is called again after every failure, and periodically to recover from missed events. Each call must report
     /// `.all` at least once. Changes during the listing must not be lost, so subscribe to events first. A source
     /// without events returns after its listing.
-    func follow(_ tell: @escaping @Sendable (CatalogNews<Thing>) -> Void) async throws(CatalogFault)
+    func follow(_ tell: @escaping @Sendable (CatalogEvent<Thing>) -> Void) async throws(CatalogError)
 
     /// Returns the registrations for an object. This must be a pure function.
     func read(_ thing: Thing) -> CatalogReading
@@ -38,13 +38,13 @@ extension SharedCatalogSource {
 }
 
 /// An update from a source. Object IDs must be stable across restarts of the source and of regdns.
-package enum CatalogNews<Thing: Sendable>: Sendable {
+package enum CatalogEvent<Thing: Sendable>: Sendable {
     /// A full listing. Objects that are not in it have been removed.
     case all([String: Thing])
     /// An object was added or changed, or removed if nil.
     case one(String, Thing?)
 
-    func map<Other>(_ body: (Thing) -> Other) -> CatalogNews<Other> {
+    func map<Other>(_ body: (Thing) -> Other) -> CatalogEvent<Other> {
         switch self {
         case .all(let things): .all(things.mapValues(body))
         case .one(let id, let thing): .one(id, thing.map(body))
@@ -53,7 +53,7 @@ package enum CatalogNews<Thing: Sendable>: Sendable {
 }
 
 /// A failure to list or watch a source.
-package struct CatalogFault: Error, Hashable, Sendable {
+package struct CatalogError: Error, Hashable, Sendable {
     /// The message, which is logged after the source's name.
     package let reason: String
     /// The minimum retry delay that the source requested, in milliseconds.

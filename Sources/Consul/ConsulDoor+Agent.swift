@@ -3,12 +3,12 @@ import JSON
 import RegistryStore
 
 /// The agent and catalog endpoints that write.
-extension ConsulDoor {
-    private static let done = HTTPAnswer(status: .ok)
+extension ConsulAPI {
+    private static let done = HTTPResponse(status: .ok)
 
     // MARK: Services
 
-    func registerHere(_ request: ConsulRequest) async throws(APIError) -> HTTPAnswer {
+    func registerAtAgent(_ request: ConsulRequest) async throws(APIError) -> HTTPResponse {
         let body = try ServiceRecord.members(of: request.body)
         var record = try ServiceRecord(body, nameMember: "Name", on: changes.ownNode)
         try record.readChecks(body)
@@ -20,7 +20,7 @@ extension ConsulDoor {
         return Self.done
     }
 
-    func deregisterHere(_ request: ConsulRequest) async throws(APIError) -> HTTPAnswer {
+    func deregisterAtAgent(_ request: ConsulRequest) async throws(APIError) -> HTTPResponse {
         guard try await changes.deregister(node: agent.node, id: request.name, in: request.namespace) else {
             throw ConsulChanges.unknown(service: request.name)
         }
@@ -29,7 +29,7 @@ extension ConsulDoor {
 
     /// Rejects a TTL check if the store cannot persist its heartbeats. Otherwise the service would be registered and
     /// stay critical.
-    func checkBeats(_ check: Check) throws(APIError) {
+    func checkTTLIsSupported(_ check: Check) throws(APIError) {
         guard check.ttl != nil, changes.writer.takesSingleWrites else { return }
         throw APIError(
             .badRequest, "Invalid check",
@@ -39,21 +39,21 @@ extension ConsulDoor {
 
     /// Validates a new check and returns it as it is to be stored.
     private func admit(_ check: Check, of record: ServiceRecord, _ request: ConsulRequest) throws(APIError) -> Check {
-        try checkBeats(check)
+        try checkTTLIsSupported(check)
         guard check.ttl == nil else { return check }
-        guard let question = CheckQuestion(check) else {
+        guard let question = ActiveCheck(check) else {
             throw APIError(.badRequest, "Invalid check", detail: "expected host:port to probe")
         }
-        try question.check(isAt: record.effectiveAddress, isFromHere: request.isFromHere)
+        try question.check(isAt: record.effectiveAddress, isLocalRequest: request.isLocalRequest)
         var check = check
-        if request.isFromHere { changes.registrants.markLocal(&check, of: record, in: request.namespace) }
+        if request.isLocalRequest { changes.registrants.markLocal(&check, of: record, in: request.namespace) }
         return check
     }
 
     /// Turns maintenance mode on or off. It is a critical check that hides a service, or all services of a node.
     func maintain(
         _ request: ConsulRequest, _ holder: ConsulChanges.Holder, id: String, name: String
-    ) async throws(APIError) -> HTTPAnswer {
+    ) async throws(APIError) -> HTTPResponse {
         guard request.value("enable")?.isEmpty == false, let isOn = try request.truth("enable") else {
             throw APIError(.badRequest, "Missing value for enable", detail: "expected true or false")
         }
@@ -66,10 +66,10 @@ extension ConsulDoor {
 
     // MARK: Checks
 
-    func registerCheck(_ request: ConsulRequest) async throws(APIError) -> HTTPAnswer {
+    func registerCheck(_ request: ConsulRequest) async throws(APIError) -> HTTPResponse {
         let body = try ServiceRecord.members(of: request.body)
         var check = try Check(body, id: nil, name: nil, isOfAgent: true)
-        try checkBeats(check)
+        try checkTTLIsSupported(check)
         let service = try body.string("ServiceID") ?? ""
         let storeID = ServiceRecord.storeID(node: agent.node, id: service)
         let holder = service.isEmpty ? ConsulChanges.Holder.node(agent.node) : .service(storeID)
@@ -88,7 +88,7 @@ extension ConsulDoor {
         return Self.done
     }
 
-    func deregisterCheck(_ request: ConsulRequest) async throws(APIError) -> HTTPAnswer {
+    func deregisterCheck(_ request: ConsulRequest) async throws(APIError) -> HTTPResponse {
         guard let holder = changes.holder(ofCheck: request.name, in: request.namespace) else {
             throw ConsulChanges.unknown(check: request.name)
         }
@@ -96,7 +96,7 @@ extension ConsulDoor {
         return Self.done
     }
 
-    func updateCheck(_ request: ConsulRequest) async throws(APIError) -> HTTPAnswer {
+    func updateCheck(_ request: ConsulRequest) async throws(APIError) -> HTTPResponse {
         let body = try ServiceRecord.members(of: request.body)
         guard let status = try Check.status(try body.string("Status")) else {
             throw APIError(.badRequest, "Invalid check status", detail: "Status: missing")
@@ -107,7 +107,7 @@ extension ConsulDoor {
     /// Handles a TTL check's heartbeat.
     func set(
         _ status: Check.Status, _ output: String, ofCheck id: String, _ request: ConsulRequest
-    ) async throws(APIError) -> HTTPAnswer {
+    ) async throws(APIError) -> HTTPResponse {
         try await changes.edit(check: id, in: request.namespace) { (check) throws(APIError) in
             guard check.ttl != nil else {
                 throw APIError(
@@ -122,7 +122,7 @@ extension ConsulDoor {
     // MARK: The catalog
 
     /// Handles `catalog/register`: registers a node that has no agent, and optionally a service and checks.
-    func register(_ request: ConsulRequest) async throws(APIError) -> HTTPAnswer {
+    func register(_ request: ConsulRequest) async throws(APIError) -> HTTPResponse {
         let body = try ServiceRecord.members(of: request.body)
         try ConsulRequest.check(datacenter: try body.string("Datacenter"), is: agent.datacenter)
         let node = try NodeRecord(body)
@@ -154,7 +154,7 @@ extension ConsulDoor {
     }
 
     /// Handles `catalog/deregister`: removes a service, a check or a whole node.
-    func deregister(_ request: ConsulRequest) async throws(APIError) -> HTTPAnswer {
+    func deregister(_ request: ConsulRequest) async throws(APIError) -> HTTPResponse {
         let body = try ServiceRecord.members(of: request.body)
         try ConsulRequest.check(datacenter: try body.string("Datacenter"), is: agent.datacenter)
         guard let node = try body.string("Node"), !node.isEmpty else {
@@ -175,10 +175,10 @@ extension ConsulDoor {
 
 extension Check {
     /// The maximum size of a check's output in bytes, as in Consul.
-    private static let outputMax = 4096
+    private static let maxOutputBytes = 4096
 
     static func kept(output: String) -> String {
-        output.utf8.count <= outputMax ? output : String(decoding: output.utf8.prefix(outputMax), as: UTF8.self)
+        output.utf8.count <= maxOutputBytes ? output : String(decoding: output.utf8.prefix(maxOutputBytes), as: UTF8.self)
     }
 }
 

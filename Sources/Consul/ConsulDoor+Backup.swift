@@ -3,7 +3,7 @@ package import JSON
 package import RegistryStore
 
 /// Consul's state as `regdns backup` reads it and `regdns restore` writes it.
-extension ConsulDoor {
+extension ConsulAPI {
     // MARK: Keys
 
     /// The store's namespace for a tenant's KV values.
@@ -57,7 +57,7 @@ extension ConsulDoor {
             throw APIError(.badRequest, "Invalid Consul service", detail: "extra: expected a valid Node, ID and Checks")
         }
         try Check.checkCount(record.checks.count)
-        for check in record.checks { try checkBeats(check) }
+        for check in record.checks { try checkTTLIsSupported(check) }
         let savedHealth = (record.checks.status, record.isNodeCritical)
         let current = changes.record(ofService: record.storeID, in: namespace)?.checks ?? []
         record.checks = record.checks.keepingStatus(of: current)

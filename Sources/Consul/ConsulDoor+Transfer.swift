@@ -3,7 +3,7 @@ package import JSON
 package import RegistryStore
 
 /// Consul's state as `regdns export` reads it and `regdns import` writes it.
-extension ConsulDoor {
+extension ConsulAPI {
     /// `InstanceAttributes.origin` of services registered through the Consul API.
     package static let origin = ServiceRecord.origin
 
@@ -44,9 +44,10 @@ extension ConsulDoor {
 
     /// Writes an exported service and starts the heartbeats of its TTL checks.
     ///
-    /// - Parameter isFromHere: whether the importing client is on this machine, as checks of loopback targets require.
+    /// - Parameter isLocalRequest: whether the importing client is on this machine, as checks of loopback targets
+    ///   require.
     package func importService(
-        _ registration: Registration, lease: LeaseRequest, isFromHere: Bool, in namespace: Namespace
+        _ registration: Registration, lease: LeaseRequest, isLocalRequest: Bool, in namespace: Namespace
     ) async throws(APIError) {
         guard let instance = registration.instance, var record = ServiceRecord(importing: instance) else {
             throw Self.invalid("extra: expected the Node and ID that form the instance id, and valid Checks")
@@ -55,20 +56,20 @@ extension ConsulDoor {
         let known = changes.record(ofService: record.storeID, in: namespace)
         let knownChecks = (known?.checks ?? []).byID
         for (index, check) in record.checks.enumerated() {
-            try checkBeats(check)
+            try checkTTLIsSupported(check)
             guard check.needsLocalRegistrant, CheckRegistrants.claimsLocal(check) else { continue }
             if record.node != agent.node {
                 // Being on this machine proves nothing about the machine of another node.
                 let same = knownChecks[check.id].flatMap { $0.hasSameProbe(as: check) ? $0 : nil }
                 record.checks[index].registrant = same.map(\.registrant) ?? CheckRegistrants.remote
-            } else if isFromHere {
+            } else if isLocalRequest {
                 changes.registrants.markLocal(&record.checks[index], of: record, in: namespace)
             } else {
                 throw Self.invalid(
                     "check \"\(check.id)\" probes loopback or a host name; run the import on the server's machine")
             }
         }
-        let isProbed = record.checks.contains { CheckQuestion($0) != nil }
+        let isProbed = record.checks.contains { ActiveCheck($0) != nil }
         var registration = registration
         registration.instance = InstanceAttributes(
             service: instance.service, id: instance.id, tags: instance.tags, status: instance.status,
@@ -94,7 +95,7 @@ extension ConsulDoor {
         guard let id = value.member("ID")?.stringValue, !id.isEmpty else {
             throw Self.invalid("consul_session: expected a string in ID")
         }
-        guard keys.decidesAlone else {
+        guard keys.supportsConditionalWrites else {
             throw Self.invalid("consul_session: a gossip cluster has no sessions; use --store etcd")
         }
         let session = Session(id: id, stored: value)

@@ -3,7 +3,7 @@ import JSON
 package import RegistryStore
 
 /// The Consul API on top of the store: agent, catalog, health, KV and sessions.
-package struct ConsulDoor: Sendable {
+package struct ConsulAPI: Sendable {
     /// Signs a message with a key that only this node has.
     package typealias CheckSigner = @Sendable (_ message: [UInt8]) -> String
 
@@ -12,22 +12,22 @@ package struct ConsulDoor: Sendable {
     let catalog: ConsulCatalog
     let keys: KeyValues
     let index: ChangeIndex
-    private let rounds: CheckRounds
+    private let rounds: CheckScheduler
     private let writer: any RegistryWriter
-    let manners: ConsulManners
+    let manners: ConsulDialect
     let roundTrips: @Sendable () async -> [String: Int64]
 
     /// - Parameters:
     ///   - writer: Applies writes: the registry, or the external store that it mirrors.
     ///   - manners: The listener's default dialect.
-    ///   - looksAtTokens: Whether credentials select the request's namespace.
-    ///   - decidesAlone: Whether conditional writes are safe. False in a gossip cluster.
+    ///   - requiresTokens: Whether credentials select the request's namespace.
+    ///   - supportsConditionalWrites: Whether conditional writes are safe. False in a gossip cluster.
     ///   - waitingMax: The maximum number of concurrent blocking queries.
     ///   - checkSigner: Required when clients can write the store directly; see `CheckRegistrants`.
     ///   - roundTrips: Returns the round-trip times to other nodes, by node name.
     package init(
-        registry: Registry, writer: any RegistryWriter, agent: ConsulAgent, manners: any DoorManners,
-        looksAtTokens: Bool, decidesAlone: Bool = true, waitingMax: Int = 16_384, checkSigner: CheckSigner? = nil,
+        registry: Registry, writer: any RegistryWriter, agent: ConsulAgent, manners: any APIDialect,
+        requiresTokens: Bool, supportsConditionalWrites: Bool = true, waitingMax: Int = 16_384, checkSigner: CheckSigner? = nil,
         roundTrips: @escaping @Sendable () async -> [String: Int64] = { [:] }
     ) {
         self.roundTrips = roundTrips
@@ -37,13 +37,13 @@ package struct ConsulDoor: Sendable {
             registry: registry, writer: writer, agent: agent,
             registrants: CheckRegistrants(node: agent.node, sign: checkSigner))
         catalog = ConsulCatalog(registry: registry, agent: agent)
-        keys = KeyValues(registry: registry, writer: writer, decidesAlone: decidesAlone)
+        keys = KeyValues(registry: registry, writer: writer, supportsConditionalWrites: supportsConditionalWrites)
         index = ChangeIndex(registry: registry, waitingMax: waitingMax)
-        rounds = CheckRounds(catalog: catalog, changes: changes, index: index)
-        self.manners = ConsulManners(base: manners, looksAtTokens: looksAtTokens)
+        rounds = CheckScheduler(catalog: catalog, changes: changes, index: index)
+        self.manners = ConsulDialect(base: manners, requiresTokens: requiresTokens)
     }
 
-    typealias Handler = @Sendable (ConsulRequest) async throws(APIError) -> HTTPAnswer
+    typealias Handler = @Sendable (ConsulRequest) async throws(APIError) -> HTTPResponse
 
     package func addRoutes(to routes: inout RouteTable<Operation>) {
         addCatalogRoutes(to: &routes)
@@ -70,13 +70,13 @@ package struct ConsulDoor: Sendable {
                 }
             }
             // A read may block, so it is cancelled when the client disconnects. A write always runs to completion.
-            return method == .get ? .whileThere(answer) : .later(answer)
+            return method == .get ? .longPoll(answer) : .later(answer)
         }
         routes.add(method, pattern, operation)
     }
 
     /// Runs the active checks until the task is cancelled.
-    package func runChecks(_ ask: @escaping @Sendable (CheckQuestion) async -> CheckOutcome) async {
+    package func runChecks(_ ask: @escaping @Sendable (ActiveCheck) async -> CheckOutcome) async {
         await rounds.run(ask)
     }
 
@@ -85,7 +85,7 @@ package struct ConsulDoor: Sendable {
     /// Probes that were not sent because their target is not allowed.
     package var blockedProbeCount: Int { rounds.blockedCount }
 
-    package var counts: ConsulCounts { index.counts }
+    package var counts: ConsulStatistics { index.counts }
 
     // MARK: The catalog
 
@@ -95,7 +95,7 @@ package struct ConsulDoor: Sendable {
         func read(
             _ pattern: String, _ name: String, needing missing: String? = nil,
             _ topics: @escaping @Sendable (ConsulRequest) -> [Topic],
-            _ look: @escaping @Sendable (ConsulRequest) throws(APIError) -> HTTPAnswer
+            _ look: @escaping @Sendable (ConsulRequest) throws(APIError) -> HTTPResponse
         ) {
             add(.get, pattern, name, to: &routes) { request throws(APIError) in
                 if let missing, request.name.isEmpty { throw APIError(.badRequest, missing, detail: "") }
@@ -188,10 +188,10 @@ package struct ConsulDoor: Sendable {
             try .consul(.array([agent.member]), request)
         }
         add(.put, "/v1/agent/service/register", "AgentRegister") { request throws(APIError) in
-            try await registerHere(request)
+            try await registerAtAgent(request)
         }
         add(.put, "/v1/agent/service/deregister/{id...}", "AgentDeregister") { request throws(APIError) in
-            try await deregisterHere(request)
+            try await deregisterAtAgent(request)
         }
         add(.put, "/v1/agent/service/maintenance/{id...}", "AgentMaintenance") { request throws(APIError) in
             let storeID = ServiceRecord.storeID(node: agent.node, id: request.name)

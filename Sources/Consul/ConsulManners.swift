@@ -3,13 +3,13 @@ import RegistryStore
 
 /// Consul's HTTP conventions: errors are one line of text, the token is in `X-Consul-Token`, `Authorization` or
 /// `?token=`, and the content type is ignored.
-struct ConsulManners: DoorManners {
-    let base: any DoorManners
+struct ConsulDialect: APIDialect {
+    let base: any APIDialect
     /// If false, tokens are ignored, as in a Consul without ACLs.
-    let looksAtTokens: Bool
+    let requiresTokens: Bool
 
     func credentials(of call: HTTPCall, _ parameters: PathParameters) -> Credentials {
-        guard looksAtTokens else { return .none }
+        guard requiresTokens else { return .none }
         if let token = call.headers[.consulToken], !token.isEmpty { return .token(token) }
         if call.headers[.authorization] != nil { return Credentials.bearer(in: call.headers) }
         let items = call.query.flatMap(URLText.queryItems) ?? []
@@ -18,7 +18,7 @@ struct ConsulManners: DoorManners {
 
     func takes(contentType: String?) -> Bool { true }
 
-    func error(for fault: RequestFault) -> APIError {
+    func error(for fault: RequestRejection) -> APIError {
         switch fault {
         case .noRoute: APIError(.notFound, "Invalid URL path: not a recognized HTTP API endpoint", detail: "")
         case .noCredentials: APIError(.forbidden, "Permission denied", detail: "the request has no token")
@@ -28,7 +28,7 @@ struct ConsulManners: DoorManners {
         }
     }
 
-    func answer(to error: APIError) -> HTTPAnswer {
+    func answer(to error: APIError) -> HTTPResponse {
         var answer = base.answer(to: error)
         answer.headers[.contentType] = "text/plain; charset=utf-8"
         let text = error.detail.isEmpty ? error.message : "\(error.message): \(error.detail)"
@@ -37,7 +37,7 @@ struct ConsulManners: DoorManners {
         return answer
     }
 
-    func complete(_ answer: inout HTTPAnswer, to call: HTTPCall) { base.complete(&answer, to: call) }
+    func complete(_ answer: inout HTTPResponse, to call: HTTPCall) { base.complete(&answer, to: call) }
 }
 
 extension APIError {
@@ -54,9 +54,9 @@ extension APIError {
     }
 }
 
-extension FieldName {
-    static let consulToken = FieldName("X-Consul-Token")
-    static let consulIndex = FieldName("X-Consul-Index")
-    static let knownLeader = FieldName("X-Consul-KnownLeader")
-    static let lastContact = FieldName("X-Consul-LastContact")
+extension HeaderName {
+    static let consulToken = HeaderName("X-Consul-Token")
+    static let consulIndex = HeaderName("X-Consul-Index")
+    static let knownLeader = HeaderName("X-Consul-KnownLeader")
+    static let lastContact = HeaderName("X-Consul-LastContact")
 }

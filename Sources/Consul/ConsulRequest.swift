@@ -34,8 +34,8 @@ struct ConsulRequest: Sendable {
     var namespace: Namespace { invocation.namespace }
     var body: [UInt8] { invocation.call.body }
     /// Whether the client is on this machine.
-    var isFromHere: Bool {
-        PeerText.isFromHere(invocation.call.origin.peer) { invocation.call.headers[FieldName($0)] }
+    var isLocalRequest: Bool {
+        PeerText.isLocalRequest(invocation.call.origin.peer) { invocation.call.headers[HeaderName($0)] }
     }
     /// The first path parameter: a service, node, check, session or key.
     var name: String { invocation.parameters[0] }

@@ -11,13 +11,13 @@ import Synchronization
 /// The key schedule is cached, because computing it costs as much as encrypting a short packet. Thread-safe. Never use
 /// the same nonce twice with one key.
 package final class AESGCM: Sendable {
-    package static let nonceOctets = 12
-    package static let tagOctets = 16
+    package static let nonceBytes = 12
+    package static let tagBytes = 16
 
     private let context: Mutex<Context>
 
     /// - Parameter key: A key of 16, 24 or 32 bytes.
-    package init(key: SecretOctets) throws(CryptographyError) {
+    package init(key: SecretBytes) throws(CryptographyError) {
         guard let algorithm = unsafe Algorithms.shared.pointer(keyOctets: key.count) else {
             throw .unsuitable(expected: "a key of 16, 24 or 32 bytes")
         }
@@ -66,7 +66,7 @@ package final class AESGCM: Sendable {
 
         /// Starts an operation by setting the nonce and the additional authenticated data.
         private func begin(_ nonce: [UInt8], _ data: [UInt8], isSealing: Bool) throws(CryptographyError) {
-            guard nonce.count == nonceOctets else { throw .unsuitable(expected: "a nonce of \(nonceOctets) bytes") }
+            guard nonce.count == nonceBytes else { throw .unsuitable(expected: "a nonce of \(nonceBytes) bytes") }
             var written: Int32 = 0
             ERR_clear_error()
             guard unsafe EVP_CipherInit_ex2(pointer, nil, nil, nonce, isSealing ? 1 : 0, nil) == 1,
@@ -82,25 +82,25 @@ package final class AESGCM: Sendable {
             try begin(nonce, data, isSealing: true)
             let (start, end) = (head.count, head.count + text.count)
             var isDone = false
-            let sealed = unsafe [UInt8](unsafeUninitializedCapacity: end + tagOctets) { octets, initialized in
+            let sealed = unsafe [UInt8](unsafeUninitializedCapacity: end + tagBytes) { octets, initialized in
                 guard let base = octets.baseAddress else { return }
                 _ = unsafe octets.initialize(fromContentsOf: head)
                 var written: Int32 = 0
                 isDone =
                     unsafe (count == 0 || EVP_CipherUpdate(pointer, base + start, &written, text, count) == 1)
                     && EVP_CipherFinal_ex(pointer, base + end, &written) == 1
-                    && EVP_CIPHER_CTX_ctrl(pointer, EVP_CTRL_AEAD_GET_TAG, Int32(tagOctets), base + end) == 1
-                initialized = isDone ? end + tagOctets : 0
+                    && EVP_CIPHER_CTX_ctrl(pointer, EVP_CTRL_AEAD_GET_TAG, Int32(tagBytes), base + end) == 1
+                initialized = isDone ? end + tagBytes : 0
             }
             guard isDone else { throw .library() }
             return sealed
         }
 
         func open(_ sealed: ArraySlice<UInt8>, nonce: [UInt8], data: [UInt8]) throws(CryptographyError) -> [UInt8] {
-            let length = sealed.count - tagOctets
+            let length = sealed.count - tagBytes
             guard length >= 0, let count = Int32(exactly: length) else { throw .notAuthentic }
             try begin(nonce, data, isSealing: false)
-            var tag = Array(sealed.suffix(tagOctets))
+            var tag = Array(sealed.suffix(tagBytes))
             var isAuthentic = false
             let text = unsafe sealed.withUnsafeBufferPointer { sealed in
                 unsafe [UInt8](unsafeUninitializedCapacity: max(length, 1)) { text, initialized in
@@ -109,7 +109,7 @@ package final class AESGCM: Sendable {
                     isAuthentic =
                         unsafe (count == 0
                         || EVP_CipherUpdate(pointer, base, &written, sealed.baseAddress, count) == 1)
-                        && EVP_CIPHER_CTX_ctrl(pointer, EVP_CTRL_AEAD_SET_TAG, Int32(tagOctets), &tag) == 1
+                        && EVP_CIPHER_CTX_ctrl(pointer, EVP_CTRL_AEAD_SET_TAG, Int32(tagBytes), &tag) == 1
                         && EVP_CipherFinal_ex(pointer, base + length, &written) == 1
                     // Never expose plaintext that failed authentication.
                     initialized = isAuthentic ? length : 0

@@ -10,25 +10,25 @@ package struct HKDF: Sendable {
     package init(_ hash: HashFunction = .sha256) { self.hash = hash }
 
     /// Extracts a pseudorandom key from `secret`. An empty salt is the same as no salt.
-    package func extract(_ secret: SecretOctets, salt: [UInt8] = []) throws(CryptographyError) -> SecretOctets {
+    package func extract(_ secret: SecretBytes, salt: [UInt8] = []) throws(CryptographyError) -> SecretBytes {
         try derive(EVP_KDF_HKDF_MODE_EXTRACT_ONLY, secret, salt: salt, info: [], count: hash.octets)
     }
 
     /// Expands a pseudorandom key to `count` bytes. `info` is limited to 1,024 bytes.
-    package func expand(_ key: SecretOctets, info: [UInt8], count: Int) throws(CryptographyError) -> SecretOctets {
+    package func expand(_ key: SecretBytes, info: [UInt8], count: Int) throws(CryptographyError) -> SecretBytes {
         try derive(EVP_KDF_HKDF_MODE_EXPAND_ONLY, key, salt: [], info: info, count: count)
     }
 
     /// Derives a key of `count` bytes by extracting and then expanding.
     package func key(
-        of secret: SecretOctets, salt: [UInt8], info: [UInt8], count: Int
-    ) throws(CryptographyError) -> SecretOctets {
+        of secret: SecretBytes, salt: [UInt8], info: [UInt8], count: Int
+    ) throws(CryptographyError) -> SecretBytes {
         try derive(EVP_KDF_HKDF_MODE_EXTRACT_AND_EXPAND, secret, salt: salt, info: info, count: count)
     }
 
     private func derive(
-        _ mode: Int32, _ secret: SecretOctets, salt: [UInt8], info: [UInt8], count: Int
-    ) throws(CryptographyError) -> SecretOctets {
+        _ mode: Int32, _ secret: SecretBytes, salt: [UInt8], info: [UInt8], count: Int
+    ) throws(CryptographyError) -> SecretBytes {
         guard (1...255 * hash.octets).contains(count), info.count <= 1_024 else {
             throw .unsuitable(expected: "1 to \(255 * hash.octets) bytes of output, and at most 1,024 bytes of info")
         }
@@ -45,7 +45,7 @@ package struct HKDF: Sendable {
                 && (info.isEmpty || EVP_PKEY_CTX_add1_hkdf_info(context, info, Int32(info.count)) == 1)
         }
         guard isReady else { throw .library() }
-        return try unsafe SecretOctets(count: count) { key throws(CryptographyError) in
+        return try unsafe SecretBytes(count: count) { key throws(CryptographyError) in
             var written = key.count
             let start = unsafe key.baseAddress?.assumingMemoryBound(to: UInt8.self)
             guard unsafe EVP_PKEY_derive(context, start, &written) == 1, written == count else { throw .library() }

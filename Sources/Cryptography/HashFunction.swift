@@ -29,8 +29,8 @@ package enum HashFunction: Sendable, CaseIterable {
     }
 
     /// Returns the HMAC of `message` (RFC 2104).
-    package func authenticationCode(of message: [UInt8], key: SecretOctets) -> SecretOctets {
-        unsafe SecretOctets(count: octets) { code in
+    package func authenticationCode(of message: [UInt8], key: SecretBytes) -> SecretBytes {
+        unsafe SecretBytes(count: octets) { code in
             let written = unsafe key.withBytes { key in
                 unsafe HMAC(
                     algorithm.pointer, key.baseAddress, Int32(key.count), message, message.count,
@@ -114,11 +114,11 @@ package struct Scrypt: Sendable {
 
     package func key(
         passphrase: [UInt8], salt: [UInt8], count: Int
-    ) throws(CryptographyError) -> SecretOctets {
+    ) throws(CryptographyError) -> SecretBytes {
         guard rounds > 1, rounds & (rounds - 1) == 0, blockSize > 0, parallelism > 0, count > 0 else {
             throw .unsuitable(expected: "a cost that is a power of two, and parameters of at least 1")
         }
-        return try unsafe SecretOctets(count: count) { key throws(CryptographyError) in
+        return try unsafe SecretBytes(count: count) { key throws(CryptographyError) in
             ERR_clear_error()
             let isDone = unsafe passphrase.withUnsafeBytes { passphrase in
                 unsafe EVP_PBE_scrypt(

@@ -46,14 +46,14 @@ package struct X25519PrivateKey: Sendable {
 
     /// Generates a random key.
     package init() {
-        guard let key = try? X25519PrivateKey(SecretOctets([UInt8].random(count: 32))) else {
+        guard let key = try? X25519PrivateKey(SecretBytes([UInt8].random(count: 32))) else {
             preconditionFailure("out of memory while reading a key")
         }
         self = key
     }
 
     /// Creates a key from its 32 raw bytes.
-    package init(_ octets: SecretOctets) throws(CryptographyError) {
+    package init(_ octets: SecretBytes) throws(CryptographyError) {
         guard octets.count == 32 else { throw .unsuitable(expected: "a key of 32 bytes") }
         handle = try unsafe octets.withBytes { octets throws(CryptographyError) in
             try unsafe KeyHandle(
@@ -68,13 +68,13 @@ package struct X25519PrivateKey: Sendable {
     /// Returns the 32-byte secret shared with the owner of `publicKey`.
     ///
     /// - Throws: If the key is invalid or of small order, which would make the secret predictable (RFC 7748 §6.1).
-    package func sharedSecret(with publicKey: [UInt8]) throws(CryptographyError) -> SecretOctets {
+    package func sharedSecret(with publicKey: [UInt8]) throws(CryptographyError) -> SecretBytes {
         guard publicKey.count == 32 else { throw .unsuitable(expected: "a public key of 32 bytes") }
         let other = try unsafe KeyHandle(
             owning: EVP_PKEY_new_raw_public_key(EVP_PKEY_X25519, nil, publicKey, publicKey.count))
         let context = unsafe EVP_PKEY_CTX_new(handle.pointer, nil)
         defer { unsafe EVP_PKEY_CTX_free(context) }
-        return try unsafe SecretOctets(count: 32) { secret throws(CryptographyError) in
+        return try unsafe SecretBytes(count: 32) { secret throws(CryptographyError) in
             var count = secret.count
             let start = unsafe secret.baseAddress?.assumingMemoryBound(to: UInt8.self)
             guard unsafe EVP_PKEY_derive_init(context) == 1,

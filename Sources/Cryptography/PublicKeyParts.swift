@@ -8,7 +8,7 @@ package enum SignatureAlgorithm: Sendable, CaseIterable {
 
     /// The length in bytes of one coordinate, which is also half a signature. Nil for RSA, whose signatures are as long
     /// as the modulus.
-    var coordinateOctets: Int? {
+    var coordinateBytes: Int? {
         switch self {
         case .rsaSHA256: nil
         case .ecdsaP256SHA256, .ed25519: 32
@@ -69,8 +69,8 @@ package enum PublicKeyParts: Hashable, Sendable {
 /// The components of a private key, as found in DNSSEC key files and JSON web keys. Numbers are big-endian.
 package enum PrivateKeyParts: Hashable, Sendable {
     /// The numbers of RFC 8017 §3.2, in this order: n, e, d, p, q, dP, dQ, qInv.
-    case rsa([SecretOctets])
-    case p256(SecretOctets)
-    case p384(SecretOctets)
-    case ed25519(SecretOctets)
+    case rsa([SecretBytes])
+    case p256(SecretBytes)
+    case p384(SecretBytes)
+    case ed25519(SecretBytes)
 }

@@ -7,7 +7,7 @@ import COpenSSL
 // - Every length passed to OpenSSL is the length of the accompanying array or buffer.
 
 /// Secret bytes that are zeroed when the last copy is released, and compared in constant time.
-package struct SecretOctets: Hashable, Sendable {
+package struct SecretBytes: Hashable, Sendable {
     @safe private final class Storage: @unchecked Sendable {
         let octets: UnsafeMutableRawBufferPointer
 
@@ -49,7 +49,7 @@ package struct SecretOctets: Hashable, Sendable {
         return try unsafe body(UnsafeRawBufferPointer(storage.octets))
     }
 
-    package static func == (one: SecretOctets, other: SecretOctets) -> Bool {
+    package static func == (one: SecretBytes, other: SecretBytes) -> Bool {
         defer { withExtendedLifetime((one.storage, other.storage)) {} }
         let (left, right) = unsafe (one.storage.octets, other.storage.octets)
         return unsafe left.count == right.count && CRYPTO_memcmp(left.baseAddress, right.baseAddress, left.count) == 0

@@ -51,7 +51,7 @@ package struct PublicKey: Sendable {
     /// - Parameter signature: For ECDSA, r and s concatenated, as in RFC 6605 and RFC 7518.
     package func isSignature(_ signature: [UInt8], of message: [UInt8]) -> Bool {
         var signature = signature
-        if !algorithm.curve.isEmpty, let octets = algorithm.coordinateOctets {
+        if !algorithm.curve.isEmpty, let octets = algorithm.coordinateBytes {
             guard signature.count == 2 * octets else { return false }
             var numbers = DERWriter(capacity: signature.count + 16)
             numbers.prepend(.sequence) {
@@ -103,9 +103,9 @@ package struct PrivateKey: Sendable {
     }
 
     /// Creates an ECDSA key from its private scalar. The public key is derived from it.
-    private init(_ algorithm: SignatureAlgorithm, _ number: SecretOctets) throws(CryptographyError) {
-        guard number.count == algorithm.coordinateOctets else {
-            throw .unsuitable(expected: "a key of \(algorithm.coordinateOctets ?? 0) bytes")
+    private init(_ algorithm: SignatureAlgorithm, _ number: SecretBytes) throws(CryptographyError) {
+        guard number.count == algorithm.coordinateBytes else {
+            throw .unsuitable(expected: "a key of \(algorithm.coordinateBytes ?? 0) bytes")
         }
         // The ECPrivateKey structure of RFC 5915 §3.
         try self.init(privateKind: EVP_PKEY_EC, capacity: 128) { key in
@@ -150,7 +150,7 @@ package struct PrivateKey: Sendable {
             unsafe EVP_DigestSign(context, &signature, &count, message, message.count) == 1
         else { throw .library() }
         signature.removeSubrange(count...)
-        guard !algorithm.curve.isEmpty, let octets = algorithm.coordinateOctets else { return signature }
+        guard !algorithm.curve.isEmpty, let octets = algorithm.coordinateBytes else { return signature }
         let numbers = unsafe signature.withUnsafeBufferPointer { der in
             var place = der.baseAddress
             return unsafe d2i_ECDSA_SIG(nil, &place, der.count)

@@ -20,7 +20,7 @@ package enum DNSExchange {
     }
 
     /// The receive buffer size in bytes. Our OPT records advertise at most 1,232.
-    private static let datagramMax = 4096
+    private static let maxDatagramSize = 4096
 
     /// Sends `query` and waits for its response until `deadline`. Cancellation is ignored because the wait is short.
     ///
@@ -37,7 +37,7 @@ package enum DNSExchange {
         case .udp:
             // Connect the socket so that the kernel drops datagrams from other senders and reports ICMP errors.
             connected = DatagramBootstrap(group: loop)
-                .channelOption(.recvAllocator, value: FixedSizeRecvByteBufferAllocator(capacity: datagramMax))
+                .channelOption(.recvAllocator, value: FixedSizeRecvByteBufferAllocator(capacity: maxDatagramSize))
                 .channelInitializer { channel in
                     channel.eventLoop.makeCompletedFuture {
                         let handler = AnswerHandler(query, deadline: deadline, promise: promise, judge: judge)

@@ -6,7 +6,7 @@ import NIOPosix
 package struct NameServer: Sendable {
     package let address: SocketAddress
     /// The timeout for one UDP attempt, or for a whole TCP exchange.
-    package var attemptTime: Duration = .seconds(2)
+    package var attemptTimeout: Duration = .seconds(2)
     /// The maximum number of UDP attempts when the server does not respond.
     package var attempts = 3
 
@@ -63,7 +63,7 @@ package struct NameServer: Sendable {
             do throws(DNSExchange.Failure) {
                 return try await DNSExchange.ask(
                     query, at: address, over: transport, group: MultiThreadedEventLoopGroup.singleton,
-                    until: .now() + TimeAmount(attemptTime)
+                    until: .now() + TimeAmount(attemptTimeout)
                 ) { octets, _ in
                     let verdict = Verdict(octets, id: id, question)
                     // A mismatched datagram may be spoofed, so keep waiting. A TCP message does come from the server.

@@ -50,11 +50,11 @@ package struct OpenSocket: Sendable {
 /// that depends on its network.
 package struct UDPSizes: Sendable {
     /// A size that avoids fragmentation on any path (DNS flag day 2020).
-    package static let whereverItGoes = Int(ErrorResponse.advertisedPayloadSize)
+    package static let unfragmented = Int(ErrorResponse.advertisedPayloadSize)
     /// The largest UDP payload over IPv4, in bytes.
     package static let most = 65_507
     /// The size limit for ANY responses regardless of the client's advertised size, to prevent amplification.
-    static let ofAny = 512
+    static let maxAnyResponse = 512
 
     /// The limit in bytes for clients outside `nearNetworks`.
     package var others: Int
@@ -64,7 +64,7 @@ package struct UDPSizes: Sendable {
 
     /// Both limits are clamped between 512 bytes and the largest UDP payload.
     package init(
-        others: Int = Self.whereverItGoes, near: Int = Self.whereverItGoes, nearNetworks: [ClientNetwork] = []
+        others: Int = Self.unfragmented, near: Int = Self.unfragmented, nearNetworks: [ClientNetwork] = []
     ) {
         self.others = min(max(others, 512), Self.most)
         self.near = min(max(near, 512), Self.most)

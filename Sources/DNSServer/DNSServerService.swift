@@ -211,7 +211,7 @@ package final class DNSServerService: Service {
         else {
             throw DNSServerError(
                 flag: "--dns-threads", value: "\(configuration.threads)",
-                reason: "needs more than \(Epochs.readersMax) threads and event loops; use fewer threads or addresses")
+                reason: "needs more than \(Epochs.maxReaders) threads and event loops; use fewer threads or addresses")
         }
         let box = EngineBox(engine, taps: configuration.taps.map { $0.makeRing() })
         box.value.stepBudget = stepBudget
@@ -266,7 +266,7 @@ package final class DNSServerService: Service {
         // Finish the queries already read from inherited sockets, because the next process will not see them.
         Task {
             for worker in bound.workers { await worker.ended() }
-            await bound.tcp.hasHeardAll()
+            await bound.tcp.waitForFirstQueries()
             bound.deferred.stop()
         }
     }
@@ -376,11 +376,11 @@ package final class DNSServerService: Service {
     }
 
     /// The liveness signals of the UDP threads and the TCP event loops.
-    package var signsOfLife: [LifeSign] {
+    package var livenessSignals: [LivenessSignal] {
         guard let bound = bound.withLock({ $0 }) else { return [] }
         return bound.workers.enumerated().map { number, worker in
-            LifeSign("DNS over UDP, thread \(number + 1) at \(worker.address)") { worker.signOfLife }
-        } + bound.tcp.signsOfLife
+            LivenessSignal("DNS over UDP, thread \(number + 1) at \(worker.address)") { worker.livenessCount }
+        } + bound.tcp.livenessSignals
     }
 
     /// The UDP threads that currently have no socket, grouped by address.
@@ -390,8 +390,8 @@ package final class DNSServerService: Service {
             let reasons = workers.compactMap(\.lostSocket)
             guard let reason = reasons.first else { return nil }
             return LostSockets(
-                address: address, threads: reasons.count, threadsInAll: workers.count,
-                haveSubstitute: xdp.contains(address), reason: "\(reason)")
+                address: address, threads: reasons.count, totalThreads: workers.count,
+                haveFallback: xdp.contains(address), reason: "\(reason)")
         }.sorted { $0.address < $1.address }
     }
 }
@@ -400,15 +400,15 @@ package final class DNSServerService: Service {
 package struct LostSockets: Sendable, CustomStringConvertible {
     package let address: String
     package let threads: Int
-    package let threadsInAll: Int
+    package let totalThreads: Int
     /// Whether these are AF_XDP threads, for which the ordinary sockets take over.
-    let haveSubstitute: Bool
+    let haveFallback: Bool
     package let reason: String
 
     /// Whether no thread serves the address any more.
-    package var isAll: Bool { threads == threadsInAll && !haveSubstitute }
+    package var isAll: Bool { threads == totalThreads && !haveFallback }
 
     package var description: String {
-        "\(threads) of \(threadsInAll) threads on \(address) lost their socket: \(reason)"
+        "\(threads) of \(totalThreads) threads on \(address) lost their socket: \(reason)"
     }
 }

@@ -2,7 +2,7 @@ import HTTPServer
 import RegistryStore
 
 /// The read-only pages for keys and values. They do not refresh, so that a value stays still while it is being read.
-extension DashboardDoor {
+extension DashboardAPI {
     /// The namespace's keys, and the error if those of the etcd cluster are unavailable.
     private func tenantKeys(_ namespace: Namespace) async -> (keys: TenantKeys, error: APIError?) {
         do throws(APIError) {
@@ -14,7 +14,7 @@ extension DashboardDoor {
         }
     }
 
-    func keys(_ visit: Visit) async -> HTTPAnswer {
+    func keys(_ visit: PageRequest) async -> HTTPResponse {
         let prefix = KeyText.unescape(visit.exact("prefix"))
         let (keys, error) = await tenantKeys(visit.namespace)
         let list = await KeyList(keys, prefix: prefix, page: visit.page)
@@ -24,16 +24,16 @@ extension DashboardDoor {
         return await page(visit, "Keys", .keys, isLive: false).answer { content.write(into: &$0) }
     }
 
-    func key(_ visit: Visit) async throws(APIError) -> HTTPAnswer {
+    func key(_ visit: PageRequest) async throws(APIError) -> HTTPResponse {
         let key = KeyText.unescape(visit.exact("key"))
         let (keys, error) = await tenantKeys(visit.namespace)
         let item = keys.item(key)
         if item == nil, let error { throw error }
         if let item, visit["download"] == "1" {
             // Always an attachment, so that a browser never renders a value as a page of this origin.
-            var answer = HTTPAnswer(
+            var answer = HTTPResponse(
                 status: .ok, headers: [.contentType: "application/octet-stream"], body: .bytes(item.value))
-            answer.headers[FieldName("Content-Disposition")] = #"attachment; filename="value""#
+            answer.headers[HeaderName("Content-Disposition")] = #"attachment; filename="value""#
             return answer
         }
         let content = KeyPage(visit: visit, key: key, item: item)

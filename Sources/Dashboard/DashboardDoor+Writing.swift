@@ -3,41 +3,41 @@ import JSON
 import RegistryStore
 
 /// The handlers for forms that register, change and deregister instances.
-extension DashboardDoor {
-    private func checkWriting(_ visit: Visit) throws(APIError) {
+extension DashboardAPI {
+    private func checkWriting(_ visit: PageRequest) throws(APIError) {
         guard !visit.mayWrite else { return }
         throw APIError(
             .forbidden, "Read-only access",
             detail: "The operator token cannot change instances. Sign in with a namespace token.")
     }
 
-    func instance(_ visit: Visit) async throws(APIError) -> HTTPAnswer {
+    func instance(_ visit: PageRequest) async throws(APIError) -> HTTPResponse {
         let id = visit.exact("id")
         let instance = try await ShownInstance(id, in: visit.namespace, registry, api)
         return await page(visit, id, .services).answer { html in
             if let instance {
                 InstancePage(visit: visit, instance: instance).write(into: &html)
             } else {
-                GonePage(id: id).write(into: &html)
+                InstanceNotFoundPage(id: id).write(into: &html)
             }
         }
     }
 
-    func registration(_ visit: Visit) async throws(APIError) -> HTTPAnswer {
+    func registration(_ visit: PageRequest) async throws(APIError) -> HTTPResponse {
         try checkWriting(visit)
         return await registration(visit, problem: nil) { visit[$0] }
     }
 
     private func registration(
-        _ visit: Visit, problem: APIError?, _ value: @escaping @Sendable (String) -> String
-    ) async -> HTTPAnswer {
+        _ visit: PageRequest, problem: APIError?, _ value: @escaping @Sendable (String) -> String
+    ) async -> HTTPResponse {
         let text = problem.map { $0.detail.isEmpty ? $0.message : "\($0.message): \($0.detail)" } ?? ""
         let content = RegisterPage(visit: visit, value: value, problem: text)
         return await page(visit, "Register an instance", .services, isLive: false)
             .answer(problem?.status ?? .ok) { content.write(into: &$0) }
     }
 
-    func register(_ visit: Visit) async throws(APIError) -> HTTPAnswer {
+    func register(_ visit: PageRequest) async throws(APIError) -> HTTPResponse {
         try checkWriting(visit)
         let form = try PostedForm(visit.call)
         do throws(APIError) {
@@ -51,7 +51,7 @@ extension DashboardDoor {
     }
 
     /// Returns the instance to change. Throws if it does not exist or the user may not write.
-    private func changed(_ id: String, _ visit: Visit) async throws(APIError) -> ShownInstance {
+    private func changed(_ id: String, _ visit: PageRequest) async throws(APIError) -> ShownInstance {
         try checkWriting(visit)
         guard let instance = try await ShownInstance(id, in: visit.namespace, registry, api) else {
             throw APIError(.gone, "Instance not found", detail: "It may have expired or been deregistered.")
@@ -63,24 +63,24 @@ extension DashboardDoor {
         guard !page.isPossible else { return page }
         throw APIError(
             .conflict, "Cannot change this instance",
-            detail: page.instance.keeper ?? "Valid statuses: \(page.instance.statuses.joined(separator: ", ")).")
+            detail: page.instance.editHint ?? "Valid statuses: \(page.instance.statuses.joined(separator: ", ")).")
     }
 
-    func question(_ visit: Visit) async throws(APIError) -> HTTPAnswer {
+    func question(_ visit: PageRequest) async throws(APIError) -> HTTPResponse {
         let instance = try await changed(visit.exact("id"), visit)
-        let content = try checked(ChangePage(visit: visit, instance: instance, wish: visit["to"]))
+        let content = try checked(ChangePage(visit: visit, instance: instance, requestedChange: visit["to"]))
         return await page(visit, content.title, .services, isLive: false).answer { content.write(into: &$0) }
     }
 
-    func change(_ visit: Visit) async throws(APIError) -> HTTPAnswer {
+    func change(_ visit: PageRequest) async throws(APIError) -> HTTPResponse {
         let form = try PostedForm(visit.call)
         let instance = try await changed(form.exact("id"), visit)
-        let page = try checked(ChangePage(visit: visit, instance: instance, wish: form["to"]))
-        if page.wish == ChangePage.gone {
+        let page = try checked(ChangePage(visit: visit, instance: instance, requestedChange: form["to"]))
+        if page.requestedChange == ChangePage.gone {
             try await instance.deregister(api)
             return .see(Link(.service, ["name": instance.service]).text)
         }
-        try await instance.change(to: page.wish, api)
+        try await instance.change(to: page.requestedChange, api)
         return .see(Link(.instance, ["id": instance.id, "done": "changed"]).text)
     }
 }

@@ -6,13 +6,13 @@ package import RegistryStore
 ///
 /// Pages work without JavaScript. They read from the registry and the HTTP API, and all changes go through the API, so
 /// a user has the same permissions as their token has there.
-package struct DashboardDoor: Sendable {
+package struct DashboardAPI: Sendable {
     /// The number of recent changes shown next to the service list.
-    private static let newsRows = 14
+    private static let recentChangeRows = 14
 
     let registry: Registry
-    let api: InnerCalls
-    private let manners: DashboardManners
+    let api: InternalDispatcher
+    private let manners: DashboardDialect
     private let serviceNames: @Sendable (String, Namespace) -> [String]
     private let times: RevisionTimes
     private let traffic: @Sendable () -> [TrafficSample]
@@ -25,7 +25,7 @@ package struct DashboardDoor: Sendable {
     ///   - traffic: Returns recent DNS traffic samples, newest last.
     ///   - externalKeys: With the etcd store, returns the copy of the cluster's keys outside the SkyDNS prefix.
     package init(
-        registry: Registry, api: InnerCalls, manners: DashboardManners,
+        registry: Registry, api: InternalDispatcher, manners: DashboardDialect,
         serviceNames: @escaping @Sendable (String, Namespace) -> [String] = { _, _ in [] },
         times: RevisionTimes = RevisionTimes(), traffic: @escaping @Sendable () -> [TrafficSample] = { [] },
         externalKeys: @escaping @Sendable () async throws(APIError) -> Registry? = { nil }
@@ -42,7 +42,7 @@ package struct DashboardDoor: Sendable {
     package func addRoutes(to routes: inout RouteTable<Operation>) {
         func open(
             _ method: RequestMethod, _ pattern: String, _ name: String,
-            _ answer: @escaping @Sendable (Invocation) throws(APIError) -> HTTPAnswer
+            _ answer: @escaping @Sendable (Invocation) throws(APIError) -> HTTPResponse
         ) {
             let operation = Operation(name, access: .open, manners: manners) { invocation in
                 do throws(APIError) {
@@ -70,11 +70,11 @@ package struct DashboardDoor: Sendable {
 
         func add(
             _ method: RequestMethod, _ place: Link.Place,
-            _ handle: @escaping @Sendable (Visit) async throws(APIError) -> HTTPAnswer
+            _ handle: @escaping @Sendable (PageRequest) async throws(APIError) -> HTTPResponse
         ) {
-            let looksAtTokens = manners.looksAtTokens
+            let requiresTokens = manners.requiresTokens
             let operation = Operation("Dashboard", access: .tenant, manners: manners) { (invocation) throws(APIError) in
-                try await handle(Visit(invocation, looksAtTokens: looksAtTokens))
+                try await handle(PageRequest(invocation, requiresTokens: requiresTokens))
             }
             // These two pages show why the node is not ready.
             let isOperational = place == .cluster || place == .sources
@@ -99,7 +99,7 @@ package struct DashboardDoor: Sendable {
     // MARK: Lists
 
     func page(
-        _ visit: Visit, _ title: String, _ place: Link.Place, isLive: Bool = true, service: String? = nil
+        _ visit: PageRequest, _ title: String, _ place: Link.Place, isLive: Bool = true, service: String? = nil
     ) async -> Page {
         let status = visit.seesServer ? try? await api.document("/api/v1/status") : nil
         // An event stream covers one namespace, so operator pages poll instead.
@@ -109,20 +109,20 @@ package struct DashboardDoor: Sendable {
             events: events, isLive: isLive)
     }
 
-    private func namespaces(_ visit: Visit) -> [Namespace] {
+    private func namespaces(_ visit: PageRequest) -> [Namespace] {
         guard visit.sight == .all, visit.exact("ns").isEmpty else { return [visit.namespace] }
         return registry.namespaces().filter { $0.kind == .registrations }
     }
 
     /// The namespaces that an operator's namespace field suggests. A tenant gets none.
-    func namespaceSuggestions(_ visit: Visit) -> [String] {
+    func namespaceSuggestions(_ visit: PageRequest) -> [String] {
         guard visit.sight == .all else { return [] }
         let tenants = Set(
             registry.namespaces().filter { $0.kind == .registrations || $0.kind == .consul }.map(\.tenant))
         return Array(tenants.sortedIgnoringCase().prefix(FilterChoices.limit))
     }
 
-    private func services(_ visit: Visit) async throws(APIError) -> HTTPAnswer {
+    private func services(_ visit: PageRequest) async throws(APIError) -> HTTPResponse {
         let filter = ListFilter(visit)
         let list = await ServiceList(registry, namespaces(visit), filter)
         let all = visit.sight == .all && visit.exact("ns").isEmpty
@@ -130,14 +130,14 @@ package struct DashboardDoor: Sendable {
             visit: visit, filter: filter,
             order: ListOrder(visit, default: .health, or: [.name, .instances, .source, .namespace]), list: list,
             namespaces: namespaceSuggestions(visit),
-            changes: ShownChange.latest(registry, times, all ? nil : visit.namespace, Self.newsRows),
+            changes: ShownChange.latest(registry, times, all ? nil : visit.namespace, Self.recentChangeRows),
             traffic: visit.seesServer ? traffic() : [],
             members: visit.seesServer ? try? await api.document("/api/v1/cluster/members").elements("members") : nil,
             sources: visit.seesServer ? try? await api.document("/api/v1/sources").elements("sources") : nil)
         return await page(visit, "Services", .services).answer { content.write(into: &$0) }
     }
 
-    private func service(_ visit: Visit) async throws(APIError) -> HTTPAnswer {
+    private func service(_ visit: PageRequest) async throws(APIError) -> HTTPResponse {
         let name = visit.exact("name")
         let filter = ListFilter(visit)
         let order = ListOrder(visit, default: .id, or: [.endpoint, .status, .source])
@@ -155,7 +155,7 @@ package struct DashboardDoor: Sendable {
         return await page(visit, name, .services, service: name).answer { content.write(into: &$0) }
     }
 
-    private func changes(_ visit: Visit) async -> HTTPAnswer {
+    private func changes(_ visit: PageRequest) async -> HTTPResponse {
         let all = visit.sight == .all && visit.exact("ns").isEmpty
         let content = ChangesPage(
             visit: visit, changes: ShownChange.latest(registry, times, all ? nil : visit.namespace, ChangesPage.rows))
@@ -163,7 +163,7 @@ package struct DashboardDoor: Sendable {
     }
 
     /// Serves the API's event stream, authenticated by the dashboard's cookie.
-    private func events(_ visit: Visit) async throws(APIError) -> HTTPAnswer {
+    private func events(_ visit: PageRequest) async throws(APIError) -> HTTPResponse {
         guard visit.sight != .all else {
             throw APIError(.notFound, "No event stream", detail: "Pages opened with the operator token use polling.")
         }
@@ -175,12 +175,12 @@ package struct DashboardDoor: Sendable {
 
     // MARK: The server
 
-    private func checkSight(_ visit: Visit) throws(APIError) {
+    private func requireServerAccess(_ visit: PageRequest) throws(APIError) {
         if !visit.seesServer { throw manners.error(for: .operatorsOnly(hasToken: true)) }
     }
 
-    private func cluster(_ visit: Visit) async throws(APIError) -> HTTPAnswer {
-        try checkSight(visit)
+    private func cluster(_ visit: PageRequest) async throws(APIError) -> HTTPResponse {
+        try requireServerAccess(visit)
         var members: [JSONValue]?
         var problem = ""
         do throws(APIError) {
@@ -193,13 +193,13 @@ package struct DashboardDoor: Sendable {
         return page.answer { content.write(into: &$0) }
     }
 
-    private func sources(_ visit: Visit) async throws(APIError) -> HTTPAnswer {
-        try checkSight(visit)
+    private func sources(_ visit: PageRequest) async throws(APIError) -> HTTPResponse {
+        try requireServerAccess(visit)
         let content = SourcesPage(sources: try await api.document("/api/v1/sources").elements("sources"))
         return await page(visit, "Sources", .sources).answer { content.write(into: &$0) }
     }
 
-    private func resolve(_ visit: Visit) async -> HTTPAnswer {
+    private func resolve(_ visit: PageRequest) async -> HTTPResponse {
         let name = visit["name"]
         let type = visit["type"]
         var answer: JSONValue?

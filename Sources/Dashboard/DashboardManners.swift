@@ -1,16 +1,16 @@
 package import HTTPServer
 
 /// The dashboard's HTTP conventions: errors are HTML pages, and the token is in a cookie.
-package struct DashboardManners: DoorManners {
+package struct DashboardDialect: APIDialect {
     /// Whether authentication is enabled.
-    let looksAtTokens: Bool
+    let requiresTokens: Bool
 
-    package init(looksAtTokens: Bool) { self.looksAtTokens = looksAtTokens }
+    package init(requiresTokens: Bool) { self.requiresTokens = requiresTokens }
 
     package func credentials(of call: HTTPCall, _ parameters: PathParameters) -> Credentials {
         // Browsers send cookies to every port of a host, so without authentication the cookie may belong to another
         // server.
-        guard looksAtTokens, let token = Cookies.value(Cookies.token, in: call) else { return .none }
+        guard requiresTokens, let token = Cookies.value(Cookies.token, in: call) else { return .none }
         return .token(token)
     }
 
@@ -18,14 +18,14 @@ package struct DashboardManners: DoorManners {
         contentType?.lowercased().hasPrefix("application/x-www-form-urlencoded") == true
     }
 
-    package func answer(to error: APIError) -> HTTPAnswer {
+    package func answer(to error: APIError) -> HTTPResponse {
         var html = HTMLWriter(isDocument: true)
         if error.status == .unauthorized {
             SignInPage(problem: error.message).write(into: &html)
         } else {
-            RefusalPage(error: error).write(into: &html)
+            ErrorPage(error: error).write(into: &html)
         }
-        var answer = HTTPAnswer(status: error.status, headers: [.contentType: Self.type], body: .bytes(html.bytes))
+        var answer = HTTPResponse(status: error.status, headers: [.contentType: Self.type], body: .bytes(html.bytes))
         if let seconds = error.retryAfterSeconds { answer.headers[.retryAfter] = "\(seconds)" }
         if let allowed = error.allowed { answer.headers[.allow] = allowed }
         return answer
@@ -38,7 +38,7 @@ package struct DashboardManners: DoorManners {
         "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src 'self'; "
         + "form-action 'self'; frame-ancestors 'none'; base-uri 'none'"
 
-    package func complete(_ answer: inout HTTPAnswer, to call: HTTPCall) {
+    package func complete(_ answer: inout HTTPResponse, to call: HTTPCall) {
         answer.headers[.contentSecurityPolicy] = Self.policy
         answer.headers[.xContentTypeOptions] = "nosniff"
         // Names in URLs must not leak to other sites, but sign-in needs the referrer to redirect back.
@@ -53,15 +53,15 @@ package struct DashboardManners: DoorManners {
         }
     }
 
-    package func error(for fault: RequestFault) -> APIError {
+    package func error(for fault: RequestRejection) -> APIError {
         switch fault {
         case .noCredentials: APIError(.unauthorized, "", detail: "")
         case .malformedCredentials, .refusedCredentials:
             APIError(.unauthorized, "The token is invalid or has expired.", detail: "")
-        case .issuerAway:
+        case .issuerUnavailable:
             APIError(.serviceUnavailable, "Cannot verify the token", detail: "Try again in a moment.")
         case .operatorsOnly: APIError(.forbidden, "Access denied", detail: "This page requires the operator token.")
-        case .quotaUsedUp(let seconds):
+        case .quotaExceeded(let seconds):
             APIError(
                 .tooManyRequests, "Too many requests", detail: "The namespace has exceeded its request rate limit.",
                 retryAfterSeconds: seconds)
@@ -75,7 +75,7 @@ package struct DashboardManners: DoorManners {
     }
 }
 
-extension FieldName {
-    static let contentSecurityPolicy = FieldName("Content-Security-Policy")
-    static let referrerPolicy = FieldName("Referrer-Policy")
+extension HeaderName {
+    static let contentSecurityPolicy = HeaderName("Content-Security-Policy")
+    static let referrerPolicy = HeaderName("Referrer-Policy")
 }

@@ -12,7 +12,7 @@ struct ComparisonRule: Hashable, Sendable {
         + "state, which can produce two winners, use --etcd-compare local"
     /// The error for a recognisable lock or election, which no gossiping node serves.
     static let lockRefusal = "regdns: locks and elections need --store etcd, even with --etcd-compare local"
-    static let lone = ComparisonRule(serviceKeys: nil, comparesLocally: true)
+    static let singleNode = ComparisonRule(serviceKeys: nil, comparesLocally: true)
 
     /// The keys below the SkyDNS prefix; nil on a single node.
     private let serviceKeys: KeyRange?

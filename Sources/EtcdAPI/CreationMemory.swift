@@ -5,7 +5,7 @@ import RegistryStore
 /// A key without a note was last written by a set, which recreates it. When the limit is reached, stale notes are
 /// dropped. If that frees no room, new notes are not recorded, and those keys report their `modifiedIndex` as
 /// `createdIndex`. With a data directory, notes are persisted across restarts.
-struct CreationMemory: Sendable {
+struct CreatedIndexTable: Sendable {
     struct Note: Sendable {
         let modifiedIndex: Int64
         let createdIndex: Int64
@@ -33,7 +33,7 @@ struct CreationMemory: Sendable {
     }
 
     private(set) var notes: [[UInt8]: Note] = [:]
-    private var patience = 0
+    private var writesUntilPrune = 0
     /// The number of notes that were rejected or dropped because of the limit.
     private(set) var forgotten = 0
     let bound: Int
@@ -47,7 +47,7 @@ struct CreationMemory: Sendable {
     }
 
     /// Whether stale notes should be pruned to make room for a note on `key`.
-    func needsPruning(for key: [UInt8]) -> Bool { notes[key] == nil && notes.count >= bound && patience <= 0 }
+    func needsPruning(for key: [UInt8]) -> Bool { notes[key] == nil && notes.count >= bound && writesUntilPrune <= 0 }
 
     /// Replaces the notes with those that are still valid, and returns the keys of the dropped ones.
     mutating func prune(to kept: [[UInt8]: Note]) -> [[UInt8]] {
@@ -55,14 +55,14 @@ struct CreationMemory: Sendable {
         forgotten += gone.count
         notes = kept
         // Avoid rescanning on every write when the table is full of valid notes.
-        patience = bound / 4
+        writesUntilPrune = bound / 4
         return gone
     }
 
     /// Records a note. Returns false if there is no room.
     mutating func keep(_ note: Note, of key: [UInt8]) -> Bool {
         guard notes[key] != nil || notes.count < bound else {
-            patience -= 1
+            writesUntilPrune -= 1
             forgotten += 1
             return false
         }

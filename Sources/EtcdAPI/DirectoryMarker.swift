@@ -31,9 +31,9 @@ struct DirectoryMarker: Sendable, Hashable {
 
     /// Returns where an external etcd cluster stores the default tenant's markers: under `_regdns`, which v2 listings
     /// hide and which is not a label of any name in the domain.
-    static func places(below prefix: [UInt8]) -> [MirrorPlace] {
+    static func places(below prefix: [UInt8]) -> [MirrorKeyMapping] {
         [("_regdns/directories/", key(of: prefix)), ("_regdns/last", operationKey)].map { name, here in
-            MirrorPlace(
+            MirrorKeyMapping(
                 namespace: Namespace.default.with(.directories), prefix: here, storePrefix: prefix + Array(name.utf8))
         }
     }
@@ -79,7 +79,7 @@ struct DirectoryOperation: Sendable, Hashable {
     var previous: Directory?
 
     /// Returns nil if `note` is not about a directory.
-    init?(_ note: WriteNote) {
+    init?(_ note: V2WriteContext) {
         guard let directory = note.directory else { return nil }
         action = note.action
         path = note.key
@@ -129,12 +129,12 @@ struct DirectoryOperation: Sendable, Hashable {
     init?(in batch: ChangeBatch, of namespace: Namespace) {
         // Fast path: most batches write a single key.
         if batch.changes.count == 1, batch.concerns(namespace) { return nil }
-        guard let last = batch.changes.last(where: { !$0.isReshown }), last.namespace.isDirectories(of: namespace),
+        guard let last = batch.changes.last(where: { !$0.isIDReassignment }), last.namespace.isDirectories(of: namespace),
             last.key.starts(with: DirectoryMarker.operationKey), let entry = last.current,
             entry.modRevision == batch.revision,
             let value = entry.storedValue, let operation = DirectoryOperation(value),
             batch.changes.allSatisfy({
-                $0.namespace != namespace || $0.isReshown || $0.key == operation.path
+                $0.namespace != namespace || $0.isIDReassignment || $0.key == operation.path
                     || EventHistory.isBelow($0.key, operation.path)
             })
         else { return nil }
@@ -144,15 +144,15 @@ struct DirectoryOperation: Sendable, Hashable {
     /// Whether the operation removed the directory and its contents.
     var removes: Bool { action == .delete || action == .expire }
 
-    /// Reconstructs the `WriteNote` of the node that performed the operation.
-    func note(life: (Int64) -> KeyspaceLife) -> WriteNote {
+    /// Reconstructs the `V2WriteContext` of the node that performed the operation.
+    func note(life: (Int64) -> KeyspaceExpiry) -> V2WriteContext {
         func node(_ directory: Directory) -> KeyspaceNode {
             KeyspaceNode(
                 key: path, kind: .directory(nodes: nil), life: directory.end.map(life),
                 modifiedIndex: directory.created, createdIndex: directory.created)
         }
         let directory = node(directory)
-        return WriteNote(
+        return V2WriteContext(
             action: action, key: path, isRefresh: isRefresh, previous: previous.map(node),
             directory: removes ? directory.removed : directory)
     }

@@ -7,19 +7,19 @@ import RegistryStore
 /// reached, empty implicit directories are dropped. If that frees no room, new implicit directories are not recorded
 /// and disappear with their last key. Explicitly created directories are never dropped; creating another one fails
 /// instead.
-struct DirectoryMemory: Sendable {
+struct DirectoryTree: Sendable {
     struct Counts: Sendable, Equatable {
         var directories = 0
         /// The number of directories that were not recorded, or were dropped, because of the limit.
         var forgotten = 0
     }
 
-    private var root = RememberedDirectory(createdIndex: 0)
-    private var patience = 0
+    private var root = DirectoryTreeNode(createdIndex: 0)
+    private var writesUntilPrune = 0
     /// The expiry times of the directories that this key space expires.
-    private var ends: [[UInt8]: DirectoryEnd] = [:]
+    private var ends: [[UInt8]: DirectoryExpiry] = [:]
     /// `ends` in expiry order. May contain stale items for directories that were renewed or removed.
-    private var queue = EndQueue()
+    private var queue = DirectoryExpiryQueue()
     private(set) var counts = Counts()
     /// The maximum number of directories.
     let bound: Int
@@ -27,7 +27,7 @@ struct DirectoryMemory: Sendable {
     init(bound: Int) { self.bound = bound }
 
     /// Returns the directory at a clean path. The root always exists.
-    func directory(at path: ArraySlice<UInt8>) -> RememberedDirectory? {
+    func directory(at path: ArraySlice<UInt8>) -> DirectoryTreeNode? {
         root.directory(at: path)
     }
 
@@ -65,16 +65,16 @@ struct DirectoryMemory: Sendable {
 
     private mutating func makeRoom(for missing: Int, hasKeys: ([UInt8]) -> Bool) -> Bool {
         guard counts.directories + missing > bound else { return true }
-        if patience <= 0 {
+        if writesUntilPrune <= 0 {
             root.prune(at: [], keeping: hasKeys)
             let left = root.size - 1
             counts.forgotten += counts.directories - left
             counts.directories = left
             // Avoid rescanning on every write when the tree is full of directories that are in use.
-            patience = bound / 4
+            writesUntilPrune = bound / 4
         }
         guard counts.directories + missing <= bound else {
-            patience -= 1
+            writesUntilPrune -= 1
             return false
         }
         return true
@@ -82,17 +82,17 @@ struct DirectoryMemory: Sendable {
 
     /// Marks a recorded directory as explicitly created and sets its expiry (nil for no TTL).
     ///
-    /// - Parameter isEndedHere: False if another key space expires the directory.
-    mutating func hold(_ path: [UInt8], until end: DirectoryEnd?, isEndedHere: Bool = true) {
+    /// - Parameter expiresLocally: False if another key space expires the directory.
+    mutating func hold(_ path: [UInt8], until end: DirectoryExpiry?, expiresLocally: Bool = true) {
         root.update(path.split(separator: UInt8(ascii: "/"))[...]) { directory in
             directory.isExplicit = true
             directory.end = end
         }
-        ends[path] = isEndedHere ? end : nil
-        guard isEndedHere, let end else { return }
+        ends[path] = expiresLocally ? end : nil
+        guard expiresLocally, let end else { return }
         queue.add(path, end: end.monotonic)
         guard queue.count > 2 * ends.count + 64 else { return }
-        queue = EndQueue()
+        queue = DirectoryExpiryQueue()
         for (path, end) in ends { queue.add(path, end: end.monotonic) }
     }
 
@@ -104,7 +104,7 @@ struct DirectoryMemory: Sendable {
     }
 
     /// Whether any directory is scheduled to expire.
-    var hasEnds: Bool { !ends.isEmpty }
+    var hasExpiringDirectories: Bool { !ends.isEmpty }
 
     /// Marks a directory as no longer explicit. It remains only if it has subdirectories.
     mutating func release(_ path: [UInt8]) {
@@ -117,14 +117,14 @@ struct DirectoryMemory: Sendable {
     }
 
     mutating func reset() {
-        root = RememberedDirectory(createdIndex: 0)
+        root = DirectoryTreeNode(createdIndex: 0)
         ends = [:]
-        queue = EndQueue()
+        queue = DirectoryExpiryQueue()
         counts.directories = 0
     }
 
     /// Returns the directory with the earliest expiry at or before `now` (monotonic milliseconds).
-    mutating func firstEnded(now: Int64) -> [UInt8]? {
+    mutating func firstExpired(now: Int64) -> [UInt8]? {
         while let first = queue.first, first.end <= now {
             if ends[first.path]?.monotonic == first.end { return first.path }
             queue.removeFirst()
@@ -143,16 +143,16 @@ struct DirectoryMemory: Sendable {
 }
 
 /// A recorded directory and its subdirectories.
-struct RememberedDirectory: Sendable {
+struct DirectoryTreeNode: Sendable {
     var createdIndex: Int64
     /// Whether a client created the directory explicitly, in which case the store has a marker for it.
     var isExplicit = false
     /// When the directory and its contents expire, or nil if it has no TTL.
-    var end: DirectoryEnd?
-    var children: [[UInt8]: RememberedDirectory] = [:]
+    var end: DirectoryExpiry?
+    var children: [[UInt8]: DirectoryTreeNode] = [:]
 
     /// Returns the directory at a path relative to this one.
-    func directory(at path: ArraySlice<UInt8>) -> RememberedDirectory? {
+    func directory(at path: ArraySlice<UInt8>) -> DirectoryTreeNode? {
         var current = self
         for name in path.split(separator: UInt8(ascii: "/")) {
             guard let next = current.children[Array(name)] else { return nil }
@@ -165,7 +165,7 @@ struct RememberedDirectory: Sendable {
     var holdsExplicit: Bool { isExplicit || children.values.contains { $0.holdsExplicit } }
 
     fileprivate mutating func update(
-        _ names: ArraySlice<ArraySlice<UInt8>>, _ change: (inout RememberedDirectory) -> Void
+        _ names: ArraySlice<ArraySlice<UInt8>>, _ change: (inout DirectoryTreeNode) -> Void
     ) {
         guard let name = names.first.map(Array.init) else { return change(&self) }
         children[name]?.update(names.dropFirst(), change)
@@ -182,7 +182,7 @@ struct RememberedDirectory: Sendable {
         let end = path[start...].firstIndex(of: UInt8(ascii: "/")) ?? path.endIndex
         let name = Array(path[start..<end])
         if children[name] == nil {
-            children[name] = RememberedDirectory(createdIndex: createdIndex(path[..<end]))
+            children[name] = DirectoryTreeNode(createdIndex: createdIndex(path[..<end]))
         }
         if end < path.endIndex {
             children[name]?.insert(path, from: end + 1, createdIndex: createdIndex)
@@ -190,7 +190,7 @@ struct RememberedDirectory: Sendable {
     }
 
     /// Removes and returns the subtree at the given relative path components.
-    fileprivate mutating func remove(_ names: ArraySlice<ArraySlice<UInt8>>) -> RememberedDirectory? {
+    fileprivate mutating func remove(_ names: ArraySlice<ArraySlice<UInt8>>) -> DirectoryTreeNode? {
         guard let name = names.first.map(Array.init) else { return nil }
         if names.count == 1 { return children.removeValue(forKey: name) }
         return children[name]?.remove(names.dropFirst())
@@ -219,7 +219,7 @@ struct RememberedDirectory: Sendable {
 }
 
 /// The expiry time of a directory.
-struct DirectoryEnd: Sendable, Equatable {
+struct DirectoryExpiry: Sendable, Equatable {
     /// The deadline in monotonic milliseconds, which determines expiry.
     let monotonic: Int64
     /// The deadline in Unix milliseconds, which is reported to clients.
@@ -228,10 +228,10 @@ struct DirectoryEnd: Sendable, Equatable {
     let length: Int64
 
     /// Returns the expiry with the full TTL restarted from `now`, if that is later.
-    func extended(now: Moment) -> DirectoryEnd {
+    func extended(now: Moment) -> DirectoryExpiry {
         let more = max(0, now.monotonic &+ length &- monotonic)
-        return DirectoryEnd(monotonic: monotonic &+ more, unix: unix &+ more, length: length)
+        return DirectoryExpiry(monotonic: monotonic &+ more, unix: unix &+ more, length: length)
     }
 
-    func life(now: Int64) -> KeyspaceLife { KeyspaceLife(endsAt: unix, millisecondsLeft: monotonic &- now) }
+    func life(now: Int64) -> KeyspaceExpiry { KeyspaceExpiry(endsAt: unix, millisecondsLeft: monotonic &- now) }
 }

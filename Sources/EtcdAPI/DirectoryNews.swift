@@ -1,14 +1,14 @@
 import RegistryStore
 import Synchronization
 
-/// Queues directory changes from the store until `DirectoryMemory` consumes them. Observers run under the store's lock,
-/// where `DirectoryMemory` must not be accessed.
+/// Queues directory changes from the store until `DirectoryTree` consumes them. Observers run under the store's lock,
+/// where `DirectoryTree` must not be accessed.
 ///
 /// Local writes, other nodes' writes and the state at startup all arrive this way.
-final class DirectoryNews: RegistryObserver {
+final class DirectoryChangeQueue: RegistryObserver {
     enum Item: Sendable {
         /// A directory was created or updated. Its `createdIndex` is at most `index`.
-        case put([UInt8], index: Int64, end: DirectoryEnd?)
+        case put([UInt8], index: Int64, end: DirectoryExpiry?)
         /// The directory's marker was removed.
         case released([UInt8])
         /// The directory was removed with all its contents.
@@ -27,7 +27,7 @@ final class DirectoryNews: RegistryObserver {
     }
 
     /// The maximum number of queued items. Exceeding it triggers a full reload.
-    private static let itemsMax = 4096
+    private static let maxItems = 4096
 
     private let state = Mutex(State())
     private let namespace: Namespace
@@ -58,7 +58,7 @@ final class DirectoryNews: RegistryObserver {
         state.withLock { state in
             var waiting = state.waiting ?? Waiting(mustReload: false)
             waiting.items += items
-            state.waiting = waiting.items.count > Self.itemsMax ? Waiting() : waiting
+            state.waiting = waiting.items.count > Self.maxItems ? Waiting() : waiting
         }
     }
 
@@ -97,7 +97,7 @@ final class DirectoryNews: RegistryObserver {
     func put(_ path: [UInt8], _ marker: Entry) -> Item {
         let now = clock.now
         let end = DirectoryMarker(marker).end.map { unix in
-            DirectoryEnd(
+            DirectoryExpiry(
                 monotonic: now.monotonic &+ (unix &- now.unix), unix: unix,
                 length: max(0, unix &- marker.registeredAt))
         }

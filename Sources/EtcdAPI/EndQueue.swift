@@ -1,6 +1,6 @@
 /// A binary min-heap of directories, ordered by expiry time. On a tie the shorter path comes first, because expiring a
 /// parent also removes its descendants.
-struct EndQueue: Sendable {
+struct DirectoryExpiryQueue: Sendable {
     private struct Item: Sendable {
         let end: Int64
         let path: [UInt8]

@@ -58,12 +58,12 @@ package struct EtcdCounters: Sendable, Equatable {
     package var responsesOverLimit = 0
     /// v2 conditional writes rejected because each gossip node would evaluate the condition independently.
     package var locksRefused = 0
-    /// The sizes of `DirectoryMemory` and `CreationMemory`, and the number of items they dropped at their limit.
+    /// The sizes of `DirectoryTree` and `CreatedIndexTable`, and the number of items they dropped at their limit.
     package var rememberedDirectories = 0
     package var rememberedCreations = 0
     package var treeForgotten = 0
-    /// The counters of `WideKeyspace`, or nil if there is none.
-    package var wide: WideKeyspace.Counts?
+    /// The counters of `FullKeyspace`, or nil if there is none.
+    package var wide: FullKeyspace.Counts?
 
     package init() {}
 }

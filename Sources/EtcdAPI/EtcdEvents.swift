@@ -4,20 +4,20 @@ import Synchronization
 
 /// A response body that is streamed line by line: a v2 `wait`, or a watch through the v3 gateway. Releasing it cancels
 /// the watch.
-package final class EtcdEvents: Sendable {
+package final class EtcdEventStream: Sendable {
     /// How the body ends after its last line.
     package enum End: Sendable, Hashable {
         /// The body ends normally.
         case whole
         /// The connection must be closed without terminating the body, so that the client retries.
-        case brokenOff
+        case aborted
         /// The body ends with this error line.
-        case saying([UInt8])
+        case errorLine([UInt8])
     }
 
     private let nextLine: @Sendable () async -> [UInt8]?
     private let cancelLines: @Sendable () -> Void
-    private let lastWord: @Sendable () -> End
+    private let ending: @Sendable () -> End
 
     /// - Parameters:
     ///   - next: Returns the next line, or nil after the last one. Called from a single task.
@@ -29,7 +29,7 @@ package final class EtcdEvents: Sendable {
     ) {
         nextLine = next
         cancelLines = cancel
-        lastWord = end
+        ending = end
     }
 
     /// Creates the body of a v2 watch: a single event, or an endless sequence with `stream`.
@@ -47,7 +47,7 @@ package final class EtcdEvents: Sendable {
                 return event.json(in: keyspace)
             },
             cancel: { withExtendedLifetime(slot) { keyspace.history.remove(queue) } },
-            end: { isDone.load(ordering: .relaxed) || queue.stream && queue.wasCut ? .whole : .brokenOff })
+            end: { isDone.load(ordering: .relaxed) || queue.stream && queue.didOverflow ? .whole : .aborted })
     }
 
     deinit { cancel() }
@@ -59,17 +59,17 @@ package final class EtcdEvents: Sendable {
     package func cancel() { cancelLines() }
 
     /// How the body ends. Valid after `next` has returned nil, and irrelevant if the client has disconnected.
-    package var end: End { lastWord() }
+    package var end: End { ending() }
 
     /// Sends all events as a response body and then ends it. Cancelling the task cancels the watch.
-    func send(by send: HTTPAnswer.Send) async throws {
+    func send(by send: HTTPResponse.Send) async throws {
         defer { cancel() }
         try await withTaskCancellationHandler {
             while let piece = await next() { try await send(piece) }
             switch end {
             case .whole: break
-            case .brokenOff: throw BrokenOff()
-            case .saying(let line): try await send(line)
+            case .aborted: throw StreamAbortedError()
+            case .errorLine(let line): try await send(line)
             }
         } onCancel: {
             cancel()

@@ -11,15 +11,15 @@ extension EtcdHTTPHandler: HTTPResponder {
         case nil: return .read { call in begin(call).map(\.answer) }
         case .now(.refused(let refusal))?: return .answer(refusal.reply.answer)
         case .now(.admitted(let namespace))?: return .read { call in answer(to: call, of: namespace) }
-        case .later(let wait)?, .whileThere(let wait)?, .unlessGone(let wait)?:
+        case .later(let wait)?, .longPoll(let wait)?, .cancelOnDisconnect(let wait)?:
             return .read { call in
-                .whileThere {
+                .longPoll {
                     switch await wait() {
                     case .refused(let refusal): return refusal.reply.answer
                     case .admitted(let namespace):
                         switch answer(to: call, of: namespace) {
                         case .now(let answer): return answer
-                        case .later(let wait), .whileThere(let wait), .unlessGone(let wait): return await wait()
+                        case .later(let wait), .longPoll(let wait), .cancelOnDisconnect(let wait): return await wait()
                         }
                     }
                 }
@@ -27,17 +27,17 @@ extension EtcdHTTPHandler: HTTPResponder {
         }
     }
 
-    private func answer(to call: HTTPCall, of namespace: Namespace) -> Answering<HTTPAnswer> {
+    private func answer(to call: HTTPCall, of namespace: Namespace) -> Deferred<HTTPResponse> {
         guard !namespace.isOfSameTenant(as: .default) else { return begin(call).map(\.answer) }
         // Never fall back to the default tenant's keys when a tenant's handler is unavailable.
-        guard let tenants = doors?.tenants else { return .now(GuardedPages.unauthorized.reply.answer) }
-        return .whileThere { await tenants.answer(to: call, of: namespace) }
+        guard let tenants = tenantHandlers?.tenants else { return .now(HTTPAuthorizer.unauthorized.reply.answer) }
+        return .longPoll { await tenants.answer(to: call, of: namespace) }
     }
 
     /// Returns the response that Go's HTTP server would send for a bad request, or an etcd error where the request
     /// would have reached etcd.
-    package func answer(to fault: RequestFault, of call: HTTPCall?) -> HTTPAnswer? {
-        let answer: EtcdAnswer
+    package func answer(to fault: RequestRejection, of call: HTTPCall?) -> HTTPResponse? {
+        let answer: EtcdResponse
         switch fault {
         case .hosts(0): answer = .refusal(400, "400 Bad Request: missing required Host header")
         case .hosts: answer = .refusal(400, "400 Bad Request: too many Host headers")
@@ -60,23 +60,23 @@ extension EtcdHTTPHandler: HTTPResponder {
 
     /// Whether only operators may make this request, judged by the decoded and normalized path that the handler uses.
     package static func needsOperator(_ call: HTTPCall) -> Bool {
-        guard let path = RequestTarget(call.target)?.cleanPath, case .operators = EtcdNeed(path: path) else {
+        guard let path = RequestTarget(call.target)?.cleanPath, case .operators = EtcdAccessLevel(path: path) else {
             return false
         }
         return true
     }
 
     /// An error in etcd's `{"message":…}` format, without CORS headers.
-    private static func rejection(_ error: APIError) -> EtcdAnswer {
+    private static func rejection(_ error: APIError) -> EtcdResponse {
         var json = GoJSON()
         json.raw("{\"message\":")
         json.string("\(error.message): \(error.detail)")
         json.raw("}")
-        return EtcdAnswer(status: error.status.code, contentType: .json, body: json.bytes, isEtcds: false)
+        return EtcdResponse(status: error.status.code, contentType: .json, body: json.bytes, hasCORSHeaders: false)
     }
 
-    private static func refusal(_ code: V2Error.Code, _ cause: String) -> EtcdAnswer {
+    private static func refusal(_ code: V2Error.Code, _ cause: String) -> EtcdResponse {
         let error = V2Error(code, cause: cause)
-        return EtcdAnswer(status: error.httpStatus, contentType: .json, body: error.json)
+        return EtcdResponse(status: error.httpStatus, contentType: .json, body: error.json)
     }
 }

@@ -17,7 +17,7 @@ package struct EtcdHTTPHandler: Sendable {
     let keyspace: Keyspace
     /// Shared by the handlers of all tenants.
     let metrics: EtcdMetrics
-    private let node: NodeFacts
+    private let node: V2NodeEndpoints
     /// The v3 methods, used by both the gRPC server and the JSON gateway.
     package let routes: GRPCRoutes
     /// The v3 services, or nil if v3 calls are proxied to an external cluster.
@@ -29,17 +29,17 @@ package struct EtcdHTTPHandler: Sendable {
     /// Returns the server's metrics in Prometheus text format, or nil if they are not available.
     private let metricsPage: @Sendable () -> [UInt8]?
     /// Serves the v2 keys outside `keyspace`. Nil if `keyspace` has all keys.
-    package let wide: WideKeyspace?
+    package let wide: FullKeyspace?
     /// Authorizes HTTP requests on the etcd port. Nil if authentication is disabled.
-    let pages: GuardedPages?
+    let pages: HTTPAuthorizer?
     /// Provides the handlers of other tenants. Nil if authentication is disabled.
-    let doors: TenantDoors?
+    let tenantHandlers: TenantHandlers?
 
     /// - Parameters:
     ///   - keyspace: The keys to serve.
     ///   - v3: The v3 services. If nil, the handler creates its own.
     ///   - proxy: Methods that forward v3 calls to an external cluster, used instead of `v3`.
-    ///   - othersKeys: The range in which that cluster stores other tenants' keys.
+    ///   - otherTenantsKeys: The range in which that cluster stores other tenants' keys.
     ///   - wide: A view of all keys, if `keyspace` has only some of them.
     ///   - advertised: The client URLs to advertise. If empty, they are derived from the connection.
     ///   - etcdAddresses: The etcd port's addresses, for clients on other listeners. May be empty.
@@ -48,17 +48,17 @@ package struct EtcdHTTPHandler: Sendable {
     ///   - metricsPage: Returns the server's metrics in Prometheus text format, or nil.
     ///   - gate: Authenticates callers on the etcd port. If nil, every caller has full access.
     package init(
-        keyspace: Keyspace, v3: EtcdV3? = nil, proxy: GRPCRoutes? = nil, othersKeys: KeyRange? = nil,
-        wide: WideKeyspace? = nil, advertised: [String] = [],
+        keyspace: Keyspace, v3: EtcdV3? = nil, proxy: GRPCRoutes? = nil, otherTenantsKeys: KeyRange? = nil,
+        wide: FullKeyspace? = nil, advertised: [String] = [],
         etcdAddresses: @escaping @Sendable () -> [EtcdAddress] = { [] }, initialLoad: InitialLoad = .complete,
         isServing: @escaping @Sendable () -> Bool = { true }, metricsPage: @escaping @Sendable () -> [UInt8]? = { nil },
-        gate: (any EtcdGate)? = nil
+        gate: (any EtcdAuthenticator)? = nil
     ) {
         self.keyspace = keyspace
         metrics = EtcdMetrics()
-        self.node = NodeFacts(
+        self.node = V2NodeEndpoints(
             keyspace: keyspace, urls: ClientURLs(advertised: advertised, listening: etcdAddresses))
-        let doors = TenantDoors()
+        let tenantHandlers = TenantHandlers()
         let open: GRPCRoutes
         if let proxy {
             self.v3 = nil
@@ -71,11 +71,11 @@ package struct EtcdHTTPHandler: Sendable {
         let context = self.v3?.context
         routes =
             gate.map { gate in
-                GuardedRoutes(gate: gate, context: context, doors: doors, othersKeys: proxy.flatMap { _ in othersKeys })
+                AuthorizedRoutes(gate: gate, context: context, tenantHandlers: tenantHandlers, otherTenantsKeys: proxy.flatMap { _ in otherTenantsKeys })
                     .guarding(open)
             } ?? open
-        pages = gate.map { GuardedPages(gate: $0) }
-        self.doors = gate == nil ? nil : doors
+        pages = gate.map { HTTPAuthorizer(gate: $0) }
+        self.tenantHandlers = gate == nil ? nil : tenantHandlers
         gateway = V3Gateway(routes)
         self.wide = wide
         self.isServing = isServing
@@ -89,13 +89,13 @@ package struct EtcdHTTPHandler: Sendable {
             registry: base.registry, writer: base.writer, durability: base.durability, namespace: tenant,
             numbers: base.numbers, shared: base.shared, clock: base.clock)
         metrics = other.metrics
-        node = NodeFacts(keyspace: keyspace, urls: other.node.urls)
+        node = V2NodeEndpoints(keyspace: keyspace, urls: other.node.urls)
         let own = EtcdV3(keyspace: keyspace, configuration: other.v3?.context.configuration ?? .init(), urls: node.urls)
         v3 = other.v3 == nil ? nil : own
-        routes = other.v3 == nil ? own.routes(refusedWith: .ofDefaultTenant) : own.routes
+        routes = other.v3 == nil ? own.routes(refusedWith: .defaultTenantOnly) : own.routes
         gateway = V3Gateway(routes)
         pages = nil
-        doors = nil
+        tenantHandlers = nil
         wide = nil
         isServing = other.isServing
         initialLoad = other.initialLoad
@@ -104,7 +104,7 @@ package struct EtcdHTTPHandler: Sendable {
 
     /// Creates a handler with the same configuration for another tenant's keys. If v3 is proxied, the tenant's v3 calls
     /// are rejected, because the external cluster has no tenants.
-    func door(of tenant: Namespace) -> EtcdHTTPHandler { EtcdHTTPHandler(of: tenant, beside: self) }
+    func api(of tenant: Namespace) -> EtcdHTTPHandler { EtcdHTTPHandler(of: tenant, beside: self) }
 
     /// A snapshot of the handler's counters.
     package var counters: EtcdCounters {
@@ -118,7 +118,7 @@ package struct EtcdHTTPHandler: Sendable {
     /// The counters that are specific to this handler's tenant.
     var ownCounters: EtcdCounters {
         var counters = EtcdCounters()
-        let memory = keyspace.remembering { $0.counts }
+        let memory = keyspace.withDirectoryTree { $0.counts }
         let creations = keyspace.creationCounts
         counters.rememberedDirectories = memory.directories
         counters.rememberedCreations = creations.notes
@@ -135,25 +135,25 @@ package struct EtcdHTTPHandler: Sendable {
     package func reply(to call: HTTPCall) async -> EtcdReply {
         switch begin(call) {
         case .now(let reply): reply
-        case .later(let wait), .whileThere(let wait), .unlessGone(let wait): await wait()
+        case .later(let wait), .longPoll(let wait), .cancelOnDisconnect(let wait): await wait()
         }
     }
 
     /// Handles one request, synchronously if it does not have to wait.
-    func begin(_ call: HTTPCall) -> Answering<EtcdReply> {
+    func begin(_ call: HTTPCall) -> Deferred<EtcdReply> {
         let method = call.method.text
         return answer(to: call).map { counted($0, method) }
     }
 
-    private func counted(_ answer: EtcdAnswer, _ method: String) -> EtcdReply {
+    private func counted(_ answer: EtcdResponse, _ method: String) -> EtcdReply {
         metrics.count(method: method, status: answer.status)
         return answer.reply
     }
 
-    private func answer(to call: HTTPCall) -> EtcdAnswering {
+    private func answer(to call: HTTPCall) -> PendingEtcdResponse {
         let method = call.method.text
         let arrival = call.origin.arrival.map { EtcdAddress(host: $0.host, port: $0.port, isTLS: call.origin.isTLS) }
-        if method == "OPTIONS" { return .now(EtcdAnswer(status: 200)) }
+        if method == "OPTIONS" { return .now(EtcdResponse(status: 200)) }
         guard let target = RequestTarget(call.target) else { return .now(.badRequest) }
         let clean = target.cleanPath
         if clean != target.path {
@@ -165,10 +165,10 @@ package struct EtcdHTTPHandler: Sendable {
             guard initialLoad.isComplete else { return .now(StartupGate.v2Response) }
             let key = Array(rest.last == UInt8(ascii: "/") ? rest.dropLast() : rest)
             let request = KeysRequest(
-                keyspace: keyspace, comparisons: v3?.context.comparisons ?? .lone, metrics: metrics, method: method,
+                keyspace: keyspace, comparisons: v3?.context.comparisons ?? .singleNode, metrics: metrics, method: method,
                 key: key, query: target.query,
                 contentType: call.headers[.contentType] ?? "", body: call.body)
-            guard let wide, wide.isBeside(key) else { return request.answer() }
+            guard let wide, wide.isOutsidePrefix(key) else { return request.answer() }
             return .later { await Self.answer(request, in: wide) }
         }
         let path = String(decoding: clean, as: UTF8.self)
@@ -178,11 +178,11 @@ package struct EtcdHTTPHandler: Sendable {
             return gateway.answer(path, method: method, body: call.body, metadata: metadata, arrival: arrival)
         }
         // Rendering the metrics is slow and would block the event loop.
-        if path == "/metrics" { return .later { metricsAnswer(method) } }
-        return .now(ownAnswer(path, method: method, arrival: arrival))
+        if path == "/metrics" { return .later { metricsResponse(method) } }
+        return .now(nodeResponse(path, method: method, arrival: arrival))
     }
 
-    private static func answer(_ request: KeysRequest, in wide: WideKeyspace) async -> EtcdAnswer {
+    private static func answer(_ request: KeysRequest, in wide: FullKeyspace) async -> EtcdResponse {
         var request = request
         do throws(V2Error) {
             request.keyspace = try await wide.keyspace()
@@ -191,28 +191,28 @@ package struct EtcdHTTPHandler: Sendable {
         }
         switch request.answer() {
         case .now(let answer): return answer
-        case .later(let wait), .whileThere(let wait), .unlessGone(let wait): return await wait()
+        case .later(let wait), .longPoll(let wait), .cancelOnDisconnect(let wait): return await wait()
         }
     }
 
     /// Serves the same metrics as the HTTP port, because etcd monitoring scrapes them from the etcd port.
-    private func metricsAnswer(_ method: String) -> EtcdAnswer {
+    private func metricsResponse(_ method: String) -> EtcdResponse {
         guard method == "GET" || method == "HEAD" else { return .methodNotAllowed("GET,HEAD") }
         guard let text = metricsPage() else { return .notFound }
-        return EtcdAnswer(status: 200, contentType: .metrics, body: text)
+        return EtcdResponse(status: 200, contentType: .metrics, body: text)
     }
 
     /// Serves the endpoints that describe the node.
-    private func ownAnswer(_ path: String, method: String, arrival: EtcdAddress?) -> EtcdAnswer {
+    private func nodeResponse(_ path: String, method: String, arrival: EtcdAddress?) -> EtcdResponse {
         switch path {
         case "/version":
             guard method == "GET" else { return .methodNotAllowed("GET") }
             let json = "{\"etcdserver\":\"\(Self.version)\",\"etcdcluster\":\"3.4.0\"}"
-            return EtcdAnswer(status: 200, contentType: .json, body: Array(json.utf8))
+            return EtcdResponse(status: 200, contentType: .json, body: Array(json.utf8))
         case "/health":
             guard method == "GET" else { return .methodNotAllowed("GET") }
             let healthy = isServing() && initialLoad.isComplete
-            return EtcdAnswer(
+            return EtcdResponse(
                 status: healthy ? 200 : 503, contentType: .text, body: Array("{\"health\":\"\(healthy)\"}".utf8))
         default:
             return node.answer(path, method: method, arrival: arrival, counts: metrics.snapshot) ?? .notFound
@@ -222,7 +222,7 @@ package struct EtcdHTTPHandler: Sendable {
     private static let keysPath = Array("/v2/keys".utf8)
 }
 
-typealias EtcdAnswering = Answering<EtcdAnswer>
+typealias PendingEtcdResponse = Deferred<EtcdResponse>
 
 /// A complete response, including all headers.
 package struct EtcdReply: Sendable {
@@ -230,7 +230,7 @@ package struct EtcdReply: Sendable {
         case bytes([UInt8])
         /// JSON lines, each sent as soon as it is available. The head is sent before the first line. Cancel it when the
         /// client disconnects.
-        case events(EtcdEvents)
+        case events(EtcdEventStream)
     }
 
     package let status: HTTPStatus
@@ -238,17 +238,17 @@ package struct EtcdReply: Sendable {
     package let body: Body
 
     /// The response in the form that a listener sends.
-    package var answer: HTTPAnswer {
+    package var answer: HTTPResponse {
         switch body {
-        case .bytes(let bytes): HTTPAnswer(status: status, headers: headers, body: .bytes(bytes))
+        case .bytes(let bytes): HTTPResponse(status: status, headers: headers, body: .bytes(bytes))
         case .events(let events):
-            HTTPAnswer(status: status, headers: headers, body: .stream { send in try await events.send(by: send) })
+            HTTPResponse(status: status, headers: headers, body: .stream { send in try await events.send(by: send) })
         }
     }
 }
 
 /// A response without the headers common to all routes, which `reply` adds.
-struct EtcdAnswer: Sendable {
+struct EtcdResponse: Sendable {
     enum ContentType: String, Sendable {
         case json = "application/json"
         case text = "text/plain; charset=utf-8"
@@ -260,16 +260,16 @@ struct EtcdAnswer: Sendable {
     var status: Int
     var contentType: ContentType?
     /// Headers other than `Content-Type` and `Content-Length`.
-    var fields: [(FieldName, String)] = []
+    var fields: [(HeaderName, String)] = []
     var body: [UInt8] = []
     /// The streamed body, used instead of `body` if set.
-    var events: EtcdEvents?
+    var events: EtcdEventStream?
     /// Whether to add etcd's CORS headers. False for responses that Go's HTTP server sends before etcd sees the
     /// request.
-    var isEtcds = true
+    var hasCORSHeaders = true
 
     var reply: EtcdReply {
-        var headers = isEtcds ? Self.allowingAll : [:]
+        var headers = hasCORSHeaders ? Self.allowingAll : [:]
         if let contentType { headers.append(.contentType, contentType.rawValue) }
         for (name, value) in fields { headers.append(name, value) }
         return EtcdReply(status: HTTPStatus(status), headers: headers, body: events.map { .events($0) } ?? .bytes(body))
@@ -286,29 +286,29 @@ struct EtcdAnswer: Sendable {
     static let badRequest = refusal(400, "400 Bad Request")
 
     /// Returns the response of Go's HTTP server to a malformed request.
-    static func refusal(_ status: Int, _ text: String) -> EtcdAnswer {
-        EtcdAnswer(status: status, contentType: .text, body: Array(text.utf8), isEtcds: false)
+    static func refusal(_ status: Int, _ text: String) -> EtcdResponse {
+        EtcdResponse(status: status, contentType: .text, body: Array(text.utf8), hasCORSHeaders: false)
     }
 
     /// - Parameter allowed: The value of the `Allow` header.
-    static func methodNotAllowed(_ allowed: String) -> EtcdAnswer {
+    static func methodNotAllowed(_ allowed: String) -> EtcdResponse {
         var answer = plain(405, "Method Not Allowed")
         answer.fields.append((.allow, allowed))
         return answer
     }
 
     /// Returns a response in the format of Go's `http.Error`.
-    static func plain(_ status: Int, _ text: String) -> EtcdAnswer {
-        EtcdAnswer(
+    static func plain(_ status: Int, _ text: String) -> EtcdResponse {
+        EtcdResponse(
             status: status, contentType: .text, fields: [(.xContentTypeOptions, "nosniff")],
             body: Array("\(text)\n".utf8))
     }
 
     /// Returns the redirect that Go's mux sends for a path that is not clean. Only `GET` gets a body.
-    static func redirect(to path: String, query: ArraySlice<UInt8>, method: String) -> EtcdAnswer {
+    static func redirect(to path: String, query: ArraySlice<UInt8>, method: String) -> EtcdResponse {
         var location = path
         if !query.isEmpty { location += "?" + String(decoding: query, as: UTF8.self) }
-        var answer = EtcdAnswer(status: 301, fields: [(.location, location)])
+        var answer = EtcdResponse(status: 301, fields: [(.location, location)])
         if method == "GET" || method == "HEAD" { answer.contentType = .html }
         if method == "GET" {
             answer.body = Array("<a href=\"\(htmlEscaped(location))\">Moved Permanently</a>.\n\n".utf8)
@@ -330,8 +330,8 @@ struct EtcdAnswer: Sendable {
     }
 }
 
-extension FieldName {
-    fileprivate static let accessControlAllowHeaders = FieldName("Access-Control-Allow-Headers")
-    fileprivate static let accessControlAllowMethods = FieldName("Access-Control-Allow-Methods")
-    fileprivate static let accessControlAllowOrigin = FieldName("Access-Control-Allow-Origin")
+extension HeaderName {
+    fileprivate static let accessControlAllowHeaders = HeaderName("Access-Control-Allow-Headers")
+    fileprivate static let accessControlAllowMethods = HeaderName("Access-Control-Allow-Methods")
+    fileprivate static let accessControlAllowOrigin = HeaderName("Access-Control-Allow-Origin")
 }

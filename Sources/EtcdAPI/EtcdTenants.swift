@@ -24,19 +24,19 @@ package final class EtcdTenants: Sendable {
         init(_ handler: EtcdHTTPHandler) { self.handler = handler }
     }
 
-    private struct Place {
+    private struct Slot {
         let handler: EtcdHTTPHandler
         weak var use: Use?
         var lastUse: Int64
     }
 
     private struct State {
-        var places: [Namespace: Place] = [:]
+        var places: [Namespace: Slot] = [:]
         var counts = Counts()
         /// The accumulated counters of evicted handlers.
         var past = EtcdCounters()
         /// The time of the next scan for tenants with expiring directories, in monotonic milliseconds.
-        var nextLook = Int64.min
+        var nextScan = Int64.min
     }
 
     /// The default tenant's handler.
@@ -46,13 +46,13 @@ package final class EtcdTenants: Sendable {
     private let state = Mutex(State())
 
     /// The interval between scans. Another node may create a directory with a TTL and stop before it expires.
-    private static let lookMilliseconds: Int64 = 10_000
+    private static let scanIntervalMilliseconds: Int64 = 10_000
 
     /// - Parameter bound: The maximum number of handlers for non-default tenants.
     package init(_ own: EtcdHTTPHandler, bound: Int = 256) {
         self.own = own
         self.bound = bound
-        own.doors?.tenants = self
+        own.tenantHandlers?.tenants = self
     }
 
     private var registry: Registry { own.keyspace.registry }
@@ -76,18 +76,18 @@ package final class EtcdTenants: Sendable {
     // MARK: Requests
 
     /// Handles a request with the tenant's handler.
-    package func answer(to call: HTTPCall, of namespace: Namespace) async -> HTTPAnswer {
+    package func answer(to call: HTTPCall, of namespace: Namespace) async -> HTTPResponse {
         guard !namespace.isOfSameTenant(as: .default) else { return await own.reply(to: call).answer }
         let use: Use
         do throws(V2Error) {
             use = try enter(namespace.with(.registrations))
         } catch {
-            return EtcdAnswer(status: error.httpStatus, contentType: .json, body: error.json).reply.answer
+            return EtcdResponse(status: error.httpStatus, contentType: .json, body: error.json).reply.answer
         }
         defer { withExtendedLifetime(use) {} }
         let answer = await use.handler.reply(to: call).answer
         guard case .stream(let body) = answer.body else { return answer }
-        return HTTPAnswer(
+        return HTTPResponse(
             status: answer.status, headers: answer.headers,
             body: .stream { send in
                 try await body(send)
@@ -129,13 +129,13 @@ package final class EtcdTenants: Sendable {
             return place.handler
         }
         guard state.places.count < bound || makeRoom(&state) else { return nil }
-        let handler = own.door(of: tenant)
-        state.places[tenant] = Place(handler: handler, lastUse: now)
+        let handler = own.api(of: tenant)
+        state.places[tenant] = Slot(handler: handler, lastUse: now)
         return handler
     }
 
     private func makeRoom(_ state: inout State) -> Bool {
-        let idle = state.places.filter { $0.value.use == nil && !$0.value.handler.keyspace.endsDirectories }
+        let idle = state.places.filter { $0.value.use == nil && !$0.value.handler.keyspace.hasDirectoriesToExpire }
         guard let (tenant, place) = idle.min(by: { $0.value.lastUse < $1.value.lastUse }) else { return false }
         registry.removeObservers(of: tenant)
         state.places[tenant] = nil
@@ -152,8 +152,8 @@ package final class EtcdTenants: Sendable {
     /// Returns all open key spaces. Periodically, it first opens those that have expiring directories.
     private func keyspaces(now: Int64) -> [Keyspace] {
         state.withLock { state in
-            if now >= state.nextLook {
-                state.nextLook = now &+ Self.lookMilliseconds
+            if now >= state.nextScan {
+                state.nextScan = now &+ Self.scanIntervalMilliseconds
                 openForDirectories(&state, now: now)
             }
             return [own.keyspace] + state.places.values.map(\.handler.keyspace)

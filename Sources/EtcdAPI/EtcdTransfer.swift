@@ -13,7 +13,7 @@ extension Keyspace {
     }
 }
 
-extension WideKeyspace {
+extension FullKeyspace {
     /// The copy of the etcd cluster's keys that start with a slash, and the writer for them.
     package func store() async throws(APIError) -> (registry: Registry, writer: any RegistryWriter) {
         do throws(V2Error) {

@@ -3,7 +3,7 @@ import Synchronization
 
 /// Holds the recent v2 events and the watches that wait for new ones.
 ///
-/// It observes the store and converts each batch to events in revision order. A `WriteNote` supplies the v2 action
+/// It observes the store and converts each batch to events in revision order. A `V2WriteContext` supplies the v2 action
 /// name; puts through other APIs appear as `set`. As in etcd, a watch can start from any of the last 1,000 events and
 /// buffers up to 100 undelivered events. A watch is a table entry, not a task or thread. Each event looks up the
 /// watches on its own path and its ancestors.
@@ -29,11 +29,11 @@ final class EventHistory: RegistryObserver {
     struct Views: Sendable {
         let namespace: Namespace
         /// Returns an entry's expiry from its lease deadline. Must not call the store.
-        let life: @Sendable (Entry) -> KeyspaceLife?
+        let life: @Sendable (Entry) -> KeyspaceExpiry?
         /// Returns the expiry that a write grants, for when the store does not have the deadline yet.
-        let granted: @Sendable (WriteNote) -> KeyspaceLife?
+        let granted: @Sendable (V2WriteContext) -> KeyspaceExpiry?
         /// Returns the expiry of a directory from a deadline in Unix milliseconds.
-        let directoryLife: @Sendable (Int64) -> KeyspaceLife
+        let directoryLife: @Sendable (Int64) -> KeyspaceExpiry
         /// Returns the `createdIndex` of a key at a given `modifiedIndex`. Must not call the store.
         let createdIndex: @Sendable ([UInt8], Int64) -> Int64
     }
@@ -44,7 +44,7 @@ final class EventHistory: RegistryObserver {
         /// The first index that the history covers.
         var begin: Int64 = 0
         /// The notes of v2 writes in flight to an external cluster.
-        var expected = ExpectedNotes()
+        var expected = PendingV2Writes()
         /// A ring buffer whose oldest event is at `start`.
         var ring: [HistoryEvent?] = []
         var start = 0
@@ -73,7 +73,7 @@ final class EventHistory: RegistryObserver {
     deinit { budget.add(-chargedBytes.load(ordering: .relaxed)) }
 
     var counts: Counts { state.withLock { $0.counts } }
-    var watchesMax: Int { bounds.watches }
+    var maxWatches: Int { bounds.watches }
 
     func countRefusedWatch() { state.withLock { $0.counts.refused += 1 } }
 
@@ -170,7 +170,7 @@ final class EventHistory: RegistryObserver {
                 !event.isRefresh
             else { continue }
             if event.key == path || recursive && Self.isBelow(event.key, path)
-                || event.tookDirectory && Self.isBelow(path, event.key)
+                || event.removedDirectory && Self.isBelow(path, event.key)
             {
                 found.append(event)
             }
@@ -187,7 +187,7 @@ final class EventHistory: RegistryObserver {
     /// Registers the note of a v2 write before it is sent to an external cluster, because its events arrive through the
     /// watch and not within the writer's call. Unregister it with `forget`. Another client's concurrent write to the
     /// same key may be reported with this note's action.
-    func expect(_ note: WriteNote) -> UInt64 { state.withLock { $0.expected.add(note) } }
+    func expect(_ note: V2WriteContext) -> UInt64 { state.withLock { $0.expected.add(note) } }
 
     func forget(_ token: UInt64) { state.withLock { $0.expected.remove(token) } }
 
@@ -197,7 +197,7 @@ final class EventHistory: RegistryObserver {
         var revision = registry.counts().compactedRevision
         let begin = revision == 0 ? 0 : revision &+ 1
         var past = State(hasBegun: true, begin: begin)
-        while let batches = try? registry.changes(after: revision, limit: Self.changesAtOnce), let last = batches.last {
+        while let batches = try? registry.changes(after: revision, limit: Self.changesPerPage), let last = batches.last {
             for batch in batches { take(batch, nil, &past) }
             revision = last.revision
         }
@@ -214,12 +214,12 @@ final class EventHistory: RegistryObserver {
         budget.enforce()
     }
 
-    private static let changesAtOnce = 1024
+    private static let changesPerPage = 1024
 
     var readsContent: Bool { false }
 
     func registryDidChange(_ batch: ChangeBatch) {
-        let own = WriteNote.current
+        let own = V2WriteContext.current
         let ended = state.withLock { state -> [WatchQueue] in
             defer { charge(state.bytes) }
             state.revision = batch.revision
@@ -247,12 +247,12 @@ final class EventHistory: RegistryObserver {
         return ended
     }
 
-    private func take(_ batch: ChangeBatch, _ own: WriteNote?, _ state: inout State) {
+    private func take(_ batch: ChangeBatch, _ own: V2WriteContext?, _ state: inout State) {
         let index = batch.revision
         // Fast path: most batches are a single write through another API.
         if own == nil, batch.changes.count == 1, state.expected.isEmpty, batch.concerns(views.namespace) {
             let change = batch.changes[0]
-            guard !change.isReshown, Self.isPath(change.key) else { return }
+            guard !change.isIDReassignment, Self.isPath(change.key) else { return }
             let event = event(of: change, index)
             append(event, to: &state)
             return notify(event, &state)
@@ -263,7 +263,7 @@ final class EventHistory: RegistryObserver {
             let event = event(of: directory, note, index, in: batch)
             append(event, to: &state)
             if !event.isRefresh { notify(event, &state) }
-            if event.tookDirectory { notifyBelow(event, batch, note.remembered, &state) }
+            if event.removedDirectory { notifyBelow(event, batch, note.remembered, &state) }
             return
         }
         // If a batch is longer than the history and there are no watches, its first events could never be read, so skip
@@ -283,7 +283,7 @@ final class EventHistory: RegistryObserver {
     }
 
     private func isShown(_ change: Change) -> Bool {
-        change.namespace == views.namespace && !change.isReshown && Self.isPath(change.key)
+        change.namespace == views.namespace && !change.isIDReassignment && Self.isPath(change.key)
     }
 
     /// Skips `changes` without creating events, and clears the history because it now has a gap.
@@ -297,7 +297,7 @@ final class EventHistory: RegistryObserver {
     }
 
     private func event(
-        of directory: KeyspaceNode, _ note: WriteNote, _ index: Int64, in batch: ChangeBatch
+        of directory: KeyspaceNode, _ note: V2WriteContext, _ index: Int64, in batch: ChangeBatch
     ) -> HistoryEvent {
         var node = directory
         node.modifiedIndex = index
@@ -309,7 +309,7 @@ final class EventHistory: RegistryObserver {
             isRefresh: note.isRefresh)
     }
 
-    private func event(of change: Change, _ note: WriteNote, _ index: Int64) -> HistoryEvent {
+    private func event(of change: Change, _ note: V2WriteContext, _ index: Int64) -> HistoryEvent {
         let previous = change.previous.map { entry -> HistoryEvent.Side in
             if let node = note.previous, note.existing === entry { return .node(node) }
             // If the entry's lease was replaced, this reports the new expiry.
@@ -319,7 +319,7 @@ final class EventHistory: RegistryObserver {
         return HistoryEvent(
             action: note.action, key: change.key, index: index,
             node: .entry(
-                current, views.life(current) ?? views.granted(note), createdIndex: note.keptCreation ?? index),
+                current, views.life(current) ?? views.granted(note), createdIndex: note.preservedCreatedIndex ?? index),
             previous: note.action == .create ? nil : previous, isRefresh: note.isRefresh)
     }
 
@@ -419,7 +419,7 @@ final class EventHistory: RegistryObserver {
 
     /// Notifies the watches on paths that were removed along with a directory.
     private func notifyBelow(
-        _ event: HistoryEvent, _ batch: ChangeBatch, _ remembered: RememberedDirectory?, _ state: inout State
+        _ event: HistoryEvent, _ batch: ChangeBatch, _ remembered: DirectoryTreeNode?, _ state: inout State
     ) {
         let paths = state.watches.keys.filter { Self.isBelow($0, event.key) }
         guard !paths.isEmpty else { return }

@@ -6,7 +6,7 @@ final class HistoryEvent: Sendable {
     /// The current or previous node of an event: either a ready-made node, or an entry that is rendered lazily.
     enum Side: Sendable {
         case node(KeyspaceNode)
-        case entry(Entry, KeyspaceLife?, createdIndex: Int64)
+        case entry(Entry, KeyspaceExpiry?, createdIndex: Int64)
     }
 
     let action: KeyspaceEvent.Action
@@ -14,7 +14,7 @@ final class HistoryEvent: Sendable {
     let index: Int64
     let isRefresh: Bool
     /// Whether the event removed a directory and its contents.
-    let tookDirectory: Bool
+    let removedDirectory: Bool
     /// The approximate memory that the event retains.
     let bytes: Int
     private let node: Side
@@ -32,9 +32,9 @@ final class HistoryEvent: Sendable {
         self.isRefresh = isRefresh
         bytes = 256 + Self.bytes(of: node) + Self.bytes(of: previous)
         if case .node(let node) = node, case .removed(wasDirectory: true) = node.kind {
-            tookDirectory = true
+            removedDirectory = true
         } else {
-            tookDirectory = false
+            removedDirectory = false
         }
     }
 

@@ -5,8 +5,8 @@ package import RegistryStore
 /// Each has a marker entry (`DirectoryMarker`) in a separate namespace. Creating, updating or deleting a directory is
 /// therefore an ordinary store batch: it has a revision, is atomic with the keys it removes, and is replicated and
 /// persisted. Other APIs never see that namespace, because a marker among the keys would look like a service without a
-/// host. Reads use `DirectoryMemory`, which also holds implicit directories. It learns about markers from the store's
-/// changes (`DirectoryNews`), whichever node wrote them.
+/// host. Reads use `DirectoryTree`, which also holds implicit directories. It learns about markers from the store's
+/// changes (`DirectoryChangeQueue`), whichever node wrote them.
 ///
 /// A marker has no lease, because the store would then expire the marker alone. Its value holds the expiry time, and
 /// `expireDirectories` removes the directory and its contents in one revision. With an external cluster every node
@@ -17,14 +17,14 @@ extension Keyspace {
     /// Returns where an external etcd cluster stores directory markers, for the store's configuration.
     ///
     /// - Parameter prefix: The prefix of all mirrored keys, including the trailing slash.
-    package static func places(below prefix: [UInt8]) -> [MirrorPlace] { DirectoryMarker.places(below: prefix) }
+    package static func places(below prefix: [UInt8]) -> [MirrorKeyMapping] { DirectoryMarker.places(below: prefix) }
 
     private func marker(_ path: [UInt8]) -> Entry? {
         registry.entry(namespace: markers, key: DirectoryMarker.key(of: path))
     }
 
     /// Returns the intent that records the `DirectoryOperation` for other nodes. Empty without an external cluster.
-    private func told(_ note: WriteNote) -> [Intent] {
+    private func operationIntents(_ note: V2WriteContext) -> [Intent] {
         guard writer != nil, let operation = DirectoryOperation(note) else { return [] }
         return [
             .put(
@@ -34,10 +34,10 @@ extension Keyspace {
     }
 
     /// Plans creating a directory, replacing the key in `note.existing` if there is one, or updating a directory's TTL.
-    func putDirectory(_ path: [UInt8], _ write: KeyspaceWrite, _ note: WriteNote) throws(V2Error) -> KeyspaceStep {
+    func putDirectory(_ path: [UInt8], _ write: KeyspaceWrite, _ note: V2WriteContext) throws(V2Error) -> PlannedKeyspaceWrite {
         try checkDirectories(above: path)
-        guard remembering({ $0.hasRoom(for: path[...], hasKeys: { hasKeys(below: $0) }) }) else {
-            let bound = remembering { $0.bound }
+        guard withDirectoryTree({ $0.hasRoom(for: path[...], hasKeys: { hasKeys(below: $0) }) }) else {
+            let bound = withDirectoryTree { $0.bound }
             throw V2Error(.storeFull, cause: "directories: at most \(bound)", index: index)
         }
         try checkCapacity(forDirectory: path)
@@ -59,7 +59,7 @@ extension Keyspace {
                 namespace: markers, key: DirectoryMarker.key(of: path),
                 value: .bytes(DirectoryMarker(end: end).value), lease: .permanent,
                 preconditions: [marker(path).map { .modRevision($0.modRevision) } ?? .absent]))
-        return KeyspaceStep(intents: intents + told(note), note: note) { [self, note] receipt throws(V2Error) in
+        return PlannedKeyspaceWrite(intents: intents + operationIntents(note), note: note) { [self, note] receipt throws(V2Error) in
             if note.existing != nil { dropCreation(of: path) }
             let index = index(of: receipt.revision)
             var node = note.directory ?? directoryNode(path)
@@ -84,9 +84,9 @@ extension Keyspace {
     /// Plans deleting a directory and its contents in one revision.
     ///
     /// - Parameter isEmpty: The directory was seen to be empty, so no keys below it may be deleted.
-    func deleteDirectory(_ path: [UInt8], _ action: KeyspaceEvent.Action, isEmpty: Bool = false) -> KeyspaceStep {
+    func deleteDirectory(_ path: [UInt8], _ action: KeyspaceEvent.Action, isEmpty: Bool = false) -> PlannedKeyspaceWrite {
         let before = directoryNode(path)
-        let remembered = remembering { $0.directory(at: path[...]) }
+        let remembered = withDirectoryTree { $0.directory(at: path[...]) }
         // Another node may have extended the directory and written below it, so an expiry spares unseen keys.
         let isExpiry = action == .expire
         var intents: [Intent] = []
@@ -99,12 +99,12 @@ extension Keyspace {
                 intents.append(.delete(namespace: namespace, key: path))
             }
         }
-        let note = WriteNote(
+        let note = V2WriteContext(
             action: action, key: path, previous: before, directory: before.removed, remembered: remembered)
-        intents += markerIntents(path, isConditional: isExpiry) + told(note)
-        return KeyspaceStep(intents: intents, note: note) { [self] receipt throws(V2Error) in
+        intents += markerIntents(path, isConditional: isExpiry) + operationIntents(note)
+        return PlannedKeyspaceWrite(intents: intents, note: note) { [self] receipt throws(V2Error) in
             // With an external cluster, the `DirectoryOperation` reports the removal in revision order.
-            if writer == nil { remembering { $0.forget(path[...]) } }
+            if writer == nil { withDirectoryTree { $0.forget(path[...]) } }
             return removal(of: before, action, revision: receipt.revision)
         }
     }
@@ -135,12 +135,12 @@ extension Keyspace {
 
     // MARK: Expiry
 
-    func life(until unix: Int64) -> KeyspaceLife {
-        KeyspaceLife(endsAt: unix, millisecondsLeft: unix &- clock.unixMilliseconds())
+    func life(until unix: Int64) -> KeyspaceExpiry {
+        KeyspaceExpiry(endsAt: unix, millisecondsLeft: unix &- clock.unixMilliseconds())
     }
 
     /// The maximum number of directories that one call to `expireDirectories` removes.
-    private static let endsPerCall = 256
+    private static let maxExpiriesPerCall = 256
 
     /// Removes expired directories and their contents. Call it several times a second. With an external cluster, use
     /// `expireDirectories(through:)` instead.
@@ -151,10 +151,10 @@ extension Keyspace {
     package func expireDirectories(at now: Int64? = nil) -> Bool {
         guard writer == nil else { return true }
         let now = now ?? clock.monotonicMilliseconds()
-        for _ in 0..<Self.endsPerCall {
-            guard let path = firstEnded(now: now) else { return true }
+        for _ in 0..<Self.maxExpiriesPerCall {
+            guard let path = firstExpired(now: now) else { return true }
             // If the delete fails, a later call retries it.
-            guard (try? turn({ () throws(V2Error) in try end(path, now: now) })) != nil else { return true }
+            guard (try? planAndApply({ () throws(V2Error) in try end(path, now: now) })) != nil else { return true }
         }
         return false
     }
@@ -163,15 +163,15 @@ extension Keyspace {
     /// store, which is authoritative for expiry.
     package func extendDirectories(afterPause milliseconds: Int64) {
         guard writer == nil else { return }
-        remembering { $0.extend(afterPause: milliseconds, now: clock.now) }
+        withDirectoryTree { $0.extend(afterPause: milliseconds, now: clock.now) }
     }
 
     /// Removes expired directories from an external cluster. Call from a single task. Returns false if a removal
     /// failed, in which case the caller should back off.
     package func expireDirectories(through writer: any RegistryWriter) async -> Bool {
-        for _ in 0..<remembering({ $0.bound }) {
+        for _ in 0..<withDirectoryTree({ $0.bound }) {
             let now = clock.monotonicMilliseconds()
-            guard let path = firstEnded(now: now) else { return true }
+            guard let path = firstExpired(now: now) else { return true }
             do throws(V2Error) {
                 _ = try await plannedWrite(through: writer) { () throws(V2Error) in try end(path, now: now) }
             } catch {
@@ -182,20 +182,20 @@ extension Keyspace {
     }
 
     /// Whether this key space has a directory to expire.
-    var endsDirectories: Bool { remembering { $0.hasEnds } }
+    var hasDirectoriesToExpire: Bool { withDirectoryTree { $0.hasExpiringDirectories } }
 
-    private func firstEnded(now: Int64) -> [UInt8]? { remembering { $0.firstEnded(now: now) } }
+    private func firstExpired(now: Int64) -> [UInt8]? { withDirectoryTree { $0.firstExpired(now: now) } }
 
-    private func end(_ path: [UInt8], now: Int64) throws(V2Error) -> KeyspaceStep {
+    private func end(_ path: [UInt8], now: Int64) throws(V2Error) -> PlannedKeyspaceWrite {
         // The directory may have been refreshed or deleted in the meantime.
-        guard firstEnded(now: now) == path else { throw V2Error(.keyNotFound, cause: path) }
+        guard firstExpired(now: now) == path else { throw V2Error(.keyNotFound, cause: path) }
         return deleteDirectory(path, .expire)
     }
 
     // MARK: Applying marker changes
 
     /// Applies the queued directory changes to `memory`.
-    func learn(_ news: DirectoryNews.Waiting, _ memory: inout DirectoryMemory) {
+    func learn(_ news: DirectoryChangeQueue.Waiting, _ memory: inout DirectoryTree) {
         if news.mustReload {
             memory.reset()
             learn(DirectoryMarker.all(in: registry, of: markers), &memory)
@@ -203,16 +203,16 @@ extension Keyspace {
         for item in news.items { learn(item, &memory) }
     }
 
-    private func learn(_ markers: [Entry], _ memory: inout DirectoryMemory) {
+    private func learn(_ markers: [Entry], _ memory: inout DirectoryTree) {
         for marker in markers {
             guard let path = DirectoryMarker.path(of: marker.key) else { continue }
             learn(self.news.put(path, marker), &memory)
         }
     }
 
-    private func isLeftToOthers(_ path: [UInt8]) -> Bool { leftToOthers.map { path.starts(with: $0) } ?? false }
+    private func isExpiredExternally(_ path: [UInt8]) -> Bool { externallyExpiredPrefix.map { path.starts(with: $0) } ?? false }
 
-    private func learn(_ item: DirectoryNews.Item, _ memory: inout DirectoryMemory) {
+    private func learn(_ item: DirectoryChangeQueue.Item, _ memory: inout DirectoryTree) {
         switch item {
         case .put(let path, let marked, let end):
             memory.remember(
@@ -220,7 +220,7 @@ extension Keyspace {
                 createdIndex: { path in
                     min(marked, firstEntry(below: Array(path)).map { index(of: $0.createRevision) } ?? marked)
                 })
-            memory.hold(path, until: end, isEndedHere: !isLeftToOthers(path))
+            memory.hold(path, until: end, expiresLocally: !isExpiredExternally(path))
         case .released(let path): memory.release(path)
         case .taken(let path):
             memory.forget(path[...])

@@ -8,11 +8,11 @@ extension Keyspace {
     private static let longBytes = 1 << 20
 
     /// Whether the keys below a path are so many or so large that listing them takes long.
-    func holdsMany(below path: [UInt8]) -> Bool {
+    func hasManyKeys(below path: [UInt8]) -> Bool {
         let bounds = Self.bounds(below: path)
         let found = registry.range(
-            namespace: namespace, lower: bounds.lower, upper: bounds.upper, limit: LongAnswers.keys)
-        return found.totalCount > LongAnswers.keys
+            namespace: namespace, lower: bounds.lower, upper: bounds.upper, limit: LargeResponseBuilder.keys)
+        return found.totalCount > LargeResponseBuilder.keys
             || found.entries.reduce(0) { $0 + ($1.storedValue?.count ?? 0) } > Self.longBytes
     }
 
@@ -35,7 +35,7 @@ extension Keyspace {
 
     private func list(_ empty: Children, recursive: Bool) -> [KeyspaceNode] {
         let path = empty.directory
-        let remembered = remembering { $0.directory(at: path[...]) }
+        let remembered = withDirectoryTree { $0.directory(at: path[...]) }
         let bounds = Self.bounds(below: path)
         var children = empty
         if recursive {
@@ -54,7 +54,7 @@ extension Keyspace {
     }
 
     /// Adds a directory's children, with their descendants, from the subtree's entries in key order.
-    private func collect(_ entries: ArraySlice<Entry>, into children: inout Children, remembered: RememberedDirectory?)
+    private func collect(_ entries: ArraySlice<Entry>, into children: inout Children, remembered: DirectoryTreeNode?)
     {
         var position = entries.startIndex
         while position < entries.endIndex, !children.isOverLimit {
@@ -84,7 +84,7 @@ extension Keyspace {
     ///
     /// - Returns: The first key of the next page, or an empty key after the last page.
     private func collectPage(
-        _ entries: [Entry], into children: inout Children, remembered: RememberedDirectory?
+        _ entries: [Entry], into children: inout Children, remembered: DirectoryTreeNode?
     ) -> [UInt8] {
         var skipped: [UInt8] = []
         for entry in entries where skipped.isEmpty || !entry.key.starts(with: skipped) {
@@ -105,7 +105,7 @@ extension Keyspace {
     }
 
     /// Adds the recorded empty directories, unless another API has put a key at the same path.
-    private func addEmpties(of remembered: RememberedDirectory?, into children: inout Children, recursive: Bool) {
+    private func addEmpties(of remembered: DirectoryTreeNode?, into children: inout Children, recursive: Bool) {
         for (name, directory) in remembered?.children ?? [:] where !children.contains(name) {
             let path = children.directory + [UInt8(ascii: "/")] + name
             guard registry.entry(namespace: namespace, key: path) == nil else { continue }
@@ -169,7 +169,7 @@ private struct Children {
     }
 
     mutating func add(
-        directory name: [UInt8], nodes children: [KeyspaceNode]?, _ createdIndex: Int64, _ life: KeyspaceLife?
+        directory name: [UInt8], nodes children: [KeyspaceNode]?, _ createdIndex: Int64, _ life: KeyspaceExpiry?
     ) {
         guard accepts(name[...]), directories.insert(name).inserted else { return }
         append(

@@ -9,7 +9,7 @@ extension Keyspace {
     ///   The error contains a greater index, from which the client can resume after reading again.
     func watch(
         _ path: [UInt8], recursive: Bool, stream: Bool, since: UInt64
-    ) throws(V2Error) -> (events: EtcdEvents, index: Int64) {
+    ) throws(V2Error) -> (events: EtcdEventStream, index: Int64) {
         let first = Int64(clamping: since)
         guard since == 0 || registry.canFollow(fromRevision: first) else {
             let index = registry.revision(above: first, for: namespace)
@@ -18,14 +18,14 @@ extension Keyspace {
         // The history sees only its own tenant's changes, so its index can lag. It has seen every change up to this
         // index.
         let before = self.index
-        guard let slot = shared.v2Watches.slot(for: namespace, limit: history.watchesMax) else {
+        guard let slot = shared.v2Watches.slot(for: namespace, limit: history.maxWatches) else {
             history.countRefusedWatch()
-            let cause = "watchers: this namespace has used its share of the node's \(history.watchesMax)"
+            let cause = "watchers: this namespace has used its share of the node's \(history.maxWatches)"
             throw V2Error(.overloaded, cause: cause, index: before)
         }
         let (queue, index) = try history.watch(
             path, recursive: recursive, stream: stream, since: since == 0 ? nil : since)
-        return (EtcdEvents(keyspace: self, queue: queue, slot: slot), max(index, before))
+        return (EtcdEventStream(keyspace: self, queue: queue, slot: slot), max(index, before))
     }
 }
 

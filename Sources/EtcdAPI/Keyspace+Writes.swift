@@ -52,21 +52,21 @@ enum KeyspaceOperation {
 
 /// A write planned against the current tree: the intents to apply, and a closure that builds the event from the store's
 /// receipt.
-struct KeyspaceStep {
+struct PlannedKeyspaceWrite {
     let intents: [Intent]
-    let note: WriteNote
+    let note: V2WriteContext
     let finish: (Receipt) throws(V2Error) -> KeyspaceEvent
 }
 
 extension Keyspace {
     /// The maximum number of attempts when another API changes the key between planning and applying.
-    private static let attemptsMax = 64
+    private static let maxAttempts = 64
     /// The maximum number of attempts with an external cluster, whose writer also retries.
-    private static let attemptsMaxThere = 8
+    private static let maxRemoteAttempts = 8
 
     /// Writes to the registry synchronously.
     func write(_ operation: KeyspaceOperation) throws(V2Error) -> KeyspaceEvent {
-        try turn { () throws(V2Error) in try plan(operation) }
+        try planAndApply { () throws(V2Error) in try plan(operation) }
     }
 
     /// Writes to the external store that the registry mirrors. If another client writes between planning and applying,
@@ -91,10 +91,10 @@ extension Keyspace {
 
     /// Plans and sends a write, and retries if it conflicts with a concurrent write.
     func plannedWrite(
-        through writer: any RegistryWriter, _ plan: () throws(V2Error) -> KeyspaceStep
+        through writer: any RegistryWriter, _ plan: () throws(V2Error) -> PlannedKeyspaceWrite
     ) async throws(V2Error) -> KeyspaceEvent {
-        for _ in 0..<Self.attemptsMaxThere {
-            let step = try taking(plan)
+        for _ in 0..<Self.maxRemoteAttempts {
+            let step = try withWriterLock(plan)
             let token = history.expect(step.note)
             defer { history.forget(token) }
             let receipt: Receipt
@@ -102,16 +102,16 @@ extension Keyspace {
                 receipt = try await writer.apply(step.intents)
             } catch {
                 let error = v2Error(error)
-                if Self.isChangedMeanwhile(error) { continue }
+                if Self.isWriteConflict(error) { continue }
                 throw error
             }
-            return try taking { () throws(V2Error) in try step.finish(receipt) }
+            return try withWriterLock { () throws(V2Error) in try step.finish(receipt) }
         }
         throw V2Error(.overloaded, cause: "the key is being modified concurrently; retry", index: index)
     }
 
     /// Plans an operation against the current tree. The caller must hold the `writers` lock.
-    private func plan(_ operation: KeyspaceOperation) throws(V2Error) -> KeyspaceStep {
+    private func plan(_ operation: KeyspaceOperation) throws(V2Error) -> PlannedKeyspaceWrite {
         switch operation {
         case .set(let path, let write): try set(path, write)
         case .create(let path, let write):
@@ -126,40 +126,40 @@ extension Keyspace {
         }
     }
 
-    private func set(_ path: [UInt8], _ write: KeyspaceWrite) throws(V2Error) -> KeyspaceStep {
+    private func set(_ path: [UInt8], _ write: KeyspaceWrite) throws(V2Error) -> PlannedKeyspaceWrite {
         try checkNotRoot(path)
         let existing = try file(at: path)
         if existing == nil && write.refresh { throw missing(path, index: index) }
-        var note = WriteNote(action: .set, key: path, isRefresh: write.refresh)
+        var note = V2WriteContext(action: .set, key: path, isRefresh: write.refresh)
         note.existing = existing
         note.previous = existing.map { node($0) }
         if write.directory { return try putDirectory(path, write, note) }
         return try put(path, write, note, preconditions: write.refresh ? [.exists] : [])
     }
 
-    private func create(_ path: [UInt8], _ write: KeyspaceWrite) throws(V2Error) -> KeyspaceStep {
+    private func create(_ path: [UInt8], _ write: KeyspaceWrite) throws(V2Error) -> PlannedKeyspaceWrite {
         try checkNotRoot(path)
         guard find(path) == nil else { throw V2Error(.keyExists, cause: path, index: index) }
         return try create(fresh: path, write)
     }
 
-    private func append(below path: [UInt8], _ write: KeyspaceWrite) throws(V2Error) -> KeyspaceStep {
+    private func append(below path: [UInt8], _ write: KeyspaceWrite) throws(V2Error) -> PlannedKeyspaceWrite {
         if case .file = find(path) { throw V2Error(.notADirectory, cause: path, index: index) }
         let digits = String(index &+ 1)
         let name = String(repeating: "0", count: max(0, 20 - digits.utf8.count)) + digits
         return try create(fresh: path + Array("/\(name)".utf8), write)
     }
 
-    private func create(fresh path: [UInt8], _ write: KeyspaceWrite) throws(V2Error) -> KeyspaceStep {
-        let note = WriteNote(action: .create, key: path)
+    private func create(fresh path: [UInt8], _ write: KeyspaceWrite) throws(V2Error) -> PlannedKeyspaceWrite {
+        let note = V2WriteContext(action: .create, key: path)
         if write.directory { return try putDirectory(path, write, note) }
         return try put(path, write, note, preconditions: [.absent])
     }
 
-    private func update(_ path: [UInt8], _ write: KeyspaceWrite) throws(V2Error) -> KeyspaceStep {
+    private func update(_ path: [UInt8], _ write: KeyspaceWrite) throws(V2Error) -> PlannedKeyspaceWrite {
         try checkNotRoot(path)
         guard let found = find(path) else { throw missing(path, index: index) }
-        var note = WriteNote(action: .update, key: path, isRefresh: write.refresh)
+        var note = V2WriteContext(action: .update, key: path, isRefresh: write.refresh)
         guard case .file(let entry) = found else {
             guard write.value.isEmpty else { throw V2Error(.notAFile, cause: path, index: index) }
             note.previous = directoryNode(path)
@@ -167,23 +167,23 @@ extension Keyspace {
         }
         note.existing = entry
         note.previous = node(entry)
-        note.keptCreation = note.previous?.createdIndex
+        note.preservedCreatedIndex = note.previous?.createdIndex
         return try put(path, write, note, preconditions: [.exists])
     }
 
     private func compareAndSwap(
         _ path: [UInt8], _ comparison: KeyspaceComparison, _ write: KeyspaceWrite
-    ) throws(V2Error) -> KeyspaceStep {
+    ) throws(V2Error) -> PlannedKeyspaceWrite {
         try checkNotRoot(path)
         let entry = try compared(path, comparison)
-        var note = WriteNote(action: .compareAndSwap, key: path, isRefresh: write.refresh)
+        var note = V2WriteContext(action: .compareAndSwap, key: path, isRefresh: write.refresh)
         note.existing = entry
         note.previous = node(entry)
-        note.keptCreation = note.previous?.createdIndex
+        note.preservedCreatedIndex = note.previous?.createdIndex
         return try put(path, write, note, preconditions: [.modRevision(entry.modRevision)])
     }
 
-    private func delete(_ path: [UInt8], directory: Bool, recursive: Bool) throws(V2Error) -> KeyspaceStep {
+    private func delete(_ path: [UInt8], directory: Bool, recursive: Bool) throws(V2Error) -> PlannedKeyspaceWrite {
         try checkNotRoot(path)
         switch find(path) {
         case nil: throw missing(path, index: index)
@@ -199,14 +199,14 @@ extension Keyspace {
 
     /// Plans and applies a write under the `writers` lock, and retries if it conflicts with a write through another
     /// API.
-    func turn(_ plan: () throws(V2Error) -> KeyspaceStep) throws(V2Error) -> KeyspaceEvent {
-        try taking { () throws(V2Error) in
-            for _ in 1..<Self.attemptsMax {
+    func planAndApply(_ plan: () throws(V2Error) -> PlannedKeyspaceWrite) throws(V2Error) -> KeyspaceEvent {
+        try withWriterLock { () throws(V2Error) in
+            for _ in 1..<Self.maxAttempts {
                 do throws(V2Error) {
                     let step = try plan()
                     return try step.finish(try apply(step))
                 } catch {
-                    if !Self.isChangedMeanwhile(error) { throw error }
+                    if !Self.isWriteConflict(error) { throw error }
                 }
             }
             throw V2Error(.overloaded, cause: "the key is being modified concurrently; retry", index: index)
@@ -214,7 +214,7 @@ extension Keyspace {
     }
 
     /// Runs `body` under the `writers` lock.
-    private func taking<Outcome>(_ body: () throws(V2Error) -> Outcome) throws(V2Error) -> Outcome {
+    private func withWriterLock<Outcome>(_ body: () throws(V2Error) -> Outcome) throws(V2Error) -> Outcome {
         let result: Result<Outcome, V2Error> = writing {
             do throws(V2Error) { return .success(try body()) } catch { return .failure(error) }
         }
@@ -222,7 +222,7 @@ extension Keyspace {
     }
 
     /// Whether the error means that the key changed after the write was planned.
-    private static func isChangedMeanwhile(_ error: V2Error) -> Bool {
+    private static func isWriteConflict(_ error: V2Error) -> Bool {
         error.code == .compareFailed && error.cause.isEmpty
     }
 
@@ -248,13 +248,13 @@ extension Keyspace {
     }
 
     private func isEmpty(_ path: [UInt8]) -> Bool {
-        !hasKeys(below: path) && remembering { $0.directory(at: path[...]) }?.children.isEmpty != false
+        !hasKeys(below: path) && withDirectoryTree { $0.directory(at: path[...]) }?.children.isEmpty != false
     }
 
     /// Plans a put.
     private func put(
-        _ path: [UInt8], _ write: KeyspaceWrite, _ note: WriteNote, preconditions: [Precondition]
-    ) throws(V2Error) -> KeyspaceStep {
+        _ path: [UInt8], _ write: KeyspaceWrite, _ note: V2WriteContext, preconditions: [Precondition]
+    ) throws(V2Error) -> PlannedKeyspaceWrite {
         try checkDirectories(above: path)
         let parent = path[..<(path.lastIndex(of: UInt8(ascii: "/")) ?? 0)]
         let known = createdIndices(above: parent)
@@ -263,7 +263,7 @@ extension Keyspace {
             preconditions: preconditions)
         var note = note
         note.seconds = write.ttl
-        return KeyspaceStep(intents: [intent], note: note) { [self, note] receipt throws(V2Error) in
+        return PlannedKeyspaceWrite(intents: [intent], note: note) { [self, note] receipt throws(V2Error) in
             guard let change = receipt.changes.first(where: { $0.key == path && $0.current != nil }),
                 let entry = change.current
             else {
@@ -272,13 +272,13 @@ extension Keyspace {
             }
             let index = index(of: receipt.revision)
             remember(parent, known, index)
-            if let kept = note.keptCreation {
+            if let kept = note.preservedCreatedIndex {
                 keep(createdIndex: kept, of: path, modifiedIndex: index)
             } else {
                 dropCreation(of: path)
             }
             var node = node(entry)
-            node.createdIndex = note.keptCreation ?? index
+            node.createdIndex = note.preservedCreatedIndex ?? index
             let previous = change.previous.map { $0 === note.existing ? note.previous ?? self.node($0) : self.node($0) }
             return KeyspaceEvent(
                 action: note.action, node: node, previous: note.action == .create ? nil : previous, index: index)
@@ -286,17 +286,17 @@ extension Keyspace {
     }
 
     func remember(_ path: ArraySlice<UInt8>, _ known: [[UInt8]: Int64], _ index: Int64) {
-        remembering {
+        withDirectoryTree {
             $0.remember(path, hasKeys: { hasKeys(below: $0) }, createdIndex: { known[Array($0)] ?? index })
         }
     }
 
     /// Returns the `createdIndex` of `path` and its ancestors, for those that contain keys but are not in
-    /// `DirectoryMemory`.
+    /// `DirectoryTree`.
     func createdIndices(above path: ArraySlice<UInt8>) -> [[UInt8]: Int64] {
         var known: [[UInt8]: Int64] = [:]
         var path = path
-        while !path.isEmpty, remembering({ $0.directory(at: path) }) == nil {
+        while !path.isEmpty, withDirectoryTree({ $0.directory(at: path) }) == nil {
             if let entry = firstEntry(below: Array(path)) { known[Array(path)] = index(of: entry.createRevision) }
             path = path[..<(path.lastIndex(of: UInt8(ascii: "/")) ?? path.startIndex)]
         }
@@ -312,13 +312,13 @@ extension Keyspace {
         return existing.registration.map { .registration($0) } ?? .bytes(registry.value(of: existing))
     }
 
-    private func delete(_ entry: Entry, _ action: KeyspaceEvent.Action, isCompared: Bool) -> KeyspaceStep {
+    private func delete(_ entry: Entry, _ action: KeyspaceEvent.Action, isCompared: Bool) -> PlannedKeyspaceWrite {
         let before = node(entry)
-        let note = WriteNote(action: action, key: entry.key, existing: entry, previous: before)
+        let note = V2WriteContext(action: action, key: entry.key, existing: entry, previous: before)
         let intent = Intent.delete(
             namespace: namespace, key: entry.key,
             preconditions: isCompared ? [.modRevision(entry.modRevision)] : [.exists])
-        return KeyspaceStep(intents: [intent], note: note) { [self] receipt throws(V2Error) in
+        return PlannedKeyspaceWrite(intents: [intent], note: note) { [self] receipt throws(V2Error) in
             dropCreation(of: entry.key)
             return removal(of: before, action, revision: receipt.revision)
         }
@@ -332,8 +332,8 @@ extension Keyspace {
     }
 
     /// Applies a planned write to the registry.
-    private func apply(_ step: KeyspaceStep) throws(V2Error) -> Receipt {
-        let result = WriteNote.$current.withValue(step.note) { () -> Result<Receipt, RegistryError> in
+    private func apply(_ step: PlannedKeyspaceWrite) throws(V2Error) -> Receipt {
+        let result = V2WriteContext.$current.withValue(step.note) { () -> Result<Receipt, RegistryError> in
             do throws(RegistryError) {
                 return .success(try registry.apply(step.intents))
             } catch {
@@ -360,7 +360,7 @@ extension Keyspace {
         case .invalid(let field, let value, let expected):
             V2Error(.invalidForm, cause: "\(field): \(value): expected \(expected)", index: index)
         case .unavailable(let reason, _):
-            V2Error(writer == nil ? .notKept : .internalError, cause: reason, index: index)
+            V2Error(writer == nil ? .notPersisted : .internalError, cause: reason, index: index)
         default:
             V2Error(.internalError, cause: "\(error)", index: index)
         }

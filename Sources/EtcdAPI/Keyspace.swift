@@ -5,7 +5,7 @@ import Synchronization
 /// Presents one namespace of the registry as an etcd key space.
 ///
 /// The v2 API shows it as a tree. A directory is any proper prefix of a stored key that ends before a `/`, or any
-/// directory in `DirectoryMemory`. Only keys that are clean paths (`/a/b`) have a node. If another API has put both a
+/// directory in `DirectoryTree`. Only keys that are clean paths (`/a/b`) have a node. If another API has put both a
 /// key and keys below it, the node is the directory. Keys and values are opaque bytes.
 ///
 /// v2 indices and v3 revisions are both this node's store revisions.
@@ -24,7 +24,7 @@ package final class Keyspace: Sendable {
     let markers: Namespace
     /// The prefix of the directories that another key space on this node expires, or nil if this one expires all of
     /// them.
-    let leftToOthers: [UInt8]?
+    let externallyExpiredPrefix: [UInt8]?
     /// This node's starting revision and revision tag.
     package let numbers: RevisionNumbers
     /// The cluster ID that this node reports. Each node is its own cluster, so a client that switches nodes sees a
@@ -35,21 +35,21 @@ package final class Keyspace: Sendable {
     let shared: SharedLimits
     let clock: RegistryClock
     let statistics = OperationCounts()
-    let longAnswers = LongAnswers()
+    let largeResponseBuilder = LargeResponseBuilder()
     /// Held by a v2 writer from planning until its batch is applied.
     private let writers = Mutex<Void>(())
     /// Serializes the creation of in-order keys in an external cluster.
     let appends = WriterQueue()
     /// Hold this lock only for short lookups, which may call the store.
-    private let memory: Mutex<DirectoryMemory>
+    private let memory: Mutex<DirectoryTree>
     /// The directory changes that have not been applied to `memory` yet.
-    let news: DirectoryNews
+    let news: DirectoryChangeQueue
     /// Hold this lock only for short lookups. Observers take it too, so the holder must not call the store.
     private let creations: Creations
 
     private final class Creations: Sendable {
-        let memory: Mutex<CreationMemory>
-        init(bound: Int) { memory = Mutex(CreationMemory(bound: bound)) }
+        let memory: Mutex<CreatedIndexTable>
+        init(bound: Int) { memory = Mutex(CreatedIndexTable(bound: bound)) }
     }
 
     /// - Parameters:
@@ -58,14 +58,14 @@ package final class Keyspace: Sendable {
     ///     `.clusters`, and the store must be configured with the `places` for directories.
     ///   - durability: Persists the registry. If set, responses wait until the write is durable.
     ///   - namespace: The namespace to present.
-    ///   - leftToOthers: The prefix of the directories that another key space expires.
+    ///   - externallyExpiredPrefix: The prefix of the directories that another key space expires.
     ///   - numbers: Where revisions start, unless they already have. Nil for a single node's default.
-    ///   - rememberedDirectories: The limit for `DirectoryMemory` and, separately, for `CreationMemory`.
+    ///   - rememberedDirectories: The limit for `DirectoryTree` and, separately, for `CreatedIndexTable`.
     ///   - watches: The maximum number of concurrent v2 watches.
     ///   - shared: For other tenants, the limits of the default tenant's key space. Nil creates new limits.
     package init(
         registry: Registry, writer: (any RegistryWriter)? = nil, durability: (any RegistryDurability)? = nil,
-        namespace: Namespace = .default, leftToOthers: [UInt8]? = nil, numbers: RevisionNumbers? = nil,
+        namespace: Namespace = .default, externallyExpiredPrefix: [UInt8]? = nil, numbers: RevisionNumbers? = nil,
         rememberedDirectories: Int = 65_536,
         watches: Int = 16_384, shared: SharedLimits? = nil,
         clock: RegistryClock = .system
@@ -81,10 +81,10 @@ package final class Keyspace: Sendable {
             life: { Self.life(of: $0, by: deadlines, now: clock.now) },
             granted: { note in
                 note.seconds.map {
-                    KeyspaceLife(endsAt: clock.unixMilliseconds() &+ $0 &* 1000, millisecondsLeft: $0 &* 1000)
+                    KeyspaceExpiry(endsAt: clock.unixMilliseconds() &+ $0 &* 1000, millisecondsLeft: $0 &* 1000)
                 }
             },
-            directoryLife: { KeyspaceLife(endsAt: $0, millisecondsLeft: $0 &- clock.unixMilliseconds()) },
+            directoryLife: { KeyspaceExpiry(endsAt: $0, millisecondsLeft: $0 &- clock.unixMilliseconds()) },
             createdIndex: { key, modified in
                 creations.memory.withLock { $0.createdIndex(of: key, modifiedIndex: modified) }
             })
@@ -93,16 +93,16 @@ package final class Keyspace: Sendable {
         self.durability = durability
         self.namespace = namespace
         markers = namespace.with(.directories)
-        self.leftToOthers = leftToOthers
+        self.externallyExpiredPrefix = externallyExpiredPrefix
         self.numbers = numbers
         self.clock = clock
         self.clusterID = Self.identifier(of: registry.node)
-        self.memory = Mutex(DirectoryMemory(bound: rememberedDirectories))
+        self.memory = Mutex(DirectoryTree(bound: rememberedDirectories))
         self.creations = creations
         self.shared = shared
         self.history = EventHistory(bounds: bounds, views: views, budget: shared.history)
-        news = DirectoryNews(namespace: namespace, clock: clock, index: { $0 })
-        recallCreations()
+        news = DirectoryChangeQueue(namespace: namespace, clock: clock, index: { $0 })
+        loadCreatedIndices()
         // All tenants share one revision counter, and the default tenant's key space is always created first.
         if namespace == .default { numbers.begin(in: registry) }
         registry.addObserver(history, of: namespace)
@@ -124,8 +124,8 @@ package final class Keyspace: Sendable {
         FNV1a(text.utf8).value | 1 << 63
     }
 
-    /// Runs `body` with exclusive access to `DirectoryMemory`, after applying any queued changes.
-    func remembering<Result>(_ body: (inout DirectoryMemory) -> Result) -> Result {
+    /// Runs `body` with exclusive access to `DirectoryTree`, after applying any queued changes.
+    func withDirectoryTree<Result>(_ body: (inout DirectoryTree) -> Result) -> Result {
         memory.withLock { memory in
             if let news = news.take() { learn(news, &memory) }
             return body(&memory)
@@ -143,7 +143,7 @@ package final class Keyspace: Sendable {
         let kept = full?.filter { key, note in
             registry.entry(namespace: namespace, key: key).map { index(of: $0.modRevision) } == note.modifiedIndex
         }
-        let note = CreationMemory.Note(modifiedIndex: modifiedIndex, createdIndex: createdIndex)
+        let note = CreatedIndexTable.Note(modifiedIndex: modifiedIndex, createdIndex: createdIndex)
         let (gone, isKept) = creations.memory.withLock { memory -> ([[UInt8]], Bool) in
             let gone = kept.map { memory.prune(to: $0) } ?? []
             return (gone, memory.keep(note, of: key))
@@ -173,11 +173,11 @@ package final class Keyspace: Sendable {
     ///
     /// The default tenant's key space, which is created first, also deletes other tenants' stale notes, because those
     /// tenants may never send another request.
-    private func recallCreations() {
+    private func loadCreatedIndices() {
         let start = startOfNotes
-        for (place, bytes) in durability?.keptNotes ?? [:] where place.starts(with: start) {
+        for (place, bytes) in durability?.persistedNotes ?? [:] where place.starts(with: start) {
             let (owner, key) = Self.ownerOfNote(at: place)
-            let note = CreationMemory.Note(bytes).flatMap { note in
+            let note = CreatedIndexTable.Note(bytes).flatMap { note in
                 registry.entry(namespace: owner, key: key)?.modRevision == note.modifiedIndex ? note : nil
             }
             let isKept = note.map { note in
@@ -187,7 +187,7 @@ package final class Keyspace: Sendable {
         }
     }
 
-    /// The number of notes in `CreationMemory`, and the number dropped because of its limit.
+    /// The number of notes in `CreatedIndexTable`, and the number dropped because of its limit.
     var creationCounts: (notes: Int, forgotten: Int) {
         creations.memory.withLock { ($0.notes.count, $0.forgotten) }
     }
@@ -207,7 +207,7 @@ package final class Keyspace: Sendable {
     func find(_ path: [UInt8]) -> Found? {
         if path.isEmpty || hasKeys(below: path) { return .directory }
         if let entry = registry.entry(namespace: namespace, key: path) { return .file(entry) }
-        return remembering { $0.directory(at: path[...]) } == nil ? nil : .directory
+        return withDirectoryTree { $0.directory(at: path[...]) } == nil ? nil : .directory
     }
 
     /// Returns the error for a nonexistent path. It names the first missing component, or the ancestor that is a file.
@@ -248,7 +248,7 @@ package final class Keyspace: Sendable {
     ///
     /// - Parameter nodes: The children, or nil if they were not requested.
     func directoryNode(_ path: [UInt8], nodes: [KeyspaceNode]? = nil) -> KeyspaceNode {
-        let remembered = path.isEmpty ? nil : remembering { $0.directory(at: path[...]) }
+        let remembered = path.isEmpty ? nil : withDirectoryTree { $0.directory(at: path[...]) }
         let created =
             if path.isEmpty { Int64(0) } else {
                 remembered?.createdIndex ?? firstEntry(below: path).map { index(of: $0.createRevision) } ?? index
@@ -258,7 +258,7 @@ package final class Keyspace: Sendable {
             createdIndex: created)
     }
 
-    func life(of directory: RememberedDirectory?) -> KeyspaceLife? {
+    func life(of directory: DirectoryTreeNode?) -> KeyspaceExpiry? {
         directory?.end?.life(now: clock.monotonicMilliseconds())
     }
 
@@ -269,7 +269,7 @@ package final class Keyspace: Sendable {
         node(entry, life: life(of: entry))
     }
 
-    func node(_ entry: Entry, life: KeyspaceLife?) -> KeyspaceNode {
+    func node(_ entry: Entry, life: KeyspaceExpiry?) -> KeyspaceNode {
         let modified = index(of: entry.modRevision)
         let created = createdIndex(of: entry.key, modifiedIndex: modified)
         return KeyspaceNode(
@@ -278,20 +278,20 @@ package final class Keyspace: Sendable {
     }
 
     /// Returns an entry's expiry, or nil if it is permanent or its lease is not running.
-    func life(of entry: Entry) -> KeyspaceLife? {
+    func life(of entry: Entry) -> KeyspaceExpiry? {
         guard let lease = registry.leaseInfo(of: entry), let left = lease.remainingMilliseconds else { return nil }
-        return KeyspaceLife(endsAt: lease.renewedAt &+ lease.lengthMilliseconds, millisecondsLeft: left)
+        return KeyspaceExpiry(endsAt: lease.renewedAt &+ lease.lengthMilliseconds, millisecondsLeft: left)
     }
 
     /// Like `life(of:)`, but safe in observers because it does not call the store. It also works for a removed entry.
-    private static func life(of entry: Entry, by deadlines: LeaseDeadlines, now: Moment) -> KeyspaceLife? {
+    private static func life(of entry: Entry, by deadlines: LeaseDeadlines, now: Moment) -> KeyspaceExpiry? {
         guard entry.lease != nil else { return nil }
-        if deadlines.isPreserved(entry.deadlineSlot) { return KeyspaceLife(endsAt: now.unix, millisecondsLeft: 0) }
+        if deadlines.isPreserved(entry.deadlineSlot) { return KeyspaceExpiry(endsAt: now.unix, millisecondsLeft: 0) }
         let deadline = deadlines.deadline(entry.deadlineSlot)
         // The lease is suspended or owned by another node, so the deadline is unknown.
         guard deadline >= 0, deadline != .max else { return nil }
         let left = deadline &- now.monotonic
-        return KeyspaceLife(endsAt: now.unix &+ left, millisecondsLeft: left)
+        return KeyspaceExpiry(endsAt: now.unix &+ left, millisecondsLeft: left)
     }
 
     /// Reads a path, as for `GET`.

@@ -11,7 +11,7 @@ struct KeyspaceNode: Sendable {
     /// The whole path; empty for the root, which has no indices either.
     var key: [UInt8]
     var kind: Kind
-    var life: KeyspaceLife?
+    var life: KeyspaceExpiry?
     var modifiedIndex: Int64
     var createdIndex: Int64
 
@@ -29,7 +29,7 @@ struct KeyspaceNode: Sendable {
 }
 
 /// A node's `expiration` and `ttl`.
-struct KeyspaceLife: Sendable, Equatable {
+struct KeyspaceExpiry: Sendable, Equatable {
     /// The expiry time in Unix milliseconds, unless the node is refreshed.
     let expiration: Int64
     /// The remaining seconds, rounded up, or 0 if expired.

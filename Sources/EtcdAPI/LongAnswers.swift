@@ -5,7 +5,7 @@ import NIOCore
 /// response exists that is not yet charged to the memory budget.
 ///
 /// The queue needs no limit of its own, because connections already limit and count the waiting requests.
-actor LongAnswers {
+actor LargeResponseBuilder {
     /// The number of keys above which a response counts as large. Building a response of this size takes about a
     /// millisecond.
     static let keys = 1000
@@ -18,16 +18,16 @@ actor LongAnswers {
 }
 
 extension V3Context {
-    /// Builds a response immediately, or on `LongAnswers` if `isLong` is true.
+    /// Builds a response immediately, or on `LargeResponseBuilder` if `isLong` is true.
     ///
     /// - Parameter mayWrite: Whether the response must wait until its writes are durable.
     func answer(
         isLong: Bool, mayWrite: Bool = false, _ body: @escaping @Sendable () throws(GRPCStatus) -> ByteBuffer
-    ) throws(GRPCStatus) -> GRPCAnswer {
+    ) throws(GRPCStatus) -> GRPCResponse {
         guard isLong else { return mayWrite ? try kept(body) : .now(try body()) }
-        let longAnswers = keyspace.longAnswers
+        let largeResponseBuilder = keyspace.largeResponseBuilder
         return .later { () throws(GRPCStatus) in
-            let answer = try await longAnswers.make { () throws(GRPCStatus) in
+            let answer = try await largeResponseBuilder.make { () throws(GRPCStatus) in
                 // The call may have been cancelled while it was queued.
                 if Task.isCancelled { throw GRPCStatus(.cancelled, "context canceled") }
                 return try body()

@@ -8,7 +8,7 @@ final class WatchQueue: Sendable {
         var events: [HistoryEvent]
         var hasEnded = false
         /// Whether the queue ended because it overflowed.
-        var wasCut = false
+        var didOverflow = false
         var waiter: Waiter?
     }
 
@@ -42,7 +42,7 @@ final class WatchQueue: Sendable {
             }
             guard state.events.count < bound else {
                 state.hasEnded = true
-                state.wasCut = true
+                state.didOverflow = true
                 return (nil, false)
             }
             state.events.append(event)
@@ -53,7 +53,7 @@ final class WatchQueue: Sendable {
     }
 
     /// Whether the queue ended because its client was too slow.
-    var wasCut: Bool { state.withLock { $0.wasCut } }
+    var didOverflow: Bool { state.withLock { $0.didOverflow } }
 
     /// Ends the queue and drops any undelivered events.
     func end() {

@@ -5,7 +5,7 @@ import Synchronization
 ///
 /// The mirror starts with the first such request. It stops after ten minutes with no requests, watches or expiring
 /// directories. Keys under the service prefix are always served from the main mirror.
-package final class WideKeyspace: Sendable {
+package final class FullKeyspace: Sendable {
     /// A mirror of all keys, and the operations that drive it.
     package struct Source: Sendable {
         let keyspace: Keyspace
@@ -44,7 +44,7 @@ package final class WideKeyspace: Sendable {
     }
 
     private struct State {
-        var following: Following?
+        var following: RunningMirror?
         var lastUse: Int64 = 0
         var blockedUntil: Int64 = 0
         var isStopping = false
@@ -81,11 +81,11 @@ package final class WideKeyspace: Sendable {
     }
 
     /// Returns where this mirror stores directory markers. Those under `prefix` are shared with the main mirror.
-    package static func places(besides prefix: [UInt8]) -> [MirrorPlace] {
+    package static func places(besides prefix: [UInt8]) -> [MirrorKeyMapping] {
         DirectoryMarker.places(below: prefix).map { place in
             // The cluster has two operation keys, which must map to distinct local keys.
             guard place.prefix == DirectoryMarker.operationKey else { return place }
-            return MirrorPlace(
+            return MirrorKeyMapping(
                 namespace: place.namespace, prefix: place.prefix + prefix, storePrefix: place.storePrefix)
         } + DirectoryMarker.places(below: Array("/".utf8))
     }
@@ -99,7 +99,7 @@ package final class WideKeyspace: Sendable {
     }
 
     /// Whether a clean path is outside the main mirror's prefix.
-    func isBeside(_ path: [UInt8]) -> Bool { !(path + [UInt8(ascii: "/")]).starts(with: prefix) }
+    func isOutsidePrefix(_ path: [UInt8]) -> Bool { !(path + [UInt8(ascii: "/")]).starts(with: prefix) }
 
     /// Returns the whole key space, at least as recent as the main mirror. Starts the mirror if necessary.
     func keyspace() async throws(V2Error) -> Keyspace {
@@ -118,11 +118,11 @@ package final class WideKeyspace: Sendable {
         }
     }
 
-    private func take() throws(V2Error) -> Following {
+    private func take() throws(V2Error) -> RunningMirror {
         let now = clock.monotonicMilliseconds()
         return try state.withLock { (state) throws(V2Error) in
             guard !state.isStopping else { throw V2Error(.internalError, cause: "the server is shutting down") }
-            Self.giveUpTooMuch(&state, now: now)
+            Self.stopIfOverLimit(&state, now: now)
             guard now >= state.blockedUntil else {
                 throw V2Error(
                     .storeFull, cause: "too many keys outside \(String(decoding: prefix, as: UTF8.self)) to mirror"
@@ -130,7 +130,7 @@ package final class WideKeyspace: Sendable {
             }
             state.lastUse = now
             if let following = state.following { return following }
-            let following = Following(make())
+            let following = RunningMirror(make())
             state.following = following
             state.counts.starts += 1
             return following
@@ -138,7 +138,7 @@ package final class WideKeyspace: Sendable {
     }
 
     /// Stops a mirror that has exceeded its limits, because an incomplete one is useless.
-    private static func giveUpTooMuch(_ state: inout State, now: Int64) {
+    private static func stopIfOverLimit(_ state: inout State, now: Int64) {
         guard let following = state.following, following.source.isOverLimit() else { return }
         following.end()
         state.following = nil
@@ -159,8 +159,8 @@ package final class WideKeyspace: Sendable {
 
     func dropIdle() {
         let now = clock.monotonicMilliseconds()
-        let idle = state.withLock { state -> Following? in
-            Self.giveUpTooMuch(&state, now: now)
+        let idle = state.withLock { state -> RunningMirror? in
+            Self.stopIfOverLimit(&state, now: now)
             guard let following = state.following, now &- state.lastUse >= idleMilliseconds else { return nil }
             guard !following.isNeeded else {
                 state.lastUse = now
@@ -174,11 +174,11 @@ package final class WideKeyspace: Sendable {
 }
 
 /// A running mirror.
-private final class Following: Sendable {
-    let source: WideKeyspace.Source
+private final class RunningMirror: Sendable {
+    let source: FullKeyspace.Source
     private let task: Task<Void, Never>
 
-    init(_ source: WideKeyspace.Source) {
+    init(_ source: FullKeyspace.Source) {
         self.source = source
         task = Task {
             await withDiscardingTaskGroup { group in
@@ -188,7 +188,7 @@ private final class Following: Sendable {
         }
     }
 
-    private static func expireDirectories(of source: WideKeyspace.Source) async {
+    private static func expireDirectories(of source: FullKeyspace.Source) async {
         var pause: Duration = .milliseconds(50)
         while (try? await Task.sleep(for: pause)) != nil {
             guard source.hasContent() else { continue }
@@ -199,7 +199,7 @@ private final class Following: Sendable {
 
     /// Whether the mirror has watches or a directory to expire.
     var isNeeded: Bool {
-        source.keyspace.history.counts.watches > 0 || source.keyspace.endsDirectories
+        source.keyspace.history.counts.watches > 0 || source.keyspace.hasDirectoriesToExpire
     }
 
     func end() {

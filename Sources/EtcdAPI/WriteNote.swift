@@ -6,7 +6,7 @@ import RegistryStore
 /// The store calls its observers within the writer's call, so a task-local value reaches the history with exactly the
 /// batch it belongs to. For a write to an external cluster, the note is registered in advance (`EventHistory.expect`).
 /// Batches without a note are writes through other APIs.
-struct WriteNote: Sendable {
+struct V2WriteContext: Sendable {
     var action: KeyspaceEvent.Action
     /// The key or directory being written.
     var key: [UInt8]
@@ -16,13 +16,13 @@ struct WriteNote: Sendable {
     var existing: Entry?
     var previous: KeyspaceNode?
     /// The `createdIndex` that the operation preserves.
-    var keptCreation: Int64?
+    var preservedCreatedIndex: Int64?
     /// The TTL that the write sets, in seconds.
     var seconds: Int64?
     /// For a directory operation, the resulting directory without its new indices.
     var directory: KeyspaceNode?
     /// The subtree that is removed with the directory.
-    var remembered: RememberedDirectory?
+    var remembered: DirectoryTreeNode?
 
-    @TaskLocal static var current: WriteNote?
+    @TaskLocal static var current: V2WriteContext?
 }

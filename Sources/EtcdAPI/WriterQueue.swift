@@ -9,11 +9,11 @@ final class WriterQueue: Sendable {
 
     private let state = Mutex(State())
     /// The maximum number of waiting tasks.
-    private static let waitingMax = 256
+    private static let maxWaiting = 256
 
     /// Acquires the lock, which `leave` releases. Returns false if too many tasks are waiting.
     func enter() async -> Bool {
-        guard state.withLock({ $0.waiting.count < Self.waitingMax }) else { return false }
+        guard state.withLock({ $0.waiting.count < Self.maxWaiting }) else { return false }
         await withCheckedContinuation { continuation in
             let isFree = state.withLock { state in
                 if state.isTaken { state.waiting.append(continuation) }

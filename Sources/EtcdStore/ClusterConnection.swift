@@ -79,7 +79,7 @@ final class ClusterConnection: Sendable {
     // MARK: Tokens
 
     /// Whether a call was rejected because of its token, and there are credentials to get a new one.
-    func wantsAnotherToken(_ status: GRPCStatus) -> Bool {
+    func shouldRenewToken(_ status: GRPCStatus) -> Bool {
         configuration.credentials != nil && FollowerCore.isAboutAuthentication(status)
     }
 
@@ -126,7 +126,7 @@ final class ClusterConnection: Sendable {
             return try await Self.call(
                 client, path, request, metadata: Self.metadata(token, needsLeader: needsLeader), timeout: timeout)
         } catch {
-            guard wantsAnotherToken(error) else { throw error }
+            guard shouldRenewToken(error) else { throw error }
             try await renewToken(refused: token)
             return try await Self.call(
                 client, path, request, metadata: Self.metadata(try access().token, needsLeader: needsLeader),

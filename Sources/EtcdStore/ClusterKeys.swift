@@ -3,12 +3,12 @@ import RegistryStore
 /// Maps between the etcd cluster's keys and the registry's namespaces and keys.
 ///
 /// A mirrored key belongs unchanged to the default namespace, unless it is in a range assigned to another namespace (a
-/// `MirrorPlace`). Some namespaces have fixed ranges. All others use `<prefix><tenant>/<kind>/<key>`, which exists as
-/// soon as it is written. The tenant's name is percent-encoded as one path component.
-struct ClusterKeys: Sendable {
+/// `MirrorKeyMapping`). Some namespaces have fixed ranges. All others use `<prefix><tenant>/<kind>/<key>`, which exists
+/// as soon as it is written. The tenant's name is percent-encoded as one path component.
+struct ClusterKeyMapping: Sendable {
     let range: KeyRange
     /// The namespaces with fixed ranges.
-    let places: [MirrorPlace]
+    let places: [MirrorKeyMapping]
     /// The key prefix for all other namespaces, or nil if they are not stored.
     let tenants: [UInt8]?
 
@@ -20,7 +20,7 @@ struct ClusterKeys: Sendable {
         (.settings, Array("settings".utf8)),
     ]
 
-    init(range: KeyRange, places: [MirrorPlace] = [], tenants: [UInt8]? = nil) {
+    init(range: KeyRange, places: [MirrorKeyMapping] = [], tenants: [UInt8]? = nil) {
         self.range = range
         self.places = places
         self.tenants = tenants
@@ -45,17 +45,17 @@ struct ClusterKeys: Sendable {
 
     /// Returns where the cluster stores a namespace's keys. Empty for the default namespace and for those that cannot
     /// be stored.
-    private func places(of namespace: Namespace) -> [MirrorPlace] {
+    private func places(of namespace: Namespace) -> [MirrorKeyMapping] {
         let fixed = places.filter { $0.namespace == namespace }
         guard fixed.isEmpty, namespace != .default, let tenants,
             let name = Self.kinds.first(where: { $0.kind == namespace.kind })?.name
         else { return fixed }
         let start = tenants + KeyLayout.encode(namespace.tenant.utf8) + [Self.slash] + name + [Self.slash]
-        return [MirrorPlace(namespace: namespace, prefix: [], storePrefix: start)]
+        return [MirrorKeyMapping(namespace: namespace, prefix: [], storePrefix: start)]
     }
 
     /// Returns the tenant range that contains a cluster key, if any.
-    private func tenantPlace(of key: [UInt8]) -> MirrorPlace? {
+    private func tenantPlace(of key: [UInt8]) -> MirrorKeyMapping? {
         guard let tenants, key.starts(with: tenants) else { return nil }
         let parts = key[tenants.count...].split(separator: Self.slash, maxSplits: 2, omittingEmptySubsequences: false)
         guard parts.count == 3, !parts[2].isEmpty,
@@ -68,7 +68,7 @@ struct ClusterKeys: Sendable {
     }
 
     /// Returns the registry namespace and key for a cluster key.
-    func here(_ key: [UInt8]) -> (namespace: Namespace, key: [UInt8]) {
+    func local(_ key: [UInt8]) -> (namespace: Namespace, key: [UInt8]) {
         guard let place = places.first(where: { key.starts(with: $0.storePrefix) }) ?? tenantPlace(of: key) else {
             return (.default, key)
         }
@@ -76,22 +76,22 @@ struct ClusterKeys: Sendable {
     }
 
     /// Returns the cluster key for a registry key, or nil if it does not map into the mirrored range.
-    func there(_ namespace: Namespace, _ key: [UInt8]) -> [UInt8]? {
+    func remote(_ namespace: Namespace, _ key: [UInt8]) -> [UInt8]? {
         guard namespace == .default else {
             return places(of: namespace).first { key.starts(with: $0.prefix) }
                 .map { $0.storePrefix + key.dropFirst($0.prefix.count) }
         }
-        return range.contains(key) && here(key).namespace == .default ? key : nil
+        return range.contains(key) && local(key).namespace == .default ? key : nil
     }
 
     /// Whether the cluster can store a namespace.
-    func keeps(_ namespace: Namespace) -> Bool { namespace == .default || !places(of: namespace).isEmpty }
+    func canStore(_ namespace: Namespace) -> Bool { namespace == .default || !places(of: namespace).isEmpty }
 
     /// Returns the cluster key of a registry entry.
-    func there(_ entry: Entry) -> [UInt8] { there(entry.namespace, entry.key) ?? entry.key }
+    func remote(_ entry: Entry) -> [UInt8] { remote(entry.namespace, entry.key) ?? entry.key }
 
     /// Returns the cluster ranges that contain the keys of a registry range and no other mirrored keys.
-    func there(_ namespace: Namespace, _ wanted: KeyRange) -> [KeyRange] {
+    func remote(_ namespace: Namespace, _ wanted: KeyRange) -> [KeyRange] {
         guard namespace == .default else {
             return places(of: namespace).compactMap { place in
                 guard let part = wanted.common(with: KeyRange(prefix: place.prefix)) else { return nil }

@@ -5,9 +5,9 @@ package import GRPC
 /// Reads keys directly from the etcd cluster, for settings that a node needs before it starts mirroring.
 package enum ClusterReader {
     /// The timeout for each step: connecting, authenticating and reading.
-    private static let patience: Duration = .seconds(2)
+    private static let timeout: Duration = .seconds(2)
     /// The maximum number of members to query. One response is enough.
-    private static let membersMax = 9
+    private static let maxMembers = 9
 
     private static let pause: Duration = .milliseconds(200)
 
@@ -18,7 +18,7 @@ package enum ClusterReader {
     package static func value(
         of key: [UInt8], in configuration: EtcdStoreConfiguration
     ) async throws(GRPCStatus) -> [UInt8]? {
-        let end = ContinuousClock.now + patience
+        let end = ContinuousClock.now + timeout
         while true {
             do throws(GRPCStatus) {
                 return try await askAll(for: key, configuration)
@@ -34,7 +34,7 @@ package enum ClusterReader {
         for key: [UInt8], _ configuration: EtcdStoreConfiguration
     ) async throws(GRPCStatus) -> [UInt8]? {
         let answer = await first(
-            of: configuration.endpoints.shuffled().prefix(membersMax).map { endpoint in
+            of: configuration.endpoints.shuffled().prefix(maxMembers).map { endpoint in
                 { await ask(endpoint, for: key, configuration) }
             })
         return try answer.get()
@@ -60,8 +60,8 @@ package enum ClusterReader {
         _ endpoint: EtcdStoreConfiguration.Endpoint, for key: [UInt8], _ configuration: EtcdStoreConfiguration
     ) async -> Result<[UInt8]?, GRPCStatus> {
         var configuration = configuration
-        configuration.client.connectTimeout = patience
-        configuration.writeDeadline = patience
+        configuration.client.connectTimeout = timeout
+        configuration.writeDeadline = timeout
         let connection = ClusterConnection(configuration)
         let answer: Result<[UInt8]?, GRPCStatus>
         do throws(GRPCStatus) {
@@ -69,7 +69,7 @@ package enum ClusterReader {
             var request = EtcdRangeRequest()
             request.key = Data(key)
             let found: EtcdRangeResponse = try await connection.call(
-                "/etcdserverpb.KV/Range", request, timeout: patience)
+                "/etcdserverpb.KV/Range", request, timeout: timeout)
             answer = .success(found.kvs.first.map { Array($0.value) })
         } catch {
             answer = .failure(error)

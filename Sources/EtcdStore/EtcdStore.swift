@@ -14,13 +14,13 @@ package final class EtcdStore: Sendable {
     private let clock: RegistryClock
     private let connection: ClusterConnection
     private let applied: AppliedRevision
-    private let leases: LeaseLengths
+    private let leases: LeaseLengthFetcher
     private let keepAlives: KeepAliveLanes
     private let follower: Follower
     private let writer: ClusterWriter
     private let link: ProxyLink
-    private let keys: ClusterKeys
-    private let passesCallsOn: Bool
+    private let keys: ClusterKeyMapping
+    private let proxiesCalls: Bool
 
     /// - Parameter registry: A registry created with `isMirror`. Only this store may modify it.
     package init(
@@ -30,7 +30,7 @@ package final class EtcdStore: Sendable {
         self.clock = clock
         connection = ClusterConnection(configuration)
         applied = AppliedRevision()
-        leases = LeaseLengths(registry: registry, connection: connection, counters: counters)
+        leases = LeaseLengthFetcher(registry: registry, connection: connection, counters: counters)
         keepAlives = KeepAliveLanes(connection: connection, clock: clock)
         let follower = Follower(
             configuration, registry: registry, connection: connection, applied: applied, leases: leases,
@@ -38,13 +38,13 @@ package final class EtcdStore: Sendable {
         self.follower = follower
         writer = ClusterWriter(
             configuration, registry: registry, connection: connection, applied: applied, keepAlives: keepAlives,
-            counters: counters, clock: clock, hasContent: { follower.currentFacts.hasContent })
+            counters: counters, clock: clock, hasContent: { follower.currentStatus.hasContent })
         link = ProxyLink(configuration, counters: counters) {
-            let facts = follower.currentFacts
+            let facts = follower.currentStatus
             return facts.staleSince == nil ? facts.endpoint : nil
         }
-        keys = ClusterKeys(configuration)
-        passesCallsOn = configuration.passesCallsOn
+        keys = ClusterKeyMapping(configuration)
+        proxiesCalls = configuration.proxiesCalls
     }
 
     /// The v3 methods for the etcd port, proxied to the cluster. They work only while `run` is running.
@@ -59,7 +59,7 @@ package final class EtcdStore: Sendable {
 
     private func show(_ revision: Int64) async {
         // The mirror cannot advance while it is out of sync.
-        guard follower.currentFacts.staleSince == nil else { return }
+        guard follower.currentStatus.staleSince == nil else { return }
         if await !waitForRevision(revision, milliseconds: Self.showMilliseconds) { counters.lateWrites.count() }
     }
 
@@ -69,7 +69,7 @@ package final class EtcdStore: Sendable {
             group.addTask { await self.keepAlives.run() }
             group.addTask { await self.leases.run() }
             group.addTask { await self.writer.run() }
-            if self.passesCallsOn { group.addTask { await self.link.run() } }
+            if self.proxiesCalls { group.addTask { await self.link.run() } }
         }
     }
 
@@ -85,7 +85,7 @@ package final class EtcdStore: Sendable {
     }
 
     package var status: ExternalStoreStatus {
-        let facts = follower.currentFacts
+        let facts = follower.currentStatus
         let now = clock.monotonicMilliseconds()
         return ExternalStoreStatus(
             phase: facts.phase, endpoint: facts.endpoint, hasContent: facts.hasContent,
@@ -93,12 +93,12 @@ package final class EtcdStore: Sendable {
             revision: facts.position)
     }
 
-    package var figures: [ExternalStoreFigure] {
-        let waiting = ExternalStoreFigure(
+    package var figures: [ExternalStoreMetric] {
+        let waiting = ExternalStoreMetric(
             "lease_questions_waiting", leases.waiting, isTotal: false,
             help: "Leases in the etcd cluster whose duration this node has not read yet.")
         return [waiting]
-            + counters.values.map { ExternalStoreFigure($0.name, $0.value, isTotal: true, help: $0.help) }
+            + counters.values.map { ExternalStoreMetric($0.name, $0.value, isTotal: true, help: $0.help) }
     }
 
     package func waitForRevision(_ revision: Int64, milliseconds: Int64) async -> Bool {

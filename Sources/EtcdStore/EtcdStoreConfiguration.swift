@@ -26,12 +26,12 @@ package struct EtcdStoreConfiguration: Sendable {
     /// The prefix of the keys to mirror and write, such as `/skydns/`. Empty for all keys.
     package var prefix: [UInt8]
     /// The ranges under `prefix` that belong to other namespaces. They must not overlap.
-    package var places: [MirrorPlace] = []
+    package var places: [MirrorKeyMapping] = []
     /// The key prefix for non-default tenants, such as `/skydns/_regdns/tenants/`. If nil, their keys are not mirrored
     /// and their writes are rejected.
     package var tenants: [UInt8]?
     /// Whether `proxyRoutes` are used.
-    package var passesCallsOn = true
+    package var proxiesCalls = true
     /// The maximum number of keys to mirror. `bytesMax` limits the size of their keys and values. A cluster that
     /// exceeds either limit is not mirrored.
     package var keysMax = Int.max
@@ -72,8 +72,8 @@ package struct EtcdStoreConfiguration: Sendable {
         self.credentials = credentials
         client = GRPCClientConfiguration()
         // This limits one page of a list. A larger page is requested again with half as many keys.
-        client.messageBytesMax = 64 << 20
-        client.callsMax = 10_000
+        client.maxMessageBytes = 64 << 20
+        client.maxCalls = 10_000
     }
 
     /// Returns the client configuration for an endpoint, with TLS if it needs it.

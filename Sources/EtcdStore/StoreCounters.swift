@@ -16,7 +16,7 @@ package final class StoreCounters: Sendable {
     let failedWrites = Atomic<Int>(0)
     let lateWrites = Atomic<Int>(0)
     let renewals = Atomic<Int>(0)
-    let leaseQuestions = Atomic<Int>(0)
+    let leaseLengthRequests = Atomic<Int>(0)
     let droppedRevocations = Atomic<Int>(0)
     let proxiedCalls = Atomic<Int>(0)
     let proxiedStreams = Atomic<Int>(0)
@@ -42,7 +42,7 @@ package final class StoreCounters: Sendable {
             ("failed_writes", read(failedWrites), "Writes to the etcd cluster that failed or were refused."),
             ("late_writes", read(lateWrites), "Writes acknowledged before the local copy showed them."),
             ("renewals", read(renewals), "Lease renewals sent to the etcd cluster."),
-            ("lease_questions", read(leaseQuestions), "Requests to the etcd cluster for the duration of a lease."),
+            ("lease_questions", read(leaseLengthRequests), "Requests to the etcd cluster for the duration of a lease."),
             (
                 "dropped_revocations", read(droppedRevocations),
                 "Lease revocations dropped because their queue was full."

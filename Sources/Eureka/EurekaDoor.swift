@@ -3,17 +3,17 @@ package import RegistryStore
 
 /// The Eureka API on top of the store, in two dialects: Netflix's server (`/eureka`, `/eureka/v2`) and Amalgam8's
 /// registry (`/api/eureka/{token}/v2`).
-package struct EurekaDoor: Sendable {
+package struct EurekaAPI: Sendable {
     private let registry: Registry
     private let changes: InstanceChanges
     private let lists: EurekaLists
-    private let manners: any DoorManners
+    private let manners: any APIDialect
 
     /// - Parameters:
     ///   - writer: Applies writes: the registry, or the external store that it mirrors.
     ///   - manners: The dialect of the Amalgam8 API.
     package init(
-        registry: Registry, writer: any RegistryWriter, leases: LeasePolicy, manners: any DoorManners,
+        registry: Registry, writer: any RegistryWriter, leases: LeasePolicy, manners: any APIDialect,
         clock: RegistryClock = .system
     ) {
         self.registry = registry
@@ -29,25 +29,25 @@ package struct EurekaDoor: Sendable {
     private struct Mount {
         let prefix: String
         let dialect: Dialect
-        let manners: any DoorManners
+        let manners: any APIDialect
         /// The number of path parameters in the prefix.
         var skipped = 0
     }
 
-    private typealias Handler = @Sendable (EurekaRequest) async throws(APIError) -> HTTPAnswer
+    private typealias Handler = @Sendable (EurekaRequest) async throws(APIError) -> HTTPResponse
 
     package func addRoutes(to routes: inout RouteTable<Operation>) {
-        let netflix = NetflixManners(base: manners)
+        let netflix = NetflixDialect(base: manners)
         let mounts = [
             Mount(prefix: "/eureka", dialect: .netflix, manners: netflix),
             Mount(prefix: "/eureka/v2", dialect: .netflix, manners: netflix),
             Mount(
                 prefix: "/api/eureka/{token}/v2", dialect: .amalgam8,
-                manners: TokenPathManners(base: manners, hasToken: true), skipped: 1),
+                manners: TokenPathDialect(base: manners, hasToken: true), skipped: 1),
             // An empty token segment means no token.
             Mount(
                 prefix: "/api/eureka//v2", dialect: .amalgam8,
-                manners: TokenPathManners(base: manners, hasToken: false)),
+                manners: TokenPathDialect(base: manners, hasToken: false)),
         ]
         for mount in mounts {
             addCommonRoutes(mount, to: &routes)
@@ -73,14 +73,14 @@ package struct EurekaDoor: Sendable {
         }
         // Netflix's server is built on JAX-RS, which ignores a trailing slash. Amalgam8 allows one only on /apps.
         for suffix in dialect == .netflix || path == "/apps" ? ["", "/"] : [""] {
-            routes.add(method, mount.prefix + path + suffix, isList ? operation.unlessGone : operation)
+            routes.add(method, mount.prefix + path + suffix, isList ? operation.cancelOnDisconnect : operation)
         }
     }
 
     private func addCommonRoutes(_ mount: Mount, to routes: inout RouteTable<Operation>) {
         add(.post, "/apps/{app}", "Register", mount, to: &routes) { request throws(APIError) in
             try await changes.register(request)
-            return HTTPAnswer(status: .noContent)
+            return HTTPResponse(status: .noContent)
         }
         add(.get, "/apps", "ListApplications", mount, isList: true, to: &routes) { request throws(APIError) in
             try await lists.all(request)
@@ -101,15 +101,15 @@ package struct EurekaDoor: Sendable {
         }
         add(.put, "/apps/{app}/{id}", "Renew", mount, to: &routes) { request throws(APIError) in
             try await changes.renew(request)
-            return HTTPAnswer(status: .ok)
+            return HTTPResponse(status: .ok)
         }
         add(.delete, "/apps/{app}/{id}", "Deregister", mount, to: &routes) { request throws(APIError) in
             try await changes.cancel(request)
-            return HTTPAnswer(status: .ok)
+            return HTTPResponse(status: .ok)
         }
         add(.put, "/apps/{app}/{id}/status", "SetStatus", mount, to: &routes) { request throws(APIError) in
             try await changes.setStatus(request)
-            return HTTPAnswer(status: .ok)
+            return HTTPResponse(status: .ok)
         }
         add(.get, "/instances/{id}", "FindInstance", mount, to: &routes) { request throws(APIError) in
             try await find(request)
@@ -128,17 +128,17 @@ package struct EurekaDoor: Sendable {
         }
         add(.delete, "/apps/{app}/{id}/status", "RemoveStatus", mount, to: &routes) { request throws(APIError) in
             try await changes.removeStatus(request)
-            return HTTPAnswer(status: .ok)
+            return HTTPResponse(status: .ok)
         }
         add(.put, "/apps/{app}/{id}/metadata", "SetMetadata", mount, to: &routes) { request throws(APIError) in
             try await changes.setMetadata(request)
-            return HTTPAnswer(status: .ok)
+            return HTTPResponse(status: .ok)
         }
     }
 
     // MARK: Reading
 
-    private func vip(_ request: EurekaRequest, isSecure: Bool) async throws(APIError) -> HTTPAnswer {
+    private func vip(_ request: EurekaRequest, isSecure: Bool) async throws(APIError) -> HTTPResponse {
         guard let answer = try await lists.vip(request, isSecure: isSecure) else {
             throw APIError(
                 .notFound, "Failed to enumerate vips", detail: "no instance has the VIP address \"\(request.name)\"")
@@ -147,7 +147,7 @@ package struct EurekaDoor: Sendable {
     }
 
     /// Searches all applications for an instance ID.
-    private func find(_ request: EurekaRequest) async throws(APIError) -> HTTPAnswer {
+    private func find(_ request: EurekaRequest) async throws(APIError) -> HTTPResponse {
         let id = request.name
         for entry in registry.instances(namespace: request.namespace) {
             if let view = EurekaView(entry), view.instanceID.isExactly(id) { return lists.instance(request, view) }

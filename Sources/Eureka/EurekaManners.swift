@@ -2,8 +2,8 @@ import HTTPServer
 
 /// The HTTP conventions of Amalgam8's Eureka routes. They match its other routes, except that the token may be in the
 /// path.
-struct TokenPathManners: DoorManners {
-    let base: any DoorManners
+struct TokenPathDialect: APIDialect {
+    let base: any APIDialect
     /// Whether the first parameter of the path is the token.
     let hasToken: Bool
 
@@ -13,14 +13,14 @@ struct TokenPathManners: DoorManners {
     }
 
     func takes(contentType: String?) -> Bool { base.takes(contentType: contentType) }
-    func error(for fault: RequestFault) -> APIError { base.error(for: fault) }
-    func answer(to error: APIError) -> HTTPAnswer { base.answer(to: error) }
-    func complete(_ answer: inout HTTPAnswer, to call: HTTPCall) { base.complete(&answer, to: call) }
+    func error(for fault: RequestRejection) -> APIError { base.error(for: fault) }
+    func answer(to error: APIError) -> HTTPResponse { base.answer(to: error) }
+    func complete(_ answer: inout HTTPResponse, to call: HTTPCall) { base.complete(&answer, to: call) }
 }
 
 /// The HTTP conventions of Netflix's routes.
-struct NetflixManners: DoorManners {
-    let base: any DoorManners
+struct NetflixDialect: APIDialect {
+    let base: any APIDialect
 
     /// Eureka clients use Basic authentication, with the credentials in the server's URL.
     func credentials(of call: HTTPCall, _ parameters: PathParameters) -> Credentials {
@@ -34,7 +34,7 @@ struct NetflixManners: DoorManners {
         return type.contains("json") || type.contains("xml")
     }
 
-    func error(for fault: RequestFault) -> APIError {
+    func error(for fault: RequestRejection) -> APIError {
         guard case .contentType = fault else { return base.error(for: fault) }
         return APIError(
             .unsupportedMediaType, "Bad Content-Type",
@@ -43,14 +43,14 @@ struct NetflixManners: DoorManners {
 
     /// Responds with one line of text, but with no body for 404: Spring's client would parse it as an instance, fail,
     /// and never register again.
-    func answer(to error: APIError) -> HTTPAnswer {
+    func answer(to error: APIError) -> HTTPResponse {
         var answer = base.answer(to: error)
         answer.headers[.contentType] = "text/plain; charset=utf-8"
         answer.body = .bytes(error.status == .notFound ? [] : Array("\(error.message): \(error.detail)\n".utf8))
         return answer
     }
 
-    func complete(_ answer: inout HTTPAnswer, to call: HTTPCall) {
+    func complete(_ answer: inout HTTPResponse, to call: HTTPCall) {
         if answer.headers[.contentType] == nil { answer.headers[.contentType] = DocumentWriter.xmlType }
         answer.headers.append(.vary, "Accept")
         base.complete(&answer, to: call)

@@ -9,7 +9,7 @@ struct InstanceChanges: Sendable {
     let leases: LeasePolicy
 
     /// The maximum number of attempts when a write conflicts with a concurrent one.
-    private static let triesMax = 8
+    private static let maxAttempts = 8
 
     static func unknown(_ status: HTTPStatus) -> APIError {
         APIError(status, "Instance not found", detail: APIError.nobody)
@@ -21,7 +21,7 @@ struct InstanceChanges: Sendable {
     }
 
     /// Throws for an instance from a source. As in Amalgam8's registry, clients cannot change those.
-    private static func checkIsOurs(_ view: EurekaView, _ refusal: APIError) throws(APIError) {
+    private static func checkIsNotFromSource(_ view: EurekaView, _ refusal: APIError) throws(APIError) {
         if let origin = view.entry.catalogOrigin { throw refusal.with(detail: APIError.kept(by: origin)) }
     }
 
@@ -77,7 +77,7 @@ struct InstanceChanges: Sendable {
 
     func register(_ request: EurekaRequest) async throws(APIError) {
         let instance = try EurekaInstance(parsing: request.body, app: request.name, in: request.dialect)
-        let length = leases.milliseconds(askedSeconds: instance.leaseSeconds)
+        let length = leases.milliseconds(requestedSeconds: instance.leaseSeconds)
         guard request.dialect == .netflix else {
             let registration = instance.registration
             // The lease of an instance that is out of service is suspended.
@@ -131,7 +131,7 @@ struct InstanceChanges: Sendable {
     func cancel(_ request: EurekaRequest) async throws(APIError) {
         let failure = "Instance not found"
         guard let view = try await seek(request, failing: failure) else { throw Self.gone(request) }
-        try Self.checkIsOurs(view, Self.gone(request))
+        try Self.checkIsNotFromSource(view, Self.gone(request))
         do throws(APIError) {
             try await apply(
                 [.delete(namespace: request.namespace, key: view.entry.key, preconditions: [.exists])],
@@ -215,7 +215,7 @@ struct InstanceChanges: Sendable {
             find(request)
         } by: { (known) throws(APIError) in
             guard let known, var registration = known.entry.registration else { throw Self.unknown(.notFound) }
-            try Self.checkIsOurs(known, Self.unknown(.notFound))
+            try Self.checkIsNotFromSource(known, Self.unknown(.notFound))
             guard known.entry.storedValue == nil, let instance = registration.instance else {
                 throw APIError(
                     .conflict, failure, detail: "this entry was written through the etcd API; update its key there")
@@ -235,7 +235,7 @@ struct InstanceChanges: Sendable {
         guard known != nil || instance.origin == EurekaInstance.origin else { return .keep }
         let length =
             known?.lengthMilliseconds
-            ?? leases.milliseconds(askedSeconds: EurekaInstance.defaultLeaseSeconds)
+            ?? leases.milliseconds(requestedSeconds: EurekaInstance.defaultLeaseSeconds)
         // Amalgam8 suspends the lease of an out-of-service instance. Netflix leaves it unchanged.
         let isOut = instance.status.uppercased() == Self.outOfService
         return Self.lease(length, isSuspended: isOut && (dialect == .amalgam8 || known?.isSuspended ?? true))
@@ -250,7 +250,7 @@ struct InstanceChanges: Sendable {
         _ request: EurekaRequest, failing message: String, _ find: () -> EurekaView?,
         by body: (EurekaView?) throws(APIError) -> (Registration, LeaseRequest)
     ) async throws(APIError) {
-        for _ in 0..<Self.triesMax {
+        for _ in 0..<Self.maxAttempts {
             let known = find()
             let (registration, lease) = try body(known)
             guard let instance = registration.instance else { throw Self.unknown(.notFound) }

@@ -2,20 +2,20 @@ import Basics
 import NIOCore
 
 /// Header blocks of gRPC over HTTP/2 (PROTOCOL-HTTP2.md of the gRPC project).
-enum CallFields {
+enum CallHeaders {
     static let contentType = "application/grpc"
 
     /// The pre-encoded response headers and trailers that successful calls share.
-    static let responseHead = FieldBlock([(":status", "200"), ("content-type", contentType)])
-    static let okTrailers = FieldBlock([("grpc-status", "0"), ("grpc-message", "")])
+    static let responseHead = HeaderBlock([(":status", "200"), ("content-type", contentType)])
+    static let okTrailers = HeaderBlock([("grpc-status", "0"), ("grpc-message", "")])
 
-    static func responseHead(contentType: String) -> FieldBlock {
+    static func responseHead(contentType: String) -> HeaderBlock {
         contentType == Self.contentType
-            ? responseHead : FieldBlock([(":status", "200"), ("content-type", contentType)])
+            ? responseHead : HeaderBlock([(":status", "200"), ("content-type", contentType)])
     }
 
-    static func trailers(_ status: GRPCStatus) -> FieldBlock {
-        status == .ok ? okTrailers : FieldBlock(end(status))
+    static func trailers(_ status: GRPCStatus) -> HeaderBlock {
+        status == .ok ? okTrailers : HeaderBlock(end(status))
     }
 
     private static func end(_ status: GRPCStatus) -> [(String, String)] {
@@ -25,13 +25,13 @@ enum CallFields {
     /// Returns the headers of a Trailers-Only response.
     ///
     /// - Parameter http: The HTTP status. It is 200 unless the request is not a gRPC call.
-    static func trailersOnly(_ status: GRPCStatus, contentType: String, http: Int = 200) -> FieldBlock {
-        FieldBlock([(":status", String(http)), ("content-type", contentType)] + end(status))
+    static func trailersOnly(_ status: GRPCStatus, contentType: String, http: Int = 200) -> HeaderBlock {
+        HeaderBlock([(":status", String(http)), ("content-type", contentType)] + end(status))
     }
 
     /// Returns the content type for the response, or nil if the request's content type is not gRPC. Accepts
     /// `application/grpc`, `…+proto` and `…;x=y`; as in grpc-go, the last becomes `…+x=y`.
-    static func answerType(to requestType: String?) -> String? {
+    static func responseContentType(to requestType: String?) -> String? {
         guard let requestType, requestType.hasPrefix(contentType) else { return nil }
         let rest = requestType.utf8.dropFirst(contentType.utf8.count)
         guard let separator = rest.first else { return contentType }

@@ -24,7 +24,7 @@ package enum GRPCMethod: Sendable {
     /// Responds synchronously on the connection's event loop. Must not block.
     case immediate(@Sendable (_ request: ByteBuffer, _ call: GRPCCall) throws(GRPCStatus) -> ByteBuffer)
     /// Runs on the event loop and decides per call whether to respond immediately or later.
-    case immediateOrLater(@Sendable (_ request: ByteBuffer, _ call: GRPCCall) throws(GRPCStatus) -> GRPCAnswer)
+    case immediateOrLater(@Sendable (_ request: ByteBuffer, _ call: GRPCCall) throws(GRPCStatus) -> GRPCResponse)
     /// Responds from a task, which is cancelled if the call ends early.
     case unary(@Sendable (_ request: ByteBuffer, _ call: GRPCCall) async throws(GRPCStatus) -> ByteBuffer)
     /// Bidirectional streaming. The handler is created on, and confined to, the stream's event loop.
@@ -33,7 +33,7 @@ package enum GRPCMethod: Sendable {
 }
 
 /// The immediate or deferred response to a unary call.
-package enum GRPCAnswer: Sendable {
+package enum GRPCResponse: Sendable {
     case now(ByteBuffer)
     /// The response is produced by a task, which is cancelled if the call ends early.
     case later(@Sendable () async throws(GRPCStatus) -> ByteBuffer)

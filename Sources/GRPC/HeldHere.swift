@@ -4,18 +4,18 @@ import Basics
 ///
 /// The first `ownBytes` are not charged to the shared budget, so small requests are always served and touch no shared
 /// counter. The connection limit caps that memory. Anything more is reserved in chunks.
-struct HeldHere {
+struct ConnectionMemoryBudget {
     static let ownBytes = 32_768
     private static let chunk = 16_384
     private static let slack = 4 * chunk
 
-    private let shared: HeldBytes
+    private let shared: MemoryBudget
     private let bound: Int
     private var reserved = 0
     private(set) var count = 0
 
     /// - Parameter bound: The maximum number of bytes for this connection.
-    init(shared: HeldBytes, bound: Int) {
+    init(shared: MemoryBudget, bound: Int) {
         self.shared = shared
         self.bound = bound
     }
@@ -42,7 +42,7 @@ struct HeldHere {
         reserved -= spare - Self.chunk
     }
 
-    mutating func letGoOfAll() {
+    mutating func releaseAll() {
         shared.release(reserved)
         reserved = 0
         count = 0

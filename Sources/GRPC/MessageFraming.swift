@@ -5,12 +5,12 @@ import NIOCore
 enum MessageFraming {
     static let prefixBytes = 5
     /// Messages up to this size are copied into the prefix's buffer. Larger ones are sent as a separate buffer.
-    static let copiedBytesMax = 8_192
+    static let maxCopiedBytes = 8_192
 
     /// Returns the framed message as one buffer, or as prefix and payload if it is large.
     static func frames(of message: ByteBuffer, allocator: ByteBufferAllocator) -> (ByteBuffer, ByteBuffer?) {
         let length = message.readableBytes
-        let isCopied = length <= copiedBytesMax
+        let isCopied = length <= maxCopiedBytes
         var first = allocator.buffer(capacity: prefixBytes + (isCopied ? length : 0))
         first.writeInteger(UInt8(0))
         first.writeInteger(UInt32(truncatingIfNeeded: length))
@@ -86,11 +86,11 @@ struct MessageReader {
 
     /// Copies a small remainder so that it does not retain the whole read buffer.
     private mutating func keepOnlyWhatIsNeeded(_ rest: ByteBuffer) {
-        guard rest.storageCapacity > Self.spareBytesMax + 2 * rest.readableBytes else { return }
+        guard rest.storageCapacity > Self.maxSpareBytes + 2 * rest.readableBytes else { return }
         buffer = ByteBuffer(bytes: rest.readableBytesView)
     }
 
-    private static let spareBytesMax = 512
+    private static let maxSpareBytes = 512
 
     private func check(flag: UInt8) throws(GRPCStatus) {
         switch (flag, encoding) {

@@ -15,7 +15,7 @@ final class ExchangeHandler: ChannelInboundHandler {
     private let isSecure: Bool
     private var context: ChannelHandlerContext?
     /// The error that closed the connection.
-    private var fault: HTTPFault?
+    private var fault: HTTPTransportError?
 
     /// A generation counter, incremented after each response so that handles to earlier requests become inert.
     private(set) var number = 0
@@ -23,8 +23,8 @@ final class ExchangeHandler: ChannelInboundHandler {
     private var hasWritten = false
     private var hasHead = false
     private var keepsAlive = false
-    private var kept: KeptConnections?
-    private var waits = HTTPWaits()
+    private var kept: ConnectionPool?
+    private var waits = HTTPTimeouts()
     /// Response parts that have been read but not consumed. At most one socket buffer's worth.
     private var parts = CircularBuffer<HTTPClientResponsePart>()
     private var waiter: EventLoopPromise<HTTPClientResponsePart>?
@@ -42,7 +42,7 @@ final class ExchangeHandler: ChannelInboundHandler {
     /// Sends a request. After the response, the connection is returned to `kept` if it is reusable, and closed
     /// otherwise.
     func begin(
-        _ head: HTTPRequestHead, _ body: [UInt8]?, _ waits: HTTPWaits, until end: NIODeadline?, kept: KeptConnections?
+        _ head: HTTPRequestHead, _ body: [UInt8]?, _ waits: HTTPTimeouts, until end: NIODeadline?, kept: ConnectionPool?
     ) {
         idleTimer?.cancel()
         whenClosed = nil
@@ -70,7 +70,7 @@ final class ExchangeHandler: ChannelInboundHandler {
             waiter = promise
             let limit = hasHead ? waits.silence : waits.answer
             if let limit {
-                let fault: HTTPFault = hasHead ? .silent(limit) : .late(limit)
+                let fault: HTTPTransportError = hasHead ? .silent(limit) : .late(limit)
                 partTimer = context.eventLoop.assumeIsolated().scheduleTask(in: TimeAmount(limit)) { self.fail(fault) }
             }
             context.read()
@@ -110,12 +110,12 @@ final class ExchangeHandler: ChannelInboundHandler {
     }
 
     /// Closes the connection and fails any pending read.
-    func fail(_ fault: HTTPFault) {
+    func fail(_ fault: HTTPTransportError) {
         stop(fault)
         context?.close(promise: nil)
     }
 
-    private func stop(_ fault: HTTPFault) {
+    private func stop(_ fault: HTTPTransportError) {
         guard self.fault == nil else { return }
         self.fault = fault
         for timer in [partTimer, wholeTimer, idleTimer] { timer?.cancel() }
@@ -144,7 +144,7 @@ final class ExchangeHandler: ChannelInboundHandler {
     }
 
     func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
-        if event is TLSAgreement { ready.succeed() }
+        if event is TLSHandshakeResult { ready.succeed() }
         context.fireUserInboundEventTriggered(event)
     }
 
@@ -163,7 +163,7 @@ final class ExchangeHandler: ChannelInboundHandler {
         context.fireChannelReadComplete()
     }
 
-    func errorCaught(context: ChannelHandlerContext, error: any Error) { fail(HTTPFault(error)) }
+    func errorCaught(context: ChannelHandlerContext, error: any Error) { fail(HTTPTransportError(error)) }
 
     func channelInactive(context: ChannelHandlerContext) {
         stop(isBusy ? .cut : .closed)

@@ -10,21 +10,21 @@ package import TLS
 /// whether the server had processed it. An idempotent request that fails on a pooled connection is retried once.
 package final class HTTPAgent: Sendable {
     package struct Settings: Sendable {
-        /// The maximum number of idle pooled connections; 0 disables pooling. `keptFor` is their idle timeout.
-        package var keptMax: Int
-        package var keptFor: Duration
+        /// The maximum number of idle pooled connections; 0 disables pooling. `idleTimeout` is their idle timeout.
+        package var maxIdleConnections: Int
+        package var idleTimeout: Duration
         /// The maximum number of redirects to follow, for GET and HEAD only. After that, the redirect itself is
         /// returned.
-        package var redirectsMax: Int
+        package var maxRedirects: Int
         /// The maximum size of a buffered response body, in bytes.
         package var bodyMax: Int
 
         package init(
-            keptMax: Int = 4, keptFor: Duration = .seconds(30), redirectsMax: Int = 0, bodyMax: Int = 256 << 20
+            maxIdleConnections: Int = 4, idleTimeout: Duration = .seconds(30), maxRedirects: Int = 0, bodyMax: Int = 256 << 20
         ) {
-            self.keptMax = keptMax
-            self.keptFor = keptFor
-            self.redirectsMax = redirectsMax
+            self.maxIdleConnections = maxIdleConnections
+            self.idleTimeout = idleTimeout
+            self.maxRedirects = maxRedirects
             self.bodyMax = bodyMax
         }
     }
@@ -42,9 +42,9 @@ package final class HTTPAgent: Sendable {
     }
 
     package let origin: HTTPOrigin
-    private let way: HTTPWay
+    private let way: HTTPDestination
     private let settings: Settings
-    private let kept: KeptConnections
+    private let kept: ConnectionPool
     private let counted = Mutex(Counts())
 
     /// - Parameters:
@@ -55,20 +55,20 @@ package final class HTTPAgent: Sendable {
     ) {
         self.origin = origin
         self.settings = settings
-        way = HTTPWay(origin: origin, tls: tls, serverName: serverName)
-        kept = KeptConnections(max: settings.keptMax, time: settings.keptFor)
+        way = HTTPDestination(origin: origin, tls: tls, serverName: serverName)
+        kept = ConnectionPool(max: settings.maxIdleConnections, time: settings.idleTimeout)
     }
 
     deinit { kept.close() }
 
     package var counts: Counts { counted.withLock { $0 } }
     /// The number of idle connections in the pool.
-    package var keptConnections: Int { kept.count }
+    package var idleConnections: Int { kept.count }
 
     // MARK: Requests
 
     /// Sends a request and buffers the whole response.
-    package func send(_ request: HTTPRequest) async throws(HTTPFailure) -> HTTPReply {
+    package func send(_ request: HTTPRequest) async throws(HTTPRequestError) -> HTTPReply {
         var (head, body) = try await open(request)
         defer { body.finish() }
         var bytes: [UInt8] = []
@@ -93,7 +93,7 @@ package final class HTTPAgent: Sendable {
 
     /// Sends a request and returns the response head and a streaming body. The caller must call `finish` on the body
     /// when done.
-    package func open(_ request: HTTPRequest) async throws(HTTPFailure) -> (HTTPResponseHead, HTTPBody) {
+    package func open(_ request: HTTPRequest) async throws(HTTPRequestError) -> (HTTPResponseHead, HTTPBody) {
         counted.withLock { $0.requests += 1 }
         let end = request.waits.whole.map { NIODeadline.now() + TimeAmount($0) }
         do {
@@ -103,19 +103,19 @@ package final class HTTPAgent: Sendable {
         }
     }
 
-    private func failure(_ fault: HTTPFault, _ request: HTTPRequest) -> HTTPFailure {
+    private func failure(_ fault: HTTPTransportError, _ request: HTTPRequest) -> HTTPRequestError {
         counted.withLock { $0.failures += 1 }
-        return HTTPFailure(fault, origin, request)
+        return HTTPRequestError(fault, origin, request)
     }
 
     private func follow(
         _ request: HTTPRequest, until end: NIODeadline?
-    ) async throws(HTTPFault) -> (HTTPResponseHead, HTTPBody) {
+    ) async throws(HTTPTransportError) -> (HTTPResponseHead, HTTPBody) {
         var (place, next, followed) = (way, request, 0)
         while true {
             let (head, connection) = try await exchange(next, place, until: end)
             do {
-                guard followed < settings.redirectsMax, let redirect = try Redirect(head, of: next, from: place) else {
+                guard followed < settings.maxRedirects, let redirect = try Redirect(head, of: next, from: place) else {
                     return (head, HTTPBody(connection) { self.failure($0, request) })
                 }
                 (place, next) = (redirect.way, redirect.request)
@@ -130,10 +130,10 @@ package final class HTTPAgent: Sendable {
     }
 
     private func exchange(
-        _ request: HTTPRequest, _ place: HTTPWay, until end: NIODeadline?
-    ) async throws(HTTPFault) -> (HTTPResponseHead, HTTPConnection) {
+        _ request: HTTPRequest, _ place: HTTPDestination, until end: NIODeadline?
+    ) async throws(HTTPTransportError) -> (HTTPResponseHead, HTTPConnection) {
         // Connections to redirect targets are not pooled.
-        let kept = place.origin == origin && settings.keptMax > 0 ? kept : nil
+        let kept = place.origin == origin && settings.maxIdleConnections > 0 ? kept : nil
         let head = try request.head(for: place.origin, keepsAlive: kept != nil)
         if request.isIdempotent, let connection = kept?.take() {
             counted.withLock { $0.reuses += 1 }
@@ -152,8 +152,8 @@ package final class HTTPAgent: Sendable {
     }
 
     private func connect(
-        _ place: HTTPWay, _ waits: HTTPWaits, until end: NIODeadline?
-    ) async throws(HTTPFault) -> HTTPConnection {
+        _ place: HTTPDestination, _ waits: HTTPTimeouts, until end: NIODeadline?
+    ) async throws(HTTPTransportError) -> HTTPConnection {
         guard let end, let whole = waits.whole else {
             return try await HTTPConnection(place, within: waits.connection)
         }

@@ -3,17 +3,17 @@ package import NIOCore
 /// A streaming response body. The socket is read only on demand.
 package struct HTTPBody: Sendable {
     private let connection: HTTPConnection
-    private let failure: @Sendable (HTTPFault) -> HTTPFailure
+    private let failure: @Sendable (HTTPTransportError) -> HTTPRequestError
     private var isOver = false
 
     /// - Parameter failure: Adds the server and the request to an error.
-    init(_ connection: HTTPConnection, failure: @escaping @Sendable (HTTPFault) -> HTTPFailure) {
+    init(_ connection: HTTPConnection, failure: @escaping @Sendable (HTTPTransportError) -> HTTPRequestError) {
         self.connection = connection
         self.failure = failure
     }
 
     /// Returns the next chunk, or nil at the end. Throws on a timeout or if the connection closes early.
-    package mutating func next() async throws(HTTPFailure) -> ByteBuffer? {
+    package mutating func next() async throws(HTTPRequestError) -> ByteBuffer? {
         guard !isOver else { return nil }
         do {
             let piece = try await connection.next()

@@ -6,7 +6,7 @@ import Synchronization
 import TLS
 
 /// A server's address and TLS settings.
-struct HTTPWay: Sendable {
+struct HTTPDestination: Sendable {
     let origin: HTTPOrigin
     let tls: ClientTLS?
     /// The name to verify the certificate against, if it is not the host.
@@ -23,9 +23,9 @@ struct HTTPConnection: Sendable {
     // MARK: Connecting
 
     /// - Parameter limit: The timeout for connecting, including the TLS handshake.
-    init(_ way: HTTPWay, within limit: Duration) async throws(HTTPFault) {
+    init(_ way: HTTPDestination, within limit: Duration) async throws(HTTPTransportError) {
         guard !way.origin.isSecure || way.tls != nil else {
-            throw HTTPFault(.request, "requires TLS, which is not configured")
+            throw HTTPTransportError(.request, "requires TLS, which is not configured")
         }
         let loop = MultiThreadedEventLoopGroup.singleton.any()
         let attempt = Attempt(promise: loop.makePromise())
@@ -52,10 +52,10 @@ struct HTTPConnection: Sendable {
             self = try await withTaskCancellationHandler {
                 try await attempt.result.get()
             } onCancel: {
-                attempt.end(.failure(HTTPFault.cancelled))
+                attempt.end(.failure(HTTPTransportError.cancelled))
             }
         } catch {
-            throw HTTPFault(error)
+            throw HTTPTransportError(error)
         }
     }
 
@@ -96,7 +96,7 @@ struct HTTPConnection: Sendable {
     }()
 
     private static func connect(
-        _ way: HTTPWay, on loop: any EventLoop, within limit: Duration
+        _ way: HTTPDestination, on loop: any EventLoop, within limit: Duration
     ) -> EventLoopFuture<any Channel> {
         let bootstrap = ClientBootstrap(group: loop)
             .connectTimeout(TimeAmount(limit))
@@ -118,7 +118,7 @@ struct HTTPConnection: Sendable {
     }
 
     private static func watched(_ bootstrap: ClientBootstrap) -> ClientBootstrap {
-        PeerProbes.options.reduce(bootstrap.channelOption(.socketOption(.so_keepalive), value: 1)) {
+        TCPKeepAlive.options.reduce(bootstrap.channelOption(.socketOption(.so_keepalive), value: 1)) {
             $0.channelOption(.tcpOption(NIOBSDSocket.Option(rawValue: $1.name)), value: $1.value)
         }
     }
@@ -129,32 +129,32 @@ struct HTTPConnection: Sendable {
     ///
     /// - Parameter kept: The pool to return the connection to, or nil to close it afterwards.
     func begin(
-        _ head: HTTPRequestHead, _ body: [UInt8]?, _ waits: HTTPWaits, until end: NIODeadline?, kept: KeptConnections?
-    ) async throws(HTTPFault) -> HTTPResponseHead {
+        _ head: HTTPRequestHead, _ body: [UInt8]?, _ waits: HTTPTimeouts, until end: NIODeadline?, kept: ConnectionPool?
+    ) async throws(HTTPTransportError) -> HTTPResponseHead {
         let part = try await part { handler in
             handler.begin(head, body, waits, until: end, kept: kept)
             return handler.next()
         }
         guard case .head(let head) = part, head.status != .switchingProtocols else {
             close()
-            throw HTTPFault(.reply, "does not speak HTTP")
+            throw HTTPTransportError(.reply, "does not speak HTTP")
         }
         return head
     }
 
     /// Returns the next chunk of the response body, or nil at the end.
-    func next() async throws(HTTPFault) -> ByteBuffer? {
+    func next() async throws(HTTPTransportError) -> ByteBuffer? {
         if case .body(let piece) = try await part({ $0.next() }) { piece } else { nil }
     }
 
     private func part(
         _ ask: @escaping @Sendable (ExchangeHandler) -> EventLoopFuture<HTTPClientResponsePart>
-    ) async throws(HTTPFault) -> HTTPClientResponsePart {
+    ) async throws(HTTPTransportError) -> HTTPClientResponsePart {
         do {
             return try await withTaskCancellationHandler {
                 try await channel.eventLoop.flatSubmit {
                     guard handler.value.number == number else {
-                        return channel.eventLoop.makeFailedFuture(HTTPFault.closed)
+                        return channel.eventLoop.makeFailedFuture(HTTPTransportError.closed)
                     }
                     return ask(handler.value)
                 }.get()
@@ -162,14 +162,14 @@ struct HTTPConnection: Sendable {
                 close(.cancelled)
             }
         } catch {
-            throw HTTPFault(error)
+            throw HTTPTransportError(error)
         }
     }
 
     /// Abandons the rest of the response.
     func finish() { perform { $0.finish() } }
 
-    func close(_ fault: HTTPFault = .closed) { perform { $0.fail(fault) } }
+    func close(_ fault: HTTPTransportError = .closed) { perform { $0.fail(fault) } }
 
     private func perform(_ work: @escaping @Sendable (ExchangeHandler) -> Void) {
         channel.eventLoop.execute { if handler.value.number == number { work(handler.value) } }

@@ -4,7 +4,7 @@ import NIOPosix
 package import TLS
 
 /// An error for a request that got no response, or an incomplete one.
-package struct HTTPFailure: Error, Hashable, Sendable, CustomStringConvertible {
+package struct HTTPRequestError: Error, Hashable, Sendable, CustomStringConvertible {
     package enum Kind: Hashable, Sendable {
         /// The request is invalid and was not sent.
         case request
@@ -27,7 +27,7 @@ package struct HTTPFailure: Error, Hashable, Sendable, CustomStringConvertible {
     /// Set if the TLS handshake failed for a common reason.
     package let tlsCause: TLSFailureCause?
 
-    init(_ fault: HTTPFault, _ server: HTTPOrigin, _ request: HTTPRequest) {
+    init(_ fault: HTTPTransportError, _ server: HTTPOrigin, _ request: HTTPRequest) {
         self.server = server
         self.request = "\(request.method.rawValue) \(request.target.prefix { $0 != "?" }.prefix(200))"
         kind = fault.kind
@@ -38,37 +38,37 @@ package struct HTTPFailure: Error, Hashable, Sendable, CustomStringConvertible {
     package var description: String { "\(server) \(why) (\(request))" }
 }
 
-/// An `HTTPFailure` without the server and request, for internal use.
-struct HTTPFault: Error, Hashable {
-    let kind: HTTPFailure.Kind
+/// An `HTTPRequestError` without the server and request, for internal use.
+struct HTTPTransportError: Error, Hashable {
+    let kind: HTTPRequestError.Kind
     let why: String
     private(set) var tlsCause: TLSFailureCause?
 
-    init(_ kind: HTTPFailure.Kind, _ why: String) {
+    init(_ kind: HTTPRequestError.Kind, _ why: String) {
         self.kind = kind
         self.why = why
     }
 
-    static let cancelled = HTTPFault(.cancelled, "had not responded when the request was cancelled")
-    static let closed = HTTPFault(.connection, "closed the connection")
-    static let cut = HTTPFault(.connection, "closed the connection before the response was complete")
+    static let cancelled = HTTPTransportError(.cancelled, "had not responded when the request was cancelled")
+    static let closed = HTTPTransportError(.connection, "closed the connection")
+    static let cut = HTTPTransportError(.connection, "closed the connection before the response was complete")
 
-    static let unconnected = HTTPFault(.connection, "did not accept the connection in time")
+    static let unconnected = HTTPTransportError(.connection, "did not accept the connection in time")
 
-    static func late(_ limit: Duration) -> HTTPFault {
-        HTTPFault(.time(limit: limit), "did not respond within \(limit)")
+    static func late(_ limit: Duration) -> HTTPTransportError {
+        HTTPTransportError(.time(limit: limit), "did not respond within \(limit)")
     }
 
-    static func silent(_ limit: Duration) -> HTTPFault {
-        HTTPFault(.time(limit: limit), "sent nothing for \(limit) in the middle of the response")
+    static func silent(_ limit: Duration) -> HTTPTransportError {
+        HTTPTransportError(.time(limit: limit), "sent nothing for \(limit) in the middle of the response")
     }
 
-    static func tooLong(_ max: Int) -> HTTPFault { HTTPFault(.reply, "sent a response of more than \(max) bytes") }
+    static func tooLong(_ max: Int) -> HTTPTransportError { HTTPTransportError(.reply, "sent a response of more than \(max) bytes") }
 
     /// Converts an error from SwiftNIO or TLS.
     init(_ error: any Error) {
         switch error {
-        case let fault as HTTPFault: self = fault
+        case let fault as HTTPTransportError: self = fault
         case is CancellationError: self = .cancelled
         case HTTPParserError.invalidEOFState: self = .cut
         case HTTPParserError.headerOverflow: self.init(.reply, "sent too many response headers")
@@ -88,7 +88,7 @@ struct HTTPFault: Error, Hashable {
         if error.dnsAError != nil || error.dnsAAAAError != nil, error.connectionErrors.isEmpty {
             return "cannot be resolved"
         }
-        return error.connectionErrors.first.map { HTTPFault($0.error).why } ?? "cannot be reached"
+        return error.connectionErrors.first.map { HTTPTransportError($0.error).why } ?? "cannot be reached"
     }
 
     private static func words(_ error: IOError) -> String {

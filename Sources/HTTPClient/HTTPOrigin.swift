@@ -2,13 +2,13 @@ import Basics
 
 /// A server's address: `http://HOST:PORT`, `https://HOST:PORT`, or a Unix socket such as `unix:///run/docker.sock`.
 package struct HTTPOrigin: Hashable, Sendable, CustomStringConvertible {
-    enum Place: Hashable, Sendable {
+    enum Address: Hashable, Sendable {
         /// A name or an IP address without brackets.
         case network(host: String, port: Int)
         case socket(path: String)
     }
 
-    let place: Place
+    let place: Address
     /// Whether connections use TLS.
     package let isSecure: Bool
 

@@ -10,7 +10,7 @@ package struct HTTPRequest: Sendable {
     /// Headers that are dropped when a redirect leads to another origin.
     package var credentials: HTTPHeaders = [:]
     package var body: [UInt8]?
-    package var waits = HTTPWaits()
+    package var waits = HTTPTimeouts()
     /// Whether the request is safe to retry even though its method is not idempotent.
     package var isRepeatable = false
 
@@ -25,12 +25,12 @@ package struct HTTPRequest: Sendable {
     var isIdempotent: Bool { isRepeatable || [.GET, .HEAD, .PUT, .DELETE, .OPTIONS, .TRACE].contains(method) }
 
     /// Returns the request head, after checking that nothing in it allows header injection.
-    func head(for origin: HTTPOrigin, keepsAlive: Bool) throws(HTTPFault) -> HTTPRequestHead {
+    func head(for origin: HTTPOrigin, keepsAlive: Bool) throws(HTTPTransportError) -> HTTPRequestHead {
         guard !target.isEmpty, target.utf8.allSatisfy({ 0x21...0x7e ~= $0 }) else {
-            throw HTTPFault(.request, "was not contacted: the request path is empty or not percent-encoded")
+            throw HTTPTransportError(.request, "was not contacted: the request path is empty or not percent-encoded")
         }
         guard Self.isToken(method.rawValue) else {
-            throw HTTPFault(.request, "was not contacted: the request method is invalid")
+            throw HTTPTransportError(.request, "was not contacted: the request method is invalid")
         }
         var head = HTTPRequestHead(version: .http1_1, method: method, uri: target)
         head.headers.add(name: "Host", value: origin.authority)
@@ -38,7 +38,7 @@ package struct HTTPRequest: Sendable {
         head.headers.add(contentsOf: headers)
         head.headers.add(contentsOf: credentials)
         for (name, value) in head.headers where !Self.isToken(name) || value.utf8.contains(where: Self.isControl) {
-            throw HTTPFault(.request, "was not contacted: a header has an invalid name or contains control characters")
+            throw HTTPTransportError(.request, "was not contacted: a header has an invalid name or contains control characters")
         }
         if body != nil || [.POST, .PUT, .PATCH].contains(method) {
             head.headers.replaceOrAdd(name: "Content-Length", value: "\(body?.count ?? 0)")
@@ -55,7 +55,7 @@ package struct HTTPRequest: Sendable {
 }
 
 /// The timeouts of a request. Nil disables a timeout.
-package struct HTTPWaits: Hashable, Sendable {
+package struct HTTPTimeouts: Hashable, Sendable {
     /// The timeout for connecting, including the TLS handshake.
     package var connection: Duration = .seconds(5)
     /// The timeout for the response head.

@@ -1,7 +1,7 @@
 import Synchronization
 
 /// A pool of idle connections to one server, with a size limit.
-final class KeptConnections: Sendable {
+final class ConnectionPool: Sendable {
     private struct State {
         /// A stack: the most recently used connection is reused first.
         var connections: [HTTPConnection] = []

@@ -3,7 +3,7 @@ import TLS
 
 /// The follow-up request for a redirect. Only GET and HEAD are redirected, because they have no side effects.
 struct Redirect {
-    let way: HTTPWay
+    let way: HTTPDestination
     let request: HTTPRequest
 
     private static let statuses: Set<UInt> = [301, 302, 303, 307, 308]
@@ -11,13 +11,13 @@ struct Redirect {
     private static let credentials = ["Authorization", "Proxy-Authorization", "Cookie"]
 
     /// Returns nil if the response is not a redirect that can be followed.
-    init?(_ head: HTTPResponseHead, of request: HTTPRequest, from way: HTTPWay) throws(HTTPFault) {
+    init?(_ head: HTTPResponseHead, of request: HTTPRequest, from way: HTTPDestination) throws(HTTPTransportError) {
         guard Self.statuses.contains(head.status.code), [.GET, .HEAD].contains(request.method),
             let location = head.headers.first(name: "Location")
         else { return nil }
         var request = request
         guard let url = Self.url(location, of: request.target, at: way.origin) else {
-            throw HTTPFault(.reply, "redirects to an invalid HTTP URL")
+            throw HTTPTransportError(.reply, "redirects to an invalid HTTP URL")
         }
         request.target = url.target
         // A server on a Unix socket knows itself as `localhost`, from our `Host` header.
@@ -26,13 +26,13 @@ struct Redirect {
             (self.way, self.request) = (way, request)
             return
         }
-        guard !way.origin.isSocket else { throw HTTPFault(.reply, "redirects to another server, \(url.origin)") }
-        if url.origin.isSecure, way.tls?.showsCertificate == true {
-            throw HTTPFault(.reply, "redirects to \(url.origin), which would receive the client certificate")
+        guard !way.origin.isSocket else { throw HTTPTransportError(.reply, "redirects to another server, \(url.origin)") }
+        if url.origin.isSecure, way.tls?.hasClientCertificate == true {
+            throw HTTPTransportError(.reply, "redirects to \(url.origin), which would receive the client certificate")
         }
         request.credentials = [:]
         for name in Self.credentials { request.headers.remove(name: name) }
-        self.way = HTTPWay(origin: url.origin, tls: way.tls, serverName: nil)
+        self.way = HTTPDestination(origin: url.origin, tls: way.tls, serverName: nil)
         self.request = request
     }
 

@@ -1,28 +1,28 @@
 import Basics
 
-/// A forward-only JSON parser that is as strict as Go's `encoding/json`. Nesting is limited to `depthMax`, and the work
+/// A forward-only JSON parser that is as strict as Go's `encoding/json`. Nesting is limited to `maxDepth`, and the work
 /// is proportional to the input.
 package struct JSONReader {
     /// The maximum nesting depth of arrays and objects. Go allows 10,000; this is enough for 1 KiB of nothing but
     /// brackets.
-    package static let depthMax = 512
+    package static let maxDepth = 512
 
     private let bytes: [UInt8]
     /// The offset of the next byte to read.
     package private(set) var offset = 0
 
-    /// - Parameter ignoresMark: Whether to skip a leading byte order mark, which some editors write (RFC 8259 §8.1). Go
-    ///   rejects it, so it is not allowed in SkyDNS values.
-    package init(_ bytes: [UInt8], ignoresMark: Bool = false) {
+    /// - Parameter skipsByteOrderMark: Whether to skip a leading byte order mark, which some editors write (RFC 8259
+    ///   §8.1). Go rejects it, so it is not allowed in SkyDNS values.
+    package init(_ bytes: [UInt8], skipsByteOrderMark: Bool = false) {
         self.bytes = bytes
-        if ignoresMark, bytes.starts(with: [0xef, 0xbb, 0xbf]) { offset = 3 }
+        if skipsByteOrderMark, bytes.starts(with: [0xef, 0xbb, 0xbf]) { offset = 3 }
     }
 
     private func fail(_ expected: String) -> JSONError { JSONError(offset: offset, expected: expected) }
 
     private var current: UInt8? { offset < bytes.count ? bytes[offset] : nil }
 
-    private mutating func skipBlanks() {
+    private mutating func skipWhitespace() {
         while let byte = current, byte == 0x20 || byte == 0x0a || byte == 0x0d || byte == 0x09 { offset += 1 }
     }
 
@@ -34,14 +34,14 @@ package struct JSONReader {
 
     /// Throws unless only whitespace remains.
     package mutating func finish() throws(JSONError) {
-        skipBlanks()
+        skipWhitespace()
         if offset < bytes.count { throw fail("the end of the input") }
     }
 
     /// Skips whitespace and returns the first byte of the next value, which identifies its type. Returns nil at the end
     /// of the input.
     package mutating func peek() -> UInt8? {
-        skipBlanks()
+        skipWhitespace()
         return current
     }
 
@@ -82,7 +82,7 @@ package struct JSONReader {
 
     /// Reads an array; `body` must read an element from the reader it is given.
     package mutating func readArray(_ body: (inout JSONReader) throws(JSONError) -> Void) throws(JSONError) {
-        skipBlanks()
+        skipWhitespace()
         try readElements(depth: 0, body)
     }
 
@@ -90,21 +90,21 @@ package struct JSONReader {
     private mutating func readMembers(
         depth: Int, _ body: (String, Range<Int>, inout JSONReader) throws(JSONError) -> Void
     ) throws(JSONError) {
-        skipBlanks()
-        guard depth < Self.depthMax else { throw fail("at most \(Self.depthMax) levels") }
+        skipWhitespace()
+        guard depth < Self.maxDepth else { throw fail("at most \(Self.maxDepth) levels") }
         guard take(UInt8(ascii: "{")) else { throw fail("an object") }
-        skipBlanks()
+        skipWhitespace()
         if take(UInt8(ascii: "}")) { return }
         repeat {
-            skipBlanks()
+            skipWhitespace()
             guard current == UInt8(ascii: "\"") else { throw fail("a field name") }
             let start = offset
             let name = try readString()
             let place = start..<offset
-            skipBlanks()
+            skipWhitespace()
             guard take(UInt8(ascii: ":")) else { throw fail("':'") }
             try body(name, place, &self)
-            skipBlanks()
+            skipWhitespace()
         } while take(UInt8(ascii: ","))
         guard take(UInt8(ascii: "}")) else { throw fail("',' or '}'") }
     }
@@ -112,13 +112,13 @@ package struct JSONReader {
     private mutating func readElements(
         depth: Int, _ body: (inout JSONReader) throws(JSONError) -> Void
     ) throws(JSONError) {
-        guard depth < Self.depthMax else { throw fail("at most \(Self.depthMax) levels") }
+        guard depth < Self.maxDepth else { throw fail("at most \(Self.maxDepth) levels") }
         guard take(UInt8(ascii: "[")) else { throw fail("an array") }
-        skipBlanks()
+        skipWhitespace()
         if take(UInt8(ascii: "]")) { return }
         repeat {
             try body(&self)
-            skipBlanks()
+            skipWhitespace()
         } while take(UInt8(ascii: ","))
         guard take(UInt8(ascii: "]")) else { throw fail("',' or ']'") }
     }
@@ -131,7 +131,7 @@ package struct JSONReader {
         case UInt8(ascii: "{"):
             try skipParts(depth: depth, end: UInt8(ascii: "}")) { (reader) throws(JSONError) in
                 try reader.skipString()
-                reader.skipBlanks()
+                reader.skipWhitespace()
                 guard reader.take(UInt8(ascii: ":")) else { throw reader.fail("':'") }
                 try reader.skipValue(depth: depth + 1)
             }
@@ -148,14 +148,14 @@ package struct JSONReader {
     private mutating func skipParts(
         depth: Int, end: UInt8, _ skip: (inout JSONReader) throws(JSONError) -> Void
     ) throws(JSONError) {
-        guard depth < Self.depthMax else { throw fail("at most \(Self.depthMax) levels") }
+        guard depth < Self.maxDepth else { throw fail("at most \(Self.maxDepth) levels") }
         offset += 1
-        skipBlanks()
+        skipWhitespace()
         if take(end) { return }
         repeat {
-            skipBlanks()
+            skipWhitespace()
             try skip(&self)
-            skipBlanks()
+            skipWhitespace()
         } while take(UInt8(ascii: ","))
         guard take(end) else { throw fail("',' or '\(Character(Unicode.Scalar(end)))'") }
     }

@@ -6,36 +6,36 @@ extension DataDirectory {
     /// The copy is on disk when the call returns.
     ///
     /// - Returns: the path of the new directory.
-    package func saveDiscarded(_ entries: [KeptEntry]) throws(DataDirectoryError) -> String {
+    package func saveDiscarded(_ entries: [DurableEntry]) throws(DataDirectoryError) -> String {
         let parent = path + "/discarded"
         let partial = parent + "/partial"
         let remedy = "free some disk space and check the permissions of \(path)"
         func failure(_ step: String) -> DataDirectoryError {
             DataDirectoryError(path: parent, reason: "cannot \(step): \(OpenFile.reason)", remedy: remedy)
         }
-        guard FileNames.makeFolder(partial) else { throw failure("create the directory") }
-        var content = KeptContent()
+        guard FileOperations.makeFolder(partial) else { throw failure("create the directory") }
+        var content = DurableContent()
         content.entries = entries.enumerated().map { number, entry in
             // Each leased entry gets a lease of its own, owned by the server that opens the copy.
             let lease = entry.ownLease.map {
-                KeptLease(
+                DurableLease(
                     id: LeaseID(Int64(number + 1)), milliseconds: $0.milliseconds, isShared: false,
-                    isSuspended: $0.isSuspended, home: nil)
+                    isSuspended: $0.isSuspended, ownerNode: nil)
             }
-            return KeptEntry(
+            return DurableEntry(
                 namespace: entry.namespace, key: entry.key, value: entry.value, version: entry.version,
                 registeredAt: entry.registeredAt, lease: lease?.id, ownLease: lease)
         }
         let file = partial + "/registry.db"
         // Left over from an attempt that failed.
-        for suffix in ["", "-journal"] { FileNames.remove(file + suffix) }
+        for suffix in ["", "-journal"] { FileOperations.remove(file + suffix) }
         do throws(SQLiteError) {
-            try RegistryFile.create(path: file, content: content, facts: KeptFacts())
+            try RegistryFile.create(path: file, content: content, facts: DatabaseMetadata())
         } catch {
             throw DataDirectoryError(path: file, reason: "cannot be written: \(error)", remedy: remedy)
         }
-        let copy = freeName(parent + "/" + Self.timeText())
-        guard FileNames.move(partial, to: copy) else { throw failure("rename the copy") }
+        let copy = unusedName(parent + "/" + Self.timeText())
+        guard FileOperations.move(partial, to: copy) else { throw failure("rename the copy") }
         for directory in [copy, parent, path] where OpenFile(directory, creating: false)?.sync() != true {
             throw failure("sync the directory")
         }

@@ -5,7 +5,7 @@ extension DataDirectory {
     func openOrRead(
         for reader: ValueReader?
     ) throws(DataDirectoryError) -> (
-        file: RegistryFile?, reading: FileReading, damage: Damage?, outOfSpace: SQLiteError?
+        file: RegistryFile?, reading: FileContents, damage: Damage?, outOfSpace: SQLiteError?
     ) {
         do throws(DataDirectoryError) {
             let (file, reading, damage) = try open(for: reader)

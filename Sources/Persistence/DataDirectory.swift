@@ -39,10 +39,10 @@ package final class DataDirectory: Sendable {
         /// The path to which the damaged file was moved.
         package let movedTo: String
         package let problems: [String]
-        package let entriesKept: Int
+        package let entriesRecovered: Int
 
         package var description: String {
-            "registry.db is damaged: \(problems.joined(separator: "; ")); recovered \(entriesKept) entries and moved "
+            "registry.db is damaged: \(problems.joined(separator: "; ")); recovered \(entriesRecovered) entries and moved "
                 + "the damaged file to \(movedTo)"
         }
     }
@@ -50,7 +50,7 @@ package final class DataDirectory: Sendable {
     /// Creates the directory if necessary and locks it.
     package init(path: String) throws(DataDirectoryError) {
         self.path = path
-        guard FileNames.makeFolder(path) else {
+        guard FileOperations.makeFolder(path) else {
             throw DataDirectoryError(
                 path: path, reason: "cannot be created: \(OpenFile.reason)",
                 remedy: "use a directory that this user can create and write to")
@@ -59,7 +59,7 @@ package final class DataDirectory: Sendable {
         let seal = lock.text
         wasSealed = !seal.isEmpty && seal == Self.seal(of: path + "/registry.db")
         // Remove the seal durably before clients can see unpersisted changes, so that a power failure cannot bring it
-        // back. On a full disk it is enough to empty the file; `takeAgain` writes the marker later.
+        // back. On a full disk it is enough to empty the file; `relock` writes the marker later.
         guard lock.replace(with: mark) || seal.isEmpty || lock.replace(with: "") else {
             throw DataDirectoryError(
                 path: path + Self.lockName, reason: "cannot be written: \(OpenFile.reason)",
@@ -92,16 +92,16 @@ package final class DataDirectory: Sendable {
     /// process's data, whether or not that process is still running.
     ///
     /// - Parameter last: The database file that this process last wrote.
-    func takeAgain(_ last: FileTrace?) throws(DataDirectoryError) {
+    func relock(_ last: FileStatus?) throws(DataDirectoryError) {
         try lock.withLock { (lock) throws(DataDirectoryError) in
-            let named = FileTrace(path + Self.lockName)
+            let named = FileStatus(path + Self.lockName)
             if let named, lock.trace?.isSame(as: named) == true {
                 // The disk may have been too full to write the marker earlier.
                 if lock.text != mark { _ = lock.replace(with: mark) }
                 return
             }
             let isOwn = named == nil ? has(last) : OpenFile(path + Self.lockName, creating: false)?.text == mark
-            guard isOwn || FileTrace(file) == nil else {
+            guard isOwn || FileStatus(file) == nil else {
                 throw DataDirectoryError(
                     path: path, reason: "was replaced by a directory with data from another process",
                     remedy: "restart regdns to use that data, or empty the directory")
@@ -119,8 +119,8 @@ package final class DataDirectory: Sendable {
 
     /// Returns the seal for a database file, or nil if the file is missing or its WAL is not empty.
     private static func seal(of file: String) -> String? {
-        guard FileTrace(file + "-wal").map({ $0.octets == 0 }) ?? true else { return nil }
-        return FileTrace(file)?.description
+        guard FileStatus(file + "-wal").map({ $0.octets == 0 }) ?? true else { return nil }
+        return FileStatus(file)?.description
     }
 
     // MARK: Opening
@@ -130,19 +130,19 @@ package final class DataDirectory: Sendable {
     /// - Parameter reader: The value reader of the registry that will load the entries.
     func open(
         for reader: ValueReader? = nil
-    ) throws(DataDirectoryError) -> (file: RegistryFile, reading: FileReading, damage: Damage?) {
+    ) throws(DataDirectoryError) -> (file: RegistryFile, reading: FileContents, damage: Damage?) {
         do throws(SQLiteError) {
             try finishSalvage()
             var problem: String?
             if exists(file) {
-                if let sound = try openSound(&problem, reader) { return (sound.file, sound.reading, nil) }
+                if let sound = try openIfIntact(&problem, reader) { return (sound.file, sound.reading, nil) }
             } else if exists(file + "-wal") {
-                return try salvage(FileReading(), problems: ["registry.db is missing but its write-ahead log exists"])
+                return try salvage(FileContents(), problems: ["registry.db is missing but its write-ahead log exists"])
             } else {
-                try make(KeptContent(), KeptFacts(), at: newFile)
+                try make(DurableContent(), DatabaseMetadata(), at: newFile)
                 try move(newFile, to: file)
             }
-            if let sound = try openSound(&problem, reader) { return (sound.file, sound.reading, nil) }
+            if let sound = try openIfIntact(&problem, reader) { return (sound.file, sound.reading, nil) }
             let (reading, problems) = try readDamaged()
             return try salvage(reading, problems: Self.told(problems, first: problem))
         } catch {
@@ -151,10 +151,10 @@ package final class DataDirectory: Sendable {
     }
 
     /// Reads as much of the file as possible without writing to the disk. A missing file counts as empty.
-    func readInPlace(for reader: ValueReader?) throws(DataDirectoryError) -> FileReading {
-        var reading = FileReading()
+    func readInPlace(for reader: ValueReader?) throws(DataDirectoryError) -> FileContents {
+        var reading = FileContents()
         guard let size = size(of: file) else { return reading }
-        guard size > 0 else { return FileReading(problems: ["registry.db is empty"]) }
+        guard size > 0 else { return FileContents(problems: ["registry.db is empty"]) }
         do throws(SQLiteError) {
             let database = try SQLiteDatabase.readingInPlace(file)
             try check(database)
@@ -167,7 +167,7 @@ package final class DataDirectory: Sendable {
     }
 
     /// Opens the database without reading its rows. Returns nil if it is damaged.
-    func reopen(_ facts: KeptFacts) throws(SQLiteError) -> RegistryFile? {
+    func reopen(_ facts: DatabaseMetadata) throws(SQLiteError) -> RegistryFile? {
         do throws(SQLiteError) {
             let database = try SQLiteDatabase(path: file, creating: false)
             try check(database)
@@ -193,7 +193,7 @@ package final class DataDirectory: Sendable {
             return DataDirectoryError(path: file, reason: refusal.reason, remedy: refusal.remedy)
         }
         // SQLite reports a file that cannot be created for lack of space like any other that it cannot open.
-        let cause = [.denied, .other].contains(error.kind) && FileNames.isFull(path) ? SQLiteError.diskFull : error
+        let cause = [.denied, .other].contains(error.kind) && FileOperations.isFull(path) ? SQLiteError.diskFull : error
         let remedy =
             switch cause.kind {
             case .denied: "give this user read and write access to the files in \(path)"
@@ -240,9 +240,9 @@ package final class DataDirectory: Sendable {
     /// Opens and reads the database. Returns nil if it is damaged.
     ///
     /// - Parameter problem: Set to the SQLite error that revealed the damage, unless it is already set.
-    private func openSound(
+    private func openIfIntact(
         _ problem: inout String?, _ reader: ValueReader?
-    ) throws(SQLiteError) -> (file: RegistryFile, reading: FileReading)? {
+    ) throws(SQLiteError) -> (file: RegistryFile, reading: FileContents)? {
         guard size(of: file) != 0 else { return nil }
         do throws(SQLiteError) {
             let database = try SQLiteDatabase(path: file, creating: false)
@@ -269,58 +269,58 @@ package final class DataDirectory: Sendable {
     // MARK: Damage
 
     /// Returns the readable part of a damaged database and the problems found.
-    private func readDamaged() throws(SQLiteError) -> (FileReading, [String]) {
-        guard size(of: file) != 0 else { return (FileReading(), ["registry.db is empty"]) }
+    private func readDamaged() throws(SQLiteError) -> (FileContents, [String]) {
+        guard size(of: file) != 0 else { return (FileContents(), ["registry.db is empty"]) }
         do throws(SQLiteError) {
             let reading = try SQLiteDatabase(path: file, creating: false).readRegistry()
             return (reading, reading.problems)
         } catch {
             guard error.kind == .damaged else { throw error }
-            return (FileReading(), ["\(error)"])
+            return (FileContents(), ["\(error)"])
         }
     }
 
     /// Moves the damaged database aside and replaces it with one that holds the salvaged rows. A crash at any point
     /// leaves one of the two.
     private func salvage(
-        _ reading: FileReading, problems: [String]
-    ) throws(SQLiteError) -> (file: RegistryFile, reading: FileReading, damage: Damage?) {
+        _ reading: FileContents, problems: [String]
+    ) throws(SQLiteError) -> (file: RegistryFile, reading: FileContents, damage: Damage?) {
         try make(reading.content, reading.facts, at: newFile)
         try move(newFile, to: salvagedFile)
-        let aside = freeName(file + "-damaged-" + Self.timeText())
+        let aside = unusedName(file + "-damaged-" + Self.timeText())
         let isThere = exists(file)
         // Move the database before its WAL: while it still has its name, a restart must be able to read both again.
         for suffix in ["", "-wal", "-shm"] where exists(file + suffix) { try move(file + suffix, to: aside + suffix) }
         try move(salvagedFile, to: file)
         let database = try SQLiteDatabase(path: file, creating: false)
         let damage = Damage(
-            movedTo: isThere ? aside : aside + "-wal", problems: problems, entriesKept: reading.content.entries.count)
+            movedTo: isThere ? aside : aside + "-wal", problems: problems, entriesRecovered: reading.content.entries.count)
         return (try RegistryFile(database: database, facts: reading.facts), reading, damage)
     }
 
     /// Completes or rolls back a salvage that a crash interrupted.
     private func finishSalvage() throws(SQLiteError) {
-        for suffix in ["", "-journal"] { FileNames.remove(newFile + suffix) }
+        for suffix in ["", "-journal"] { FileOperations.remove(newFile + suffix) }
         guard exists(salvagedFile) else { return }
         guard !exists(file) else {
             // The damaged file was not moved yet, so the salvage starts again.
-            FileNames.remove(salvagedFile)
+            FileOperations.remove(salvagedFile)
             return
         }
         // Otherwise SQLite would apply the damaged file's WAL to the new database.
-        let aside = freeName(file + "-damaged-" + Self.timeText())
+        let aside = unusedName(file + "-damaged-" + Self.timeText())
         for suffix in ["-wal", "-shm"] where exists(file + suffix) { try move(file + suffix, to: aside + suffix) }
         try move(salvagedFile, to: file)
     }
 
-    private func make(_ content: KeptContent, _ facts: KeptFacts, at path: String) throws(SQLiteError) {
-        FileNames.remove(path)
+    private func make(_ content: DurableContent, _ facts: DatabaseMetadata, at path: String) throws(SQLiteError) {
+        FileOperations.remove(path)
         try RegistryFile.create(path: path, content: content, facts: facts)
     }
 
     /// Renames a file and syncs the directory to make the rename durable.
     private func move(_ from: String, to: String) throws(SQLiteError) {
-        guard FileNames.move(from, to: to) else {
+        guard FileOperations.move(from, to: to) else {
             throw SQLiteError(code: 14, message: "cannot be moved to \(to): \(OpenFile.reason)")
         }
         guard let directory = OpenFile(path, creating: false), directory.sync() else {
@@ -330,20 +330,20 @@ package final class DataDirectory: Sendable {
 
     // MARK: Files
 
-    private func exists(_ path: String) -> Bool { FileTrace(path) != nil }
+    private func exists(_ path: String) -> Bool { FileStatus(path) != nil }
 
-    private func size(of path: String) -> Int? { FileTrace(path)?.octets }
+    private func size(of path: String) -> Int? { FileStatus(path)?.octets }
 
     /// The identity of the file currently named `registry.db`, or nil if there is none.
-    var currentFile: FileTrace? { FileTrace(file) }
+    var currentFile: FileStatus? { FileStatus(file) }
 
     /// Returns whether `registry.db` is still the same file as `last`, regardless of its contents.
-    func has(_ last: FileTrace?) -> Bool {
+    func has(_ last: FileStatus?) -> Bool {
         guard let now = currentFile, let last else { return false }
         return now.isSame(as: last)
     }
 
-    func freeName(_ name: String) -> String {
+    func unusedName(_ name: String) -> String {
         var free = name
         var count = 1
         while exists(free) {

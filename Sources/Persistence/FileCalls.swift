@@ -17,7 +17,7 @@ import Glibc
     deinit { close(descriptor) }
 
     /// The identity of the open file, even if it has since been renamed or replaced.
-    var trace: FileTrace? { FileTrace(descriptor: descriptor) }
+    var trace: FileStatus? { FileStatus(descriptor: descriptor) }
 
     /// Takes an exclusive lock until the file is closed. Returns false if another process holds the lock.
     func lock() -> Bool { flock(descriptor, LOCK_EX | LOCK_NB) == 0 }
@@ -48,12 +48,12 @@ import Glibc
 }
 
 /// Path-based file system operations. Failures set `errno`.
-enum FileNames {
+enum FileOperations {
     /// Creates a directory and its missing parents with mode 0700. An existing directory is left unchanged.
     static func makeFolder(_ path: String) -> Bool {
         if unsafe mkdir(path, 0o700) == 0 { return true }
         switch errno {
-        case EEXIST: return FileTrace(path)?.kind == .folder
+        case EEXIST: return FileStatus(path)?.kind == .folder
         case ENOENT:
             let above = path.split(separator: "/").dropLast().joined(separator: "/")
             guard !above.isEmpty, makeFolder((path.hasPrefix("/") ? "/" : "") + above) else { return false }
@@ -64,7 +64,7 @@ enum FileNames {
 
     /// Renames a file. Fails if the destination exists.
     static func move(_ old: String, to new: String) -> Bool {
-        guard FileTrace(new) == nil else {
+        guard FileStatus(new) == nil else {
             errno = EEXIST
             return false
         }
@@ -84,7 +84,7 @@ enum FileNames {
 /// A file's identity, size and ctime, from `stat`. Symbolic links are followed.
 ///
 /// The value changes whenever the file is written, moved or replaced, even if its modification time is restored.
-package struct FileTrace: Hashable, Sendable, CustomStringConvertible {
+package struct FileStatus: Hashable, Sendable, CustomStringConvertible {
     /// The file type.
     package enum Kind: String, Sendable {
         case file
@@ -132,7 +132,7 @@ package struct FileTrace: Hashable, Sendable, CustomStringConvertible {
     }
 
     /// Returns whether both refer to the same inode, regardless of changes to its contents.
-    package func isSame(as other: FileTrace) -> Bool { device == other.device && number == other.number }
+    package func isSame(as other: FileStatus) -> Bool { device == other.device && number == other.number }
 
     package var description: String { "\(device) \(number) \(octets) \(changedSeconds) \(changedNanoseconds)" }
 }

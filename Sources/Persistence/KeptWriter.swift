@@ -3,7 +3,7 @@ package import RegistryStore
 /// A writer for a persistent registry. Each write returns only after it has been persisted.
 ///
 /// Heartbeats change no persisted state, so they never wait and still succeed while the disk is failing.
-package struct KeptWriter: RegistryWriter {
+package struct DurableWriter: RegistryWriter {
     private let registry: Registry
     private let durability: any RegistryDurability
 
@@ -25,8 +25,8 @@ package struct KeptWriter: RegistryWriter {
         try registry.renew(namespace: namespace, id: id)
     }
 
-    package func renewAtOnce(namespace: Namespace, id: String) throws(RegistryError) -> Bool {
-        try registry.renewAtOnce(namespace: namespace, id: id)
+    package func tryRenew(namespace: Namespace, id: String) throws(RegistryError) -> Bool {
+        try registry.tryRenew(namespace: namespace, id: id)
     }
 
     package func grantLease(

@@ -2,14 +2,14 @@ import Logging
 import Synchronization
 
 /// Syncing and checkpointing of SQLite's write-ahead log (WAL).
-extension RegistryKeeper {
+extension RegistryPersister {
     /// Checkpoints the WAL if it has grown past the threshold. Only writes that arrive meanwhile are delayed.
-    func shortenLog() {
+    func checkpointLog() {
         let failure = disk.withLock { disk -> SQLiteError? in
-            guard let file = disk.file, file.logGrowth > settings.logBytesMax else { return nil }
+            guard let file = disk.file, file.logGrowth > settings.checkpointThreshold else { return nil }
             do throws(SQLiteError) {
-                try disk.file?.shortenLog(truncating: false)
-                lookAtLog(&disk)
+                try disk.file?.checkpointLog(truncating: false)
+                recordCheckpoint(&disk)
                 return nil
             } catch {
                 // Another program is checkpointing. The rest is checkpointed after the next group.
@@ -19,18 +19,18 @@ extension RegistryKeeper {
                 return error.kind == .full ? nil : error
             }
         }
-        if let failure { fail(failure, isDoubtful: true) }
+        if let failure { fail(failure, needsFullRewrite: true) }
     }
 
     /// Records checkpoint statistics, and warns once if the WAL keeps growing because an external reader prevents it
     /// from being reset.
-    private func lookAtLog(_ disk: inout Disk) {
+    private func recordCheckpoint(_ disk: inout Disk) {
         let bytes = disk.file?.logBytes ?? 0
         state.withLock { state in
             state.counts.checkpoints += 1
             state.counts.logBytes = bytes
         }
-        let isLong = bytes > settings.logBytesMax * Self.longLogFactor
+        let isLong = bytes > settings.checkpointThreshold * Self.longLogFactor
         if isLong, !disk.hasWarnedOfLog {
             logger.warning(
                 "write-ahead log keeps growing because another program is reading the database",
@@ -54,7 +54,7 @@ extension RegistryKeeper {
         if log.sync() {
             state.withLock { $0.counts.syncs += 1 }
         } else {
-            fail(Self.unsynced, isDoubtful: true)
+            fail(Self.unsynced, needsFullRewrite: true)
         }
     }
 }

@@ -3,7 +3,7 @@ package import RegistryStore
 import Synchronization
 
 /// Persistence statistics.
-package struct KeeperCounts: Hashable, Sendable {
+package struct PersisterStatistics: Hashable, Sendable {
     /// The number of groups committed.
     package var groups = 0
     package var rows = 0
@@ -26,10 +26,10 @@ package struct KeeperCounts: Hashable, Sendable {
     package init() {}
 }
 
-extension RegistryKeeper: RegistryDurability {
+extension RegistryPersister: RegistryDurability {
     package var position: Int { registry.journalPosition }
 
-    package var hasRoom: Bool { registry.journalCount < settings.waitingMax }
+    package var hasRoom: Bool { registry.journalCount < settings.maxPendingEntries }
 
     package func waitForRoom() async throws(RegistryError) {
         guard !hasRoom else { return }
@@ -37,7 +37,7 @@ extension RegistryKeeper: RegistryDurability {
         while !hasRoom { try await settle() }
     }
 
-    package var keptNotes: [[UInt8]: [UInt8]] { state.withLock { $0.allNotes } }
+    package var persistedNotes: [[UInt8]: [UInt8]] { state.withLock { $0.allNotes } }
 
     package func keep(note: [UInt8]?, of key: [UInt8]) {
         state.withLock { state in
@@ -56,9 +56,9 @@ extension RegistryKeeper: RegistryDurability {
     }
 }
 
-extension RegistryKeeper {
+extension RegistryPersister {
     /// A snapshot of the statistics.
-    package var counts: KeeperCounts {
+    package var counts: PersisterStatistics {
         var counts = state.withLock { state in
             var counts = state.counts
             counts.waiters = state.waiters.count
@@ -76,8 +76,8 @@ extension RegistryKeeper {
     package func run() async {
         var written = -1
         var lastSync = ContinuousClock.now
-        while (try? await Task.sleep(for: settings.groupPause)) != nil {
-            let isSecond = ContinuousClock.now - lastSync >= settings.syncPause
+        while (try? await Task.sleep(for: settings.flushInterval)) != nil {
+            let isSecond = ContinuousClock.now - lastSync >= settings.syncInterval
             if isSecond {
                 lastSync = .now
                 checkFile()

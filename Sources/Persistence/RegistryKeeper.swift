@@ -15,7 +15,7 @@ import Synchronization
 /// If the disk fails, the registry rejects writes that need persisting with `unavailable`. Reads, DNS, heartbeats,
 /// unchanged-value puts and expiry continue. The failed group, which contains no acknowledged write, is retried every
 /// second.
-package final class RegistryKeeper: Sendable {
+package final class RegistryPersister: Sendable {
     /// When the log is synced, relative to the reply.
     package enum Sync: String, Sendable {
         case always
@@ -30,21 +30,21 @@ package final class RegistryKeeper: Sendable {
         package let refused: Int
         package let damage: DataDirectory.Damage?
         /// The metadata that the file had before this start.
-        package let facts: KeptFacts
+        package let facts: DatabaseMetadata
     }
 
     /// Limits and intervals.
     package struct Settings: Sendable {
         package var sync: Sync
         /// The number of unwritten entries at which API writes start to wait.
-        package var waitingMax = 65_536
+        package var maxPendingEntries = 65_536
         /// The hard limit on unwritten entries from any source. Above it, the whole registry is rewritten instead.
-        package var notedMax = 1_048_576
+        package var maxJournalEntries = 1_048_576
         /// The estimated WAL size, in bytes, that triggers a checkpoint.
-        package var logBytesMax = 16 << 20
+        package var checkpointThreshold = 16 << 20
         /// How often the WAL is synced with `Sync.interval`, and a failed disk is retried.
-        package var syncPause: Duration = .seconds(1)
-        package var groupPause: Duration = .milliseconds(100)
+        package var syncInterval: Duration = .seconds(1)
+        package var flushInterval: Duration = .milliseconds(100)
         /// How long a commit is delayed to batch concurrent writes, with `Sync.interval`.
         package var gatheringMicroseconds: UInt32 = 100
         /// How many revisions are reserved at a time. More are reserved when fewer than `reservedLeft` remain.
@@ -69,7 +69,7 @@ package final class RegistryKeeper: Sendable {
     /// Held while a group is written.
     let disk: Mutex<Disk>
     /// The journal position up to which everything is persisted.
-    private let keptPosition = Atomic<Int>(0)
+    private let persistedPosition = Atomic<Int>(0)
     /// The highest revision reserved in the file.
     private let reserved: Atomic<Int64>
 
@@ -80,15 +80,15 @@ package final class RegistryKeeper: Sendable {
         /// The WAL, opened separately for syncing.
         var log: OpenFile?
         /// The identity of the file.
-        var trace: FileTrace?
+        var trace: FileStatus?
         /// A group that could not be written.
-        var unwritten: KeptGroup?
+        var unwritten: DurableGroup?
         /// Whether a sync has failed. Linux may then mark pages clean that never reached the disk, so nothing written
         /// earlier can be trusted.
-        var isDoubtful = false
+        var needsFullRewrite = false
         /// Whether the warning about an oversized WAL has been logged.
         var hasWarnedOfLog = false
-        var facts: KeptFacts
+        var facts: DatabaseMetadata
     }
 
     struct State {
@@ -104,8 +104,8 @@ package final class RegistryKeeper: Sendable {
         /// The last group started before the disk failed. Its success does not show that the disk has recovered.
         var lastBeforeFailure = 0
         /// Whether more than one caller waited for the previous group.
-        var hadCompany = false
-        var counts = KeeperCounts()
+        var hadConcurrentWriters = false
+        var counts = PersisterStatistics()
         var hasUnsynced = false
         /// Changed API notes, to be written with the next group.
         var notes: [[UInt8]: [UInt8]?] = [:]
@@ -125,7 +125,7 @@ package final class RegistryKeeper: Sendable {
     ///   detected.
     package static func open(
         _ directory: DataDirectory, registry: Registry, layout: String, settings: Settings, logger: Logger
-    ) throws(DataDirectoryError) -> (keeper: RegistryKeeper, start: Start) {
+    ) throws(DataDirectoryError) -> (keeper: RegistryPersister, start: Start) {
         let (file, reading, damage, outOfSpace) = try directory.openOrRead(for: registry.reader)
         let isSound = damage == nil && reading.problems.isEmpty
         let isRenamed = reading.facts.node.map { $0 != registry.node } ?? false
@@ -134,12 +134,12 @@ package final class RegistryKeeper: Sendable {
         let refused = registry.restore(
             reading.content, history: isSound ? reading.history : nil, isRenamed: isRenamed,
             above: directory.wasSealed && isSound ? nil : reading.facts.reserved)
-        registry.startJournal(countMax: settings.notedMax, isWhole: isRenamed || reading.content.hasUnnumbered)
+        registry.startJournal(countMax: settings.maxJournalEntries, isWhole: isRenamed || reading.content.hasUnnumbered)
         var facts = reading.facts
         (facts.node, facts.layout) = (registry.node, layout)
         // Without a trace, `reopen` salvages the file and writes the whole registry.
         let disk = Disk(file: nil, log: nil, trace: isSound ? directory.currentFile : nil, unwritten: nil, facts: facts)
-        let keeper = RegistryKeeper(registry, directory, disk, reading.notes, settings, logger)
+        let keeper = RegistryPersister(registry, directory, disk, reading.notes, settings, logger)
         // The salvaged file does not contain the notes.
         if damage != nil { keeper.writeAllNotes() }
         if let file { try keeper.begin(with: file) }
@@ -147,7 +147,7 @@ package final class RegistryKeeper: Sendable {
         let start = Start(
             entries: reading.content.entries.count - refused, tombstones: reading.content.tombstones.count,
             refused: refused, damage: damage, facts: reading.facts)
-        Ahead.free(consume reading)
+        BackgroundResult.free(consume reading)
         return (keeper, start)
     }
 
@@ -184,7 +184,7 @@ package final class RegistryKeeper: Sendable {
         }
     }
 
-    package var isSettled: Bool { keptPosition.load(ordering: .acquiring) == registry.journalPosition }
+    package var isSettled: Bool { persistedPosition.load(ordering: .acquiring) == registry.journalPosition }
 
     // MARK: Revisions
 
@@ -202,7 +202,7 @@ package final class RegistryKeeper: Sendable {
         _ = finish(0, error, isScheduled: false)
     }
 
-    private func reserve(for revision: Int64, _ facts: inout KeptFacts) {
+    private func reserve(for revision: Int64, _ facts: inout DatabaseMetadata) {
         if revision > facts.reserved &- settings.reservedLeft { facts.reserved = revision &+ settings.reservedAhead }
     }
 
@@ -213,11 +213,11 @@ package final class RegistryKeeper: Sendable {
     }
 
     /// Returns the history after `known` and up to `revision`, which is not yet in the file.
-    private func changes(through revision: Int64, after known: Int64?) -> [ChangesToKeep] {
-        var parts: [ChangesToKeep] = []
+    private func changes(through revision: Int64, after known: Int64?) -> [HistoryPage] {
+        var parts: [HistoryPage] = []
         var known = known
         while known.map({ $0 < revision }) ?? true {
-            let part = registry.changesToKeep(after: known, through: revision)
+            let part = registry.historyToPersist(after: known, through: revision)
             parts.append(part)
             known = part.through
         }
@@ -225,11 +225,11 @@ package final class RegistryKeeper: Sendable {
     }
 
     /// The number of entries looked up per acquisition of the store's lock.
-    private static let entriesAtOnce = 256
+    private static let lookupBatchSize = 256
 
-    private func entries(at places: [HistoryTable.Told]) -> [EntryNote] {
-        stride(from: 0, to: places.count, by: Self.entriesAtOnce).flatMap { start in
-            registry.notes(of: Array(places[start..<min(start + Self.entriesAtOnce, places.count)]))
+    private func entries(at places: [HistoryTable.PrunedEntry]) -> [JournalRecord] {
+        stride(from: 0, to: places.count, by: Self.lookupBatchSize).flatMap { start in
+            registry.notes(of: Array(places[start..<min(start + Self.lookupBatchSize, places.count)]))
         }
     }
 
@@ -249,7 +249,7 @@ package final class RegistryKeeper: Sendable {
     ///
     /// A lone writer is not delayed. With `Sync.always`, the sync itself already batches enough.
     private func waitForOthers() {
-        guard settings.sync == .interval, state.withLock({ $0.hadCompany || $0.waiters.count > 1 }) else { return }
+        guard settings.sync == .interval, state.withLock({ $0.hadConcurrentWriters || $0.waiters.count > 1 }) else { return }
         usleep(settings.gatheringMicroseconds)
     }
 
@@ -263,7 +263,7 @@ package final class RegistryKeeper: Sendable {
             let isDone = finish(written.group, written.error)
             if isDone { break }
         }
-        shortenLog()
+        checkpointLog()
     }
 
     /// Returns the number of the next group, or nil after closing. The caller must hold the `disk` lock, so that groups
@@ -281,7 +281,7 @@ package final class RegistryKeeper: Sendable {
         do throws(SQLiteError) {
             if disk.file == nil { try reopen(&disk) }
             guard disk.file != nil else { return nil }
-            if disk.isDoubtful { try writeWhole(&disk) }
+            if disk.needsFullRewrite { try writeWhole(&disk) }
             if let unwritten = disk.unwritten {
                 try write(unwritten, &disk)
                 disk.unwritten = nil
@@ -297,7 +297,7 @@ package final class RegistryKeeper: Sendable {
         } catch {
             // A full disk leaves the file intact, so it can stay open.
             if error.kind != .full { (disk.file, disk.log) = (nil, nil) }
-            if error.isUnsynced { disk.isDoubtful = true }
+            if error.isUnsynced { disk.needsFullRewrite = true }
             return error
         }
     }
@@ -305,8 +305,8 @@ package final class RegistryKeeper: Sendable {
     /// Resets the WAL, rewrites the whole registry and syncs it.
     private func writeWhole(_ disk: inout Disk) throws(SQLiteError) {
         // Truncate the WAL first: recovery stops at the first invalid frame, so old frames could hide the new group.
-        try disk.file?.shortenLog(truncating: true)
-        registry.keepWhole()
+        try disk.file?.checkpointLog(truncating: true)
+        registry.requestFullSnapshot()
         disk.unwritten = nil
         guard let group = registry.takeGroup() else { return }
         do throws(SQLiteError) {
@@ -314,17 +314,17 @@ package final class RegistryKeeper: Sendable {
             guard disk.log?.sync() == true else { throw Self.unsynced }
         } catch {
             // The group was taken from the journal but not persisted, so request it again.
-            registry.keepWhole()
+            registry.requestFullSnapshot()
             throw error
         }
-        disk.isDoubtful = false
+        disk.needsFullRewrite = false
     }
 
     static var unsynced: SQLiteError {
         SQLiteError(code: 1034, message: "cannot sync the write-ahead log: \(OpenFile.reason)")
     }
 
-    private func write(_ group: KeptGroup, _ disk: inout Disk) throws(SQLiteError) {
+    private func write(_ group: DurableGroup, _ disk: inout Disk) throws(SQLiteError) {
         var facts = disk.facts
         reserve(for: group.revision, &facts)
         guard let file = disk.file else { return }
@@ -332,7 +332,7 @@ package final class RegistryKeeper: Sendable {
         if let stretches = changes.last?.stretches { facts.stretches = stretches }
         let notes = state.withLock { $0.notes }
         guard file.needs(group, facts) || !changes.isEmpty || !notes.isEmpty else {
-            return keptPosition.store(group.position, ordering: .releasing)
+            return persistedPosition.store(group.position, ordering: .releasing)
         }
         try disk.file?.write(group, facts: facts, changes: changes, notes: notes) { entries(at: $0) }
         state.withLock { state in for (key, note) in notes where state.notes[key] == note { state.notes[key] = nil } }
@@ -344,7 +344,7 @@ package final class RegistryKeeper: Sendable {
             }
             disk.log = log
         }
-        keptPosition.store(group.position, ordering: .releasing)
+        persistedPosition.store(group.position, ordering: .releasing)
         let rows = (disk.file?.rowsWritten ?? 0) - file.rowsWritten
         state.withLock { state in
             state.hasUnsynced = settings.sync == .interval
@@ -357,7 +357,7 @@ package final class RegistryKeeper: Sendable {
     /// Reopens the database after a failure. A missing or damaged file is recreated from the registry.
     private func reopen(_ disk: inout Disk) throws(SQLiteError) {
         do throws(DataDirectoryError) {
-            try directory.takeAgain(disk.trace)
+            try directory.relock(disk.trace)
         } catch {
             throw SQLiteError(code: 14, message: "\(error)")
         }
@@ -371,7 +371,7 @@ package final class RegistryKeeper: Sendable {
             } catch {
                 throw error.outOfSpace ?? SQLiteError(code: 14, message: "\(error)")
             }
-            registry.keepWhole()
+            registry.requestFullSnapshot()
             writeAllNotes()
             disk.unwritten = nil
         }
@@ -382,41 +382,41 @@ package final class RegistryKeeper: Sendable {
 
     /// Records the result of a group and resumes its waiters. Returns false if other callers are still waiting.
     func finish(_ group: Int, _ error: SQLiteError?, isScheduled: Bool = true) -> Bool {
-        let (ready, isDone, news) = state.withLock { state -> ([Waiter], Bool, News?) in
-            var news: News?
+        let (ready, isDone, news) = state.withLock { state -> ([Waiter], Bool, HealthChange?) in
+            var news: HealthChange?
             // Update the registry under the lock, so that failures and recoveries from two threads stay in order.
             if let error {
                 if state.failure == nil {
-                    registry.refuseKeeping(Self.refusal("\(error)"), equalPutsThrough: equalPutsThrough)
+                    registry.setPersistenceFailure(Self.refusal("\(error)"), equalPutsThrough: equalPutsThrough)
                     news = .failed("\(error)")
                 }
                 state.failure = "\(error)"
                 state.lastBeforeFailure = max(state.lastBeforeFailure, group)
                 state.counts.failures += 1
             } else if state.failure != nil, group > state.lastBeforeFailure {
-                if !state.isClosing { registry.refuseKeeping(nil) }
+                if !state.isClosing { registry.setPersistenceFailure(nil) }
                 state.failure = nil
                 news = .recovered
             }
             let ready = error == nil ? state.waiters.filter { $0.group <= group } : state.waiters
             state.waiters = error == nil ? state.waiters.filter { $0.group > group } : []
-            state.hadCompany = ready.count > 1
+            state.hadConcurrentWriters = ready.count > 1
             let isDone = state.waiters.isEmpty
             if isDone, isScheduled { state.isScheduled = false }
             return (ready, isDone, news)
         }
-        tell(news)
+        logHealthChange(news)
         let refusal = error.map { Self.refusal("\($0)") }
         for waiter in ready { waiter.done(refusal) }
         return isDone
     }
 
-    private enum News {
+    private enum HealthChange {
         case failed(String)
         case recovered
     }
 
-    private func tell(_ news: News?) {
+    private func logHealthChange(_ news: HealthChange?) {
         switch news {
         case .failed(let reason):
             logger.error(
@@ -446,13 +446,13 @@ package final class RegistryKeeper: Sendable {
 
     /// Marks the database as unwritable. The next group reopens it.
     ///
-    /// - Parameter isDoubtful: Whether earlier writes may not have reached the disk, so that everything must be
+    /// - Parameter needsFullRewrite: Whether earlier writes may not have reached the disk, so that everything must be
     ///   rewritten.
-    func fail(_ error: SQLiteError, isDoubtful: Bool = false) {
+    func fail(_ error: SQLiteError, needsFullRewrite: Bool = false) {
         let group = disk.withLock { disk in
             disk.file = nil
             disk.log = nil
-            if isDoubtful { disk.isDoubtful = true }
+            if needsFullRewrite { disk.needsFullRewrite = true }
             return state.withLock { $0.begun }
         }
         _ = finish(group, error, isScheduled: false)
@@ -464,7 +464,7 @@ package final class RegistryKeeper: Sendable {
         // From here on, clients must not see any revision that will not be in the file.
         state.withLock { state in
             state.isClosing = true
-            registry.refuseKeeping(Self.stopping, equalPutsThrough: registry.revision)
+            registry.setPersistenceFailure(Self.stopping, equalPutsThrough: registry.revision)
         }
         writing.sync { writeGroups() }
         let late = state.withLock { state in
@@ -479,7 +479,7 @@ package final class RegistryKeeper: Sendable {
         let isWhole = disk.withLock { disk -> Bool in
             let isWhole = disk.unwritten == nil && disk.file?.history.through == registry.revision && isSettled
             do throws(SQLiteError) {
-                try disk.file?.shortenLog(truncating: true)
+                try disk.file?.checkpointLog(truncating: true)
             } catch {
                 logger.warning("failed to checkpoint the write-ahead log", metadata: ["reason": "\(error)"])
             }

@@ -9,11 +9,11 @@ package struct ConsulTarget: RegistryTarget {
 
     package init(_ server: TargetServer) { self.server = server }
 
-    package var knowsByIDAlone: Bool { true }
+    package var hasGlobalIDs: Bool { true }
 
-    package func greet() async throws(TargetFault) { _ = try await server.ask(.GET, "/v1/status/leader") }
+    package func greet() async throws(TargetError) { _ = try await server.ask(.GET, "/v1/status/leader") }
 
-    package func register(_ service: PublishedService) async throws(TargetFault) -> Int? {
+    package func register(_ service: PublishedService) async throws(TargetError) -> Int? {
         var members: [(String, JSONValue)] = [
             ("ID", .string(service.key.id)), (service.node == nil ? "Name" : "Service", .string(service.key.service)),
             ("Port", .number("\(service.port)")), ("Address", .string(service.address)),
@@ -48,11 +48,11 @@ package struct ConsulTarget: RegistryTarget {
         return .object([("Node", .string(node.name))] + datacenter + more)
     }
 
-    package func refresh(_ service: PublishedService) async throws(TargetFault) {}
+    package func refresh(_ service: PublishedService) async throws(TargetError) {}
 
     package func deregister(
         _ key: PublishedService.Key, on node: PublishedService.Node?
-    ) async throws(TargetFault) {
+    ) async throws(TargetError) {
         if let node {
             let body = Self.place(node, [("ServiceID", .string(key.id))])
             _ = try await server.ask(.PUT, "/v1/catalog/deregister", .json(body))
@@ -63,12 +63,12 @@ package struct ConsulTarget: RegistryTarget {
         }
     }
 
-    package func registered() async throws(TargetFault) -> [PublishedService.Key] {
+    package func registered() async throws(TargetError) -> [PublishedService.Key] {
         Self.keys(try await server.askJSON("/v1/agent/services"))
     }
 
     /// Returns the services registered on a catalog node.
-    package func registered(onNode name: String) async throws(TargetFault) -> [PublishedService.Key] {
+    package func registered(onNode name: String) async throws(TargetError) -> [PublishedService.Key] {
         Self.keys(
             try await server.askJSON("/v1/catalog/node/\(TargetServer.part(name))", accepting: [404])?
                 .member("Services"))
@@ -93,22 +93,22 @@ package struct ConsulKeyTarget: RegistryTarget {
         self.path = path
     }
 
-    package func greet() async throws(TargetFault) { _ = try await server.ask(.GET, "/v1/status/leader") }
+    package func greet() async throws(TargetError) { _ = try await server.ask(.GET, "/v1/status/leader") }
 
-    package func register(_ service: PublishedService) async throws(TargetFault) -> Int? {
+    package func register(_ service: PublishedService) async throws(TargetError) -> Int? {
         _ = try await server.ask(.PUT, place(service.key), .text(service.endpoint))
         return nil
     }
 
-    package func refresh(_ service: PublishedService) async throws(TargetFault) {}
+    package func refresh(_ service: PublishedService) async throws(TargetError) {}
 
     package func deregister(
         _ key: PublishedService.Key, on node: PublishedService.Node?
-    ) async throws(TargetFault) {
+    ) async throws(TargetError) {
         _ = try await server.ask(.DELETE, place(key), accepting: [404])
     }
 
-    package func registered() async throws(TargetFault) -> [PublishedService.Key] {
+    package func registered() async throws(TargetError) -> [PublishedService.Key] {
         let folder = TargetServer.path([path])
         let list = try await server.askJSON("/v1/kv\(folder)/?keys", accepting: [404])
         return (list?.arrayValue ?? []).compactMap { $0.stringValue.flatMap { PublishedService.Key($0, below: path) } }

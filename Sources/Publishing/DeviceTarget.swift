@@ -16,11 +16,11 @@ package final class DeviceTarget: RegistryTarget {
     }
 
     /// IDs include the device, so they are unique.
-    package var knowsByIDAlone: Bool { true }
+    package var hasGlobalIDs: Bool { true }
 
-    package func greet() async throws(TargetFault) { try await consul.greet() }
+    package func greet() async throws(TargetError) { try await consul.greet() }
 
-    package func register(_ service: PublishedService) async throws(TargetFault) -> Int? {
+    package func register(_ service: PublishedService) async throws(TargetError) -> Int? {
         _ = try await consul.register(onNode(service))
         _ = try await consul.register(atAgent(service))
         devices.withLock { devices in
@@ -30,9 +30,9 @@ package final class DeviceTarget: RegistryTarget {
         return nil
     }
 
-    package func refresh(_ service: PublishedService) async throws(TargetFault) {}
+    package func refresh(_ service: PublishedService) async throws(TargetError) {}
 
-    package func deregister(_ key: PublishedService.Key, on node: PublishedService.Node?) async throws(TargetFault) {
+    package func deregister(_ key: PublishedService.Key, on node: PublishedService.Node?) async throws(TargetError) {
         let id = NodeServiceID(key.id)
         let place = PublishedService.Node(name: id.node, address: "", datacenter: datacenter)
         try await consul.deregister(PublishedService.Key(service: key.service, id: id.id), on: place)
@@ -49,7 +49,7 @@ package final class DeviceTarget: RegistryTarget {
     }
 
     /// Always empty, so that devices published by others are never removed.
-    package func registered() async throws(TargetFault) -> [PublishedService.Key] { [] }
+    package func registered() async throws(TargetError) -> [PublishedService.Key] { [] }
 
     private func onNode(_ service: PublishedService) -> PublishedService {
         let id = NodeServiceID(service.key.id)

@@ -23,9 +23,9 @@ package struct EtcdTarget: RegistryTarget {
         isForSkyDNS = true
     }
 
-    package func greet() async throws(TargetFault) { _ = try await server.ask(.GET, "/version") }
+    package func greet() async throws(TargetError) { _ = try await server.ask(.GET, "/version") }
 
-    package func register(_ service: PublishedService) async throws(TargetFault) -> Int? {
+    package func register(_ service: PublishedService) async throws(TargetError) -> Int? {
         let record = JSONValue.object([("host", .string(service.address)), ("port", .number("\(service.port)"))])
         let value = isForSkyDNS ? String(decoding: record.serialized(), as: UTF8.self) : service.endpoint
         var fields = [(name: "value", value: value)]
@@ -34,17 +34,17 @@ package struct EtcdTarget: RegistryTarget {
         return nil
     }
 
-    package func refresh(_ service: PublishedService) async throws(TargetFault) {
+    package func refresh(_ service: PublishedService) async throws(TargetError) {
         if service.lease != nil { _ = try await register(service) }
     }
 
     package func deregister(
         _ key: PublishedService.Key, on node: PublishedService.Node?
-    ) async throws(TargetFault) {
+    ) async throws(TargetError) {
         _ = try await server.ask(.DELETE, place(key), accepting: [404])
     }
 
-    package func registered() async throws(TargetFault) -> [PublishedService.Key] {
+    package func registered() async throws(TargetError) -> [PublishedService.Key] {
         let target = "/v2/keys\(TargetServer.path([path]))?recursive=true"
         var open = [try await server.askJSON(target, accepting: [404])?.member("node")].compactMap { $0 }
         var keys: [PublishedService.Key] = []

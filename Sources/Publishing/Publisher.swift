@@ -30,21 +30,21 @@ package final class Publisher: Sendable {
         var complaints: Set<String> = []
         /// Whether a listing has arrived since stale registrations were last removed.
         var hasNewList = false
-        var pauses = RetryPauses(first: 250, longest: 30_000, goodUse: 1)
+        var pauses = RetryBackoff(first: 250, longest: 30_000, resetThreshold: 1)
         /// When to next verify that the registry still has the registrations without a lease.
-        var nextLook = ContinuousClock.now + Publisher.look
+        var nextVerification = ContinuousClock.now + Publisher.look
         /// When to retry the registry; nil while it is reachable.
-        var awayUntil: ContinuousClock.Instant?
+        var retryAt: ContinuousClock.Instant?
     }
 
     private let rules: Rules
     private let target: any RegistryTarget
-    private let follow: @Sendable (Publisher) async -> CatalogFault?
+    private let follow: @Sendable (Publisher) async -> CatalogError?
     private let logger: Logger
     private let state: Mutex<State>
     /// Wakes the write loop. Pending wake-ups are coalesced.
-    private let wishes: AsyncStream<Void>
-    private let wish: AsyncStream<Void>.Continuation
+    private let wakeups: AsyncStream<Void>
+    private let wakeup: AsyncStream<Void>.Continuation
     private let start = ContinuousClock.now
 
     private static let relist: Duration = .seconds(600)
@@ -59,11 +59,11 @@ package final class Publisher: Sendable {
         self.target = target
         self.logger = logger
         let renewal = rules.renewal.map { Int64($0 / .milliseconds(1)) }
-        let core = PublisherCore(knowsByIDAlone: target.knowsByIDAlone, renewal: renewal)
+        let core = PublisherCore(hasGlobalIDs: target.hasGlobalIDs, renewal: renewal)
         state = Mutex(State(core: core))
-        (wishes, wish) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
+        (wakeups, wakeup) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
         follow = { publisher in
-            do throws(CatalogFault) {
+            do throws(CatalogError) {
                 try await source.follow { news in publisher.take(news) { source.read($0) } }
                 return nil
             } catch {
@@ -77,22 +77,22 @@ package final class Publisher: Sendable {
         await withDiscardingTaskGroup { group in
             group.addTask { await self.followSource() }
             group.addTask {
-                while (try? await Task.sleep(for: Self.step)) != nil { self.wish.yield() }
+                while (try? await Task.sleep(for: Self.step)) != nil { self.wakeup.yield() }
             }
-            group.addTask { for await _ in self.wishes { await self.settle() } }
+            group.addTask { for await _ in self.wakeups { await self.settle() } }
         }
     }
 
     // MARK: The source
 
     private func followSource() async {
-        var pauses = RetryPauses(first: 250, longest: 30_000, goodUse: 60_000)
+        var pauses = RetryBackoff(first: 250, longest: 30_000, resetThreshold: 60_000)
         var random = SystemRandomNumberGenerator()
-        var known: CatalogFault?
+        var known: CatalogError?
         while !Task.isCancelled {
             let begin = ContinuousClock.now
             guard let fault = await session(), !Task.isCancelled else {
-                if rules.resync != nil { state.withLock { $0.core.doubt() } }
+                if rules.resync != nil { state.withLock { $0.core.markAllPossiblyLost() } }
                 known = nil
                 continue
             }
@@ -104,9 +104,9 @@ package final class Publisher: Sendable {
     }
 
     /// Follows the source until it fails, or returns nil when the next full listing is due.
-    private func session() async -> CatalogFault? {
+    private func session() async -> CatalogError? {
         let time = rules.resync ?? Self.relist
-        return await withTaskGroup(of: CatalogFault?.self) { group in
+        return await withTaskGroup(of: CatalogError?.self) { group in
             group.addTask {
                 if let fault = await self.follow(self) { return fault }
                 // The source finished its listing and has no event stream.
@@ -122,7 +122,7 @@ package final class Publisher: Sendable {
         }
     }
 
-    private func take<Thing>(_ news: CatalogNews<Thing>, _ read: (Thing) -> CatalogReading) {
+    private func take<Thing>(_ news: CatalogEvent<Thing>, _ read: (Thing) -> CatalogReading) {
         let complaints = state.withLock { state in
             switch news {
             case .all(let things):
@@ -137,13 +137,13 @@ package final class Publisher: Sendable {
             return complaints.subtracting(state.complaints).sorted()
         }
         for complaint in complaints { logger.warning("\(complaint)") }
-        wish.yield()
+        wakeup.yield()
     }
 
     private func published(_ item: CatalogItem) -> PublishedService? {
         guard var service = PublishedService(item) else { return nil }
-        service.lease = rules.lease ?? target.usualLease
-        service.isOutOfService = service.isOutOfService && target.knowsOutOfService
+        service.lease = rules.lease ?? target.defaultLease
+        service.isOutOfService = service.isOutOfService && target.supportsOutOfService
         return service
     }
 
@@ -153,34 +153,34 @@ package final class Publisher: Sendable {
 
     /// Performs the pending writes.
     private func settle() async {
-        do throws(TargetFault) {
-            try await lookAfterPermanent()
+        do throws(TargetError) {
+            try await verifyPermanentRegistrations()
         } catch {
             return lose(error)
         }
-        let (steps, awayUntil, hasNewList) = state.withLock { state in
-            (state.core.steps(now: now), state.awayUntil, state.hasNewList)
+        let (steps, retryAt, hasNewList) = state.withLock { state in
+            (state.core.steps(now: now), state.retryAt, state.hasNewList)
         }
         let cleansUp = hasNewList && rules.leftovers != nil
-        guard awayUntil.map({ $0 <= .now }) ?? true, !steps.isEmpty || cleansUp else { return }
-        do throws(TargetFault) {
-            for step in try await renewTogether(steps) where !Task.isCancelled { try await take(step) }
+        guard retryAt.map({ $0 <= .now }) ?? true, !steps.isEmpty || cleansUp else { return }
+        do throws(TargetError) {
+            for step in try await renewBatch(steps) where !Task.isCancelled { try await take(step) }
             if cleansUp { try await removeLeftovers() }
         } catch {
             return lose(error)
         }
         let isBack = state.withLock { state in
-            defer { state.awayUntil = nil }
-            return state.awayUntil != nil
+            defer { state.retryAt = nil }
+            return state.retryAt != nil
         }
         if isBack { logger.info("the registry is reachable again") }
     }
 
     /// Renews leases in one request if the registry supports that. Returns the remaining steps.
-    private func renewTogether(_ steps: [PublisherCore.Step]) async throws(TargetFault) -> [PublisherCore.Step] {
+    private func renewBatch(_ steps: [PublisherCore.Step]) async throws(TargetError) -> [PublisherCore.Step] {
         let services = steps.compactMap(\.renewed)
         guard services.count > 1 else { return steps }
-        let left = Set(try await target.refreshTogether(services).map(\.key))
+        let left = Set(try await target.refreshBatch(services).map(\.key))
         return steps.filter { step in
             guard let service = step.renewed, !left.contains(service.key) else { return true }
             state.withLock { $0.core.done(step, now: now) }
@@ -189,10 +189,10 @@ package final class Publisher: Sendable {
     }
 
     /// Detects registrations that the registry lost without an observed outage, for example in a quick restart.
-    private func lookAfterPermanent() async throws(TargetFault) {
+    private func verifyPermanentRegistrations() async throws(TargetError) {
         let isDue = state.withLock { state in
-            guard state.awayUntil == nil, state.nextLook <= .now else { return false }
-            state.nextLook = .now + Self.look
+            guard state.retryAt == nil, state.nextVerification <= .now else { return false }
+            state.nextVerification = .now + Self.look
             return state.core.hasPermanent
         }
         guard isDue else { return }
@@ -200,8 +200,8 @@ package final class Publisher: Sendable {
         state.withLock { $0.core.see(keys) }
     }
 
-    private func take(_ step: PublisherCore.Step) async throws(TargetFault) {
-        do throws(TargetFault) {
+    private func take(_ step: PublisherCore.Step) async throws(TargetError) {
+        do throws(TargetError) {
             var lease: Int?
             switch step {
             case .register(let service): lease = try await register(service)
@@ -219,9 +219,9 @@ package final class Publisher: Sendable {
     }
 
     /// Registers a service. If the registry rejects its check, registers it without the check.
-    private func register(_ service: PublishedService) async throws(TargetFault) -> Int? {
+    private func register(_ service: PublishedService) async throws(TargetError) -> Int? {
         var lease: Int?
-        do throws(TargetFault) {
+        do throws(TargetError) {
             lease = try await target.register(service)
         } catch {
             guard error.kind == .refused, service.check != nil else { throw error }
@@ -234,7 +234,7 @@ package final class Publisher: Sendable {
         return lease
     }
 
-    private func removeLeftovers() async throws(TargetFault) {
+    private func removeLeftovers() async throws(TargetError) {
         guard let leftovers = rules.leftovers else { return }
         let items = state.withLock { state in
             state.hasNewList = false
@@ -248,14 +248,14 @@ package final class Publisher: Sendable {
         }
     }
 
-    private func lose(_ fault: TargetFault) {
+    private func lose(_ fault: TargetError) {
         guard !Task.isCancelled else { return }
         var random = SystemRandomNumberGenerator()
         let isNews = state.withLock { state in
-            state.core.doubt()
-            let pause = state.pauses.next(afterUse: state.awayUntil == nil ? 1 : 0, random: &random)
-            defer { state.awayUntil = .now + .milliseconds(pause) }
-            return state.awayUntil == nil
+            state.core.markAllPossiblyLost()
+            let pause = state.pauses.next(afterUse: state.retryAt == nil ? 1 : 0, random: &random)
+            defer { state.retryAt = .now + .milliseconds(pause) }
+            return state.retryAt == nil
         }
         if isNews { logger.error("\(fault.reason); retrying until the registry responds") }
     }

@@ -24,7 +24,7 @@ struct PublisherCore: Sendable {
     /// The delay before retrying a registration that the registry rejected.
     private static let refusalTime: Int64 = 600_000
 
-    let knowsByIDAlone: Bool
+    let hasGlobalIDs: Bool
     /// The interval between refreshes; nil means a third of the lease.
     let renewal: Int64?
 
@@ -32,14 +32,14 @@ struct PublisherCore: Sendable {
     private var written: [PublishedService.Key: Written] = [:]
     private var refusals: [PublishedService.Key: Refusal] = [:]
 
-    init(knowsByIDAlone: Bool, renewal: Int64? = nil) {
-        self.knowsByIDAlone = knowsByIDAlone
+    init(hasGlobalIDs: Bool, renewal: Int64? = nil) {
+        self.hasGlobalIDs = hasGlobalIDs
         self.renewal = renewal
     }
 
     /// Returns the key by which the registry identifies a registration.
     private func place(_ key: PublishedService.Key) -> PublishedService.Key {
-        knowsByIDAlone ? PublishedService.Key(service: "", id: key.id) : key
+        hasGlobalIDs ? PublishedService.Key(service: "", id: key.id) : key
     }
 
     /// Sets the desired registrations. If several have the same key in the registry, the first wins.
@@ -52,7 +52,7 @@ struct PublisherCore: Sendable {
     func wants(_ key: PublishedService.Key) -> Bool { wanted[place(key)] != nil }
 
     /// Marks all registrations as possibly lost, so that they are written again.
-    mutating func doubt() { for key in written.keys { written[key]?.isDoubtful = true } }
+    mutating func markAllPossiblyLost() { for key in written.keys { written[key]?.isDoubtful = true } }
 
     /// Takes the registry's actual keys and marks the missing registrations as lost.
     mutating func see(_ keys: [PublishedService.Key]) {

@@ -10,13 +10,13 @@ package struct RegdnsTarget: RegistryTarget {
 
     package init(_ server: TargetServer) { self.server = server }
 
-    package var knowsByIDAlone: Bool { true }
-    package var knowsOutOfService: Bool { true }
-    package var usualLease: Int? { 60 }
+    package var hasGlobalIDs: Bool { true }
+    package var supportsOutOfService: Bool { true }
+    package var defaultLease: Int? { 60 }
 
-    package func greet() async throws(TargetFault) { _ = try await server.ask(.GET, "/uptime") }
+    package func greet() async throws(TargetError) { _ = try await server.ask(.GET, "/uptime") }
 
-    package func register(_ service: PublishedService) async throws(TargetFault) -> Int? {
+    package func register(_ service: PublishedService) async throws(TargetError) -> Int? {
         let attributes = service.attributes.sorted { $0.key < $1.key }
         var members: [(String, JSONValue)] = [
             ("service_name", .string(service.key.service)), ("instance_id", .string(service.key.id)),
@@ -30,22 +30,22 @@ package struct RegdnsTarget: RegistryTarget {
         if !attributes.isEmpty {
             members.append(("metadata", .object(attributes.map { ($0.key, .string($0.value)) })))
         }
-        let lease = service.lease ?? usualLease
+        let lease = service.lease ?? defaultLease
         if let lease { members.append(("ttl", .number("\(lease)"))) }
         let reply = try await server.ask(.POST, "/api/v1/instances", .json(.object(members)))
         let given = (try? JSONValue.parse(reply.body))?.member("ttl")?.int64Value.map { Int($0) }
         return given == lease ? nil : given
     }
 
-    package func refresh(_ service: PublishedService) async throws(TargetFault) {
+    package func refresh(_ service: PublishedService) async throws(TargetError) {
         let reply = try await server.ask(.PUT, place(service.key) + "/heartbeat", accepting: [404, 410])
         if reply.status >= 400 { _ = try await register(service) }
     }
 
-    package func refreshTogether(_ services: [PublishedService]) async throws(TargetFault) -> [PublishedService] {
+    package func refreshBatch(_ services: [PublishedService]) async throws(TargetError) -> [PublishedService] {
         var left: [PublishedService] = []
-        for start in stride(from: 0, to: services.count, by: Self.togetherMax) {
-            let part = services[start..<min(start + Self.togetherMax, services.count)]
+        for start in stride(from: 0, to: services.count, by: Self.maxBatchSize) {
+            let part = services[start..<min(start + Self.maxBatchSize, services.count)]
             let ids = JSONValue.array(part.map { .string($0.key.id) })
             let body = TargetServer.Body.json(.object([("ids", ids)]))
             let reply = try await server.ask(.POST, "/api/v1/heartbeats", body, accepting: [404])
@@ -61,15 +61,15 @@ package struct RegdnsTarget: RegistryTarget {
     }
 
     /// The most IDs that a server accepts in one batch.
-    private static let togetherMax = 1000
+    private static let maxBatchSize = 1000
 
     package func deregister(
         _ key: PublishedService.Key, on node: PublishedService.Node?
-    ) async throws(TargetFault) {
+    ) async throws(TargetError) {
         _ = try await server.ask(.DELETE, place(key), accepting: [404, 410])
     }
 
-    package func registered() async throws(TargetFault) -> [PublishedService.Key] {
+    package func registered() async throws(TargetError) -> [PublishedService.Key] {
         let list = try await server.askJSON("/api/v1/instances?status=ALL&fields=service_name")
         return (list?.member("instances")?.arrayValue ?? []).compactMap { one in
             guard let id = one.member("id")?.stringValue, let service = one.member("service_name")?.stringValue else {

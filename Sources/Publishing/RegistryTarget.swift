@@ -1,55 +1,55 @@
 /// A remote registry that services are published to.
 ///
 /// `Publisher` handles scheduling and retries for all targets, so each call makes one attempt: it succeeds or throws a
-/// `TargetFault`.
+/// `TargetError`.
 package protocol RegistryTarget: Sendable {
     /// Checks that the registry responds.
-    func greet() async throws(TargetFault)
+    func greet() async throws(TargetError)
 
     /// Creates or replaces an instance.
     ///
     /// - Returns: The granted lease in seconds, if it differs from the requested one.
-    func register(_ service: PublishedService) async throws(TargetFault) -> Int?
+    func register(_ service: PublishedService) async throws(TargetError) -> Int?
 
     /// Renews an instance's lease, and registers it again if the registry has lost it. Does nothing in registries
     /// without leases.
-    func refresh(_ service: PublishedService) async throws(TargetFault)
+    func refresh(_ service: PublishedService) async throws(TargetError)
 
     /// Renews several leases in one request, if the registry supports that.
     ///
     /// - Returns: The services that must still be refreshed individually.
-    func refreshTogether(_ services: [PublishedService]) async throws(TargetFault) -> [PublishedService]
+    func refreshBatch(_ services: [PublishedService]) async throws(TargetError) -> [PublishedService]
 
     /// Removes an instance. It is not an error if it does not exist.
     ///
     /// - Parameter node: The Consul catalog node that it was registered on.
-    func deregister(_ key: PublishedService.Key, on node: PublishedService.Node?) async throws(TargetFault)
+    func deregister(_ key: PublishedService.Key, on node: PublishedService.Node?) async throws(TargetError)
 
     /// Returns all registrations, including those of other clients. Callers recognize their own by ID.
-    func registered() async throws(TargetFault) -> [PublishedService.Key]
+    func registered() async throws(TargetError) -> [PublishedService.Key]
 
     /// Whether IDs are unique across all services rather than within one service.
-    var knowsByIDAlone: Bool { get }
+    var hasGlobalIDs: Bool { get }
 
     /// Whether the registry can mark an instance as out of service.
-    var knowsOutOfService: Bool { get }
+    var supportsOutOfService: Bool { get }
 
     /// The default lease in seconds; nil if registrations are permanent.
-    var usualLease: Int? { get }
+    var defaultLease: Int? { get }
 }
 
 extension RegistryTarget {
-    package var knowsByIDAlone: Bool { false }
-    package var knowsOutOfService: Bool { false }
-    package var usualLease: Int? { nil }
+    package var hasGlobalIDs: Bool { false }
+    package var supportsOutOfService: Bool { false }
+    package var defaultLease: Int? { nil }
 
-    package func refreshTogether(_ services: [PublishedService]) async throws(TargetFault) -> [PublishedService] {
+    package func refreshBatch(_ services: [PublishedService]) async throws(TargetError) -> [PublishedService] {
         services
     }
 }
 
 /// A failed request to a remote registry.
-package struct TargetFault: Error, Hashable, Sendable, CustomStringConvertible {
+package struct TargetError: Error, Hashable, Sendable, CustomStringConvertible {
     package enum Kind: Sendable {
         /// The registry is unreachable or temporarily unavailable, so the request is retried.
         case away

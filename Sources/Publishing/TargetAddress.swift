@@ -19,7 +19,7 @@ package struct TargetAddress: Hashable, Sendable {
     }
 
     /// A registry's default port, and the flag that makes regdns listen on it.
-    private struct Usual {
+    private struct Defaults {
         let port: Int
         let setting: String
     }
@@ -32,9 +32,9 @@ package struct TargetAddress: Hashable, Sendable {
     /// Whether the target is regdns's own HTTP API.
     package var isRegdns: Bool { layout == .regdns }
 
-    private static let consul = Usual(port: 8500, setting: "--http 127.0.0.1:8500")
-    private static let etcd = Usual(port: 4001, setting: "--etcd 127.0.0.1:4001")
-    private static let regdns = Usual(port: 8080, setting: "--http 127.0.0.1:8080")
+    private static let consul = Defaults(port: 8500, setting: "--http 127.0.0.1:8500")
+    private static let etcd = Defaults(port: 4001, setting: "--etcd 127.0.0.1:4001")
+    private static let regdns = Defaults(port: 8080, setting: "--http 127.0.0.1:8080")
     /// The supported URL formats.
     package static let forms = [
         "consul://HOST:PORT", "consul-tls://HOST:PORT", "consul-unix:///SOCKET", "consulkv://HOST:PORT/PREFIX",
@@ -99,7 +99,7 @@ package struct TargetAddress: Hashable, Sendable {
     }
 
     private static func place(
-        _ rest: Substring, _ usual: Usual, isSecure: Bool = false
+        _ rest: Substring, _ usual: Defaults, isSecure: Bool = false
     ) throws(Problem) -> (origin: HTTPOrigin, path: String, isNamed: Bool) {
         let named = rest.hasPrefix("//") ? rest.dropFirst(2) : rest
         let authority = rest.hasPrefix("//") ? named.prefix { $0 != "/" } : named.prefix(0)

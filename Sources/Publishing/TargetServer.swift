@@ -14,7 +14,7 @@ package struct TargetServer: Sendable {
     ///   - tls: The TLS configuration for `https`.
     ///   - credentials: The authentication headers.
     package init(_ origin: HTTPOrigin, tls: ClientTLS? = nil, credentials: [(name: String, value: String)] = []) {
-        agent = HTTPAgent(origin, tls: tls, settings: HTTPAgent.Settings(keptMax: 8, bodyMax: 64 << 20))
+        agent = HTTPAgent(origin, tls: tls, settings: HTTPAgent.Settings(maxIdleConnections: 8, bodyMax: 64 << 20))
         self.credentials = HTTPHeaders(credentials.map { ($0.name, $0.value) })
     }
 
@@ -27,7 +27,7 @@ package struct TargetServer: Sendable {
     /// Sends a request. Throws for a status outside 2xx unless it is in `accepted`.
     func ask(
         _ method: HTTPMethod, _ target: String, _ body: Body? = nil, accepting accepted: Set<Int> = []
-    ) async throws(TargetFault) -> HTTPReply {
+    ) async throws(TargetError) -> HTTPReply {
         var request = HTTPRequest(method, target)
         request.credentials = credentials
         request.waits.whole = .seconds(30)
@@ -40,24 +40,24 @@ package struct TargetServer: Sendable {
             set(Array(text.utf8), "application/x-www-form-urlencoded", in: &request)
         }
         let reply: HTTPReply
-        do throws(HTTPFailure) {
+        do throws(HTTPRequestError) {
             reply = try await agent.send(request)
         } catch {
-            throw TargetFault(error.kind == .request ? .refused : .away, "\(error.server) \(error.why)")
+            throw TargetError(error.kind == .request ? .refused : .away, "\(error.server) \(error.why)")
         }
         guard !(200..<300).contains(reply.status), !accepted.contains(reply.status) else { return reply }
         // These statuses mean overloaded or leaderless. Any other error would recur on a retry.
         let isAway = reply.status >= 500 || [408, 429].contains(reply.status)
         let reason = "\(agent.origin) responded with status \(reply.status)\(words(reply))"
-        throw TargetFault(isAway ? .away : .refused, reason)
+        throw TargetError(isAway ? .away : .refused, reason)
     }
 
     /// Sends a GET request and parses the JSON response. Returns nil for an `accepted` error status.
-    func askJSON(_ target: String, accepting accepted: Set<Int> = []) async throws(TargetFault) -> JSONValue? {
+    func askJSON(_ target: String, accepting accepted: Set<Int> = []) async throws(TargetError) -> JSONValue? {
         let reply = try await ask(.GET, target, accepting: accepted)
         guard (200..<300).contains(reply.status) else { return nil }
         guard let value = try? JSONValue.parse(reply.body) else {
-            throw TargetFault(.away, "\(agent.origin) responded with invalid JSON")
+            throw TargetError(.away, "\(agent.origin) responded with invalid JSON")
         }
         return value
     }

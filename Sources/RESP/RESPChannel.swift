@@ -6,7 +6,7 @@ final class RESPChannel: ChannelInboundHandler {
     typealias InboundIn = ByteBuffer
     typealias OutboundOut = ByteBuffer
 
-    typealias Answer = Result<RESPAnswers, RESPError>
+    typealias Answer = Result<RESPReplies, RESPError>
 
     /// Commands that were sent together.
     private struct Exchange {
@@ -23,13 +23,13 @@ final class RESPChannel: ChannelInboundHandler {
     private var reader: RESPReader
     private var received = ByteBuffer()
     private var context: ChannelHandlerContext?
-    private var due = Deque<Exchange>()
-    private var commandsDue = 0
-    private var octetsDue = 0
-    private var alarm: Scheduled<Void>?
-    private var lastSign = NIODeadline.distantPast
+    private var pending = Deque<Exchange>()
+    private var pendingCommands = 0
+    private var pendingBytes = 0
+    private var timeoutTask: Scheduled<Void>?
+    private var lastActivity = NIODeadline.distantPast
     /// The reason why the connection was closed, or nil while it is open.
-    private var end: String?
+    private var closeReason: String?
     /// Receives every value after a subscription.
     private var listener: (@Sendable (RESPValue) -> Void)?
 
@@ -48,25 +48,25 @@ final class RESPChannel: ChannelInboundHandler {
         _ commands: [RESPCommand], listener: (@Sendable (RESPValue) -> Void)? = nil,
         complete: @escaping @Sendable (Answer) -> Void
     ) {
-        guard let context, end == nil else {
-            return complete(.failure(.unavailable(end ?? "the connection is closed")))
+        guard let context, closeReason == nil else {
+            return complete(.failure(.unavailable(closeReason ?? "the connection is closed")))
         }
         var buffer = context.channel.allocator.buffer(capacity: 512)
         for command in commands { command.write(into: &buffer) }
-        guard commandsDue + commands.count <= configuration.commandsMax,
-            octetsDue + buffer.readableBytes <= configuration.octetsMax
-        else { return complete(.failure(.unavailable("too many pending commands (\(commandsDue))"))) }
+        guard pendingCommands + commands.count <= configuration.maxPendingCommands,
+            pendingBytes + buffer.readableBytes <= configuration.maxPendingBytes
+        else { return complete(.failure(.unavailable("too many pending commands (\(pendingCommands))"))) }
         let exchange = Exchange(
             count: listener == nil ? commands.count : 1, octets: buffer.readableBytes, serial: nextSerial(),
             complete: complete)
-        guard !commands.isEmpty else { return complete(.success(RESPAnswers(values: [], serial: exchange.serial))) }
+        guard !commands.isEmpty else { return complete(.success(RESPReplies(values: [], serial: exchange.serial))) }
         if let listener { self.listener = listener }
-        if due.isEmpty { lastSign = context.eventLoop.now }
-        due.append(exchange)
-        commandsDue += exchange.count
-        octetsDue += exchange.octets
+        if pending.isEmpty { lastActivity = context.eventLoop.now }
+        pending.append(exchange)
+        pendingCommands += exchange.count
+        pendingBytes += exchange.octets
         context.writeAndFlush(wrapOutboundOut(buffer), promise: nil)
-        setAlarm(context)
+        scheduleTimeout(context)
     }
 
     // MARK: Lifecycle
@@ -89,39 +89,39 @@ final class RESPChannel: ChannelInboundHandler {
 
     /// Closes the connection and fails all pending commands.
     func fail(_ reason: String) {
-        guard end == nil else { return }
-        end = reason
-        alarm?.cancel()
-        alarm = nil
-        for exchange in due { exchange.complete(.failure(.lost(reason))) }
-        due = []
+        guard closeReason == nil else { return }
+        closeReason = reason
+        timeoutTask?.cancel()
+        timeoutTask = nil
+        for exchange in pending { exchange.complete(.failure(.lost(reason))) }
+        pending = []
         context?.close(promise: nil)
     }
 
-    private func setAlarm(_ context: ChannelHandlerContext) {
-        guard alarm == nil, !due.isEmpty else { return }
-        alarm = context.eventLoop.assumeIsolated().scheduleTask(
-            deadline: lastSign + TimeAmount(configuration.silenceMax)
+    private func scheduleTimeout(_ context: ChannelHandlerContext) {
+        guard timeoutTask == nil, !pending.isEmpty else { return }
+        timeoutTask = context.eventLoop.assumeIsolated().scheduleTask(
+            deadline: lastActivity + TimeAmount(configuration.responseTimeout)
         ) { [weak self] in
             guard let self else { return }
-            self.alarm = nil
-            guard !self.due.isEmpty else { return }
-            if context.eventLoop.now - self.lastSign >= TimeAmount(self.configuration.silenceMax) {
-                return self.fail("no response within \(self.configuration.silenceMax)")
+            self.timeoutTask = nil
+            guard !self.pending.isEmpty else { return }
+            if context.eventLoop.now - self.lastActivity >= TimeAmount(self.configuration.responseTimeout) {
+                return self.fail("no response within \(self.configuration.responseTimeout)")
             }
-            self.setAlarm(context)
+            self.scheduleTimeout(context)
         }
     }
 
     // MARK: Receiving
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-        guard end == nil else { return }
-        lastSign = context.eventLoop.now
+        guard closeReason == nil else { return }
+        lastActivity = context.eventLoop.now
         var buffer = unwrapInboundIn(data)
         if received.readableBytes == 0 { received = buffer } else { received.writeBuffer(&buffer) }
-        do throws(RESPFault) {
-            while end == nil, let value = try reader.next(&received) { take(value) }
+        do throws(RESPParseError) {
+            while closeReason == nil, let value = try reader.next(&received) { take(value) }
         } catch {
             fail("\(error)")
         }
@@ -131,24 +131,24 @@ final class RESPChannel: ChannelInboundHandler {
     private func take(_ value: RESPValue) {
         listener?(value)
         if listener == nil, case .push = value { return }
-        guard var exchange = due.popFirst() else {
+        guard var exchange = pending.popFirst() else {
             return listener == nil ? fail("the server sent an unexpected response") : ()
         }
         exchange.answers.append(value)
-        guard exchange.answers.count == exchange.count else { return due.prepend(exchange) }
-        commandsDue -= exchange.count
-        octetsDue -= exchange.octets
-        exchange.complete(.success(RESPAnswers(values: exchange.answers, serial: exchange.serial)))
-        let refusals = exchange.answers.lazy.compactMap { answer -> RESPRefusal? in
+        guard exchange.answers.count == exchange.count else { return pending.prepend(exchange) }
+        pendingCommands -= exchange.count
+        pendingBytes -= exchange.octets
+        exchange.complete(.success(RESPReplies(values: exchange.answers, serial: exchange.serial)))
+        let refusals = exchange.answers.lazy.compactMap { answer -> RESPErrorReply? in
             if case .refusal(let refusal) = answer { return refusal }
             return nil
         }
-        if let refusal = refusals.first(where: \.isOfUselessServer) { fail(refusal.description) }
+        if let refusal = refusals.first(where: \.meansServerCannotServe) { fail(refusal.description) }
     }
 }
 
 /// The replies to commands that were sent together.
-package struct RESPAnswers: Sendable {
+package struct RESPReplies: Sendable {
     /// One reply per command.
     package let values: [RESPValue]
     /// A sequence number that increases in the order in which the server executes this client's commands, across all

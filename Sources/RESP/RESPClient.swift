@@ -71,7 +71,7 @@ package final class RESPClient: Sendable {
                 candidates = try await locate()
                 let connection = try await open(candidates[attempt % candidates.count])
                 began = .now
-                reason = await spend(connection, use)
+                reason = await runSession(connection, use)
             } catch {
                 reason = error.description
                 state.withLock { $0.problem = reason }
@@ -100,7 +100,7 @@ package final class RESPClient: Sendable {
     }
 
     /// Runs `use` while watching the connection, then closes it. Returns why it was closed.
-    private func spend(
+    private func runSession(
         _ connection: RESPConnection, _ use: @Sendable (RESPConnection) async throws(RESPError) -> Void
     ) async -> String {
         state.withLock { $0.connection = connection }

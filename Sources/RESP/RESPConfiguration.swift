@@ -43,15 +43,15 @@ package struct RESPConfiguration: Sendable {
     package var secure: (@Sendable (any Channel, _ host: String) throws -> Void)?
     package var connectTimeout: Duration = .seconds(3)
     /// How long the server may send nothing while a reply is pending, before the connection is closed.
-    package var silenceMax: Duration = .seconds(3)
+    package var responseTimeout: Duration = .seconds(3)
     /// How often the server is asked for its role, and each Sentinel for the master's address.
     package var pollInterval: Duration = .seconds(1)
-    /// The maximum number of pending commands per connection. `octetsMax` limits their total size. Further commands are
-    /// rejected.
-    package var commandsMax = 65_536
-    package var octetsMax = 64 << 20
+    /// The maximum number of pending commands per connection. `maxPendingBytes` limits their total size. Further
+    /// commands are rejected.
+    package var maxPendingCommands = 65_536
+    package var maxPendingBytes = 64 << 20
     package var limits = RESPLimits()
-    package var pauses = RetryPauses()
+    package var pauses = RetryBackoff()
 
     package init(place: Place, credentials: Credentials? = nil) {
         self.place = place

@@ -93,13 +93,13 @@ package final class RESPConnection: Sendable {
     // MARK: Commands
 
     /// Sends commands contiguously. Error replies are returned as values, not thrown.
-    package func send(_ commands: [RESPCommand]) async throws(RESPError) -> RESPAnswers {
+    package func send(_ commands: [RESPCommand]) async throws(RESPError) -> RESPReplies {
         try await exchange(commands, nil)
     }
 
     private func exchange(
         _ commands: [RESPCommand], _ listener: (@Sendable (RESPValue) -> Void)?
-    ) async throws(RESPError) -> RESPAnswers {
+    ) async throws(RESPError) -> RESPReplies {
         let answer: RESPChannel.Answer = await withCheckedContinuation { continuation in
             channel.eventLoop.execute { [handler] in
                 handler.value.send(commands, listener: listener) { continuation.resume(returning: $0) }

@@ -9,13 +9,13 @@ package struct RESPLimits: Sendable {
     /// The maximum total size of the strings, in bytes.
     package var octets = 256 << 20
     /// The maximum length of a line: a number, a simple string or an error.
-    package var lineOctets = 64 << 10
+    package var lineBytes = 64 << 10
 
     package init() {}
 }
 
 /// An error in parsing a reply. The rest of the input cannot be parsed either.
-package enum RESPFault: Error, Hashable, Sendable, CustomStringConvertible {
+package enum RESPParseError: Error, Hashable, Sendable, CustomStringConvertible {
     case malformed(String)
     /// One of the `RESPLimits` was exceeded: its name and its value.
     case beyondLimit(String, Int)
@@ -66,7 +66,7 @@ package struct RESPReader {
     package init(limits: RESPLimits = RESPLimits()) { self.limits = limits }
 
     /// Returns the next complete reply, or nil if more bytes are needed. Consumes the parsed bytes from `buffer`.
-    package mutating func next(_ buffer: inout ByteBuffer) throws(RESPFault) -> RESPValue? {
+    package mutating func next(_ buffer: inout ByteBuffer) throws(RESPParseError) -> RESPValue? {
         while let item = try readItem(&buffer) {
             guard case .value(let value) = item, let whole = close(value) else { continue }
             (values, octets) = (0, 0)
@@ -97,7 +97,7 @@ package struct RESPReader {
         return value
     }
 
-    private mutating func readItem(_ buffer: inout ByteBuffer) throws(RESPFault) -> Item? {
+    private mutating func readItem(_ buffer: inout ByteBuffer) throws(RESPParseError) -> Item? {
         if let awaited { return try readString(awaited, &buffer) }
         guard let line = try readLine(&buffer) else { return nil }
         values += 1
@@ -105,7 +105,7 @@ package struct RESPReader {
         let rest = line.dropFirst()
         switch line.first {
         case UInt8(ascii: "+"), UInt8(ascii: "("): return .value(.text(Array(rest)))
-        case UInt8(ascii: "-"): return .value(.refusal(RESPRefusal(String(decoding: rest, as: UTF8.self))))
+        case UInt8(ascii: "-"): return .value(.refusal(RESPErrorReply(String(decoding: rest, as: UTF8.self))))
         case UInt8(ascii: ":"): return .value(.integer(try Self.number(rest)))
         case UInt8(ascii: "_"): return .value(.null)
         case UInt8(ascii: "#"):
@@ -130,10 +130,10 @@ package struct RESPReader {
     // MARK: Lines
 
     /// Reads a line without its CRLF. Returns nil if it is incomplete.
-    private func readLine(_ buffer: inout ByteBuffer) throws(RESPFault) -> [UInt8]? {
-        let view = buffer.readableBytesView.prefix(limits.lineOctets + 2)
+    private func readLine(_ buffer: inout ByteBuffer) throws(RESPParseError) -> [UInt8]? {
+        let view = buffer.readableBytesView.prefix(limits.lineBytes + 2)
         guard let end = view.firstIndex(of: UInt8(ascii: "\n")) else {
-            if view.count > limits.lineOctets + 1 { throw .beyondLimit("bytes in a line", limits.lineOctets) }
+            if view.count > limits.lineBytes + 1 { throw .beyondLimit("bytes in a line", limits.lineBytes) }
             return nil
         }
         guard end > view.startIndex, view[end - 1] == UInt8(ascii: "\r") else { throw .malformed("a line without CR") }
@@ -142,7 +142,7 @@ package struct RESPReader {
         return line
     }
 
-    private static func number(_ digits: ArraySlice<UInt8>) throws(RESPFault) -> Int64 {
+    private static func number(_ digits: ArraySlice<UInt8>) throws(RESPParseError) -> Int64 {
         guard let number = Int64(String(decoding: digits, as: UTF8.self)) else {
             throw .malformed("expected an integer")
         }
@@ -150,7 +150,7 @@ package struct RESPReader {
     }
 
     /// Parses the length of a string or aggregate. Returns nil for -1, which is RESP2's null.
-    private static func count(_ digits: ArraySlice<UInt8>) throws(RESPFault) -> Int? {
+    private static func count(_ digits: ArraySlice<UInt8>) throws(RESPParseError) -> Int? {
         let number = try number(digits)
         if number == -1 { return nil }
         guard number >= 0 else { throw .malformed("a negative length") }
@@ -159,7 +159,7 @@ package struct RESPReader {
 
     // MARK: Strings
 
-    private mutating func beginString(_ line: [UInt8], _ buffer: inout ByteBuffer) throws(RESPFault) -> Item? {
+    private mutating func beginString(_ line: [UInt8], _ buffer: inout ByteBuffer) throws(RESPParseError) -> Item? {
         guard let count = try Self.count(line.dropFirst()) else { return .value(.null) }
         guard count <= limits.octets - octets else { throw .beyondLimit("bytes", limits.octets) }
         octets += count
@@ -168,7 +168,7 @@ package struct RESPReader {
         return try readString(string, &buffer)
     }
 
-    private mutating func readString(_ string: Awaited, _ buffer: inout ByteBuffer) throws(RESPFault) -> Item? {
+    private mutating func readString(_ string: Awaited, _ buffer: inout ByteBuffer) throws(RESPParseError) -> Item? {
         guard buffer.readableBytes >= string.count + 2 else { return nil }
         let octets = buffer.readBytes(length: string.count) ?? []
         guard buffer.readBytes(length: 2) == [0x0d, 0x0a] else {
@@ -176,7 +176,7 @@ package struct RESPReader {
         }
         awaited = nil
         switch string.type {
-        case UInt8(ascii: "!"): return .value(.refusal(RESPRefusal(String(decoding: octets, as: UTF8.self))))
+        case UInt8(ascii: "!"): return .value(.refusal(RESPErrorReply(String(decoding: octets, as: UTF8.self))))
         // Drop the `txt:` or `mkd:` format prefix.
         case UInt8(ascii: "="): return .value(.text(Array(octets.dropFirst(4))))
         default: return .value(.text(octets))
@@ -185,7 +185,7 @@ package struct RESPReader {
 
     // MARK: Arrays
 
-    private mutating func begin(_ kind: Kind, count digits: ArraySlice<UInt8>) throws(RESPFault) -> Item? {
+    private mutating func begin(_ kind: Kind, count digits: ArraySlice<UInt8>) throws(RESPParseError) -> Item? {
         guard let count = try Self.count(digits) else { return .value(.null) }
         guard count <= limits.values - values else { throw .beyondLimit("values", limits.values) }
         guard open.count < limits.depth else { throw .beyondLimit("nesting levels", limits.depth) }

@@ -7,7 +7,7 @@ package enum RESPValue: Hashable, Sendable {
     case double(Double)
     case boolean(Bool)
     /// An error reply.
-    case refusal(RESPRefusal)
+    case refusal(RESPErrorReply)
     /// An array or a set.
     case array([RESPValue])
     /// A map, as alternating keys and values.
@@ -50,7 +50,7 @@ package enum RESPValue: Hashable, Sendable {
 }
 
 /// An error reply: a code followed by a message.
-package struct RESPRefusal: Hashable, Sendable, CustomStringConvertible {
+package struct RESPErrorReply: Hashable, Sendable, CustomStringConvertible {
     /// The first word, such as `WRONGPASS`. Most errors use `ERR`.
     package let code: String
     package let description: String
@@ -62,12 +62,12 @@ package struct RESPRefusal: Hashable, Sendable, CustomStringConvertible {
 
     /// Whether the server is running but cannot serve, so that another should be tried: it is a replica or is still
     /// loading its data.
-    var isOfUselessServer: Bool { ["READONLY", "LOADING", "MASTERDOWN"].contains(code) }
+    var meansServerCannotServe: Bool { ["READONLY", "LOADING", "MASTERDOWN"].contains(code) }
 }
 
 /// The failure of a command.
 package enum RESPError: Error, Hashable, Sendable, CustomStringConvertible {
-    case refused(RESPRefusal)
+    case refused(RESPErrorReply)
     /// The command was not sent.
     case unavailable(String)
     /// The connection closed before the reply arrived, so the command may or may not have been executed.

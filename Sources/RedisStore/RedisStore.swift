@@ -29,7 +29,7 @@ package final class RedisStore: Sendable {
         self.follower = follower
         writer = RedisWriter(
             client: client, table: table, registry: registry, address: configuration.address, counters: counters,
-            clock: clock, hasContent: { follower.currentFacts.hasContent })
+            clock: clock, hasContent: { follower.currentStatus.hasContent })
     }
 
     package func run() async { await follower.run() }
@@ -37,7 +37,7 @@ package final class RedisStore: Sendable {
     // MARK: Status
 
     package var status: ExternalStoreStatus {
-        let facts = follower.currentFacts
+        let facts = follower.currentStatus
         let now = clock.monotonicMilliseconds()
         return ExternalStoreStatus(
             phase: facts.phase, endpoint: client.server, hasContent: facts.hasContent,
@@ -45,11 +45,11 @@ package final class RedisStore: Sendable {
             revision: registry.revision)
     }
 
-    package var figures: [ExternalStoreFigure] {
-        let refused = ExternalStoreFigure(
+    package var figures: [ExternalStoreMetric] {
+        let refused = ExternalStoreMetric(
             "refused_keys", table.refused, isTotal: true,
             help: "Instances in Redis skipped because they exceed this node's limits.")
-        return [refused] + counters.values.map { ExternalStoreFigure($0.name, $0.value, isTotal: true, help: $0.help) }
+        return [refused] + counters.values.map { ExternalStoreMetric($0.name, $0.value, isTotal: true, help: $0.help) }
     }
 
     /// Never waits. Redis has no revisions, so they are local, and every reported revision is already in the mirror.

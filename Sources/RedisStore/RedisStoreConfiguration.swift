@@ -25,7 +25,7 @@ package struct RedisTimings: Sendable {
     /// The interval between full scans while no `set` events arrive.
     package var scan: Int64 = 2_000
     /// The interval between full scans while `set` events arrive.
-    package var scanWithNews: Int64 = 30_000
+    package var scanWithEvents: Int64 = 30_000
 
     package init() {}
 }

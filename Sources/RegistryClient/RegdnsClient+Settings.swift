@@ -44,7 +44,7 @@ extension RegdnsClient {
 
         func clientTLS() throws(RegdnsError) -> ClientTLS {
             func octets(_ text: String?) -> [UInt8]? { text.map { Array($0.utf8) } }
-            let parts = TLSParts(
+            let parts = TLSMaterial(
                 authorities: octets(authorities), certificate: octets(certificate), key: octets(key))
             do {
                 return try ClientTLS(parts, protocols: ["http/1.1"])
@@ -57,7 +57,7 @@ extension RegdnsClient {
 }
 
 /// A type-erased clock.
-struct Timekeeper: Sendable {
+struct AnyClock: Sendable {
     /// Returns the time since the client was created.
     let now: @Sendable () -> Duration
     /// Sleeps for a duration. Returns false if the task is cancelled first.

@@ -21,11 +21,11 @@ import NIOHTTP1
 public struct RegdnsClient: Sendable {
     package internal(set) var servers: ServerLinks
     let report: @Sendable (RegdnsNotice) -> Void
-    let time: Timekeeper
+    let time: AnyClock
     /// Limits concurrent heartbeats, so that thousands of registrations leave connections free for other calls.
-    let renewals: Turns
+    let renewals: AsyncSemaphore
     /// Batches the heartbeats of this client's registrations.
-    let company = Company()
+    let heartbeatGroup = HeartbeatBatcher()
 
     /// Creates a client without connecting.
     ///
@@ -68,8 +68,8 @@ public struct RegdnsClient: Sendable {
     /// Creates a client from individually configured servers.
     package init(_ first: ServerLink, others: [ServerLink] = [], settings: Settings) {
         report = settings.report
-        time = Timekeeper(settings.clock)
-        renewals = Turns(settings.connections * 3 / 4)
+        time = AnyClock(settings.clock)
+        renewals = AsyncSemaphore(settings.connections * 3 / 4)
         servers = ServerLinks(first, others: others, report: settings.report)
     }
 

@@ -11,7 +11,7 @@ package protocol ExternalStore: RegistryWriter {
     var status: ExternalStoreStatus { get }
 
     /// Additional store-specific metrics. Always the same metrics in the same order.
-    var figures: [ExternalStoreFigure] { get }
+    var figures: [ExternalStoreMetric] { get }
 
     /// Whether the store holds more than the mirror's limits allow, so that the mirror is incomplete.
     var isOverLimit: Bool { get }
@@ -22,7 +22,7 @@ package protocol ExternalStore: RegistryWriter {
 
 extension ExternalStore {
     package var hasContent: Bool { status.hasContent }
-    package var figures: [ExternalStoreFigure] { [] }
+    package var figures: [ExternalStoreMetric] { [] }
     package var isOverLimit: Bool { false }
 }
 
@@ -55,7 +55,7 @@ package struct ExternalStoreStatus: Sendable {
 }
 
 /// A metric that an external store reports.
-package struct ExternalStoreFigure: Sendable {
+package struct ExternalStoreMetric: Sendable {
     /// The metric's base name without a unit or suffix, such as `lists`.
     package let name: String
     package let value: Int

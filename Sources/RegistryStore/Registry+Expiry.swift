@@ -22,14 +22,14 @@ extension Registry {
     }
 
     /// The most expired leases that are collected and sorted at a time.
-    private static let dueMax = 65_536
+    private static let maxDueLeases = 65_536
 
     /// Returns expired leases, sorted by key.
     ///
     /// Many leases can expire together, after a process pause or when a rack loses power. In key order, consecutive
     /// removals touch the same parts of the indexes and the DNS view, which is faster.
     private func takeNeighbours(at now: Moment?) -> [LeaseID] {
-        let due = takeDue(limit: Self.dueMax, atOnce: limits.expiriesPerCall, at: now) { state, slot in
+        let due = takeDue(limit: Self.maxDueLeases, atOnce: limits.expiriesPerCall, at: now) { state, slot in
             (key: state.core.leases.owner(slot).first?.key ?? [], id: state.core.leases.id(slot))
         }
         return due.sorted { ByteOrder.compare($0.key, $1.key) < 0 }.map(\.id)

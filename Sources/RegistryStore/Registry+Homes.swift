@@ -5,9 +5,9 @@ import Synchronization
 extension Registry {
     /// Starts queueing heartbeats for other nodes' leases (see `takeHeartbeats`) instead of taking ownership of them.
     ///
-    /// - Parameter heartbeatsMax: The queue limit. Beyond it, this node takes ownership of the lease.
-    package func startForwarding(heartbeatsMax: Int = 65_536) {
-        locked { $0.core.forwarding = HeartbeatQueue(heartbeatsMax: heartbeatsMax) }
+    /// - Parameter maxHeartbeats: The queue limit. Beyond it, this node takes ownership of the lease.
+    package func startForwarding(maxHeartbeats: Int = 65_536) {
+        locked { $0.core.forwarding = HeartbeatQueue(maxHeartbeats: maxHeartbeats) }
     }
 
     /// Removes and returns the heartbeats to forward, sorted by lease ID.
@@ -37,15 +37,15 @@ extension Registry {
     }
 
     /// Returns the leases that a node owns, sorted by ID. Used by its successor and for handover. O(leases).
-    package func leases(countedBy home: String) -> [LeaseInfo] {
+    package func leases(countedBy ownerNode: String) -> [LeaseInfo] {
         lockedLeases { state, slots in
-            state.core.leases(countedBy: home, in: slots, now: clock.monotonicMilliseconds())
+            state.core.leases(countedBy: ownerNode, in: slots, now: clock.monotonicMilliseconds())
         }.sorted { $0.id < $1.id }
     }
 
     /// Returns the names of the nodes that own leases, in byte order. O(leases).
-    package func homes() -> [String] {
-        let names = lockedLeases { state, slots in state.core.leases.homes(in: slots).map { Array($0.utf8) } }
+    package func ownerNodes() -> [String] {
+        let names = lockedLeases { state, slots in state.core.leases.ownerNodes(in: slots).map { Array($0.utf8) } }
         return Set(names).sorted { ByteOrder.compare($0, $1) < 0 }.map { String(decoding: $0, as: UTF8.self) }
     }
 
@@ -57,21 +57,21 @@ extension Registry {
     /// Skips leases that have since changed owner or that are still running here. Each expiry is tied to the version
     /// that it removes.
     @discardableResult
-    package func expire(_ ids: [LeaseID], countedBy home: String) -> Receipt {
+    package func expire(_ ids: [LeaseID], countedBy ownerNode: String) -> Receipt {
         var changes: [Change] = []
         var revision: Int64?
         var done = 0
         while done < ids.count {
             let rest = ids[done...].prefix(Self.expiriesPerHold)
             let (told, count) = locked { state in
-                let ended = state.core.expire(rest, countedBy: home, keysMax: Self.expiriesPerHold, now: clock.now)
+                let ended = state.core.expire(rest, countedBy: ownerNode, maxKeys: Self.expiriesPerHold, now: clock.now)
                 return (state.tell(ended.outcomes), ended.count)
             }
             finish(told)
             for outcome in told.outcomes { changes += outcome.receipt.changes }
             revision = told.revision
             done += count
-            state.giveWay()
+            state.yieldToWaiters()
         }
         return Receipt(revision: revision ?? self.revision, changes: changes)
     }
@@ -101,7 +101,7 @@ extension Registry {
             }
             due += found.values
             isAll = found.isAll
-            state.giveWay()
+            state.yieldToWaiters()
         }
         return due
     }
@@ -116,18 +116,18 @@ extension Registry {
     /// Until such a lease is renewed, removed or changes owner, answers that depend on it have a TTL of at most 5 s and
     /// can be recognized with `LeaseDeadlines.isPreserved`. Skips leases that have since changed owner or that are
     /// still running here.
-    package func preserve(_ ids: [LeaseID], countedBy home: String) {
-        locked { $0.core.preserve(ids, countedBy: home, now: clock.now) }
+    package func preserve(_ ids: [LeaseID], countedBy ownerNode: String) {
+        locked { $0.core.preserve(ids, countedBy: ownerNode, now: clock.now) }
     }
 
     /// Clears the preserved mark from another node's leases, because that node is back or has a different successor.
-    package func endPreserving(countedBy home: String) {
-        locked { $0.core.leases.endPreserving(countedBy: home) }
+    package func endPreserving(countedBy ownerNode: String) {
+        locked { $0.core.leases.endPreserving(countedBy: ownerNode) }
     }
 
     /// Like `dueLeases`, for leases that another node owns. Leases that it no longer owns are omitted.
-    package func describe(_ ids: [LeaseID], countedBy home: String) -> [DueLease] {
-        locked { $0.core.describe(ids, countedBy: home) }
+    package func describe(_ ids: [LeaseID], countedBy ownerNode: String) -> [DueLease] {
+        locked { $0.core.describe(ids, countedBy: ownerNode) }
     }
 
     /// Restarts all of this node's leases with their full duration if the process was paused for more than half of the
@@ -146,18 +146,18 @@ extension Registry {
 
     /// Discards old tombstones and idle origins. `expireDue` does this itself; callers of `dueLeases` must call it.
     package func forgetOld() {
-        for _ in 0..<Self.forgettingHolds {
+        for _ in 0..<Self.maxCleanupHolds {
             let isAll = locked { state in
-                defer { state.boundJournal() }
+                defer { state.enforceJournalLimit() }
                 return state.core.forgetOld(now: clock.now, limit: limits.stepsPerHold)
             }
             if isAll { return }
-            state.giveWay()
+            state.yieldToWaiters()
         }
     }
 
     /// The most lock holds per call of `forgetOld`. The next call continues with any remaining work.
-    private static let forgettingHolds = 8
+    private static let maxCleanupHolds = 8
 
     /// The number of lease slots scanned per lock hold.
     private static let slotsPerHold = 4_096
@@ -175,7 +175,7 @@ extension Registry {
             }
             guard let found else { break }
             values += found
-            state.giveWay()
+            state.yieldToWaiters()
         }
         return values
     }

@@ -5,7 +5,7 @@ import Synchronization
 extension Registry {
     /// Restores persisted content and returns the number of entries that could not be restored. Call this before any
     /// other write.
-    package func restore(_ content: KeptContent, isRenamed: Bool) -> Int {
+    package func restore(_ content: DurableContent, isRenamed: Bool) -> Int {
         let (told, refused) = state.withLock { state in
             // Nothing waits for the lock during startup, so leave these steps out of the metrics.
             defer { _ = state.core.steps.take() }
@@ -13,7 +13,7 @@ extension Registry {
             return (state.tell([result.outcome]), result.refused)
         }
         finish(told)
-        Ahead.free(consume told)
+        BackgroundResult.free(consume told)
         return refused
     }
 
@@ -27,8 +27,8 @@ extension Registry {
             var journal = StoreJournal(position: position, countMax: countMax)
             if isWhole { journal.overflow() }
             state.journal = journal
-            _ = state.core.feed.takeUnkeptPuts(keptThrough: state.core.revision)
-            state.core.tombstones.news = TombstoneNews()
+            _ = state.core.feed.takeUnpersistedPuts(persistedThrough: state.core.revision)
+            state.core.tombstones.news = TombstoneUpdates()
             state.core.leases.touched = []
             state.core.repeatedWrites.unsaved = [:]
         }
@@ -38,14 +38,14 @@ extension Registry {
     ///
     /// - Parameter known: The revision through which the change history is already persisted. Entries whose later equal
     ///   puts were evicted from the feed are included in the group, because nothing else records those puts.
-    package func takeGroup(after known: Int64? = nil) -> KeptGroup? {
-        let (group, content) = locked { state -> (KeptGroup?, StoreContent?) in
+    package func takeGroup(after known: Int64? = nil) -> DurableGroup? {
+        let (group, content) = locked { state -> (DurableGroup?, StoreContent?) in
             guard let journal = state.journal else { return (nil, nil) }
-            let news = state.core.tombstones.takeNews()
+            let news = state.core.tombstones.takeUpdates()
             let touched = state.core.leases.takeTouched()
             let repeatedWrites = state.core.repeatedWrites.takeUnsaved()
             let hasLostPuts = state.core.feed.hasLostPuts
-            let unkept = state.core.feed.takeUnkeptPuts(keptThrough: known ?? 0)
+            let unkept = state.core.feed.takeUnpersistedPuts(persistedThrough: known ?? 0)
             if journal.hasOverflowed || hasLostPuts {
                 _ = state.journal?.take()
                 var group = state.core.emptyGroup(now: clock.now)
@@ -78,10 +78,10 @@ extension Registry {
     }
 
     /// Makes the next group a full snapshot.
-    package func keepWhole() {
+    package func requestFullSnapshot() {
         locked { state in
             state.journal?.overflow()
-            state.boundJournal()
+            state.enforceJournalLimit()
         }
     }
 
@@ -100,9 +100,9 @@ extension Registry {
     ///
     /// - Parameter equalPutsThrough: The highest revision that an equal put may use. Later revisions are reserved for
     ///   expiries and remote operations, which cannot be rejected.
-    package func refuseKeeping(_ error: RegistryError?, equalPutsThrough: Int64 = .max) {
+    package func setPersistenceFailure(_ error: RegistryError?, equalPutsThrough: Int64 = .max) {
         locked { state in
-            state.core.keepingFailure = error
+            state.core.persistenceFailure = error
             state.core.equalPutsThrough = equalPutsThrough
         }
     }
@@ -111,13 +111,13 @@ extension Registry {
 extension Registry.State {
     /// Overflows the journal if too many records are pending, and discards the pending records once a full snapshot is
     /// due.
-    mutating func boundJournal() {
+    mutating func enforceJournalLimit() {
         guard let journal else { return }
         let waiting = max(
             core.tombstones.news?.count ?? 0, core.leases.touched?.count ?? 0, core.repeatedWrites.unsaved?.count ?? 0)
         if waiting > journal.countMax { self.journal?.overflow() }
         guard self.journal?.hasOverflowed == true, waiting > 0 else { return }
-        core.tombstones.news = TombstoneNews()
+        core.tombstones.news = TombstoneUpdates()
         core.leases.touched = []
         core.repeatedWrites.unsaved = [:]
     }

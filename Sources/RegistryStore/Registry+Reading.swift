@@ -102,7 +102,7 @@ extension Registry {
     }
 
     /// Returns the values in the service key space that the DNS server cannot use, in key order and up to
-    /// `limits.skippedValuesKept` per tenant.
+    /// `limits.maxSkippedValuesPerTenant` per tenant.
     ///
     /// - Parameter namespace: The namespace to filter by, or nil for all.
     package func skippedValues(in namespace: Namespace? = nil) -> [SkippedValue] {

@@ -1,8 +1,8 @@
 /// Receives the entries that a sync session is about to discard, before any of them is removed.
-/// `KeptEntry.ownLease` describes each entry's lease, even a shared one.
+/// `DurableEntry.ownLease` describes each entry's lease, even a shared one.
 ///
 /// It is called without the registry's lock. Returning false cancels the discard, and a later session tries again.
-package typealias DiscardHandler = @Sendable ([KeptEntry]) -> Bool
+package typealias DiscardHandler = @Sendable ([DurableEntry]) -> Bool
 
 /// Catching up after peers have forgotten the tombstones of deletes that this node missed.
 ///
@@ -50,28 +50,28 @@ extension Registry {
             progress.dropped += told.outcomes[0].receipt.changes.count - reasserted
             progress.receipt.add(told.outcomes[0].receipt)
             position = resume
-            state.giveWay()
+            state.yieldToWaiters()
         }
         return true
     }
 
-    private func entriesToDiscard(seenIn context: CausalContext, live: DotSet) -> [KeptEntry] {
-        var entries: [KeptEntry] = []
+    private func entriesToDiscard(seenIn context: CausalContext, live: DotSet) -> [DurableEntry] {
+        var entries: [DurableEntry] = []
         var position: Dot? = .first
         while let from = position {
-            let (found, resume) = locked { state -> ([KeptEntry], Dot?) in
+            let (found, resume) = locked { state -> ([DurableEntry], Dot?) in
                 let now = clock.now
                 let stale = state.core.staleEntries(from: from, context: context, live: live, steps: Self.discardSteps)
-                var found: [KeptEntry] = []
-                for entry in stale.entries where !state.core.isKeptUp(entry, now: now) {
+                var found: [DurableEntry] = []
+                for entry in stale.entries where !state.core.isRenewedLocally(entry, now: now) {
                     let lease = entry.lease == nil ? nil : state.core.leases.kept(entry.deadlineSlot)
-                    found.append(KeptEntry(entry, ownLease: lease))
+                    found.append(DurableEntry(entry, ownLease: lease))
                 }
                 return (found, stale.resume)
             }
             entries += found
             position = resume
-            state.giveWay()
+            state.yieldToWaiters()
         }
         return entries
     }

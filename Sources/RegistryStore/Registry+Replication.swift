@@ -81,14 +81,14 @@ extension Registry {
         locked { $0.core.openSync(to: peer, isRepair: isRepair) }
     }
 
-    /// Returns the session's next page, with at most `operationsMax` operations and about `bytesMax` bytes, or nil
+    /// Returns the session's next page, with at most `maxOperations` operations and about `bytesMax` bytes, or nil
     /// after the last page.
     package func nextPage(
-        of source: inout SyncSource, operationsMax: Int = 1024, bytesMax: Int = 256 << 10
+        of source: inout SyncSource, maxOperations: Int = 1024, bytesMax: Int = 256 << 10
     ) -> SyncPage? {
         var copy = source
         let page = locked { state in
-            state.core.nextPage(of: &copy, operationsMax: operationsMax, bytesMax: bytesMax)
+            state.core.nextPage(of: &copy, maxOperations: maxOperations, bytesMax: bytesMax)
         }
         source = copy
         return page
@@ -100,13 +100,13 @@ extension Registry {
     ///   - isRepair: Use this after `DigestVerdict.diverged`. The peer sends everything, and it is merged even if this
     ///     node's context already contains it. Repair only one of the two nodes at a time, or they may just swap
     ///     states.
-    ///   - mayHold: Whether a store that has always been empty may buffer pages and load them in bulk at the end. A
-    ///     caller that abandons such a session must call `takeHeld`.
-    package func beginSession(isRepair: Bool = false, mayHold: Bool = false) -> SyncSession {
+    ///   - mayBuffer: Whether a store that has always been empty may buffer pages and load them in bulk at the end. A
+    ///     caller that abandons such a session must call `applyBuffered`.
+    package func beginSession(isRepair: Bool = false, mayBuffer: Bool = false) -> SyncSession {
         locked { state in
             var session = SyncSession(context: state.core.wholeContext, isRepair: isRepair, limits: limits)
             session.isRejoining = state.core.isRejoining
-            if mayHold, !isRepair, state.core.isBlank { session.filling = StoreFilling(state.core) }
+            if mayBuffer, !isRepair, state.core.isBlank { session.filling = BulkLoadBuffer(state.core) }
             return session
         }
     }
@@ -123,7 +123,7 @@ extension Registry {
             session.filling?.add(page.operations, now: clock.now)
             progress = SyncProgress(receipt: .nothing(revision: revision), state: .open)
             if session.isWhole || session.filling?.isFull == true {
-                (progress.receipt, progress.filled) = takeHeld(of: &session)
+                (progress.receipt, progress.filled) = applyBuffered(of: &session)
             }
         } else {
             guard let receipt = take(page, in: session) else {
@@ -159,7 +159,7 @@ extension Registry {
         guard session.isRepairing, !session.isRejoining, let heard = session.resetContext else {
             return merge(page.operations)
         }
-        let told = locked { state -> Told? in
+        let told = locked { state -> PendingNotifications? in
             guard page.opening == nil || state.core.remembersAll(heard) else { return nil }
             let last = state.core.clock.sequence
             let told = state.tell([state.core.repair(page.operations, heard: heard, now: clock.now)])

@@ -1,9 +1,9 @@
 import Synchronization
 
-/// This node's revision sequence. See `RevisionRow` for the rules.
+/// This node's revision sequence. See `RevisionSequence` for the rules.
 extension Registry {
     /// Classifies a revision supplied by a client.
-    package func meaning(ofRevision number: Int64) -> RevisionMeaning {
+    package func meaning(ofRevision number: Int64) -> RevisionStatus {
         state.withLock { $0.core.row.meaning(of: number, current: $0.core.revision) }
     }
 
@@ -24,9 +24,9 @@ extension Registry {
     ///   - mark: This node's revision tag in a gossip cluster, or 0 for a standalone node.
     package func beginRevisions(at start: Int64, mark: UInt8) {
         move { core, clock in
-            let first = CommonRevisions.byClock(like: 0, unixMilliseconds: start)
+            let first = ClusterRevisions.byClock(like: 0, unixMilliseconds: start)
             let revision = core.row.stretches.isEmpty ? max(core.revision, first - 1) : core.revision
-            return core.row.goOn(from: revision, mark: mark, unixMilliseconds: clock.unixMilliseconds)
+            return core.row.continueSequence(from: revision, mark: mark, unixMilliseconds: clock.unixMilliseconds)
         }
     }
 
@@ -40,8 +40,8 @@ extension Registry {
             let now = clock.unixMilliseconds()
             let isAllowed =
                 tenant.isOfSameTenant(as: .default)
-                ? foreign <= CommonRevisions.greatestBelieved(unixMilliseconds: now)
-                : core.row.followsClock && foreign <= CommonRevisions.greatestForTenants(unixMilliseconds: now)
+                ? foreign <= ClusterRevisions.highestPlausible(unixMilliseconds: now)
+                : core.row.followsClock && foreign <= ClusterRevisions.greatestForTenants(unixMilliseconds: now)
             guard foreign >= core.revision, isAllowed else { return core.revision }
             return core.row.leapForClient(above: foreign, last: core.revision)
         }
@@ -50,7 +50,7 @@ extension Registry {
     /// Moves to the revision that `choose` returns, and notifies observers with an empty batch.
     @discardableResult
     private func move(_ choose: (inout StoreCore, RegistryClock) -> Int64) -> Int64 {
-        let told = state.withLock { state -> Told in
+        let told = state.withLock { state -> PendingNotifications in
             let revision = choose(&state.core, clock)
             var outcome = StoreCore.Outcome(receipt: Receipt(revision: revision, changes: []))
             if revision != state.core.revision {
@@ -82,13 +82,13 @@ extension Registry {
     ///   - reserved: The highest revision that clients may have seen, or nil if every revision that they saw was
     ///     persisted.
     package func restore(
-        _ content: KeptContent, history: KeptHistory?, isRenamed: Bool, above reserved: Int64?
+        _ content: DurableContent, history: DurableHistory?, isRenamed: Bool, above reserved: Int64?
     ) -> Int {
         state.withLock { state in
             guard let history else {
                 // A damaged file may have lost its revision reservation but not its entries.
                 let greatest = content.entries.lazy.compactMap { $0.revisions?.modified }.max() ?? 0
-                return state.core.breakRow(above: max(reserved ?? 0, greatest), clock)
+                return state.core.startNewStretch(above: max(reserved ?? 0, greatest), clock)
             }
             state.core.row.restore(history.stretches, unixMilliseconds: clock.unixMilliseconds)
             state.core.setRevision(history.revision)
@@ -98,11 +98,11 @@ extension Registry {
             if let history {
                 state.core.setRevision(history.revision)
                 state.core.remember(history)
-                if let reserved { state.core.breakRow(above: reserved, clock) }
+                if let reserved { state.core.startNewStretch(above: reserved, clock) }
             } else if state.core.feed.compactedRevision > 0 {
                 // Move past the compacted revision, so that a new watch that resumes from the current revision is not
                 // rejected.
-                state.core.breakRow(above: state.core.revision, clock)
+                state.core.startNewStretch(above: state.core.revision, clock)
             }
         }
         return refused
@@ -113,8 +113,8 @@ extension Registry {
     ///
     /// - Parameter limit: The approximate number of changes per page.
     /// - Returns: The batches and the range of revisions that they cover.
-    package func changesToKeep(after revision: Int64?, through last: Int64, limit: Int = 1024) -> ChangesToKeep {
-        locked { state -> ChangesToKeep in
+    package func historyToPersist(after revision: Int64?, through last: Int64, limit: Int = 1024) -> HistoryPage {
+        locked { state -> HistoryPage in
             let known = state.core.feed.compactedRevision
             let start = min(max(revision ?? known, known), last)
             var batches = state.core.feed.batches(after: start, limit: limit)
@@ -123,7 +123,7 @@ extension Registry {
             state.core.steps.add(count)
             let isAll = reached >= last || count < limit
             batches.removeAll { $0.revision > last }
-            return ChangesToKeep(
+            return HistoryPage(
                 after: start, through: isAll ? last : reached, batches: batches, compacted: known,
                 stretches: state.core.row.stretches)
         }
@@ -131,8 +131,8 @@ extension Registry {
 
     /// Returns journal records for entries that must be persisted again because only their revisions changed. Entries
     /// that have been written since are omitted.
-    package func notes(of entries: [(namespace: Namespace, key: [UInt8], modified: Int64)]) -> [EntryNote] {
-        locked { state -> [EntryNote] in
+    package func notes(of entries: [(namespace: Namespace, key: [UInt8], modified: Int64)]) -> [JournalRecord] {
+        locked { state -> [JournalRecord] in
             state.core.steps.add(entries.count)
             return entries.compactMap { place in
                 guard let entry = state.core.entry(place.namespace, key: place.key),
@@ -145,7 +145,7 @@ extension Registry {
 }
 
 /// A page of the change history, for persistence.
-package struct ChangesToKeep: Sendable {
+package struct HistoryPage: Sendable {
     /// Every change after this revision is in this page or a later one.
     package let after: Int64
     package let through: Int64
@@ -158,10 +158,10 @@ package struct ChangesToKeep: Sendable {
 extension StoreCore {
     /// Starts a new stretch of revisions above both `number` and the clock, because changes that clients saw may have
     /// been lost.
-    fileprivate mutating func breakRow(above number: Int64, _ clock: RegistryClock) {
+    fileprivate mutating func startNewStretch(above number: Int64, _ clock: RegistryClock) {
         let last = revision
         let known = max(number, last)
-        let byClock = CommonRevisions.byClock(like: known, unixMilliseconds: clock.unixMilliseconds())
+        let byClock = ClusterRevisions.byClock(like: known, unixMilliseconds: clock.unixMilliseconds())
         setRevision(row.leap(above: max(known, byClock &- 1), last: last))
     }
 }

@@ -3,7 +3,7 @@ import Synchronization
 extension Registry {
     /// The most times that a transaction's conditions are evaluated outside the lock before it fails. Each retry means
     /// that a concurrent write invalidated the result.
-    private static let looksMax = 16
+    private static let maxChecks = 16
 
     /// Runs steps atomically in one revision, each seeing the effects of earlier steps. If no step changes anything, no
     /// revision is used.
@@ -12,7 +12,7 @@ extension Registry {
     /// and the conditions are revalidated against concurrent changes before the first step runs.
     package func transact(_ steps: [Step]) throws(RegistryError) -> (results: [StepResult], receipt: Receipt) {
         let values = LongValues(steps.lazy.flatMap(\.written), reader)
-        var findings: ConditionFindings = [:]
+        var findings: ConditionResults = [:]
         var looks = 0
         while true {
             let attempt = try perform(values) { (core, now) throws(RegistryError) in
@@ -20,11 +20,11 @@ extension Registry {
             }
             switch attempt {
             case .done(let readings, let receipt): return (readings.map(\.result), receipt)
-            case .again: state.giveWay()
+            case .again: state.yieldToWaiters()
             case .look(let look):
                 looks += 1
-                guard looks <= Self.looksMax else {
-                    throw .limitExceeded(limit: "transaction_looks", value: looks, bound: Self.looksMax)
+                guard looks <= Self.maxChecks else {
+                    throw .limitExceeded(limit: "transaction_looks", value: looks, bound: Self.maxChecks)
                 }
                 findings = try look.findings(for: steps)
             }
@@ -41,7 +41,7 @@ extension Registry {
                 try state.core.read(namespace, lower: lower, upper: upper, limit: limit, at: revision)
             }
             if let reading { return reading.result }
-            state.giveWay()
+            state.yieldToWaiters()
         }
     }
 }

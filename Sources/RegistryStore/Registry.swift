@@ -42,7 +42,7 @@ package final class Registry: Sendable {
     /// `invalid`, and revisions are the external store's.
     package let isMirror: Bool
     let clock: RegistryClock
-    let state: SharedStore<State>
+    let state: YieldingMutex<State>
     let position = JournalPosition()
     /// Expired leases that `expireDue` has collected but not removed yet.
     let due = Mutex<ArraySlice<LeaseID>>([])
@@ -78,7 +78,7 @@ package final class Registry: Sendable {
         self.clock = clock
         self.onSkippedValue = onSkippedValue
         deadlines = core.leases.deadlines
-        state = SharedStore(State(core: core))
+        state = YieldingMutex(State(core: core))
     }
 
     // MARK: Writing
@@ -100,7 +100,7 @@ package final class Registry: Sendable {
     }
 
     /// A non-blocking `renew`. Returns false and does nothing if the lock is busy or another node owns the lease.
-    package func renewAtOnce(namespace: Namespace, id: String) throws(RegistryError) -> Bool {
+    package func tryRenew(namespace: Namespace, id: String) throws(RegistryError) -> Bool {
         try checkWritable()
         return try state.withLockIfFree { (state) throws(RegistryError) -> Bool in
             try state.core.renewOwn(namespace, id: id, now: clock.now)
@@ -134,7 +134,7 @@ package final class Registry: Sendable {
         _ body: (inout StoreCore, Moment) throws(RegistryError) -> (Value, StoreCore.Outcome?)
     ) throws(RegistryError) -> Value {
         try checkWritable()
-        let (value, told) = try locked { (state) throws(RegistryError) -> (Value, Told?) in
+        let (value, told) = try locked { (state) throws(RegistryError) -> (Value, PendingNotifications?) in
             state.core.longValues = values
             defer { state.core.longValues = LongValues() }
             let (value, outcome) = try body(&state.core, clock.now)
@@ -144,7 +144,7 @@ package final class Registry: Sendable {
         return value
     }
 
-    package var reader: ValueReader { ValueReader(layout: layout, tagsMax: limits.maxTags) }
+    package var reader: ValueReader { ValueReader(layout: layout, maxTagCount: limits.maxTags) }
 
     /// Throws if this is a mirror, which must be written through its external store.
     func checkWritable() throws(RegistryError) {
@@ -152,7 +152,7 @@ package final class Registry: Sendable {
     }
 
     /// The work that remains for a write after the lock is released.
-    struct Told: Sendable {
+    struct PendingNotifications: Sendable {
         let outcomes: [StoreCore.Outcome]
         /// The observers whose `finishLongBatch` must be called.
         let observers: [any RegistryObserver]
@@ -160,7 +160,7 @@ package final class Registry: Sendable {
         let revision: Int64
     }
 
-    func finish(_ told: Told) {
+    func finish(_ told: PendingNotifications) {
         for observer in told.observers { observer.finishLongBatch() }
         for waiter in told.waiters { waiter.resume(returning: told.revision) }
         guard let onSkippedValue else { return }
@@ -176,7 +176,7 @@ package final class Registry: Sendable {
                 observer.readsContent
                 ? state.core.snapshot() : ChangeBatch(revision: state.core.revision, changes: [])
             observer.registryDidChange(content)
-            Ahead.free(consume content)
+            BackgroundResult.free(consume content)
             state.observers.append(observer)
         }
     }
@@ -209,7 +209,7 @@ package final class Registry: Sendable {
     /// Discards the history up to and including a revision. Throws `compacted` and `futureRevision` as etcd does.
     package func compact(through: Int64) throws(RegistryError) {
         try locked { (state) throws(RegistryError) in try state.core.compact(through: through) }
-        while !locked({ $0.core.dropCompacted() }) { state.giveWay() }
+        while !locked({ $0.core.dropCompacted() }) { state.yieldToWaiters() }
     }
 
     /// The revision of the last batch, or 0 before the first.
@@ -229,7 +229,7 @@ package final class Registry: Sendable {
 
 extension Registry.State {
     /// Journals the outcomes, notifies observers, and collects the waiters to resume after the lock is released.
-    mutating func tell(_ outcomes: [StoreCore.Outcome]) -> Registry.Told {
+    mutating func tell(_ outcomes: [StoreCore.Outcome]) -> Registry.PendingNotifications {
         var hasChanged = false
         var concerned: [any RegistryObserver] = []
         for outcome in outcomes {
@@ -246,9 +246,9 @@ extension Registry.State {
             }
             if outcome.hasUnseenDeletes { journal?.noteOther() }
         }
-        boundJournal()
+        enforceJournalLimit()
         let waiters = hasChanged ? waiters.take(before: core.revision) : []
-        return Registry.Told(
+        return Registry.PendingNotifications(
             outcomes: outcomes, observers: concerned, waiters: waiters, revision: core.revision)
     }
 }

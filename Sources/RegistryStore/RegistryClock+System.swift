@@ -15,7 +15,7 @@ extension RegistryClock {
 /// The system's clocks.
 package enum SystemTime {
     /// Reads `CLOCK_BOOTTIME`. Unlike `CLOCK_MONOTONIC` it advances while the machine is suspended, so
-    /// `StandstillWatch` detects a suspend like any other pause.
+    /// `PauseMonitor` detects a suspend like any other pause.
     package static func monotonicMilliseconds() -> Int64 { milliseconds(CLOCK_BOOTTIME) }
 
     /// `CLOCK_REALTIME`, milliseconds since 1970-01-01 UTC.

@@ -28,7 +28,7 @@ package protocol RegistryDurability: Sendable {
     func keep(note: [UInt8]?, of key: [UInt8])
 
     /// The notes that were persisted before the last restart.
-    var keptNotes: [[UInt8]: [UInt8]] { get }
+    var persistedNotes: [[UInt8]: [UInt8]] { get }
 }
 
 extension RegistryDurability {
@@ -41,11 +41,11 @@ extension RegistryDurability {
     }
 
     package func keep(note: [UInt8]?, of key: [UInt8]) {}
-    package var keptNotes: [[UInt8]: [UInt8]] { [:] }
+    package var persistedNotes: [[UInt8]: [UInt8]] { [:] }
 }
 
 /// The state of an operation that may have to wait for persistence.
-package enum KeptOutcome<Value: Sendable>: Sendable {
+package enum DurableOutcome<Value: Sendable>: Sendable {
     /// The operation is complete and need not wait.
     case done(Value)
     /// The operation was applied. Respond only once it is durable.
@@ -61,7 +61,7 @@ extension RegistryDurability {
     ///   persistence.
     package func run<Value: Sendable>(
         _ body: @escaping @Sendable () -> Value, isRefusal: (Value) -> Bool
-    ) -> KeptOutcome<Value> {
+    ) -> DurableOutcome<Value> {
         guard hasRoom else { return .waiting(body) }
         let before = position
         let value = body()
@@ -69,7 +69,7 @@ extension RegistryDurability {
     }
 
     /// Returns the outcome's value once its writes are durable, first running the operation if it was deferred.
-    package func value<Value: Sendable>(of outcome: KeptOutcome<Value>) async throws(RegistryError) -> Value {
+    package func value<Value: Sendable>(of outcome: DurableOutcome<Value>) async throws(RegistryError) -> Value {
         switch outcome {
         case .done(let value): return value
         case .written(let value):

@@ -56,14 +56,14 @@ package struct RegistryLimits: Sendable {
     package var maxWaiters = 65_536
     /// The number of skipped values retained for the admin API, per tenant and (below) in total. Further ones are only
     /// counted.
-    package var skippedValuesKept = 1000
-    package var skippedValuesKeptOfAll = 10_000
+    package var maxSkippedValuesPerTenant = 1000
+    package var maxSkippedValues = 10_000
     /// The most leases that one call of `expireDue` expires. The next call continues with the rest.
     package var expiriesPerCall = 2000
     /// The number of items, such as tombstones or compacted changes, that cleanup work processes per lock hold.
     package var stepsPerHold = 256
     /// The number of remote operations in a batch from which new entries are inserted in bulk.
-    package var togetherMin = 32
+    package var minBulkInsertCount = 32
     /// The maximum length of a lease owner's node name.
     package var maxNodeNameBytes = 255
     /// The maximum number of origins in the causal context.

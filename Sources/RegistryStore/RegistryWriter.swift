@@ -8,7 +8,7 @@ package protocol RegistryWriter: Sendable {
     func renew(namespace: Namespace, id: String) async throws(RegistryError)
 
     /// A non-blocking `renew`. Returns false and does nothing if it would have to wait.
-    func renewAtOnce(namespace: Namespace, id: String) throws(RegistryError) -> Bool
+    func tryRenew(namespace: Namespace, id: String) throws(RegistryError) -> Bool
 
     /// False while the registry mirrors a store that has not been read yet. An empty registry then means "unknown", not
     /// "no entries".
@@ -34,7 +34,7 @@ package protocol RegistryWriter: Sendable {
 }
 
 extension RegistryWriter {
-    package func renewAtOnce(namespace: Namespace, id: String) throws(RegistryError) -> Bool { false }
+    package func tryRenew(namespace: Namespace, id: String) throws(RegistryError) -> Bool { false }
     package var hasContent: Bool { true }
     package var takesSingleWrites: Bool { false }
     package func seek(namespace: Namespace, id: String) async throws(RegistryError) {}

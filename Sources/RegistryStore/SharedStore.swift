@@ -5,7 +5,7 @@ import Synchronization
 ///
 /// The underlying lock is handed to sleeping waiters, but a thread that is still spinning can be starved by a long
 /// operation that repeatedly unlocks and immediately relocks.
-struct SharedStore<Value: ~Copyable>: ~Copyable {
+struct YieldingMutex<Value: ~Copyable>: ~Copyable {
     private let mutex: Mutex<Value>
     /// The number of threads waiting for the lock.
     private let waiting = Atomic<Int>(0)
@@ -31,7 +31,7 @@ struct SharedStore<Value: ~Copyable>: ~Copyable {
 
     /// Call this between the chunks of a long operation. Returns when no thread is waiting, or after about 1 ms,
     /// because there may always be waiters.
-    borrowing func giveWay() {
+    borrowing func yieldToWaiters() {
         var pauses = 0
         while pauses < 20, waiting.load(ordering: .relaxed) > 0 {
             usleep(50)
@@ -40,4 +40,4 @@ struct SharedStore<Value: ~Copyable>: ~Copyable {
     }
 }
 
-extension SharedStore: Sendable where Value: ~Copyable {}
+extension YieldingMutex: Sendable where Value: ~Copyable {}

@@ -2,10 +2,10 @@ package import Memberlist
 
 /// A membership event, such as `joined`, `updated`, `left`, `failed` or `conflict`. Notifications that go to the
 /// `GossipApplication` are not included.
-package typealias GossipEvent = CoreNotice
+package typealias GossipEvent = CoreNotification
 
 /// The subscribers to a node's events. A slow subscriber loses the newest events and should read `members` to catch up.
-struct EventReaders {
+struct EventSubscribers {
     private var readers: [UInt64: AsyncStream<GossipEvent>.Continuation] = [:]
     private var last: UInt64 = 0
 
@@ -21,7 +21,7 @@ struct EventReaders {
     mutating func remove(_ number: UInt64) { readers[number] = nil }
 
     /// Delivers an event and returns the number of subscribers that dropped it.
-    mutating func tell(_ event: GossipEvent) -> Int {
+    mutating func notify(_ event: GossipEvent) -> Int {
         var lost = 0
         for (number, reader) in readers {
             switch reader.yield(event) {

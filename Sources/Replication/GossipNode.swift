@@ -33,7 +33,7 @@ package final class GossipNode: Sendable {
         environment: GossipEnvironment = GossipEnvironment()
     ) async throws(GossipNodeError) -> GossipNode {
         let security = try settings.security()
-        guard settings.meta.count <= CoreSettings.maxMetaOctets else { throw .metaTooLong(settings.meta.count) }
+        guard settings.meta.count <= CoreSettings.maxMetaBytes else { throw .metaTooLong(settings.meta.count) }
         let interfaces = try Exposure.interfaces(if: settings.bind)
         if settings.keys.isEmpty, !settings.isInsecure {
             try Exposure.check(bind: settings.bind, advertise: settings.advertise, among: interfaces)
@@ -112,7 +112,7 @@ package final class GossipNode: Sendable {
     /// Makes this node a member again after a completed `leave` or a `withdraw`. It is alone until the next `join`.
     /// Does nothing if the node has not left.
     package func comeBack(meta: [UInt8]) async throws(GossipNodeError) {
-        guard meta.count <= CoreSettings.maxMetaOctets else { throw .metaTooLong(meta.count) }
+        guard meta.count <= CoreSettings.maxMetaBytes else { throw .metaTooLong(meta.count) }
         try await on { $0.give(.comeBack(meta: meta)) }
     }
 
@@ -174,7 +174,7 @@ package final class GossipNode: Sendable {
     }
 
     package func update(meta: [UInt8]) async throws(GossipNodeError) {
-        guard meta.count <= CoreSettings.maxMetaOctets else { throw .metaTooLong(meta.count) }
+        guard meta.count <= CoreSettings.maxMetaBytes else { throw .metaTooLong(meta.count) }
         try await on { $0.give(.updateMeta(meta)) }
     }
 
@@ -289,7 +289,7 @@ package final class GossipNode: Sendable {
         try await on { ($0.core.counters, $0.counters) }
     }
 
-    package func view() async throws(GossipNodeError) -> GossipView { try await on { $0.view() } }
+    package func view() async throws(GossipNodeError) -> GossipSnapshot { try await on { $0.view() } }
 
     // MARK: The event loop
 

@@ -114,7 +114,7 @@ extension GossipNodeError: CustomStringConvertible {
                 + "listen on a private address, or pass --insecure"
         case .labelTooLong(let count): "the gossip label is \(count) bytes long, expected at most 255"
         case .metaTooLong(let count):
-            "the node metadata is \(count) bytes long, expected at most \(CoreSettings.maxMetaOctets)"
+            "the node metadata is \(count) bytes long, expected at most \(CoreSettings.maxMetaBytes)"
         case .stopped: "the gossip node has been shut down"
         case .timedOut: "timed out waiting for a response"
         case .unreachable(let address, let reason): "\(address) cannot be reached: \(reason)"

@@ -2,7 +2,7 @@ package import Memberlist
 import NIOCore
 
 /// A snapshot of a node's membership state and statistics.
-package struct GossipView: Sendable {
+package struct GossipSnapshot: Sendable {
     /// All known members, including this node, sorted by name.
     package let members: [Member]
     /// The latest UDP ping round-trip time in microseconds, for members that have acked one.
@@ -24,11 +24,11 @@ package struct GossipView: Sendable {
 }
 
 extension GossipLoop {
-    func view() -> GossipView {
+    func view() -> GossipSnapshot {
         let members = core.members
         roundTrips.keep(members)
         let queues = core.queues
-        return GossipView(
+        return GossipSnapshot(
             members: members, roundTrips: roundTrips.last.mapValues { $0.nanoseconds / 1_000 }, now: clock(),
             health: core.health, core: core.counters, transport: counters, queue: (queues.messages, queues.bytes),
             userQueue: (queues.userMessages, queues.userBytes), queueDropped: queues.dropped, keys: keys,

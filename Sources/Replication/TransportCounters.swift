@@ -16,7 +16,7 @@ package struct TransportCounters: Hashable, Sendable {
     package var malformedPackets = 0
     /// Invalid parts of otherwise valid packets.
     package var malformedParts = 0
-    package var strangersPackets = 0
+    package var disallowedPackets = 0
     /// Packets dropped because the socket's send queue was full.
     package var unsentPackets = 0
     /// Packets or messages that could not be encoded, or whose address family the socket does not support.
@@ -24,7 +24,7 @@ package struct TransportCounters: Hashable, Sendable {
     package var socketErrors = 0
 
     // Failed streams, by reason.
-    package var strangersStreams = 0
+    package var disallowedStreams = 0
     package var streamsBeyondLimit = 0
     package var silentStreamsEvicted = 0
     package var streamBytesBeyondLimit = 0

@@ -8,23 +8,23 @@ package final class ClientTLS: Sendable {
     private let context: Mutex<TLSContext>
 
     /// - Parameter protocols: The application protocols to offer through ALPN (RFC 7301).
-    package init(_ parts: TLSParts, protocols: [String]) throws(TLSPartError) {
+    package init(_ parts: TLSMaterial, protocols: [String]) throws(TLSMaterialError) {
         self.protocols = protocols
         context = Mutex(try TLSContext(.client, parts, protocols: protocols))
     }
 
     /// Whether a client certificate is configured.
-    package var showsCertificate: Bool { context.withLock { $0.hasCertificate } }
+    package var hasClientCertificate: Bool { context.withLock { $0.hasCertificate } }
 
     /// Replaces the certificates for new connections. Existing connections are unaffected. If this throws, nothing
     /// changes.
-    package func renew(_ parts: TLSParts) throws(TLSPartError) {
+    package func renew(_ parts: TLSMaterial) throws(TLSMaterialError) {
         let new = try TLSContext(.client, parts, protocols: protocols)
         context.withLock { $0 = new }
     }
 
-    /// Appends TLS to a new channel's pipeline. Must be called on the channel's event loop. A `TLSAgreement` event
-    /// signals the completed handshake, and failures arrive through `errorCaught` with a readable description.
+    /// Appends TLS to a new channel's pipeline. Must be called on the channel's event loop. A `TLSHandshakeResult`
+    /// event signals the completed handshake, and failures arrive through `errorCaught` with a readable description.
     ///
     /// - Parameter host: The host name or IP address to verify the certificate against. IP addresses are not sent as
     ///   SNI (RFC 6066 §3).

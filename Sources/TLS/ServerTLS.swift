@@ -19,9 +19,9 @@ package final class ServerTLS: Sendable {
     ///     is rejected; one that offers none is accepted.
     ///   - handshakeLimit: The handshake timeout, or nil if the caller enforces its own.
     package init(
-        _ parts: TLSParts, protocols: [String], clients: ClientCertificates = .none,
+        _ parts: TLSMaterial, protocols: [String], clients: ClientCertificates = .none,
         handshakeLimit: TimeAmount? = .seconds(10)
-    ) throws(TLSPartError) {
+    ) throws(TLSMaterialError) {
         self.protocols = protocols
         self.clients = clients
         self.handshakeLimit = handshakeLimit
@@ -30,13 +30,13 @@ package final class ServerTLS: Sendable {
 
     /// Replaces the certificates for new connections, which can no longer resume earlier sessions. Existing connections
     /// are unaffected. If this throws, nothing changes.
-    package func renew(_ parts: TLSParts) throws(TLSPartError) {
+    package func renew(_ parts: TLSMaterial) throws(TLSMaterialError) {
         let new = try Self.context(parts, clients, protocols)
         context.withLock { $0 = new }
     }
 
-    /// Adds TLS to a new channel's pipeline. Must be called on the channel's event loop. A `TLSAgreement` event signals
-    /// the completed handshake, and failures arrive through `errorCaught` with a readable description.
+    /// Adds TLS to a new channel's pipeline. Must be called on the channel's event loop. A `TLSHandshakeResult` event
+    /// signals the completed handshake, and failures arrive through `errorCaught` with a readable description.
     ///
     /// - Parameter position: Where to add the handler. Handlers after it see plaintext.
     package func secure(
@@ -47,14 +47,14 @@ package final class ServerTLS: Sendable {
     }
 
     private static func context(
-        _ parts: TLSParts, _ clients: ClientCertificates, _ protocols: [String]
-    ) throws(TLSPartError) -> TLSContext {
+        _ parts: TLSMaterial, _ clients: ClientCertificates, _ protocols: [String]
+    ) throws(TLSMaterialError) -> TLSContext {
         guard parts.certificate != nil else {
-            throw TLSPartError(part: .certificate, why: "is not set", expected: "the server's certificate (PEM)")
+            throw TLSMaterialError(part: .certificate, why: "is not set", expected: "the server's certificate (PEM)")
         }
         guard clients == .none || parts.authorities != nil else {
             // Never fall back to the system CAs, which issue certificates to anyone.
-            throw TLSPartError(
+            throw TLSMaterialError(
                 part: .authorities, why: "is not set", expected: "the CA bundle for client certificates")
         }
         return try TLSContext(.server(clients), parts, protocols: protocols)

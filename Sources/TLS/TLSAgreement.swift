@@ -1,7 +1,7 @@
 package import NIOCore
 
 /// The negotiated parameters of a TLS connection. Fired as a user inbound event after the handshake, before any data.
-package struct TLSAgreement: Sendable, Hashable {
+package struct TLSHandshakeResult: Sendable, Hashable {
     /// `TLSv1.2` or `TLSv1.3`.
     package let version: String
     /// The protocol negotiated through ALPN (RFC 7301), if any.
@@ -14,10 +14,10 @@ package struct TLSAgreement: Sendable, Hashable {
     package let isResumed: Bool
 }
 
-extension TLSAgreement {
+extension TLSHandshakeResult {
     /// Returns a channel's handshake result, or nil before the handshake or without TLS. Must be called on the
     /// channel's event loop.
-    package static func of(_ channel: any Channel) -> TLSAgreement? {
+    package static func of(_ channel: any Channel) -> TLSHandshakeResult? {
         (try? channel.pipeline.syncOperations.handler(type: TLSHandler.self))?.agreement
     }
 }

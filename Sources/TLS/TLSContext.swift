@@ -28,7 +28,7 @@ import NIOCore
     /// The ALPN list: length-prefixed names (RFC 7301 §3.1) with a terminating zero.
     private let protocols: UnsafeMutableBufferPointer<CChar>
 
-    init(_ side: Side, _ parts: TLSParts, protocols names: [String]) throws(TLSPartError) {
+    init(_ side: Side, _ parts: TLSMaterial, protocols names: [String]) throws(TLSMaterialError) {
         self.side = side
         hasAuthorities = parts.authorities != nil
         hasCertificate = parts.certificate != nil
@@ -58,7 +58,7 @@ import NIOCore
         unsafe protocols.deallocate()
     }
 
-    private func setAuthorities(_ parts: TLSParts) throws(TLSPartError) {
+    private func setAuthorities(_ parts: TLSMaterial) throws(TLSMaterialError) {
         var mode = SSL_VERIFY_PEER
         if case .server(let clients) = side {
             switch clients {
@@ -92,18 +92,18 @@ import NIOCore
         }
     }
 
-    private func setIdentity(_ parts: TLSParts) throws(TLSPartError) {
+    private func setIdentity(_ parts: TLSMaterial) throws(TLSMaterialError) {
         guard let chain = try parts.readCertificate(), let first = chain.first else { return }
         ERR_clear_error()
         let text = parts.key ?? []
         guard let key = unsafe copenssl_private_key(text, Int32(clamping: text.count)) else {
-            throw TLSPartError(
+            throw TLSMaterialError(
                 part: .key, why: "does not contain a readable private key",
                 expected: "-----BEGIN PRIVATE KEY-----, not encrypted")
         }
         defer { unsafe EVP_PKEY_free(key) }
         guard unsafe X509_check_private_key(first.pointer, key) == 1 else {
-            throw TLSPartError(
+            throw TLSMaterialError(
                 part: .key, why: "does not match the certificate", expected: "the certificate's private key")
         }
         guard unsafe SSL_CTX_use_certificate(pointer, first.pointer) == 1 else { throw Self.error(.certificate) }
@@ -130,13 +130,13 @@ import NIOCore
             }, start)
     }
 
-    private static func error(_ part: TLSPartError.Part) -> TLSPartError {
+    private static func error(_ part: TLSMaterialError.Part) -> TLSMaterialError {
         let why = "cannot be used: \(TLSFailure.newestReason().text)"
         return switch part {
         case .authorities:
-            TLSPartError(part: part, why: why, expected: "a CA bundle, or the system CAs (ca-certificates)")
+            TLSMaterialError(part: part, why: why, expected: "a CA bundle, or the system CAs (ca-certificates)")
         case .certificate, .key:
-            TLSPartError(part: part, why: why, expected: "an RSA (2,048 bits or more), ECDSA or Ed25519 key")
+            TLSMaterialError(part: part, why: why, expected: "an RSA (2,048 bits or more), ECDSA or Ed25519 key")
         }
     }
 }

@@ -19,14 +19,14 @@ package enum TLSFailureCause: Hashable, Sendable {
 
     /// The cause of an error from a TLS channel, or nil if it is not one of these.
     package init?(of error: any Error) {
-        guard let cause = (error as? TLSFault)?.cause else { return nil }
+        guard let cause = (error as? TLSError)?.cause else { return nil }
         self = cause
     }
 
     static func classify(_ failure: TLSFailure, hasCertificate: Bool) -> TLSFailureCause? {
         switch failure {
-        case .refused(_, isOfOther: true), .impossibleName: return .hostMismatch
-        case .refused(let certificate, isOfOther: false):
+        case .refused(_, isHostMismatch: true), .impossibleName: return .hostMismatch
+        case .refused(let certificate, isHostMismatch: false):
             let isCurrent = certificate.notBefore.isPast && !certificate.notAfter.isPast
             return isCurrent ? .untrustedCertificate : .certificateOutsideValidity
         case .alert(let number):

@@ -2,7 +2,7 @@ import COpenSSL
 
 /// A TLS connection error, described for the operator who manages the certificates. OpenSSL's own messages are cryptic
 /// and use one text for many causes.
-struct TLSFault: Error, CustomStringConvertible {
+struct TLSError: Error, CustomStringConvertible {
     let description: String
     private(set) var cause: TLSFailureCause?
 
@@ -13,9 +13,9 @@ struct TLSFault: Error, CustomStringConvertible {
         let host = host ?? "us"
         description =
             switch failure {
-            case .refused(let certificate, isOfOther: true):
+            case .refused(let certificate, isHostMismatch: true):
                 "its certificate is not valid for \(host); it is valid for \("\(certificate.names)".prefix(200))"
-            case .refused(let certificate, isOfOther: false): Self.refusal(of: certificate, context)
+            case .refused(let certificate, isHostMismatch: false): Self.refusal(of: certificate, context)
             case .impossibleName: "\(host) is not a valid name for a certificate"
             case .alert(let number):
                 Self.meaning(ofAlert: number, context) ?? "TLS: the \(context.side.other) sent alert \(number)"
@@ -24,13 +24,13 @@ struct TLSFault: Error, CustomStringConvertible {
     }
 
     /// Returns the error for a connection that closed during the handshake.
-    static func cutHandshake(_ context: TLSContext) -> TLSFault {
-        TLSFault("the \(context.side.other) closed the connection during the TLS handshake; does it use TLS?")
+    static func interruptedHandshake(_ context: TLSContext) -> TLSError {
+        TLSError("the \(context.side.other) closed the connection during the TLS handshake; does it use TLS?")
     }
 
     /// Returns the error for a connection that closed without close_notify, so data may have been truncated.
-    static func truncated(_ context: TLSContext) -> TLSFault {
-        TLSFault("the \(context.side.other) closed the connection without a TLS close_notify")
+    static func truncated(_ context: TLSContext) -> TLSError {
+        TLSError("the \(context.side.other) closed the connection without a TLS close_notify")
     }
 
     private static func refusal(of certificate: Certificate, _ context: TLSContext) -> String {

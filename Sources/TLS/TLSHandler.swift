@@ -11,27 +11,27 @@ final class TLSHandler: ChannelDuplexHandler {
     typealias OutboundOut = ByteBuffer
 
     private enum State {
-        case waits, shakesHands, isOpen
+        case waits, handshaking, isOpen
         /// The connection is closing or closed.
         case isClosed
     }
 
     /// The maximum plaintext size of a record (RFC 8446 §5.1).
-    private static let recordOctets = 1 << 14
+    private static let recordBytes = 1 << 14
     /// How much plaintext is encrypted at a time, so that a large write is not held in memory twice.
-    private static let pieceOctets = 1 << 18
+    private static let chunkBytes = 1 << 18
     /// The maximum plaintext that may be buffered before the handshake completes.
-    static let waitingOctetsMax = 1 << 20
+    static let maxPendingBytes = 1 << 20
     /// How long `close` waits for the final writes.
-    private static let closingLimit = TimeAmount.milliseconds(500)
+    private static let closeTimeout = TimeAmount.milliseconds(500)
 
     /// How long a rejected client has to read the alert.
-    private static let refusalLimit = TimeAmount.seconds(1)
+    private static let alertTimeout = TimeAmount.seconds(1)
     /// The maximum bytes of TLS control messages queued for a peer that keeps triggering them without reading.
-    private static let unreadWordsMax = 1 << 16
+    private static let maxUnreadControlBytes = 1 << 16
 
     /// Nil until the handshake completes.
-    private(set) var agreement: TLSAgreement?
+    private(set) var agreement: TLSHandshakeResult?
 
     private let session: TLSSession
     /// The host that a client connects to. Nil on a server.
@@ -48,13 +48,13 @@ final class TLSHandler: ChannelDuplexHandler {
 
     private var hasSentEnd = false
     private var hasReceivedEnd = false
-    private var hasToldEnd = false
+    private var hasReportedEnd = false
     /// Whether a `read` is outstanding that has not produced plaintext yet.
-    private var wantsText = false
+    private var wantsPlaintext = false
     /// Whether a fatal alert has been sent and further input is being discarded.
     private var isRefusing = false
     /// The bytes of TLS control messages written since the channel was last writable.
-    private var unreadWords = 0
+    private var unreadControlBytes = 0
 
     private init(_ session: TLSSession, host: String?, handshakeLimit: TimeAmount?) {
         self.session = session
@@ -71,7 +71,7 @@ final class TLSHandler: ChannelDuplexHandler {
         do {
             session = try TLSSession(context, host: host.map { TLSHost($0) })
         } catch {
-            throw TLSFault(error, context, host: host)
+            throw TLSError(error, context, host: host)
         }
         let handler = TLSHandler(session, host: host, handshakeLimit: handshakeLimit)
         try channel.pipeline.syncOperations.addHandler(handler, position: position)
@@ -90,10 +90,10 @@ final class TLSHandler: ChannelDuplexHandler {
 
     private func begin(_ context: ChannelHandlerContext) {
         guard state == .waits else { return }
-        state = .shakesHands
+        state = .handshaking
         if let handshakeLimit {
             timer = context.eventLoop.assumeIsolated().scheduleTask(in: handshakeLimit) {
-                self.fail(context, TLSFault("no TLS handshake within \(handshakeLimit.nanoseconds / 1_000_000) ms"))
+                self.fail(context, TLSError("no TLS handshake within \(handshakeLimit.nanoseconds / 1_000_000) ms"))
             }
         }
         advance(context)
@@ -103,14 +103,14 @@ final class TLSHandler: ChannelDuplexHandler {
 
     /// Advances the handshake and decrypts the available input.
     private func advance(_ context: ChannelHandlerContext) {
-        if state == .shakesHands {
+        if state == .handshaking {
             do {
                 guard try session.handshake() else {
                     send(context)
                     return
                 }
             } catch {
-                return fail(context, TLSFault(error, session.context, host: host))
+                return fail(context, TLSError(error, session.context, host: host))
             }
             send(context)
             open(context)
@@ -119,18 +119,18 @@ final class TLSHandler: ChannelDuplexHandler {
         var text = context.channel.allocator.buffer(capacity: 0)
         let reading = session.read(into: &text)
         let words = send(context)
-        unreadWords = context.channel.isWritable ? 0 : unreadWords + words
-        guard unreadWords <= Self.unreadWordsMax else {
-            return fail(context, TLSFault("the peer keeps sending TLS control messages without reading the replies"))
+        unreadControlBytes = context.channel.isWritable ? 0 : unreadControlBytes + words
+        guard unreadControlBytes <= Self.maxUnreadControlBytes else {
+            return fail(context, TLSError("the peer keeps sending TLS control messages without reading the replies"))
         }
         if text.readableBytes > 0 {
-            wantsText = false
+            wantsPlaintext = false
             context.fireChannelRead(wrapInboundOut(text))
         }
         switch reading {
         case .waits: return
         case .ended: hasReceivedEnd = true
-        case .failed(let failure): fail(context, TLSFault(failure, session.context, host: host))
+        case .failed(let failure): fail(context, TLSError(failure, session.context, host: host))
         }
     }
 
@@ -151,31 +151,31 @@ final class TLSHandler: ChannelDuplexHandler {
     // MARK: Reading
 
     func read(context: ChannelHandlerContext) {
-        wantsText = true
+        wantsPlaintext = true
         context.read()
     }
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-        guard state == .shakesHands || state == .isOpen, !hasReceivedEnd else { return }
+        guard state == .handshaking || state == .isOpen, !hasReceivedEnd else { return }
         do {
             try session.receive(unwrapInboundIn(data))
         } catch {
-            return fail(context, TLSFault(error, session.context, host: host))
+            return fail(context, TLSError(error, session.context, host: host))
         }
         advance(context)
     }
 
     func channelReadComplete(context: ChannelHandlerContext) {
         // Keep reading if the bytes produced no plaintext for an outstanding `read`.
-        if state == .shakesHands || isRefusing || wantsText, !hasReceivedEnd { context.read() }
+        if state == .handshaking || isRefusing || wantsPlaintext, !hasReceivedEnd { context.read() }
         context.fireChannelReadComplete()
         // Report the end after `channelReadComplete`, on which later handlers flush their responses.
-        if hasReceivedEnd, !hasToldEnd { tellEnd(context) }
+        if hasReceivedEnd, !hasReportedEnd { reportEnd(context) }
     }
 
     /// Handles the peer's close_notify as a half-close if that is allowed, and otherwise closes the channel.
-    private func tellEnd(_ context: ChannelHandlerContext) {
-        hasToldEnd = true
+    private func reportEnd(_ context: ChannelHandlerContext) {
+        hasReportedEnd = true
         let staysOpen = try? context.channel.syncOptions?.getOption(.allowRemoteHalfClosure)
         if staysOpen == true, !hasSentEnd {
             context.fireUserInboundEventTriggered(ChannelEvent.inputClosed)
@@ -201,13 +201,13 @@ final class TLSHandler: ChannelDuplexHandler {
 
     func errorCaught(context: ChannelHandlerContext, error: any Error) {
         // Treat a reset during the handshake like a close.
-        if state == .shakesHands, error is IOError { cut(context) } else { context.fireErrorCaught(error) }
+        if state == .handshaking, error is IOError { cut(context) } else { context.fireErrorCaught(error) }
     }
 
     private func cut(_ context: ChannelHandlerContext) {
         guard !hasReceivedEnd else { return }
         switch state {
-        case .shakesHands: fail(context, .cutHandshake(session.context))
+        case .handshaking: fail(context, .interruptedHandshake(session.context))
         case .isOpen: fail(context, .truncated(session.context))
         case .waits, .isClosed: return
         }
@@ -224,11 +224,11 @@ final class TLSHandler: ChannelDuplexHandler {
         self.promise.setOrCascade(to: promise)
         if text.readableBytes == 0 { text = added } else { text.writeBuffer(&added) }
         if state == .isOpen {
-            if text.readableBytes >= Self.recordOctets { encrypt(context) }
-        } else if text.readableBytes > Self.waitingOctetsMax {
+            if text.readableBytes >= Self.recordBytes { encrypt(context) }
+        } else if text.readableBytes > Self.maxPendingBytes {
             fail(
                 context,
-                TLSFault("more than \(Self.waitingOctetsMax) bytes were queued before the TLS handshake completed"))
+                TLSError("more than \(Self.maxPendingBytes) bytes were queued before the TLS handshake completed"))
         }
     }
 
@@ -247,11 +247,11 @@ final class TLSHandler: ChannelDuplexHandler {
         swap(&text, &self.text)
         let promise = promise
         self.promise = nil
-        while let piece = text.readSlice(length: min(text.readableBytes, Self.pieceOctets)), piece.readableBytes > 0 {
+        while let piece = text.readSlice(length: min(text.readableBytes, Self.chunkBytes)), piece.readableBytes > 0 {
             do {
                 try session.write(piece)
             } catch {
-                let fault = TLSFault(error, session.context, host: host)
+                let fault = TLSError(error, session.context, host: host)
                 promise?.fail(fault)
                 return fail(context, fault)
             }
@@ -276,7 +276,7 @@ final class TLSHandler: ChannelDuplexHandler {
     func close(context: ChannelHandlerContext, mode: CloseMode, promise: EventLoopPromise<Void>?) {
         switch (mode, state) {
         case (.output, .isOpen), (.all, .isOpen): end(context, mode, promise)
-        case (.output, .shakesHands): waitingEnd = (true, promise)
+        case (.output, .handshaking): waitingEnd = (true, promise)
         default:
             if mode == .all { stop(ChannelError.ioOnClosedChannel) }
             context.close(mode: mode, promise: promise)
@@ -293,7 +293,7 @@ final class TLSHandler: ChannelDuplexHandler {
         if mode == .all {
             state = .isClosed
             // Limit the wait for a peer that does not read.
-            timer = context.eventLoop.scheduleTask(in: Self.closingLimit) { sent.succeed() }
+            timer = context.eventLoop.scheduleTask(in: Self.closeTimeout) { sent.succeed() }
         }
         sent.futureResult.assumeIsolated().whenComplete { _ in
             if mode == .all { self.timer?.cancel() }
@@ -310,18 +310,18 @@ final class TLSHandler: ChannelDuplexHandler {
     }
 
     /// Closes the connection with an error.
-    private func fail(_ context: ChannelHandlerContext, _ fault: TLSFault) {
+    private func fail(_ context: ChannelHandlerContext, _ fault: TLSError) {
         guard state != .isClosed else { return }
-        let isRefusal = state == .shakesHands && !session.context.side.isClient
+        let isRefusal = state == .handshaking && !session.context.side.isClient
         // Send the alert, if OpenSSL produced one.
-        let hasWord = send(context) > 0
+        let hasAlert = send(context) > 0
         stop(fault)
         context.fireErrorCaught(fault)
-        guard isRefusal, hasWord, context.channel.isActive else { return context.close(promise: nil) }
+        guard isRefusal, hasAlert, context.channel.isActive else { return context.close(promise: nil) }
         // The client may already have sent its request. Closing with unread input would reset the connection, and the
         // client could lose the alert.
         isRefusing = true
-        timer = context.eventLoop.assumeIsolated().scheduleTask(in: Self.refusalLimit) { context.close(promise: nil) }
+        timer = context.eventLoop.assumeIsolated().scheduleTask(in: Self.alertTimeout) { context.close(promise: nil) }
         context.close(mode: .output, promise: nil)
         context.read()
     }

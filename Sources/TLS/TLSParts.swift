@@ -1,5 +1,5 @@
 /// The contents of the PEM files for one side of a TLS connection.
-package struct TLSParts: Sendable {
+package struct TLSMaterial: Sendable {
     /// The CA bundle, or nil for the system trust store.
     package var authorities: [UInt8]?
     /// The local certificate, followed by any intermediate certificates.
@@ -15,7 +15,7 @@ package struct TLSParts: Sendable {
 }
 
 /// An error in one of the PEM files. `why` is phrased to follow the file's name.
-package struct TLSPartError: Error, Sendable, Hashable {
+package struct TLSMaterialError: Error, Sendable, Hashable {
     package enum Part: Sendable, Hashable {
         case authorities, certificate, key
     }
@@ -26,23 +26,23 @@ package struct TLSPartError: Error, Sendable, Hashable {
     package let expected: String
 }
 
-extension TLSParts {
-    func readAuthorities() throws(TLSPartError) -> [Certificate]? { try Self.read(authorities, .authorities) }
+extension TLSMaterial {
+    func readAuthorities() throws(TLSMaterialError) -> [Certificate]? { try Self.read(authorities, .authorities) }
 
     /// The earliest expiry time in the local certificate chain, in Unix seconds. Nil without a certificate.
-    package var certificateEnd: Int64? {
-        get throws(TLSPartError) { try readCertificate()?.map(\.end).min() }
+    package var certificateExpiry: Int64? {
+        get throws(TLSMaterialError) { try readCertificate()?.map(\.end).min() }
     }
 
     /// Parses the local certificate chain, leaf first.
-    func readCertificate() throws(TLSPartError) -> [Certificate]? { try Self.read(certificate, .certificate) }
+    func readCertificate() throws(TLSMaterialError) -> [Certificate]? { try Self.read(certificate, .certificate) }
 
     private static func read(
-        _ text: [UInt8]?, _ part: TLSPartError.Part
-    ) throws(TLSPartError) -> [Certificate]? {
+        _ text: [UInt8]?, _ part: TLSMaterialError.Part
+    ) throws(TLSMaterialError) -> [Certificate]? {
         guard let text else { return nil }
         guard let certificates = Certificate.all(in: text) else {
-            throw TLSPartError(
+            throw TLSMaterialError(
                 part: part, why: "does not contain a valid certificate", expected: "-----BEGIN CERTIFICATE----- (PEM)")
         }
         return certificates

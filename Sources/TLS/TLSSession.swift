@@ -133,13 +133,13 @@ import NIOCore
     }
 
     /// The negotiated parameters. Valid only after the handshake.
-    var agreement: TLSAgreement {
+    var agreement: TLSHandshakeResult {
         var (start, count): (UnsafePointer<UInt8>?, UInt32) = (nil, 0)
         unsafe SSL_get0_alpn_selected(ssl, &start, &count)
         let name = unsafe String(decoding: UnsafeBufferPointer(start: start, count: Int(count)), as: UTF8.self)
         let host = unsafe SSL_get_servername(ssl, TLSEXT_NAMETYPE_host_name)
         let peer = unsafe SSL_get1_peer_certificate(ssl).map { unsafe Certificate(owning: $0) }
-        return TLSAgreement(
+        return TLSHandshakeResult(
             version: unsafe String(cString: SSL_get_version(ssl)), applicationProtocol: name.isEmpty ? nil : name,
             serverName: unsafe host.map { unsafe String(cString: $0) }, peer: peer?.names,
             isResumed: unsafe SSL_session_reused(ssl) == 1)
@@ -154,14 +154,14 @@ import NIOCore
         let result = unsafe SSL_get_verify_result(ssl)
         return .refused(
             unsafe Certificate(owning: refused),
-            isOfOther: [X509_V_ERR_HOSTNAME_MISMATCH, X509_V_ERR_IP_ADDRESS_MISMATCH].contains(Int32(clamping: result)))
+            isHostMismatch: [X509_V_ERR_HOSTNAME_MISMATCH, X509_V_ERR_IP_ADDRESS_MISMATCH].contains(Int32(clamping: result)))
     }
 }
 
 /// A TLS failure as OpenSSL reports it.
 enum TLSFailure: Error {
-    /// The peer's certificate was rejected. `isOfOther` is true if the reason is a host name or address mismatch.
-    case refused(Certificate, isOfOther: Bool)
+    /// The peer's certificate was rejected. `isHostMismatch` is true if the reason is a host name or address mismatch.
+    case refused(Certificate, isHostMismatch: Bool)
     /// The host is not a valid name for a certificate.
     case impossibleName
     /// The peer sent a fatal alert (RFC 8446 §6.2).

@@ -7,6 +7,6 @@ package enum Base64URL {
     /// Decodes canonical base64url only, so that a token has exactly one valid encoding. Returns nil for padding,
     /// invalid characters or non-zero trailing bits.
     package static func decode(_ text: some Collection<UInt8>) -> [UInt8]? {
-        Base64Text.decode(text, .url, isOnlyForm: true)
+        Base64Text.decode(text, .url, requiresCanonical: true)
     }
 }

@@ -23,7 +23,7 @@ package struct ClaimRequirements: Sendable {
         return claims
     }
 
-    func check(_ claims: TokenObject) throws(TokenFault) {
+    func check(_ claims: TokenObject) throws(TokenError) {
         if let issuer { try Self.require("iss", claims["iss"].map { [$0] } ?? [], toInclude: [issuer]) }
         if !audiences.isEmpty {
             // A single audience may be a string instead of an array (RFC 7519 §4.1.3).
@@ -32,7 +32,7 @@ package struct ClaimRequirements: Sendable {
         }
     }
 
-    private static func require(_ claim: String, _ values: [JSONValue], toInclude accepted: [String]) throws(TokenFault)
+    private static func require(_ claim: String, _ values: [JSONValue], toInclude accepted: [String]) throws(TokenError)
     {
         let found = values.compactMap(\.stringValue)
         guard found.count == values.count else { throw .claim(claim, expected: "a string") }

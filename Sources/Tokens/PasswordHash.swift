@@ -8,12 +8,12 @@ package struct PasswordHash: Sendable, CustomStringConvertible {
     private let blockSize: Int
     private let parallelism: Int
     private let salt: [UInt8]
-    private let key: SecretOctets
+    private let key: SecretBytes
 
     private static let octets = 32
-    /// The maximum memory that verifying a password may use. `parallelismMax` limits the CPU time.
-    private static let memoryMax = 256 << 20
-    private static let parallelismMax = 16
+    /// The maximum memory that verifying a password may use. `maxParallelism` limits the CPU time.
+    private static let maxMemoryBytes = 256 << 20
+    private static let maxParallelism = 16
 
     /// Parses a hash. Returns nil if it is malformed or its cost parameters exceed the limits.
     package init?(_ text: some StringProtocol) {
@@ -25,14 +25,14 @@ package struct PasswordHash: Sendable, CustomStringConvertible {
         }
         guard numbers.count == 3, let roundsLog = number(0, "ln="), let blockSize = number(1, "r="),
             let parallelism = number(2, "p="), (1...24).contains(roundsLog), (1...64).contains(blockSize),
-            128 * blockSize << roundsLog <= Self.memoryMax, (1...Self.parallelismMax).contains(parallelism),
+            128 * blockSize << roundsLog <= Self.maxMemoryBytes, (1...Self.maxParallelism).contains(parallelism),
             let salt = Base64URL.decode(parts[3].utf8), !salt.isEmpty, let key = Base64URL.decode(parts[4].utf8),
             key.count >= 16
         else { return nil }
-        self.init(roundsLog, blockSize, parallelism, salt, SecretOctets(key))
+        self.init(roundsLog, blockSize, parallelism, salt, SecretBytes(key))
     }
 
-    private init(_ roundsLog: Int, _ blockSize: Int, _ parallelism: Int, _ salt: [UInt8], _ key: SecretOctets) {
+    private init(_ roundsLog: Int, _ blockSize: Int, _ parallelism: Int, _ salt: [UInt8], _ key: SecretBytes) {
         self.roundsLog = roundsLog
         self.blockSize = blockSize
         self.parallelism = parallelism

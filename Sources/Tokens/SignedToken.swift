@@ -13,7 +13,7 @@ struct SignedToken {
     /// The signature, or nil if it is not valid base64url.
     let signature: [UInt8]?
 
-    init(_ text: String) throws(TokenFault) {
+    init(_ text: String) throws(TokenError) {
         let octets = Array(text.utf8)
         guard octets.count <= TokenKeys.octetsMax else { throw .tooLong(octets.count) }
         let parts = octets.split(separator: UInt8(ascii: "."), omittingEmptySubsequences: false)
@@ -35,7 +35,7 @@ struct SignedToken {
 struct TokenObject {
     private let members: [(String, JSONValue)]
 
-    init(base64: ArraySlice<UInt8>, _ part: String) throws(TokenFault) {
+    init(base64: ArraySlice<UInt8>, _ part: String) throws(TokenError) {
         guard let octets = Base64URL.decode(base64) else { throw .malformed("the \(part) is not valid base64url") }
         guard String(validating: octets, as: UTF8.self) != nil, let value = try? JSONValue.parse(octets),
             let object = TokenObject(value)

@@ -1,5 +1,5 @@
 /// The reason why a token was rejected. It is logged but not returned to clients, because it would help an attacker.
-package enum TokenFault: Error, Hashable, Sendable, CustomStringConvertible {
+package enum TokenError: Error, Hashable, Sendable, CustomStringConvertible {
     /// The token is not a JWT. It may be a token of another kind.
     case malformed(String)
     /// The token exceeds the size limit. The value is its length in bytes.
@@ -19,7 +19,7 @@ package enum TokenFault: Error, Hashable, Sendable, CustomStringConvertible {
     case unexpectedClaim(String, found: [String], accepted: [String])
 
     /// Whether the token is not a JWT, so that another authentication method may accept it.
-    package var isOfAnotherKind: Bool {
+    package var mayBeAnotherKind: Bool {
         if case .malformed = self { return true }
         return false
     }

@@ -4,8 +4,8 @@ package import Cryptography
 /// §3.1).
 package struct TokenKey: Sendable {
     private enum Material: Sendable {
-        case shared(SecretOctets)
-        case ofIssuer(PublicKey)
+        case shared(SecretBytes)
+        case issuerKey(PublicKey)
     }
 
     /// The key ID (`kid`), if the key has one.
@@ -13,7 +13,7 @@ package struct TokenKey: Sendable {
     private let material: Material
 
     /// Creates an HS256 key from a shared secret, which must not be empty.
-    package init(secret: SecretOctets, id: String? = nil) {
+    package init(secret: SecretBytes, id: String? = nil) {
         self.id = id
         material = .shared(secret)
     }
@@ -26,14 +26,14 @@ package struct TokenKey: Sendable {
                 why: "the RSA key has only \(key.bits) bits", expected: "an RSA key of 2,048 bits or more")
         }
         self.id = id
-        material = .ofIssuer(key)
+        material = .issuerKey(key)
     }
 
     /// The key's algorithm, as named in the `alg` header (RFC 7518 §3.1, RFC 8037 §3.1).
     package var algorithm: String {
         switch material {
         case .shared: "HS256"
-        case .ofIssuer(let key):
+        case .issuerKey(let key):
             switch key.algorithm {
             case .rsaSHA256: "RS256"
             case .ecdsaP256SHA256: "ES256"
@@ -44,10 +44,10 @@ package struct TokenKey: Sendable {
     }
 
     /// The length of the shared secret in bytes, or nil for a public key.
-    package var sharedOctets: Int? { sharedSecret?.count }
+    package var sharedSecretLength: Int? { sharedSecret?.count }
 
     /// Nil for a public key.
-    var sharedSecret: SecretOctets? {
+    var sharedSecret: SecretBytes? {
         if case .shared(let secret) = material { return secret }
         return nil
     }
@@ -55,8 +55,8 @@ package struct TokenKey: Sendable {
     func isSignature(_ signature: [UInt8], of message: [UInt8]) -> Bool {
         switch material {
         case .shared(let secret):
-            HashFunction.sha256.authenticationCode(of: message, key: secret) == SecretOctets(signature)
-        case .ofIssuer(let key): key.isSignature(signature, of: message)
+            HashFunction.sha256.authenticationCode(of: message, key: secret) == SecretBytes(signature)
+        case .issuerKey(let key): key.isSignature(signature, of: message)
         }
     }
 }

@@ -29,7 +29,7 @@ package struct TokenKeys: Sendable {
     ///   - requirements: The issuer and audience that the token must name.
     package func claims(
         of token: String, at now: Double, requiring requirements: ClaimRequirements = ClaimRequirements()
-    ) throws(TokenFault) -> Claims {
+    ) throws(TokenError) -> Claims {
         let token = try SignedToken(token)
         try verifySignature(of: token)
         let end = try Self.date("exp", token.claims)
@@ -43,24 +43,24 @@ package struct TokenKeys: Sendable {
     }
 
     /// Throws unless one of the keys has signed the token.
-    private func verifySignature(of token: SignedToken) throws(TokenFault) {
+    private func verifySignature(of token: SignedToken) throws(TokenError) {
         guard !token.hasExtensions else { throw .extensions }
         var candidates = keys
         if let id = token.keyID {
             // Keys from a secret or a PEM file have no ID, but their issuers may still set `kid`.
             let named = keys.filter { $0.id.map { $0.utf8.elementsEqual(id.utf8) } ?? false }
             candidates = named.isEmpty ? keys.filter { $0.id == nil } : named
-            if candidates.isEmpty { throw .unknownKey(TokenFault.quoted(id)) }
+            if candidates.isEmpty { throw .unknownKey(TokenError.quoted(id)) }
         }
         candidates.removeAll { $0.algorithm != token.algorithm }
-        if candidates.isEmpty { throw .algorithm(token.algorithm.map(TokenFault.quoted) ?? "(alg is missing)") }
+        if candidates.isEmpty { throw .algorithm(token.algorithm.map(TokenError.quoted) ?? "(alg is missing)") }
         guard let signature = token.signature,
             candidates.contains(where: { $0.isSignature(signature, of: token.message) })
         else { throw .signature }
     }
 
     /// Returns a date claim in possibly fractional seconds since 1970 (RFC 7519 §2), or nil if it is absent.
-    private static func date(_ name: String, _ claims: TokenObject) throws(TokenFault) -> Double? {
+    private static func date(_ name: String, _ claims: TokenObject) throws(TokenError) -> Double? {
         guard let value = claims[name] else { return nil }
         guard case .number(let text) = value, let seconds = Double(text) else {
             throw .claim(name, expected: "a number of seconds")

@@ -3,9 +3,9 @@ import Cryptography
 /// The SHA-256 hash of a token, used as a cache key. It cannot be used as a credential if memory leaks, and is compared
 /// in constant time.
 package struct TokenHash: Hashable, Sendable {
-    private let digest: SecretOctets
+    private let digest: SecretBytes
 
-    package init(_ token: String) { digest = SecretOctets(HashFunction.sha256.digest(Array(token.utf8))) }
+    package init(_ token: String) { digest = SecretBytes(HashFunction.sha256.digest(Array(token.utf8))) }
 }
 
 /// A cache of verified or issued tokens. It exists because checking a signature or password costs more than the rest of
@@ -13,22 +13,22 @@ package struct TokenHash: Hashable, Sendable {
 ///
 /// The cache approximates LRU with two generations. Tokens move to the newer generation when they are used, and when
 /// that is full, the older generation is dropped as a whole. Expired tokens are never returned.
-package struct TokenMemory<Content: Sendable>: Sendable {
-    private struct Note {
+package struct TokenCache<Content: Sendable>: Sendable {
+    private struct CacheEntry {
         let content: Content
         /// The expiry time in seconds since 1970, or nil if the token never expires.
         let end: Double?
     }
 
     private let half: Int
-    private var newer: [TokenHash: Note] = [:]
-    private var older: [TokenHash: Note] = [:]
-    private var past = TokenCounts()
+    private var newer: [TokenHash: CacheEntry] = [:]
+    private var older: [TokenHash: CacheEntry] = [:]
+    private var past = TokenCacheStatistics()
 
     /// - Parameter bound: The maximum number of cached tokens.
     package init(bound: Int = 65_536) { half = max(1, bound / 2) }
 
-    package var counts: TokenCounts {
+    package var counts: TokenCacheStatistics {
         var counts = past
         counts.kept = newer.count + older.count
         return counts
@@ -51,10 +51,10 @@ package struct TokenMemory<Content: Sendable>: Sendable {
     }
 
     package mutating func keep(_ content: Content, until end: Double?, of token: TokenHash) {
-        keep(Note(content: content, end: end), of: token)
+        keep(CacheEntry(content: content, end: end), of: token)
     }
 
-    private mutating func keep(_ note: Note, of token: TokenHash) {
+    private mutating func keep(_ note: CacheEntry, of token: TokenHash) {
         if newer.count >= half, newer[token] == nil {
             past.dropped += older.count
             older = newer
@@ -70,7 +70,7 @@ package struct TokenMemory<Content: Sendable>: Sendable {
     }
 }
 
-package struct TokenCounts: Hashable, Sendable {
+package struct TokenCacheStatistics: Hashable, Sendable {
     package var kept = 0
     /// The number of lookups that found the token in the cache.
     package var hits = 0

@@ -23,7 +23,7 @@ struct WebKey {
             case ("oct", _) where signs(by: "HS256"):
                 let secret = try octets("k")
                 guard !secret.isEmpty else { throw fault("\"k\" field") }
-                return TokenKey(secret: SecretOctets(secret), id: id)
+                return TokenKey(secret: SecretBytes(secret), id: id)
             case ("RSA", _) where signs(by: "RS256"):
                 return try key(.rsa(modulus: octets("n"), exponent: octets("e")), id)
             case ("EC", "P-256") where signs(by: "ES256"): return try key(.p256(point(32)), id)

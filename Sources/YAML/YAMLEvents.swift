@@ -31,7 +31,7 @@ import CYAML
         var kind: Kind
         /// The value's anchor, `&name`.
         var anchor: String?
-        let place: YAMLPlace
+        let place: YAMLLocation
     }
 
     private let parser: UnsafeMutablePointer<yaml_parser_t>
@@ -90,7 +90,7 @@ import CYAML
     // MARK: Errors
 
     private static let outOfMemory = YAMLError(
-        place: YAMLPlace(line: 1, column: 1), reason: "cannot be parsed: out of memory")
+        place: YAMLLocation(line: 1, column: 1), reason: "cannot be parsed: out of memory")
 
     private var error: YAMLError {
         let parser = unsafe self.parser.pointee
@@ -104,16 +104,16 @@ import CYAML
     }
 
     /// Returns the line and column of a byte offset.
-    private func place(at offset: Int) -> YAMLPlace {
+    private func place(at offset: Int) -> YAMLLocation {
         let lines = unsafe Array(input.prefix(offset)).split(
             separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
         // Columns count characters, so skip UTF-8 continuation bytes, which start with the bits 10.
         let column = (lines.last ?? []).count { $0 & 0xC0 != 0x80 }
-        return YAMLPlace(line: max(1, lines.count), column: column + 1)
+        return YAMLLocation(line: max(1, lines.count), column: column + 1)
     }
 
-    private static func place(_ mark: yaml_mark_t) -> YAMLPlace {
-        YAMLPlace(line: Int(clamping: mark.line) + 1, column: Int(clamping: mark.column) + 1)
+    private static func place(_ mark: yaml_mark_t) -> YAMLLocation {
+        YAMLLocation(line: Int(clamping: mark.line) + 1, column: Int(clamping: mark.column) + 1)
     }
 
     private static func text(_ start: UnsafeMutablePointer<yaml_char_t>?) -> String? {

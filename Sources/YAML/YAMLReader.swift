@@ -34,7 +34,7 @@ package struct YAMLReader {
     ) throws(YAMLError) -> YAMLValue? {
         guard octets.count <= limits.octets else {
             let reason = "is too large (\(octets.count) bytes; the limit is \(limits.octets))"
-            throw YAMLError(place: YAMLPlace(line: 1, column: 1), reason: reason)
+            throw YAMLError(place: YAMLLocation(line: 1, column: 1), reason: reason)
         }
         let isUTF16 = octets.starts(with: [0xFF, 0xFE]) || octets.starts(with: [0xFE, 0xFF])
         let text = isUTF16 ? octets : Array(String(decoding: octets, as: UTF8.self).utf8)
@@ -87,7 +87,7 @@ package struct YAMLReader {
         return part
     }
 
-    private mutating func list(from place: YAMLPlace, depth: Int) throws(YAMLError) -> Part {
+    private mutating func list(from place: YAMLLocation, depth: Int) throws(YAMLError) -> Part {
         var values: [YAMLValue] = []
         var whole = Part(value: YAMLValue(content: .list([]), place: place), depth: 1)
         while true {
@@ -101,7 +101,7 @@ package struct YAMLReader {
         return whole
     }
 
-    private mutating func map(from place: YAMLPlace, depth: Int) throws(YAMLError) -> Part {
+    private mutating func map(from place: YAMLLocation, depth: Int) throws(YAMLError) -> Part {
         var members: [YAMLValue.Member] = []
         var mergeIndex: Int?
         var whole = Part(value: YAMLValue(content: .list([]), place: place), depth: 1)
@@ -153,7 +153,7 @@ package struct YAMLReader {
     }
 
     private static func checkKeys(_ members: [YAMLValue.Member]) throws(YAMLError) {
-        var places: [String: YAMLPlace] = [:]
+        var places: [String: YAMLLocation] = [:]
         var repeated: Set<String> = []
         for member in members {
             if places[member.key] == nil { places[member.key] = member.place } else { repeated.insert(member.key) }
@@ -163,7 +163,7 @@ package struct YAMLReader {
         throw YAMLError(place: place, reason: "has a duplicate key: " + names.joined(separator: ", "))
     }
 
-    private mutating func check(depth: Int, adding values: Int, _ place: YAMLPlace) throws(YAMLError) {
+    private mutating func check(depth: Int, adding values: Int, _ place: YAMLLocation) throws(YAMLError) {
         guard depth <= limits.depth else {
             throw YAMLError(place: place, reason: "is nested more than \(limits.depth) levels deep")
         }

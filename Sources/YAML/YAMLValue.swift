@@ -13,7 +13,7 @@ package struct YAMLValue: Hashable, Sendable {
     package struct Member: Hashable, Sendable {
         package let key: String
         /// The location of the key.
-        package let place: YAMLPlace
+        package let place: YAMLLocation
         package let value: YAMLValue
         /// Whether the value defines an anchor, so that the member may exist only to be referenced by aliases.
         package var definesAnchor = false
@@ -21,7 +21,7 @@ package struct YAMLValue: Hashable, Sendable {
 
     package let content: Content
     /// Where the value begins. An aliased value has the location of its anchor.
-    package let place: YAMLPlace
+    package let place: YAMLLocation
 
     /// Whether the value is null: empty, as after `key:`, or an unquoted `~` or `null`.
     package var isNothing: Bool {
@@ -31,7 +31,7 @@ package struct YAMLValue: Hashable, Sendable {
 }
 
 /// A 1-based line and column in a file.
-package struct YAMLPlace: Hashable, Sendable {
+package struct YAMLLocation: Hashable, Sendable {
     package let line: Int
     package let column: Int
 
@@ -43,7 +43,7 @@ package struct YAMLPlace: Hashable, Sendable {
 
 /// A YAML syntax error or exceeded limit.
 package struct YAMLError: Error, Hashable, Sendable {
-    package let place: YAMLPlace
+    package let place: YAMLLocation
     /// The message, which is printed after the file name: `is not valid YAML: found undefined alias`.
     package let reason: String
 }

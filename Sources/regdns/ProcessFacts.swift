@@ -2,7 +2,7 @@ import FoundationEssentials
 import Synchronization
 
 /// Information about the process and its host: environment variables, executable path, host name and resolver file.
-enum ProcessFacts {
+enum ProcessEnvironment {
     /// The process environment, merged with the variables that were translated from the command line of a program that
     /// regdns emulates.
     static var environment: [String: String] {
@@ -12,10 +12,10 @@ enum ProcessFacts {
 
     private static let added = Mutex<(defaults: [String: String], typed: [String: String])>(([:], [:]))
 
-    /// - Parameter winning: Whether `variables` override those in the real environment.
-    static func addVariables(_ variables: [String: String], winning: Bool) {
+    /// - Parameter overriding: Whether `variables` override those in the real environment.
+    static func addVariables(_ variables: [String: String], overriding: Bool) {
         added.withLock { added in
-            if winning { added.typed.merge(variables) { $1 } } else { added.defaults.merge(variables) { $1 } }
+            if overriding { added.typed.merge(variables) { $1 } } else { added.defaults.merge(variables) { $1 } }
         }
     }
 

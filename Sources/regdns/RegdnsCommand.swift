@@ -49,7 +49,7 @@ enum Main {
             }
             exit(await run(arguments))
         } catch {
-            StandardStreams.complain(error.description)
+            StandardStreams.printError(error.description)
             exit(error.status.rawValue)
         }
     }
@@ -76,7 +76,7 @@ enum Main {
             }
             return ExitStatus.done.rawValue
         } catch let error as UserError {
-            StandardStreams.complain(error.description)
+            StandardStreams.printError(error.description)
             return error.status.rawValue
         } catch let status as ExitStatus {
             return status.rawValue
@@ -95,11 +95,11 @@ enum Main {
         let verb = arguments.first { !$0.hasPrefix("-") } ?? ""
         let verbs = RegdnsCommand.configuration.allSubcommandNames
         if !verb.isEmpty, !verbs.contains(verb), verb == arguments.first {
-            let nearest = EditDistance.meant(verb, among: verbs)
+            let nearest = EditDistance.suggestionText(verb, among: verbs)
             let failure = UserError(
                 what: "command line", why: "\(PlainText.quoted(verb)) is not a regdns command",
                 remedy: nearest + "see 'regdns --help'")
-            StandardStreams.complain(failure.description)
+            StandardStreams.printError(failure.description)
             return ExitStatus.usage.rawValue
         }
         let (path, below) = RegdnsCommand.path(arguments)
@@ -110,11 +110,11 @@ enum Main {
             remedy = "did you mean \(why[mark.upperBound...]) see \(help)"
             why = String(why[..<mark.lowerBound])
         } else if let next = arguments.dropFirst(path.count).first, arguments.starts(with: path), !below.isEmpty {
-            remedy = EditDistance.meant(next, among: below) + remedy
+            remedy = EditDistance.suggestionText(next, among: below) + remedy
         }
         if why.hasSuffix(".") { why.removeLast() }
         let failure = UserError(what: "command line", why: why, remedy: remedy)
-        StandardStreams.complain(failure.description)
+        StandardStreams.printError(failure.description)
         return ExitStatus.usage.rawValue
     }
 }

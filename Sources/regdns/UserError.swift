@@ -50,7 +50,7 @@ extension UserError {
         let remedy =
             if says("permission", "permitted") {
                 "ports below 1024 need the CAP_NET_BIND_SERVICE capability: run 'setcap cap_net_bind_service=+ep "
-                    + "\(ProcessFacts.binary)', set AmbientCapabilities= in the systemd unit, or choose another "
+                    + "\(ProcessEnvironment.binary)', set AmbientCapabilities= in the systemd unit, or choose another "
                     + "port with \(flag)"
             } else if says("cannot assign", "no such address", "no interface") {
                 "choose an address of this machine with \(flag)"
@@ -91,9 +91,9 @@ enum PlainText {
         text.count <= limit ? "'\(text)'" : "'\(text.prefix(limit))…'"
     }
 
-    /// Removes the leading and trailing characters for which `isLeftOut` returns true.
-    static func trimmed(_ text: some StringProtocol, _ isLeftOut: (Character) -> Bool) -> String {
-        String(text.drop(while: isLeftOut).reversed().drop(while: isLeftOut).reversed())
+    /// Removes the leading and trailing characters for which `shouldTrim` returns true.
+    static func trimmed(_ text: some StringProtocol, _ shouldTrim: (Character) -> Bool) -> String {
+        String(text.drop(while: shouldTrim).reversed().drop(while: shouldTrim).reversed())
     }
 
     private static func isControl(_ scalar: Unicode.Scalar) -> Bool {

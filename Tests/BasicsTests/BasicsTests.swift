@@ -45,7 +45,7 @@ struct BasicsTests {
     @Test("Canonical Base64 decoding rejects nonzero trailing bits")
     func spareBits() {
         #expect(Base64Text.decode("Zh==".utf8) == Array("f".utf8))
-        #expect(Base64Text.decode("Zh==".utf8, isOnlyForm: true) == nil)
+        #expect(Base64Text.decode("Zh==".utf8, requiresCanonical: true) == nil)
         #expect(Base64Text.encode([0xfb, 0xff], .url) == "-_8" && Base64Text.decode("-_8".utf8, .url) == [0xfb, 0xff])
         #expect(Base64Text.decode("-_8=".utf8, .url) == nil && Base64Text.decode("+/8".utf8, .url) == nil)
     }

@@ -9,7 +9,7 @@ import Testing
 @testable import RegistryStore
 
 /// A registry on a virtual clock, for driving `CatalogCore` synchronously.
-struct CatalogBench {
+struct CatalogFixture {
     let clock = VirtualClock()
     let registry: Registry
     static let lease: Int64 = 3_600_000
@@ -28,7 +28,7 @@ struct CatalogBench {
         for _ in 0..<10 {
             let changes = registry.catalogChanges
             let difference = self.difference(core)
-            if core.isAtRest(changes, now: clock.now) { #expect(difference.changes.isEmpty) }
+            if core.isUpToDate(changes, now: clock.now) { #expect(difference.changes.isEmpty) }
             for change in difference.changes {
                 do {
                     try registry.apply(change.intents)

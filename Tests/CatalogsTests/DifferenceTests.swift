@@ -27,89 +27,89 @@ struct DifferenceTests {
 
     @Test(arguments: cases)
     func lists(_ lists: [String], _ content: [String]) throws {
-        let bench = try CatalogBench()
+        let fixture = try CatalogFixture()
         var cores: [String: CatalogCore] = [:]
         for list in lists {
             let parts = list.split(separator: " ").map(String.init)
             let node = String(parts[0].dropLast())
-            var core = cores[node] ?? CatalogCore(CatalogBench.rules(node))
-            core.list(Array(parts.dropFirst()), at: bench.clock.registryClock.now)
-            try bench.settle(&core)
+            var core = cores[node] ?? CatalogCore(CatalogFixture.rules(node))
+            core.list(Array(parts.dropFirst()), at: fixture.clock.registryClock.now)
+            try fixture.settle(&core)
             cores[node] = core
         }
-        #expect(bench.content == content)
-        for (_, core) in cores { #expect(bench.difference(core).changes.isEmpty, "\(core.rules.node) is not at rest") }
-        #expect(bench.registry.inconsistency == nil)
+        #expect(fixture.content == content)
+        for (_, core) in cores { #expect(fixture.difference(core).changes.isEmpty, "\(core.rules.node) is not at rest") }
+        #expect(fixture.registry.inconsistency == nil)
     }
 
     @Test("A client's registration with the same ID takes precedence until it expires")
     func takenByClients() throws {
-        let bench = try CatalogBench()
-        let key = bench.registry.layout.primaryKey(service: "s", id: "1")
+        let fixture = try CatalogFixture()
+        let key = fixture.registry.layout.primaryKey(service: "s", id: "1")
         let instance = InstanceAttributes(service: "s", id: "1", endpointType: "tcp", endpoint: "10.9.9.9:1")
-        try bench.registry.apply([
+        try fixture.registry.apply([
             .put(
                 namespace: .default, key: key, value: .registration(Registration(host: .none, instance: instance)),
                 lease: .own(milliseconds: 30_000))
         ])
-        var core = CatalogCore(CatalogBench.rules("a"))
-        core.list(["s/1", "s/2"], at: bench.clock.registryClock.now)
-        try bench.settle(&core)
-        #expect(bench.content == ["default s/1  amalgam8", "default s/2  files@a"])
-        #expect(CatalogAccount(core, entries: 1, isSettled: true).complaints.count == 1)
-        bench.clock.advance(milliseconds: 60_000)
-        bench.registry.expireDue()
-        try bench.settle(&core)
-        #expect(bench.content == ["default s/1  files@a", "default s/2  files@a"])
+        var core = CatalogCore(CatalogFixture.rules("a"))
+        core.list(["s/1", "s/2"], at: fixture.clock.registryClock.now)
+        try fixture.settle(&core)
+        #expect(fixture.content == ["default s/1  amalgam8", "default s/2  files@a"])
+        #expect(CatalogStatus(core, entries: 1, isSettled: true).complaints.count == 1)
+        fixture.clock.advance(milliseconds: 60_000)
+        fixture.registry.expireDue()
+        try fixture.settle(&core)
+        #expect(fixture.content == ["default s/1  files@a", "default s/2  files@a"])
     }
 
     @Test("Nothing is deleted before the first listing, and a restart rewrites nothing")
     func restart() throws {
-        let bench = try CatalogBench()
-        var core = CatalogCore(CatalogBench.rules("a"))
-        core.list(["s/1", "s/2"], at: bench.clock.registryClock.now)
-        try bench.settle(&core)
-        let versions = bench.registry.instances(namespace: .default).map(\.version)
+        let fixture = try CatalogFixture()
+        var core = CatalogCore(CatalogFixture.rules("a"))
+        core.list(["s/1", "s/2"], at: fixture.clock.registryClock.now)
+        try fixture.settle(&core)
+        let versions = fixture.registry.instances(namespace: .default).map(\.version)
 
-        var next = CatalogCore(CatalogBench.rules("a"))
+        var next = CatalogCore(CatalogFixture.rules("a"))
         var random = SeededRandom(seed: 1)
-        _ = next.lose(CatalogFault("is away"), now: bench.clock.registryClock.now, random: &random)
-        try bench.settle(&next)
-        next.list(["s/1", "s/2"], at: bench.clock.registryClock.now)
-        try bench.settle(&next)
-        #expect(bench.registry.instances(namespace: .default).map(\.version) == versions)
+        _ = next.lose(CatalogError("is away"), now: fixture.clock.registryClock.now, random: &random)
+        try fixture.settle(&next)
+        next.list(["s/1", "s/2"], at: fixture.clock.registryClock.now)
+        try fixture.settle(&next)
+        #expect(fixture.registry.instances(namespace: .default).map(\.version) == versions)
     }
 
     @Test("An entry stays while a node renews it, and expires one lease later")
     func renewals() throws {
-        let bench = try CatalogBench()
-        var core = CatalogCore(CatalogBench.rules("a"))
-        core.list(["s/1"], at: bench.clock.registryClock.now)
+        let fixture = try CatalogFixture()
+        var core = CatalogCore(CatalogFixture.rules("a"))
+        core.list(["s/1"], at: fixture.clock.registryClock.now)
         for _ in 0..<10 {
-            try bench.settle(&core)
-            bench.clock.advance(milliseconds: CatalogBench.lease / 3)
-            bench.registry.expireDue()
+            try fixture.settle(&core)
+            fixture.clock.advance(milliseconds: CatalogFixture.lease / 3)
+            fixture.registry.expireDue()
         }
-        #expect(bench.content.count == 1)
+        #expect(fixture.content.count == 1)
         // Clients cannot send heartbeats for discovered instances.
-        #expect(throws: RegistryError.self) { try bench.registry.renew(namespace: .default, id: "1") }
-        bench.clock.advance(milliseconds: CatalogBench.lease)
-        bench.registry.expireDue()
-        #expect(bench.content.isEmpty)
+        #expect(throws: RegistryError.self) { try fixture.registry.renew(namespace: .default, id: "1") }
+        fixture.clock.advance(milliseconds: CatalogFixture.lease)
+        fixture.registry.expireDue()
+        #expect(fixture.content.isEmpty)
     }
 
     @Test("Discovered instances do not count towards the namespace capacity")
     func capacity() throws {
         var limits = RegistryLimits()
         limits.namespaceCapacity = 1
-        let bench = try CatalogBench(limits: limits)
-        var core = CatalogCore(CatalogBench.rules("a"))
-        core.list(["s/1", "s/2"], at: bench.clock.registryClock.now)
-        try bench.settle(&core)
+        let fixture = try CatalogFixture(limits: limits)
+        var core = CatalogCore(CatalogFixture.rules("a"))
+        core.list(["s/1", "s/2"], at: fixture.clock.registryClock.now)
+        try fixture.settle(&core)
         func register(_ id: String) throws {
             let instance = InstanceAttributes(service: "t", id: id, endpointType: "tcp", endpoint: "x")
-            let key = bench.registry.layout.primaryKey(service: "t", id: id)
-            try bench.registry.apply([
+            let key = fixture.registry.layout.primaryKey(service: "t", id: id)
+            try fixture.registry.apply([
                 .put(
                     namespace: .default, key: key, value: .registration(Registration(host: .none, instance: instance)),
                     lease: .permanent)
@@ -117,7 +117,7 @@ struct DifferenceTests {
         }
         try register("3")
         #expect(throws: RegistryError.self) { try register("4") }
-        #expect(bench.content.count == 3)
+        #expect(fixture.content.count == 3)
     }
 
     @Test("A shared source has exactly one writer, and another node takes over when it leaves")

@@ -6,10 +6,10 @@ import Testing
 @testable import Catalogs
 
 /// Mirroring of other registries.
-struct ElsewhereTests {
+struct RemoteRegistryTests {
     @Test("Instances that a restarted registry has lost are retained for 90 seconds")
     func remembered() {
-        var list = RememberedList<String>()
+        var list = RetainingList<String>()
         // Each call returns whether the list changed.
         var changes = [list.take(["a": "1", "b": "1"], isDoubtful: true, now: 0), list.set("b", nil)]
         changes.append(list.take([:], isDoubtful: true, now: 1_000))
@@ -28,19 +28,19 @@ struct ElsewhereTests {
 
     @Test("A missing instance keeps its entry, and never gets a new one")
     func missingIsNotRevived() throws {
-        let bench = try CatalogBench()
-        var core = CatalogCore(CatalogBench.rules("a"))
-        var list = RememberedList<String>()
+        let fixture = try CatalogFixture()
+        var core = CatalogCore(CatalogFixture.rules("a"))
+        var list = RetainingList<String>()
         func apply(_ listed: [String: String]) throws {
             _ = list.take(listed, isDoubtful: true, now: 0)
-            core.take(.all(list.all.mapValues { $0.reading { reading($0) } }), now: bench.clock.registryClock.now)
-            try bench.settle(&core)
+            core.take(.all(list.all.mapValues { $0.reading { reading($0) } }), now: fixture.clock.registryClock.now)
+            try fixture.settle(&core)
         }
         try apply(["1": "s/1", "2": "s/2"])
-        let deleted = try #require(bench.registry.entry(namespace: .default, id: "2"))
-        try bench.registry.apply([.delete(namespace: .default, key: deleted.key)])
+        let deleted = try #require(fixture.registry.entry(namespace: .default, id: "2"))
+        try fixture.registry.apply([.delete(namespace: .default, key: deleted.key)])
         try apply([:])
-        #expect(bench.registry.instances(namespace: .default).map { $0.instance?.id } == ["1"])
+        #expect(fixture.registry.instances(namespace: .default).map { $0.instance?.id } == ["1"])
     }
 
     @Test("The DNS TTL of a mirrored instance is at most the interval of its Consul checks")
@@ -52,7 +52,7 @@ struct ElsewhereTests {
 
     @Test("A partial listing does not affect other instances")
     func parts() {
-        var list = RememberedList<String>()
+        var list = RetainingList<String>()
         _ = list.take(["a": "web", "b": "db"], isDoubtful: false, now: 0)
         let isChanged = list.take([:], part: { $0 == "web" }, isDoubtful: false, now: 1)
         #expect(isChanged && list.all.mapValues(\.thing) == ["b": "db"])

@@ -10,23 +10,23 @@ import Testing
 struct FailedContainerTests {
     @Test("A container that failed before startup retains its entries for as long as it is listed")
     func kept() throws {
-        let bench = try CatalogBench()
-        var core = CatalogCore(CatalogBench.rules("a"))
-        core.list(["s/1", "s/2"], at: bench.clock.registryClock.now)
-        try bench.settle(&core)
-        var next = CatalogCore(CatalogBench.rules("a"))
-        next.take(.all(["x": CatalogReading(kept: ["1", "3"])]), now: bench.clock.registryClock.now)
-        try bench.settle(&next)
-        #expect(bench.content == ["default s/1  files@a"])
+        let fixture = try CatalogFixture()
+        var core = CatalogCore(CatalogFixture.rules("a"))
+        core.list(["s/1", "s/2"], at: fixture.clock.registryClock.now)
+        try fixture.settle(&core)
+        var next = CatalogCore(CatalogFixture.rules("a"))
+        next.take(.all(["x": CatalogReading(kept: ["1", "3"])]), now: fixture.clock.registryClock.now)
+        try fixture.settle(&next)
+        #expect(fixture.content == ["default s/1  files@a"])
         for _ in 0..<5 {
-            bench.clock.advance(milliseconds: CatalogBench.lease / 3)
-            try bench.settle(&next)
-            bench.registry.expireDue()
+            fixture.clock.advance(milliseconds: CatalogFixture.lease / 3)
+            try fixture.settle(&next)
+            fixture.registry.expireDue()
         }
-        #expect(bench.content == ["default s/1  files@a"])
-        next.take(.one("x", nil), now: bench.clock.registryClock.now)
-        try bench.settle(&next)
-        #expect(bench.content.isEmpty)
+        #expect(fixture.content == ["default s/1  files@a"])
+        next.take(.one("x", nil), now: fixture.clock.registryClock.now)
+        try fixture.settle(&next)
+        #expect(fixture.content.isEmpty)
     }
 
     private func container(_ state: String = "") throws -> Container {

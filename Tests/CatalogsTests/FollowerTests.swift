@@ -10,135 +10,135 @@ import Testing
 struct FollowerTests {
     @Test("A source is listed again after a failure and periodically, and its entries stay meanwhile")
     func life() async throws {
-        let bench = try FollowerBench()
-        try await bench.run { follower, sessions in
+        let fixture = try FollowerFixture()
+        try await fixture.run { follower, sessions in
             let first = try #require(await sessions.next())
             #expect(!follower.account.isSettled)
             first.tell(.all(["x": ["s/1"]]))
-            try await bench.has(["s/1"])
+            try await fixture.has(["s/1"])
             first.tell(.one("y", ["s/2", "t/3"]))
-            try await bench.has(["s/1", "s/2", "t/3"])
+            try await fixture.has(["s/1", "s/2", "t/3"])
             #expect(follower.account.isSettled)
             #expect(follower.account.state == "connected")
 
-            first.end(CatalogFault("does not answer"))
-            try await bench.until { follower.account.state == "lost" }
+            first.end(CatalogError("does not answer"))
+            try await fixture.until { follower.account.state == "lost" }
             #expect(follower.account.problem == "does not answer")
-            #expect(bench.content == ["s/1", "s/2", "t/3"])
-            try await bench.advance(milliseconds: 30_000)
+            #expect(fixture.content == ["s/1", "s/2", "t/3"])
+            try await fixture.advance(milliseconds: 30_000)
 
             let second = try #require(await sessions.next())
-            #expect(bench.content == ["s/1", "s/2", "t/3"])
+            #expect(fixture.content == ["s/1", "s/2", "t/3"])
             second.tell(.all(["x": ["s/1"], "y": ["s/4"]]))
-            try await bench.has(["s/1", "s/4"])
+            try await fixture.has(["s/1", "s/4"])
 
             // A deleted entry that is still listed is restored.
-            let entry = try #require(bench.registry.entry(namespace: .default, id: "1"))
-            try bench.registry.apply([.delete(namespace: .default, key: entry.key)])
-            try await bench.advance(milliseconds: 10_000)
-            try await bench.has(["s/1", "s/4"])
+            let entry = try #require(fixture.registry.entry(namespace: .default, id: "1"))
+            try fixture.registry.apply([.delete(namespace: .default, key: entry.key)])
+            try await fixture.advance(milliseconds: 10_000)
+            try await fixture.has(["s/1", "s/4"])
 
             // The periodic full listing.
-            try await bench.advance(milliseconds: 700_000)
+            try await fixture.advance(milliseconds: 700_000)
             let third = try #require(await sessions.next())
             third.tell(.all(["x": ["s/1"]]))
-            try await bench.has(["s/1"])
+            try await fixture.has(["s/1"])
             #expect(follower.account.counters.first { $0.name == "losses" }?.value == 1)
         }
-        #expect(bench.content == ["s/1"])
+        #expect(fixture.content == ["s/1"])
     }
 
     @Test("When the writer of a shared source fails, another node takes over")
     func takeover() async throws {
-        let bench = try FollowerBench()
-        var rules = CatalogBench.rules("a")
+        let fixture = try FollowerFixture()
+        var rules = CatalogFixture.rules("a")
         rules.scope = .shared("cluster")
         let members = Members(["a", "b"])
         let first = rules.scope.isWriter("a", among: ["a", "b"]) ? "a" : "b"
         let second = first == "a" ? "b" : "a"
-        try await bench.run(rules, node: second, members) { follower, sessions in
+        try await fixture.run(rules, node: second, members) { follower, sessions in
             let standby = try #require(await sessions.next())
             standby.tell(.all(["x": ["s/1", "s/2"]]))
-            let other = try FollowerBench(beside: bench)
+            let other = try FollowerFixture(beside: fixture)
             try await other.run(rules, node: first, members) { _, sessions in
                 // Another node was already running and may have written after the first listing, so it lists again.
                 _ = try #require(await sessions.next())
                 let session = try #require(await sessions.next())
                 session.tell(.all(["x": ["s/1"]]))
-                try await bench.has(["s/1"])
+                try await fixture.has(["s/1"])
             }
             // Nothing changes until the member list drops the failed node.
-            #expect(bench.content == ["s/1"])
+            #expect(fixture.content == ["s/1"])
             #expect(follower.account.counters.first { $0.name == "writes" }?.value == 0)
             members.set([second])
-            try await bench.advance(milliseconds: 1_000)
+            try await fixture.advance(milliseconds: 1_000)
             // Its listing may be older than the failed node's writes, so it lists again first.
             let next = try #require(await sessions.next())
-            #expect(bench.content == ["s/1"])
+            #expect(fixture.content == ["s/1"])
             #expect(follower.account.isWriter)
             next.tell(.all(["x": ["s/1", "s/3"]]))
-            try await bench.has(["s/1", "s/3"])
+            try await fixture.has(["s/1", "s/3"])
         }
     }
 
     @Test("A node stops advertising a source after five seconds without it")
     func partition() async throws {
-        let bench = try FollowerBench()
-        var rules = CatalogBench.rules("a")
+        let fixture = try FollowerFixture()
+        var rules = CatalogFixture.rules("a")
         rules.scope = .shared("cluster")
         let members = Members(["a", "b"])
         let first = rules.scope.isWriter("a", among: ["a", "b"]) ? "a" : "b"
-        try await bench.run(rules, node: first, members) { follower, sessions in
+        try await fixture.run(rules, node: first, members) { follower, sessions in
             // Another node is present at startup and may have written, so the source is listed twice.
             _ = try #require(await sessions.next())
-            try await bench.until { follower.account.isWriter }
+            try await fixture.until { follower.account.isWriter }
             let session = try #require(await sessions.next())
             session.tell(.all(["x": ["s/1"]]))
-            try await bench.has(["s/1"])
-            session.end(CatalogFault("does not answer"))
-            try await bench.until { follower.account.state == "lost" }
-            try await bench.advance(milliseconds: 1_000)
-            try await bench.until { members.hasSource == true }
-            try await bench.advance(milliseconds: 5_000)
-            try await bench.until { members.hasSource == false }
+            try await fixture.has(["s/1"])
+            session.end(CatalogError("does not answer"))
+            try await fixture.until { follower.account.state == "lost" }
+            try await fixture.advance(milliseconds: 1_000)
+            try await fixture.until { members.hasSource == true }
+            try await fixture.advance(milliseconds: 5_000)
+            try await fixture.until { members.hasSource == false }
         }
     }
 
     @Test("A writer that finds another node's deletion lists the source again instead of undoing it")
     func returningWriter() async throws {
-        let bench = try FollowerBench()
-        var rules = CatalogBench.rules("a")
+        let fixture = try FollowerFixture()
+        var rules = CatalogFixture.rules("a")
         rules.scope = .shared("cluster")
         rules.check = 1_000
-        try await bench.run(rules) { follower, sessions in
+        try await fixture.run(rules) { follower, sessions in
             let first = try #require(await sessions.next())
             first.tell(.all(["x": ["s/1"], "y": ["s/2"], "z": ["s/3"]]))
-            try await bench.until { follower.account.isSettled }
+            try await fixture.until { follower.account.isSettled }
             // Changes that the source reports need no new list.
             first.tell(.one("z", nil))
-            try await bench.has(["s/1", "s/2"])
+            try await fixture.has(["s/1", "s/2"])
 
-            let entry = try #require(bench.registry.entry(namespace: .default, id: "2"))
-            try bench.registry.apply([.delete(namespace: .default, key: entry.key)])
-            try await bench.advance(milliseconds: 1_000)
+            let entry = try #require(fixture.registry.entry(namespace: .default, id: "2"))
+            try fixture.registry.apply([.delete(namespace: .default, key: entry.key)])
+            try await fixture.advance(milliseconds: 1_000)
             let second = try #require(await sessions.next())
-            #expect(bench.content == ["s/1"])
+            #expect(fixture.content == ["s/1"])
             second.tell(.all(["x": ["s/1", "s/4"]]))
-            try await bench.has(["s/1", "s/4"])
+            try await fixture.has(["s/1", "s/4"])
         }
     }
 
     @Test("A writer whose probes fail stops advertising the source although its connection looks open")
     func silentSource() async throws {
-        let bench = try FollowerBench()
-        var rules = CatalogBench.rules("a")
+        let fixture = try FollowerFixture()
+        var rules = CatalogFixture.rules("a")
         rules.scope = .shared("cluster")
         let members = Members(["a"])
-        try await bench.run(rules, members, probed: true) { follower, sessions in
+        try await fixture.run(rules, members, probed: true) { follower, sessions in
             try #require(await sessions.next()).tell(.all(["x": ["s/1"]]))
-            try await bench.until { members.hasSource == true }
-            try await bench.until {
-                bench.time.advance(milliseconds: 1_000)
+            try await fixture.until { members.hasSource == true }
+            try await fixture.until {
+                fixture.time.advance(milliseconds: 1_000)
                 return members.hasSource == false
             }
             #expect(follower.account.state == "connected" && follower.account.problem.contains("probes"))
@@ -147,35 +147,35 @@ struct FollowerTests {
 
     @Test("A node is not ready while its first list makes progress")
     func slowFirstList() async throws {
-        let bench = try FollowerBench()
-        try await bench.run(probed: true) { follower, _ in
-            try await bench.until { bench.time.sleepers == 3 }
-            bench.time.advance(milliseconds: ProbedSource.listDuration + 9_999)
+        let fixture = try FollowerFixture()
+        try await fixture.run(probed: true) { follower, _ in
+            try await fixture.until { fixture.time.sleepers == 3 }
+            fixture.time.advance(milliseconds: ProbedSource.listDuration + 9_999)
             #expect(!follower.account.isSettled)
-            bench.time.advance(milliseconds: 1)
+            fixture.time.advance(milliseconds: 1)
             #expect(follower.account.isSettled)
         }
     }
 
     @Test("With a shared store, a node that has lost the source does not restore what the others delete")
     func sharedStore() throws {
-        let bench = try CatalogBench()
-        var rules = CatalogBench.rules("a")
+        let fixture = try CatalogFixture()
+        var rules = CatalogFixture.rules("a")
         rules.sharesStore = true
         var core = CatalogCore(rules)
         var random = SeededRandom(seed: 1)
-        core.list(["s/1"], at: bench.clock.registryClock.now)
-        try bench.settle(&core)
-        _ = core.lose(CatalogFault("timed out"), now: bench.clock.registryClock.now, random: &random)
-        let entry = try #require(bench.registry.entry(namespace: .default, id: "1"))
-        try bench.registry.apply([.delete(namespace: .default, key: entry.key)])
-        try bench.settle(&core)
-        #expect(bench.content.isEmpty)
+        core.list(["s/1"], at: fixture.clock.registryClock.now)
+        try fixture.settle(&core)
+        _ = core.lose(CatalogError("timed out"), now: fixture.clock.registryClock.now, random: &random)
+        let entry = try #require(fixture.registry.entry(namespace: .default, id: "1"))
+        try fixture.registry.apply([.delete(namespace: .default, key: entry.key)])
+        try fixture.settle(&core)
+        #expect(fixture.content.isEmpty)
     }
 
     @Test("A node gives up the source after five seconds of failed probes, and lists again after a stall")
     func probesAndStalls() {
-        var rules = CatalogBench.rules("a")
+        var rules = CatalogFixture.rules("a")
         rules.scope = .shared("cluster")
         var core = CatalogCore(rules)
         func relist() {
@@ -212,19 +212,19 @@ struct FollowerTests {
 
     @Test("An instance that the store rejects is reported and does not block others")
     func refusals() async throws {
-        let bench = try FollowerBench()
-        try await bench.run { follower, sessions in
+        let fixture = try FollowerFixture()
+        try await fixture.run { follower, sessions in
             let session = try #require(await sessions.next())
             let long = String(repeating: "x", count: 70_000)
             session.tell(.all(["x": ["s/1", "s/2"]]))
-            try await bench.has(["s/1", "s/2"])
+            try await fixture.has(["s/1", "s/2"])
             session.tell(.all(["x": ["s/1", "s/2:\(long)", "s/3"]]))
-            try await bench.has(["s/1", "s/2", "s/3"])
-            try await bench.until { !follower.account.complaints.isEmpty }
+            try await fixture.has(["s/1", "s/2", "s/3"])
+            try await fixture.until { !follower.account.complaints.isEmpty }
             let start = "failed to register s/2: registration_bytes"
             #expect(follower.account.complaints.allSatisfy { $0.hasPrefix(start) })
             session.tell(.all(["x": ["s/1", "s/3"]]))
-            try await bench.has(["s/1", "s/3"])
+            try await fixture.has(["s/1", "s/3"])
             #expect(follower.account.complaints.isEmpty)
         }
     }
@@ -233,8 +233,8 @@ struct FollowerTests {
 /// A source that the test controls. Each call of `follow` is a session.
 private final class ScriptedSource: CatalogSource {
     struct Session: Sendable {
-        let tell: @Sendable (CatalogNews<[String]>) -> Void
-        let end: @Sendable (CatalogFault?) -> Void
+        let tell: @Sendable (CatalogEvent<[String]>) -> Void
+        let end: @Sendable (CatalogError?) -> Void
     }
 
     let sessions: AsyncStream<Session>
@@ -242,8 +242,8 @@ private final class ScriptedSource: CatalogSource {
 
     init() { (sessions, began) = AsyncStream.makeStream() }
 
-    func follow(_ tell: @escaping @Sendable (CatalogNews<[String]>) -> Void) async throws(CatalogFault) {
-        let (ends, end) = AsyncStream<CatalogFault?>.makeStream()
+    func follow(_ tell: @escaping @Sendable (CatalogEvent<[String]>) -> Void) async throws(CatalogError) {
+        let (ends, end) = AsyncStream<CatalogError?>.makeStream()
         began.yield(Session(tell: tell, end: { end.yield($0) }))
         if let fault = await ends.first(where: { _ in true }) ?? nil { throw fault }
     }
@@ -259,7 +259,7 @@ private struct ProbedSource: SharedCatalogSource {
     let clock: VirtualClock
     let start: Int64
 
-    func follow(_ tell: @escaping @Sendable (CatalogNews<[String]>) -> Void) async throws(CatalogFault) {
+    func follow(_ tell: @escaping @Sendable (CatalogEvent<[String]>) -> Void) async throws(CatalogError) {
         try await script.follow(tell)
     }
 
@@ -337,26 +337,26 @@ private final class Members: Sendable {
     func set(_ names: [String]) { state.withLock { $0.names = names } }
 }
 
-private struct FollowerBench {
+private struct FollowerFixture {
     let registry: Registry
     let time: VirtualTime
     private let source = ScriptedSource()
 
     /// Creates another node that shares the registry and clock.
-    init(beside other: FollowerBench) throws {
+    init(beside other: FollowerFixture) throws {
         registry = other.registry
         time = other.time
     }
 
     init() throws {
-        let bench = try CatalogBench()
-        registry = bench.registry
-        time = VirtualTime(bench.clock)
+        let fixture = try CatalogFixture()
+        registry = fixture.registry
+        time = VirtualTime(fixture.clock)
     }
 
     /// Runs a follower for the duration of `body`.
     func run(
-        _ rules: CatalogRules = CatalogBench.rules("a"), node: String = "a",
+        _ rules: CatalogRules = CatalogFixture.rules("a"), node: String = "a",
         _ members: Members = Members(["a"]), probed: Bool = false,
         _ body: (CatalogFollower, inout AsyncStream<ScriptedSource.Session>.Iterator) async throws -> Void
     ) async throws {

@@ -13,14 +13,14 @@ struct HistoryTests {
     }
 
     private func history(_ random: inout SeededRandom) throws {
-        let bench = try CatalogBench()
+        let fixture = try CatalogFixture()
         let nodes = ["a", "b", "c"]
-        var cores = Dictionary(uniqueKeysWithValues: nodes.map { ($0, CatalogCore(CatalogBench.rules($0))) })
+        var cores = Dictionary(uniqueKeysWithValues: nodes.map { ($0, CatalogCore(CatalogFixture.rules($0))) })
         var lists: [String: [String: CatalogReading]] = [:]
         for _ in 0..<random.below(60) {
             let node = nodes[random.below(nodes.count)]
             var core = try #require(cores[node])
-            let now = bench.clock.registryClock.now
+            let now = fixture.clock.registryClock.now
             switch random.below(8) {
             case 0, 1:
                 let things = (0..<random.below(4)).map { ("thing\($0)", some(&random)) }
@@ -32,20 +32,20 @@ struct HistoryTests {
                 let thing = random.oneIn(3) ? nil : some(&random)
                 lists[node]?[id] = thing
                 core.take(.one(id, thing), now: now)
-            case 4: _ = core.lose(CatalogFault("is away"), now: now, random: &random)
+            case 4: _ = core.lose(CatalogError("is away"), now: now, random: &random)
             case 5: core = CatalogCore(core.rules)
             case 6:
                 // A client deletes an entry.
-                let entries = bench.registry.instances(namespace: .default)
+                let entries = fixture.registry.instances(namespace: .default)
                 guard !entries.isEmpty else { continue }
                 let entry = entries[random.below(entries.count)]
-                try bench.registry.apply([.delete(namespace: .default, key: entry.key)])
-            default: bench.clock.advance(milliseconds: Int64(random.below(600_000)))
+                try fixture.registry.apply([.delete(namespace: .default, key: entry.key)])
+            default: fixture.clock.advance(milliseconds: Int64(random.below(600_000)))
             }
-            if !random.oneIn(3) { try bench.settle(&core) }
+            if !random.oneIn(3) { try fixture.settle(&core) }
             cores[node] = core
         }
-        try finish(bench, nodes, &cores, lists, random.seed)
+        try finish(fixture, nodes, &cores, lists, random.seed)
     }
 
     private func some(_ random: inout SeededRandom) -> CatalogReading {
@@ -56,27 +56,27 @@ struct HistoryTests {
     }
 
     private func finish(
-        _ bench: CatalogBench, _ nodes: [String], _ cores: inout [String: CatalogCore],
+        _ fixture: CatalogFixture, _ nodes: [String], _ cores: inout [String: CatalogCore],
         _ lists: [String: [String: CatalogReading]], _ seed: UInt64
     ) throws {
         // All nodes reconnect and get enough rounds to converge.
         for _ in 0..<3 {
             for node in nodes {
                 var core = try #require(cores[node])
-                core.take(.all(lists[node] ?? [:]), now: bench.clock.registryClock.now)
-                try bench.settle(&core)
+                core.take(.all(lists[node] ?? [:]), now: fixture.clock.registryClock.now)
+                try fixture.settle(&core)
                 cores[node] = core
             }
         }
         var all: Set<String> = []
         for node in nodes {
             let listed = Set((lists[node] ?? [:]).values.flatMap(\.items).map(\.id))
-            let owned = bench.registry.entries(ownedBy: node, of: "files").compactMap(\.instance?.id)
+            let owned = fixture.registry.entries(ownedBy: node, of: "files").compactMap(\.instance?.id)
             #expect(Set(owned) == listed && owned.count == listed.count, "REGDNS_SEED=\(seed), node \(node)")
             all.formUnion(listed)
         }
-        let entries = bench.registry.instances(namespace: .default)
+        let entries = fixture.registry.instances(namespace: .default)
         #expect(Set(entries.compactMap(\.instance?.id)) == all, "REGDNS_SEED=\(seed)")
-        #expect(bench.registry.inconsistency == nil, "REGDNS_SEED=\(seed)")
+        #expect(fixture.registry.inconsistency == nil, "REGDNS_SEED=\(seed)")
     }
 }

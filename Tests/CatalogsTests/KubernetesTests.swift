@@ -25,7 +25,7 @@ struct KubernetesTests {
         let expected = try RecordedCluster.json("expected").member("after each line of watch-endpoints")?.arrayValue
         for (line, expected) in zip(try RecordedCluster.lines("watch-endpoints"), try #require(expected)) {
             let before = Set(lines(known.values))
-            switch try ClusterNews(parsing: line, .endpoints, rules) {
+            switch try KubernetesWatchEvent(parsing: line, .endpoints, rules) {
             case .changed(let object, _): known.take(&picture, object, isGone: false)
             case .deleted(let object, _): known.take(&picture, object, isGone: true)
             case .bookmark(let version): #expect(version == "219")
@@ -59,7 +59,7 @@ struct KubernetesTests {
     @Test("List pages are parsed the same in chunks of any size", arguments: [1, 2, 3, 7, 100])
     func pieces(_ size: Int) throws {
         let rules = KubernetesRules()
-        var list = ClusterList(.endpoints, rules)
+        var list = KubernetesListParser(.endpoints, rules)
         var ends: [String] = []
         for page in ["list-endpoints-page1", "list-endpoints-page2"] {
             var rest = try RecordedCluster.body(page)[...]
@@ -71,7 +71,7 @@ struct KubernetesTests {
             ends.append("\(version) \(next.isEmpty ? "end" : "more")")
         }
         #expect(ends == ["215 more", "215 end"])
-        var picture = ClusterPicture(rules)
+        var picture = KubernetesCache(rules)
         picture.replace(.endpoints, in: nil, by: list.objects)
         #expect(picture.readAll().keys.sorted() == ["default/helloworld", "default/outside", "shop/cart"])
     }
@@ -80,7 +80,7 @@ struct KubernetesTests {
         "A malformed list is rejected without trapping",
         arguments: ["", "{", "]", "{}", "[[]]", "{\"items\":[{]}", "{\"items\":[{\"metadata\":}]}", "}}}", "nonsense"])
     func broken(_ text: String) {
-        var list = ClusterList(.endpoints, KubernetesRules())
+        var list = KubernetesListParser(.endpoints, KubernetesRules())
         #expect(throws: JSONError.self) {
             try list.feed(Array(text.utf8))
             _ = try list.endPage()
@@ -89,11 +89,11 @@ struct KubernetesTests {
 
     @Test("Error messages, API versions and expired resource versions are parsed")
     func answers() throws {
-        #expect(ClusterAnswer.versions(ofGroup: try RecordedCluster.body("groups-discovery")) == ["v1beta1"])
-        let refusal = ClusterAnswer.message(try RecordedCluster.body("refused-no-role"))
+        #expect(KubernetesResponse.versions(ofGroup: try RecordedCluster.body("groups-discovery")) == ["v1beta1"])
+        let refusal = KubernetesResponse.message(try RecordedCluster.body("refused-no-role"))
         #expect(refusal.hasPrefix("endpoints is forbidden: User \"reader\""))
         let gone = try #require(try RecordedCluster.lines("watch-revision-gone").first)
-        guard case .forgotten = try ClusterNews(parsing: gone, .endpoints, KubernetesRules()) else {
+        guard case .forgotten = try KubernetesWatchEvent(parsing: gone, .endpoints, KubernetesRules()) else {
             Issue.record("an old version is not seen as such")
             return
         }
@@ -159,18 +159,18 @@ struct KubernetesTests {
 
     @Test("Services that select the same pods get separate registrations")
     func sharedPods() throws {
-        let bench = try CatalogBench()
-        var core = CatalogCore(CatalogBench.rules("a"))
+        let fixture = try CatalogFixture()
+        var core = CatalogCore(CatalogFixture.rules("a"))
         let group = EndpointGroup(
             endpoints: [Endpoint(address: "10.0.0.1", targetID: "u", pod: "web-1")],
             ports: [EndpointPort(number: 80, transport: "TCP")])
         let readings = ["web", "web-all"].map { name in
             KubernetesRules().read(ObjectName(namespace: "shop", name: name), [group], showsAll: false) { _ in nil }
         }
-        core.take(.all(["shop/web": readings[0], "shop/web-all": readings[1]]), now: bench.clock.registryClock.now)
-        try bench.settle(&core)
+        core.take(.all(["shop/web": readings[0], "shop/web-all": readings[1]]), now: fixture.clock.registryClock.now)
+        try fixture.settle(&core)
         #expect(
-            bench.content == [
+            fixture.content == [
                 "default web-all/u-80-web-all.shop web+kubernetes files@a", "default web/u-80 web+kubernetes files@a",
             ])
         #expect(core.complaints.isEmpty)
@@ -189,7 +189,7 @@ struct KubernetesTests {
             ("cart-0", [:], "cart", "cart"), ("cart", [:], "cart", "cart"), ("-", [:], "-", "-"),
         ])
     func versions(_ name: String, _ labels: [String: String], _ merged: String, _ version: String) {
-        var data = ClusterObject.Metadata()
+        var data = KubernetesObject.Metadata()
         data.name = name
         data.labels = labels.map { ($0, $1) }
         #expect(KubernetesRules(tags: .merged).pod(data).tags == [merged, "kubernetes"])
@@ -224,7 +224,7 @@ struct KubernetesTests {
             (.labels, [], #"{"cni.example/ip":"x","prometheus.io/port":"1","team":"green"}"#),
         ])
     func annotations(_ tags: KubernetesRules.Tags, _ beginnings: [String], _ expected: String) {
-        var data = ClusterObject.Metadata()
+        var data = KubernetesObject.Metadata()
         data.annotations = [("team", "green"), ("prometheus.io/port", "1"), ("cni.example/ip", "x")]
         let pod = KubernetesRules(tags: tags, annotations: beginnings).pod(data)
         #expect(pod.metadata.map { String(decoding: $0, as: UTF8.self) } == expected)
@@ -237,8 +237,8 @@ struct KubernetesTests {
         let rules = KubernetesRules()
         var picture = try RecordedCluster.picture("list-endpoints", rules)
         _ = picture.readAll()
-        func news(_ text: String, _ kind: ClusterPicture.Kind) throws -> [String] {
-            switch try ClusterNews(parsing: Array(text.utf8), kind, rules) {
+        func news(_ text: String, _ kind: KubernetesCache.Kind) throws -> [String] {
+            switch try KubernetesWatchEvent(parsing: Array(text.utf8), kind, rules) {
             case .changed(let object, _): picture.readNews(picture.take(kind, object, isGone: false)).map(\.id)
             case .deleted(let object, _): picture.readNews(picture.take(kind, object, isGone: true)).map(\.id)
             default: ["?"]
@@ -261,7 +261,7 @@ struct KubernetesTests {
 
 extension [String: CatalogReading] {
     /// Applies a change as `CatalogFollower` does.
-    fileprivate mutating func take(_ picture: inout ClusterPicture, _ object: ClusterPicture.Object, isGone: Bool) {
+    fileprivate mutating func take(_ picture: inout KubernetesCache, _ object: KubernetesCache.Object, isGone: Bool) {
         for (id, reading) in picture.readNews(picture.take(.endpoints, object, isGone: isGone)) { self[id] = reading }
     }
 }

@@ -24,9 +24,9 @@ enum RecordedCluster {
     }
 
     static func objects(
-        _ name: String, _ kind: ClusterPicture.Kind, _ rules: KubernetesRules, pieces: Int = 1 << 20
-    ) throws -> [ClusterPicture.Object] {
-        var list = ClusterList(kind, rules)
+        _ name: String, _ kind: KubernetesCache.Kind, _ rules: KubernetesRules, pieces: Int = 1 << 20
+    ) throws -> [KubernetesCache.Object] {
+        var list = KubernetesListParser(kind, rules)
         var rest = try body(name)[...]
         while !rest.isEmpty {
             try list.feed(Array(rest.prefix(pieces)))
@@ -37,8 +37,8 @@ enum RecordedCluster {
     }
 
     /// Returns a cache filled from the recorded lists.
-    static func picture(_ endpoints: String, _ rules: KubernetesRules) throws -> ClusterPicture {
-        var picture = ClusterPicture(rules)
+    static func picture(_ endpoints: String, _ rules: KubernetesRules) throws -> KubernetesCache {
+        var picture = KubernetesCache(rules)
         picture.replace(.endpoints, in: nil, by: try objects(endpoints, .endpoints, rules))
         picture.replace(.services, in: nil, by: try objects("list-services", .services, rules))
         picture.replace(.pods, in: "default", by: try objects("list-pods-default", .pods, rules))

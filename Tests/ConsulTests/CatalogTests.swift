@@ -10,75 +10,75 @@ import Testing
 struct CatalogTests {
     @Test("A Consul registration round-trips and is visible in the HTTP API")
     func whole() async throws {
-        let bench = try ConsulBench()
-        try await bench.register(
+        let fixture = try ConsulFixture()
+        try await fixture.register(
             #"""
             {"ID":"a:1","Name":"web","Tags":["blue"],"Address":"2001:db8::1","Port":80,"Meta":{"a_b":"c"},
             "EnableTagOverride":true,"Weights":{"Passing":7,"Warning":0},
             "TaggedAddresses":{"lan":{"Address":"10.1.0.1","Port":81}}}
             """#)
-        let service = try await bench.json("/v1/agent/service/a:1")
+        let service = try await fixture.json("/v1/agent/service/a:1")
         #expect(service.at("Meta a_b")?.stringValue == "c")
         #expect(service.at("TaggedAddresses lan Port")?.int64Value == 81)
         #expect(service.at("Weights") == .object([("Passing", .number("7")), ("Warning", .number("1"))]))
         #expect(service.at("EnableTagOverride") == .bool(true))
-        let entry = try #require(bench.registry.instances(namespace: .default).first)
+        let entry = try #require(fixture.registry.instances(namespace: .default).first)
         #expect(entry.registration?.host == .ipv6(0x2001_0db8_0000_0000, 1))
         #expect(entry.registration?.weight == 7)
-        let instances = try await bench.json("/api/v1/instances").member("instances")
+        let instances = try await fixture.json("/api/v1/instances").member("instances")
         #expect(instances?.at("0 endpoint value")?.stringValue == "[2001:db8::1]:80")
         #expect(instances?.at("0 id")?.stringValue == "n1:a:1")
     }
 
     @Test("Instances from other APIs appear on a node named after their host, with their status")
     func others() async throws {
-        let bench = try ConsulBench()
+        let fixture = try ConsulFixture()
         let body = #"{"service_name":"db","endpoint":{"type":"tcp","value":"10.2.0.1:5432"},"status":"STARTING"}"#
-        let answer = await bench.ask(
+        let answer = await fixture.ask(
             .post, "/api/v1/instances", body, headers: [.contentType: "application/json"])
         #expect(answer.status == .created, "\(answer.text)")
-        let listed = try await bench.json("/v1/catalog/service/db")
+        let listed = try await fixture.json("/v1/catalog/service/db")
         #expect(listed.at("0 Node")?.stringValue == "10.2.0.1")
         #expect(listed.at("0 ServicePort")?.int64Value == 5432)
-        #expect(try await bench.json("/v1/health/service/db").at("0 Checks 0 Status")?.stringValue == "critical")
-        #expect(try await bench.json("/v1/health/service/db?passing").count == 0)
-        #expect(try await bench.json("/v1/agent/services") == .object([]))
-        #expect(try await bench.json("/v1/catalog/node/10.2.0.1").at("Node Address")?.stringValue == "10.2.0.1")
+        #expect(try await fixture.json("/v1/health/service/db").at("0 Checks 0 Status")?.stringValue == "critical")
+        #expect(try await fixture.json("/v1/health/service/db?passing").count == 0)
+        #expect(try await fixture.json("/v1/agent/services") == .object([]))
+        #expect(try await fixture.json("/v1/catalog/node/10.2.0.1").at("Node Address")?.stringValue == "10.2.0.1")
     }
 
     @Test("Service and node lookups ignore case, and lists preserve it")
     func letterCase() async throws {
-        let bench = try ConsulBench()
-        try await bench.register(#"{"Name":"Web","ID":"1"}"#)
-        try await bench.register(#"{"Name":"web","ID":"2"}"#)
-        try await bench.put(
+        let fixture = try ConsulFixture()
+        try await fixture.register(#"{"Name":"Web","ID":"1"}"#)
+        try await fixture.register(#"{"Name":"web","ID":"2"}"#)
+        try await fixture.put(
             "/v1/catalog/register", #"{"Node":"Far","Address":"10.1.0.1","Service":{"Service":"WEB"}}"#)
         for name in ["web", "Web", "wEB"] {
-            #expect(try await bench.json("/v1/health/service/\(name)").count == 3)
-            #expect(try await bench.json("/v1/catalog/service/\(name)").count == 3)
+            #expect(try await fixture.json("/v1/health/service/\(name)").count == 3)
+            #expect(try await fixture.json("/v1/catalog/service/\(name)").count == 3)
         }
         #expect(
-            try await bench.json("/v1/catalog/services") == .object(["WEB", "Web", "web"].map { ($0, .array([])) }))
-        #expect(try await bench.json("/v1/catalog/node/FAR").at("Services WEB Service")?.stringValue == "WEB")
-        #expect(try await bench.json("/v1/catalog/node/N1").at("Services 1 Service")?.stringValue == "Web")
-        let list = try await bench.json("/v1/catalog/node-services/far")
+            try await fixture.json("/v1/catalog/services") == .object(["WEB", "Web", "web"].map { ($0, .array([])) }))
+        #expect(try await fixture.json("/v1/catalog/node/FAR").at("Services WEB Service")?.stringValue == "WEB")
+        #expect(try await fixture.json("/v1/catalog/node/N1").at("Services 1 Service")?.stringValue == "Web")
+        let list = try await fixture.json("/v1/catalog/node-services/far")
         #expect(list.at("Node Address")?.stringValue == "10.1.0.1" && list.at("Services 0 Service") == .string("WEB"))
-        let none = await bench.ask(.get, "/v1/catalog/node-services/none")
+        let none = await fixture.ask(.get, "/v1/catalog/node-services/none")
         #expect(none.text == #"{"Node":null,"Services":[]}"#)
-        let exact = await bench.ask(.get, "/api/v1/services/wEB")
+        let exact = await fixture.ask(.get, "/api/v1/services/wEB")
         #expect(exact.status == .notFound, "other doors tell names apart")
     }
 
     @Test("Every node has a distinct ID")
     func nodeIDs() async throws {
-        let bench = try ConsulBench()
+        let fixture = try ConsulFixture()
         for (node, id) in [("a", ""), ("b", ""), ("c", "own")] {
-            try await bench.put(
+            try await fixture.put(
                 "/v1/catalog/register",
                 #"{"Node":"\#(node)","Address":"10.1.0.1","ID":"\#(id)","Service":{"Service":"web"}}"#)
         }
-        let listed = try await bench.json("/v1/catalog/service/web")
-        let health = try await bench.json("/v1/health/service/web")
+        let listed = try await fixture.json("/v1/catalog/service/web")
+        let health = try await fixture.json("/v1/health/service/web")
         let ids = (0..<3).compactMap { listed.at("\($0) ID")?.stringValue }
         #expect(Set(ids).count == 3 && ids.last == "own" && ids.first?.count == 36)
         #expect(ids == (0..<3).compactMap { health.at("\($0) Node ID")?.stringValue })
@@ -91,36 +91,36 @@ struct CatalogTests {
             ("none", "a far mid n1"),
         ])
     func near(near: String, order: String) async throws {
-        let bench = try ConsulBench()
+        let fixture = try ConsulFixture()
         for node in ["far", "a", "mid", "n1"] {
-            try await bench.put(
+            try await fixture.put(
                 "/v1/catalog/register", #"{"Node":"\#(node)","Address":"10.1.0.1","Service":{"Service":"web"}}"#)
         }
         for (path, place) in [
             ("health/service/web", "Node Node"), ("catalog/service/web", "Node"), ("catalog/nodes", "Node"),
         ] {
-            let index = try await bench.index("/v1/\(path)")
-            let list = try await bench.json("/v1/\(path)?near=\(near)")
+            let index = try await fixture.index("/v1/\(path)")
+            let list = try await fixture.json("/v1/\(path)?near=\(near)")
             #expect((0..<4).compactMap { list.at("\($0) \(place)")?.stringValue }.joined(separator: " ") == order)
-            #expect(try await bench.index("/v1/\(path)?near=\(near)") == index, "the order is no news")
+            #expect(try await fixture.index("/v1/\(path)?near=\(near)") == index, "the order is no news")
         }
     }
 
     @Test("An SSDP device is a node, and its service's ID is the service name")
     func devices() async throws {
-        let bench = try ConsulBench()
+        let fixture = try ConsulFixture()
         let (name, id) = ("RackHD-service:api:2.0", NodeServiceID(node: "11:22-33", id: "RackHD-service:api:2.0").text)
         let device = InstanceAttributes(
             service: name, id: id, endpointType: "tcp", endpoint: "10.7.0.1:9090", metadata: Array(#"{"a":"b"}"#.utf8),
             origin: CatalogOrigin(source: "ssdp", witnesses: ["n1"]).text)
-        let key = bench.registry.layout.primaryKey(service: name, id: id)
-        try bench.registry.apply([
+        let key = fixture.registry.layout.primaryKey(service: name, id: id)
+        try fixture.registry.apply([
             .put(
                 namespace: .default, key: key,
                 value: .registration(Registration(host: .ipv4(0x0a07_0001), port: 9090, instance: device)),
                 lease: .permanent)
         ])
-        let listed = try await bench.json("/v1/catalog/service/RackHD-service:api:2.0")
+        let listed = try await fixture.json("/v1/catalog/service/RackHD-service:api:2.0")
         for (member, value) in [
             ("Node", "11:22-33"), ("Address", "10.7.0.1"), ("ServiceID", name), ("ServiceName", name),
             ("ServiceAddress", "10.7.0.1"),
@@ -128,29 +128,29 @@ struct CatalogTests {
             #expect(listed.at("0 \(member)")?.stringValue == value, "\(member)")
         }
         #expect(listed.at("0 ServiceMeta a")?.stringValue == "b")
-        let node = try await bench.json("/v1/catalog/node/11:22-33")
+        let node = try await fixture.json("/v1/catalog/node/11:22-33")
         #expect(node.at("Node Address")?.stringValue == "10.7.0.1")
         #expect(node.at("Services")?.member(name)?.member("ID")?.stringValue == name)
-        let health = try await bench.json("/v1/health/service/RackHD-service:api:2.0?passing")
+        let health = try await fixture.json("/v1/health/service/RackHD-service:api:2.0?passing")
         #expect(health.at("0 Node Node")?.stringValue == "11:22-33")
         #expect(health.at("0 Service ID")?.stringValue == name)
-        #expect(try await bench.json("/v1/agent/services") == .object([]))
+        #expect(try await fixture.json("/v1/agent/services") == .object([]))
     }
 
     @Test("A critical node check removes the node's services from the DNS")
     func nodeChecks() async throws {
-        let bench = try ConsulBench()
-        try await bench.register(#"{"Name":"web"}"#)
-        func isAnswered() -> Bool { bench.registry.instances(namespace: .default).allSatisfy(\.isAnswered) }
+        let fixture = try ConsulFixture()
+        try await fixture.register(#"{"Name":"web"}"#)
+        func isAnswered() -> Bool { fixture.registry.instances(namespace: .default).allSatisfy(\.isAnswered) }
         #expect(isAnswered())
-        try await bench.put("/v1/agent/maintenance?enable=true&reason=disk")
+        try await fixture.put("/v1/agent/maintenance?enable=true&reason=disk")
         #expect(!isAnswered())
-        try await bench.register(#"{"Name":"late"}"#)
-        #expect(try await bench.json("/v1/health/service/late?passing").count == 0)
-        #expect(try await bench.json("/v1/agent/checks").at("_node_maintenance Output")?.stringValue == "disk")
-        try await bench.put("/v1/agent/maintenance?enable=false")
+        try await fixture.register(#"{"Name":"late"}"#)
+        #expect(try await fixture.json("/v1/health/service/late?passing").count == 0)
+        #expect(try await fixture.json("/v1/agent/checks").at("_node_maintenance Output")?.stringValue == "disk")
+        try await fixture.put("/v1/agent/maintenance?enable=false")
         #expect(isAnswered())
-        #expect(try await bench.json("/v1/health/service/late?passing").count == 1)
+        #expect(try await fixture.json("/v1/health/service/late?passing").count == 1)
     }
 
     @Test(
@@ -164,68 +164,68 @@ struct CatalogTests {
             (String(repeating: "(", count: 9999), nil),
         ] as [(String, Int?)])
     func filters(filter: String, count: Int?) async throws {
-        let bench = try ConsulBench()
-        try await bench.register(#"{"ID":"1","Name":"web","Port":1,"Tags":["a"],"Meta":{"v":"1"}}"#)
-        try await bench.register(#"{"ID":"2","Name":"web","Port":2,"Tags":["b"],"Meta":{"v":"2"}}"#)
+        let fixture = try ConsulFixture()
+        try await fixture.register(#"{"ID":"1","Name":"web","Port":1,"Tags":["a"],"Meta":{"v":"1"}}"#)
+        try await fixture.register(#"{"ID":"2","Name":"web","Port":2,"Tags":["b"],"Meta":{"v":"2"}}"#)
         let query = URLText.encodePathSegment(filter)
-        let answer = await bench.ask(.get, "/v1/health/service/web?filter=\(query)")
+        let answer = await fixture.ask(.get, "/v1/health/service/web?filter=\(query)")
         #expect(answer.status == (count == nil ? .badRequest : .ok), "\(answer.text)")
         if let count { #expect(try JSONValue.parse(answer.bytes).count == count) }
     }
 
     @Test("A token in X-Consul-Token, Authorization or the query selects the namespace")
     func tokens() async throws {
-        let bench = try ConsulBench(authenticator: TrustingAuthenticator(), looksAtTokens: true)
-        let token = FieldName("X-Consul-Token")
-        _ = await bench.ask(.put, "/v1/agent/service/register", #"{"Name":"web"}"#, headers: [token: "blue"])
+        let fixture = try ConsulFixture(authenticator: TrustingAuthenticator(), requiresTokens: true)
+        let token = HeaderName("X-Consul-Token")
+        _ = await fixture.ask(.put, "/v1/agent/service/register", #"{"Name":"web"}"#, headers: [token: "blue"])
         for (headers, query, count) in [
             ([token: "blue"], "", 1), ([.authorization: "Bearer blue"], "", 1), ([:], "?token=blue", 1),
             ([token: "red"], "", 0),
         ] as [(HTTPFields, String, Int)] {
-            let answer = await bench.ask(.get, "/v1/catalog/service/web\(query)", headers: headers)
+            let answer = await fixture.ask(.get, "/v1/catalog/service/web\(query)", headers: headers)
             #expect(try JSONValue.parse(answer.bytes).count == count)
         }
-        let refused = await bench.ask(.get, "/v1/catalog/service/web")
+        let refused = await fixture.ask(.get, "/v1/catalog/service/web")
         #expect(refused.status == .forbidden)
         #expect(refused.text.hasPrefix("Permission denied"))
     }
 
     @Test("KV values are stored as etcd keys, and only one check-and-set wins")
     func keys() async throws {
-        let bench = try ConsulBench()
-        try await bench.put("/v1/kv/a/b%20c?flags=7", "1")
-        let entry = try #require(bench.registry.entry(namespace: .default, key: Array("/consul/kv/a/b c".utf8)))
-        #expect(bench.registry.value(of: entry) == Array("1".utf8))
-        let value = try await bench.json("/v1/kv/a/b%20c")
+        let fixture = try ConsulFixture()
+        try await fixture.put("/v1/kv/a/b%20c?flags=7", "1")
+        let entry = try #require(fixture.registry.entry(namespace: .default, key: Array("/consul/kv/a/b c".utf8)))
+        #expect(fixture.registry.value(of: entry) == Array("1".utf8))
+        let value = try await fixture.json("/v1/kv/a/b%20c")
         #expect(value.at("0 Flags")?.int64Value == 7)
         let index = try #require(value.at("0 ModifyIndex")?.int64Value)
-        #expect(await bench.ask(.put, "/v1/kv/a/b%20c?cas=\(index)", "2").text == "true")
-        #expect(await bench.ask(.put, "/v1/kv/a/b%20c?cas=\(index)", "3").text == "false")
-        #expect(try await bench.json("/v1/kv/a/b%20c").at("0 Flags")?.int64Value == 0)
-        _ = await bench.ask(.delete, "/v1/kv/?recurse")
-        #expect(await bench.ask(.get, "/v1/kv/?keys").status == .notFound)
-        #expect(bench.registry.range(namespace: Namespace("default", .consul), lower: [], upper: nil).totalCount == 0)
+        #expect(await fixture.ask(.put, "/v1/kv/a/b%20c?cas=\(index)", "2").text == "true")
+        #expect(await fixture.ask(.put, "/v1/kv/a/b%20c?cas=\(index)", "3").text == "false")
+        #expect(try await fixture.json("/v1/kv/a/b%20c").at("0 Flags")?.int64Value == 0)
+        _ = await fixture.ask(.delete, "/v1/kv/?recurse")
+        #expect(await fixture.ask(.get, "/v1/kv/?keys").status == .notFound)
+        #expect(fixture.registry.range(namespace: Namespace("default", .consul), lower: [], upper: nil).totalCount == 0)
     }
 
     @Test("An expired session releases or deletes its keys", arguments: ["release", "delete"])
     func sessions(behavior: String) async throws {
-        let bench = try ConsulBench()
-        try await bench.following {
-            let made = await bench.ask(.put, "/v1/session/create", #"{"TTL":"10s","Behavior":"\#(behavior)"}"#)
+        let fixture = try ConsulFixture()
+        try await fixture.following {
+            let made = await fixture.ask(.put, "/v1/session/create", #"{"TTL":"10s","Behavior":"\#(behavior)"}"#)
             let id = try #require(JSONValue.parse(made.bytes).member("ID")?.stringValue)
-            #expect(await bench.ask(.put, "/v1/kv/lock?acquire=\(id)", "1").text == "true")
-            #expect(try await bench.json("/v1/kv/lock").at("0 Session")?.stringValue == id)
-            #expect(await bench.ask(.put, "/v1/kv/lock?acquire=none", "1").status == .internalServerError)
-            bench.clock.advance(milliseconds: 8_000)
-            try await bench.put("/v1/session/renew/\(id)")
+            #expect(await fixture.ask(.put, "/v1/kv/lock?acquire=\(id)", "1").text == "true")
+            #expect(try await fixture.json("/v1/kv/lock").at("0 Session")?.stringValue == id)
+            #expect(await fixture.ask(.put, "/v1/kv/lock?acquire=none", "1").status == .internalServerError)
+            fixture.clock.advance(milliseconds: 8_000)
+            try await fixture.put("/v1/session/renew/\(id)")
             // A session lasts for twice its TTL.
-            bench.clock.advance(milliseconds: 19_000)
-            _ = bench.registry.expireDue()
-            #expect(try await bench.json("/v1/kv/lock").at("0 Session")?.stringValue == id)
-            bench.clock.advance(milliseconds: 2_000)
-            _ = bench.registry.expireDue()
-            try await bench.until {
-                let answer = await bench.ask(.get, "/v1/kv/lock")
+            fixture.clock.advance(milliseconds: 19_000)
+            _ = fixture.registry.expireDue()
+            #expect(try await fixture.json("/v1/kv/lock").at("0 Session")?.stringValue == id)
+            fixture.clock.advance(milliseconds: 2_000)
+            _ = fixture.registry.expireDue()
+            try await fixture.until {
+                let answer = await fixture.ask(.get, "/v1/kv/lock")
                 if behavior == "delete" { return answer.status == .notFound }
                 return try JSONValue.parse(answer.bytes).at("0 Session") == nil
             }

@@ -9,21 +9,21 @@ import Testing
 
 @Suite("The target of a check is verified at each probe", .timeLimit(.minutes(1)))
 struct CheckTargetTests {
-    private static let signer: ConsulDoor.CheckSigner = { SHA256.hex($0, digits: 32) }
+    private static let signer: ConsulAPI.CheckSigner = { SHA256.hex($0, digits: 32) }
     private static let service = #"{"Name":"web","Address":"10.1.0.1","Check":{"TCP":"127.0.0.1:80","Interval":"1s"}}"#
 
-    private static func register(_ body: String = service, at bench: ConsulBench) async throws -> Entry {
-        let answer = await bench.ask(.put, "/v1/agent/service/register", body, peer: "127.0.0.1")
+    private static func register(_ body: String = service, at fixture: ConsulFixture) async throws -> Entry {
+        let answer = await fixture.ask(.put, "/v1/agent/service/register", body, peer: "127.0.0.1")
         try #require(answer.status == .ok, "\(answer.text)")
-        return try #require(bench.registry.entry(namespace: .default, id: "n1:web"))
+        return try #require(fixture.registry.entry(namespace: .default, id: "n1:web"))
     }
 
     /// Runs the checks until the first result, and returns whether it came from a probe.
-    private static func isProbed(_ bench: ConsulBench) async throws -> Bool {
-        let task = Task { await bench.door.runChecks { _ in .passing("probed") } }
+    private static func isProbed(_ fixture: ConsulFixture) async throws -> Bool {
+        let task = Task { await fixture.api.runChecks { _ in .passing("probed") } }
         defer { task.cancel() }
         while true {
-            let output = try await bench.json("/v1/health/checks/web").at("0 Output")?.stringValue ?? ""
+            let output = try await fixture.json("/v1/health/checks/web").at("0 Output")?.stringValue ?? ""
             if !output.isEmpty { return output == "probed" }
             try await Task.sleep(for: .milliseconds(10))
         }
@@ -36,42 +36,42 @@ struct CheckTargetTests {
         return try SkyDNSMessage.decode(Array(value.replacing(text, with: replacement).utf8))
     }
 
-    private static func store(_ value: PutValue, at key: [UInt8], in bench: ConsulBench) throws {
-        try bench.registry.apply([.put(namespace: .default, key: key, value: value, lease: .permanent)])
+    private static func store(_ value: PutValue, at key: [UInt8], in fixture: ConsulFixture) throws {
+        try fixture.registry.apply([.put(namespace: .default, key: key, value: value, lease: .permanent)])
     }
 
     @Test("A loopback check written as an etcd key is not probed after the Consul API rewrites the entry")
     func etcdKey() async throws {
-        let original = try await Self.register(at: try ConsulBench())
-        let bench = try ConsulBench()
-        try Self.store(.bytes(SkyDNSMessage.encode(try #require(original.registration))), at: original.key, in: bench)
-        try await bench.put("/v1/agent/service/maintenance/web?enable=true")
-        #expect(try await Self.isProbed(bench) == false)
-        #expect(bench.door.blockedProbeCount > 0)
+        let original = try await Self.register(at: try ConsulFixture())
+        let fixture = try ConsulFixture()
+        try Self.store(.bytes(SkyDNSMessage.encode(try #require(original.registration))), at: original.key, in: fixture)
+        try await fixture.put("/v1/agent/service/maintenance/web?enable=true")
+        #expect(try await Self.isProbed(fixture) == false)
+        #expect(fixture.api.blockedProbeCount > 0)
 
         // Nor does an export, imported by a local client, make the check local.
-        let entry = try #require(bench.registry.entry(namespace: .default, id: "n1:web"))
-        let extra = try JSONValue.parse(try #require(bench.door.exportedExtra(of: entry)))
+        let entry = try #require(fixture.registry.entry(namespace: .default, id: "n1:web"))
+        let extra = try JSONValue.parse(try #require(fixture.api.exportedExtra(of: entry)))
         #expect(extra.at("Checks 0 Registrant")?.stringValue == "remote")
-        let target = try ConsulBench()
-        try await target.door.importService(
-            try #require(entry.registration), lease: .permanent, isFromHere: true, in: .default)
-        let imported = try #require(target.door.changes.record(ofService: "n1:web", in: .default))
+        let target = try ConsulFixture()
+        try await target.api.importService(
+            try #require(entry.registration), lease: .permanent, isLocalRequest: true, in: .default)
+        let imported = try #require(target.api.changes.record(ofService: "n1:web", in: .default))
         #expect(imported.checks.first?.registrant == "remote")
     }
 
     @Test("A loopback check stored by an earlier version is still probed")
     func earlierVersion() async throws {
-        let entry = try await Self.register(at: try ConsulBench())
-        let bench = try ConsulBench()
-        try Self.store(.registration(try Self.edited(entry, #","Registrant":"local""#, "")), at: entry.key, in: bench)
-        #expect(try await Self.isProbed(bench))
+        let entry = try await Self.register(at: try ConsulFixture())
+        let fixture = try ConsulFixture()
+        try Self.store(.registration(try Self.edited(entry, #","Registrant":"local""#, "")), at: entry.key, in: fixture)
+        #expect(try await Self.isProbed(fixture))
     }
 
     @Test("In a store that clients can write, only the signed check is probed", arguments: ["80", "81"])
     func signature(port: String) async throws {
-        let entry = try await Self.register(at: try ConsulBench(checkSigner: Self.signer))
-        let restarted = try ConsulBench(checkSigner: Self.signer)
+        let entry = try await Self.register(at: try ConsulFixture(checkSigner: Self.signer))
+        let restarted = try ConsulFixture(checkSigner: Self.signer)
         let copy = try Self.edited(entry, "127.0.0.1:80", "127.0.0.1:\(port)")
         try Self.store(.registration(copy), at: entry.key, in: restarted)
         #expect(try await Self.isProbed(restarted) == (port == "80"))
@@ -79,7 +79,7 @@ struct CheckTargetTests {
 
     @Test("In such a store, an unsigned mark counts for nothing", arguments: [nil, "local"] as [String?])
     func unsigned(mark: String?) async throws {
-        let record = try #require(ServiceRecord(try await Self.register(at: try ConsulBench())))
+        let record = try #require(ServiceRecord(try await Self.register(at: try ConsulFixture())))
         var check = try #require(record.checks.first)
         check.registrant = mark
         #expect(!CheckRegistrants(node: "n1", sign: Self.signer).isLocal(check, of: record, in: .default))
@@ -87,20 +87,20 @@ struct CheckTargetTests {
 
     @Test("A check that a service keeps when it moves does not probe the old address")
     func moved() async throws {
-        let bench = try ConsulBench()
-        try await bench.register(#"{"Name":"web","Address":"10.1.0.1","Check":{"TCP":"10.1.0.1:80","Interval":"1s"}}"#)
-        try await bench.register(#"{"Name":"web","Address":"10.1.0.2"}"#)
-        #expect(try await Self.isProbed(bench) == false)
+        let fixture = try ConsulFixture()
+        try await fixture.register(#"{"Name":"web","Address":"10.1.0.1","Check":{"TCP":"10.1.0.1:80","Interval":"1s"}}"#)
+        try await fixture.register(#"{"Name":"web","Address":"10.1.0.2"}"#)
+        #expect(try await Self.isProbed(fixture) == false)
     }
 
     @Test("Only a local client can import a loopback check")
     func importing() async throws {
-        let registration = try #require(try await Self.register(at: try ConsulBench()).registration)
-        let bench = try ConsulBench(checkSigner: Self.signer)
+        let registration = try #require(try await Self.register(at: try ConsulFixture()).registration)
+        let fixture = try ConsulFixture(checkSigner: Self.signer)
         await #expect(throws: APIError.self) {
-            try await bench.door.importService(registration, lease: .permanent, isFromHere: false, in: .default)
+            try await fixture.api.importService(registration, lease: .permanent, isLocalRequest: false, in: .default)
         }
-        try await bench.door.importService(registration, lease: .permanent, isFromHere: true, in: .default)
-        #expect(try await Self.isProbed(bench))
+        try await fixture.api.importService(registration, lease: .permanent, isLocalRequest: true, in: .default)
+        #expect(try await Self.isProbed(fixture))
     }
 }

@@ -9,15 +9,15 @@ import Testing
 @Suite("Writes on two nodes of a gossip cluster", .timeLimit(.minutes(1)))
 struct ClusterWriteTests {
     private static let service = #"{"Node":"host","Address":"10.0.0.9","Service":{"ID":"a","Service":"web"}}"#
-    private let a: ConsulBench
-    private let b: ConsulBench
+    private let a: ConsulFixture
+    private let b: ConsulFixture
 
     init() throws {
-        (a, b) = (try ConsulBench(), try ConsulBench(origin: 2))
-        for bench in [a, b] { bench.registry.startReplicating() }
+        (a, b) = (try ConsulFixture(), try ConsulFixture(origin: 2))
+        for fixture in [a, b] { fixture.registry.startReplicating() }
     }
 
-    private func tick() { for bench in [a, b] { bench.clock.advance(milliseconds: 10) } }
+    private func tick() { for fixture in [a, b] { fixture.clock.advance(milliseconds: 10) } }
 
     private func converge() throws {
         for (from, to) in [(a, b), (b, a), (a, b)] {

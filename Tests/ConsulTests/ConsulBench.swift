@@ -10,34 +10,34 @@ import Testing
 @testable import HTTPServer
 
 /// A store on a virtual clock with the Consul API and the HTTP API, called without sockets.
-struct ConsulBench {
+struct ConsulFixture {
     let clock = VirtualClock()
     let registry: Registry
-    let door: ConsulDoor
+    let api: ConsulAPI
     let router: Router
 
     init(
-        authenticator: any Authenticator = OpenAuthenticator(), looksAtTokens: Bool = false,
-        limits: RegistryLimits = RegistryLimits(), checkSigner: ConsulDoor.CheckSigner? = nil,
+        authenticator: any Authenticator = OpenAuthenticator(), requiresTokens: Bool = false,
+        limits: RegistryLimits = RegistryLimits(), checkSigner: ConsulAPI.CheckSigner? = nil,
         waitingMax: Int = 100, origin: UInt64 = 1, writer: ((Registry) -> any RegistryWriter)? = nil
     ) throws {
         let counters = HTTPCounters()
-        let manners = Amalgam8Manners(clock: clock.registryClock)
+        let manners = Amalgam8Dialect(clock: clock.registryClock)
         let registry = Registry(
             layout: KeyLayout(prefix: "skydns", domain: try OwnerName("skydns.local")), node: "n1", origin: origin,
             limits: limits, clock: clock.registryClock)
         self.registry = registry
         var routes = RouteTable<HTTPServer.Operation>()
-        Amalgam8Door(
+        Amalgam8API(
             registry: registry, writer: registry, leases: LeasePolicy(),
             feed: EventFeed(registry: registry, counters: counters)
         ).addRoutes(to: &routes)
-        door = ConsulDoor(
+        api = ConsulAPI(
             registry: registry, writer: writer?(registry) ?? registry,
             agent: ConsulAgent(node: "n1", address: "10.0.0.1", version: "1"), manners: manners,
-            looksAtTokens: looksAtTokens, waitingMax: waitingMax, checkSigner: checkSigner,
+            requiresTokens: requiresTokens, waitingMax: waitingMax, checkSigner: checkSigner,
             roundTrips: { ["Far": 900, "mid": 20] })
-        door.addRoutes(to: &routes)
+        api.addRoutes(to: &routes)
         router = Router(
             routes: routes, manners: manners, authenticator: authenticator, counters: counters,
             warnings: WarningLimiter(now: { 0 }), logger: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })
@@ -46,7 +46,7 @@ struct ConsulBench {
     func ask(
         _ method: RequestMethod, _ target: String, _ body: String? = nil, headers: HTTPFields = [:],
         peer: String? = nil
-    ) async -> HTTPAnswer {
+    ) async -> HTTPResponse {
         await router.respond(
             to: HTTPCall(
                 method: method, target: target, headers: headers, body: Array((body ?? "").utf8),
@@ -73,7 +73,7 @@ struct ConsulBench {
 
     /// Runs the background task for checks and blocking queries for the duration of `body`.
     func following<Value: Sendable>(_ body: @Sendable () async throws -> Value) async throws -> Value {
-        let task = Task { await door.follow { Issue.record("\($0)") } }
+        let task = Task { await api.follow { Issue.record("\($0)") } }
         defer { task.cancel() }
         return try await body()
     }
@@ -84,7 +84,7 @@ struct ConsulBench {
     }
 }
 
-extension HTTPAnswer {
+extension HTTPResponse {
     var text: String { String(decoding: bytes, as: UTF8.self) }
 }
 

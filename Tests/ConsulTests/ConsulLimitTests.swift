@@ -9,23 +9,23 @@ import Testing
 struct ConsulLimitTests {
     @Test("Checks are counted before they are read", arguments: ["agent/service", "catalog"])
     func checkCount(route: String) async throws {
-        let bench = try ConsulBench()
+        let fixture = try ConsulFixture()
         let checks = Array(repeating: "{}", count: Check.countLimit + 1).joined(separator: ",")
         let body = #"{"Name":"web","Node":"far","Address":"10.1.0.1","Checks":[\#(checks)]}"#
-        let answer = await bench.ask(.put, "/v1/\(route)/register", body)
+        let answer = await fixture.ask(.put, "/v1/\(route)/register", body)
         #expect(answer.status == .badRequest && answer.text.hasPrefix("Too many checks"), "\(answer.text)")
     }
 
     @Test("Checks for a service of the catalog are written together")
     func oneWrite() async throws {
-        let bench = try ConsulBench()
+        let fixture = try ConsulFixture()
         let node = #""Node":"far","Address":"10.1.0.1""#
-        try await bench.put("/v1/catalog/register", #"{\#(node),"Service":{"Service":"web"}}"#)
-        let before = bench.registry.revision
+        try await fixture.put("/v1/catalog/register", #"{\#(node),"Service":{"Service":"web"}}"#)
+        let before = fixture.registry.revision
         let checks = ["a", "b", "a"].map { #"{"CheckID":"\#($0)","ServiceID":"web"}"# }.joined(separator: ",")
-        try await bench.put("/v1/catalog/register", #"{\#(node),"Checks":[\#(checks)]}"#)
-        #expect(bench.registry.revision == before + 1)
-        #expect(try await bench.json("/v1/health/checks/web").count == 2)
+        try await fixture.put("/v1/catalog/register", #"{\#(node),"Checks":[\#(checks)]}"#)
+        #expect(fixture.registry.revision == before + 1)
+        #expect(try await fixture.json("/v1/health/checks/web").count == 2)
     }
 
     private static let lists = [
@@ -37,13 +37,13 @@ struct ConsulLimitTests {
 
     @Test("Lists stop at the response limit")
     func responseLimit() async throws {
-        let bench = try ConsulBench()
-        try await bench.register(#"{"Name":"web","Check":{"TTL":"30s","Status":"passing"}}"#)
-        try await bench.put("/v1/kv/a-long-key", "1")
-        try await bench.put("/v1/session/create")
+        let fixture = try ConsulFixture()
+        try await fixture.register(#"{"Name":"web","Check":{"TTL":"30s","Status":"passing"}}"#)
+        try await fixture.put("/v1/kv/a-long-key", "1")
+        try await fixture.put("/v1/session/create")
         for list in Self.lists {
-            #expect(await bench.ask(.get, "/v1/\(list)").status == .ok, "\(list)")
-            let answer = await ResponseLimit.$bytes.withValue(5) { await bench.ask(.get, "/v1/\(list)") }
+            #expect(await fixture.ask(.get, "/v1/\(list)").status == .ok, "\(list)")
+            let answer = await ResponseLimit.$bytes.withValue(5) { await fixture.ask(.get, "/v1/\(list)") }
             #expect(answer.status == .badRequest && answer.text.contains("request less"), "\(list)")
         }
     }

@@ -9,14 +9,14 @@ import Testing
 
 /// A blocking query returns once for a relevant change, and never for unrelated ones.
 @Suite("Blocking queries", .timeLimit(.minutes(1)))
-struct WaitingTests {
+struct BlockingQueryTests {
     @Test("The shared response cache is limited even for empty responses")
     func sharedAnswers() {
-        var shared = SharedAnswers()
+        var shared = SharedResponses()
         for question in 0..<100_000 as Range<UInt64> {
-            shared.keep(.init(revision: 1, answer: HTTPAnswer(status: .ok), number: 1), to: question)
+            shared.keep(.init(revision: 1, answer: HTTPResponse(status: .ok), number: 1), to: question)
         }
-        #expect(shared.count == SharedAnswers.octetsMax / SharedAnswers.overhead)
+        #expect(shared.count == SharedResponses.octetsMax / SharedResponses.overhead)
         #expect(shared.answer(to: 0, at: 1) != nil && shared.answer(to: 0, at: 2) == nil)
     }
 
@@ -75,29 +75,29 @@ struct WaitingTests {
 
     @Test("A blocking query returns only for a change that affects it", arguments: cases)
     func wakes(case: Case) async throws {
-        let bench = try ConsulBench()
-        try await bench.following {
-            try await bench.register(#"{"Name":"db","Check":{"TTL":"1h","Status":"passing"}}"#)
-            try await bench.register(#"{"Name":"web","Check":{"TTL":"1h","Status":"passing"}}"#)
-            try await bench.put("/v1/kv/a/b", "1")
-            let index = try await bench.first(`case`.target)
+        let fixture = try ConsulFixture()
+        try await fixture.following {
+            try await fixture.register(#"{"Name":"db","Check":{"TTL":"1h","Status":"passing"}}"#)
+            try await fixture.register(#"{"Name":"web","Check":{"TTL":"1h","Status":"passing"}}"#)
+            try await fixture.put("/v1/kv/a/b", "1")
+            let index = try await fixture.first(`case`.target)
             let isAnswered = Atomic(false)
-            async let waiting = bench.waiting(`case`.target, index) { isAnswered.store(true, ordering: .relaxed) }
-            try await bench.until { bench.door.counts.waiting == 1 }
+            async let waiting = fixture.waiting(`case`.target, index) { isAnswered.store(true, ordering: .relaxed) }
+            try await fixture.until { fixture.api.counts.waiting == 1 }
             for step in `case`.others {
-                _ = await bench.ask(step.method, step.target, step.body)
-                bench.door.index.follow()
+                _ = await fixture.ask(step.method, step.target, step.body)
+                fixture.api.index.follow()
             }
             // A query that woke has been evaluated and blocks again.
-            try await bench.until { bench.door.counts.waiting == 1 || isAnswered.load(ordering: .relaxed) }
+            try await fixture.until { fixture.api.counts.waiting == 1 || isAnswered.load(ordering: .relaxed) }
             let wokeEarly = isAnswered.load(ordering: .relaxed)
             #expect(!wokeEarly, "it woke for something else")
-            let answer = await bench.ask(`case`.change.method, `case`.change.target, `case`.change.body)
+            let answer = await fixture.ask(`case`.change.method, `case`.change.target, `case`.change.body)
             #expect(answer.status == .ok, "\(answer.text)")
             let news = await waiting
             let next = try #require(news.headers[.consulIndex].flatMap { Int64($0) })
             #expect(next > index)
-            let now = await bench.ask(.get, `case`.target)
+            let now = await fixture.ask(.get, `case`.target)
             #expect(news.bytes == now.bytes)
             #expect(now.headers[.consulIndex] == "\(next)", "it would wake once more")
         }
@@ -112,37 +112,37 @@ struct WaitingTests {
             ("/v1/kv/a/?keys", "/v1/kv/a/b", true), ("/v1/kv/a/?recurse", "/v1/kv/a/b", false),
         ])
     func numbers(target: String, change: String, isSame: Bool) async throws {
-        let bench = try ConsulBench()
-        try await bench.register(#"{"Name":"web"}"#)
-        try await bench.register(#"{"Name":"web","ID":"web2"}"#)
-        try await bench.register(#"{"Name":"web","ID":"bad","Check":{"TTL":"1h"}}"#)
-        try await bench.put("/v1/agent/check/fail/service:bad?note=before")
-        try await bench.put("/v1/kv/a/b", "1")
-        let index = try await bench.index(target)
-        try await bench.put(change, "2")
-        let next = try await bench.index(target)
+        let fixture = try ConsulFixture()
+        try await fixture.register(#"{"Name":"web"}"#)
+        try await fixture.register(#"{"Name":"web","ID":"web2"}"#)
+        try await fixture.register(#"{"Name":"web","ID":"bad","Check":{"TTL":"1h"}}"#)
+        try await fixture.put("/v1/agent/check/fail/service:bad?note=before")
+        try await fixture.put("/v1/kv/a/b", "1")
+        let index = try await fixture.index(target)
+        try await fixture.put(change, "2")
+        let next = try await fixture.index(target)
         #expect((next == index) == isSame)
     }
 
     @Test("A node change affects only queries for services on that node")
     func nodes() async throws {
-        let bench = try ConsulBench()
+        let fixture = try ConsulFixture()
         func register(_ node: String, _ address: String) async throws {
-            try await bench.put(
+            try await fixture.put(
                 "/v1/catalog/register",
                 #"{"Node":"\#(node)","Address":"\#(address)","Service":{"Service":"s-\#(node)"}}"#)
         }
         try await register("Near", "10.1.0.1")
         try await register("far", "10.1.0.2")
-        let topics = bench.door.catalog.topics(ofService: "s-near", .default)
-        bench.door.index.follow()
-        let before = bench.door.index.revision(of: topics)
+        let topics = fixture.api.catalog.topics(ofService: "s-near", .default)
+        fixture.api.index.follow()
+        let before = fixture.api.index.revision(of: topics)
         try await register("far", "10.1.0.3")
-        bench.door.index.follow()
-        #expect(bench.door.index.revision(of: topics) == before)
+        fixture.api.index.follow()
+        #expect(fixture.api.index.revision(of: topics) == before)
         try await register("near", "10.1.0.4")
-        bench.door.index.follow()
-        #expect(bench.door.index.revision(of: topics) > before)
+        fixture.api.index.follow()
+        #expect(fixture.api.index.revision(of: topics) > before)
     }
 
     /// A response value and the number of times it was read.
@@ -153,25 +153,25 @@ struct WaitingTests {
 
     @Test("Identical blocking queries share a response")
     func shared() async throws {
-        let bench = try ConsulBench(waitingMax: 200)
-        let index = bench.door.index
+        let fixture = try ConsulFixture(waitingMax: 200)
+        let index = fixture.api.index
         let source = Source()
-        @Sendable func ask(_ number: String) async throws -> HTTPAnswer {
+        @Sendable func ask(_ number: String) async throws -> HTTPResponse {
             let call = HTTPCall(method: .get, target: "/v1/kv/a?index=\(number)")
             let request = try ConsulRequest(Invocation(call: call, namespace: .default), datacenter: "dc1")
             return try await index.answer(request, { [.keys(.default, Array("a".utf8)[...])] }) {
                 source.looks.add(1, ordering: .relaxed)
-                return HTTPAnswer(
+                return HTTPResponse(
                     status: .ok, body: .bytes(Array("\(source.value.load(ordering: .relaxed))".utf8)))
             }
         }
         let number = try #require(try await ask("0").headers[.consulIndex])
         try await withThrowingTaskGroup(of: String.self) { group in
             for _ in 0..<200 { group.addTask { try await ask(number).text } }
-            try await bench.until { bench.door.counts.waiting == 200 }
+            try await fixture.until { fixture.api.counts.waiting == 200 }
             #expect((2..<201).contains(source.looks.exchange(0, ordering: .relaxed)))
             source.value.store(2, ordering: .relaxed)
-            try await bench.put("/v1/kv/a", "2")
+            try await fixture.put("/v1/kv/a", "2")
             index.follow()
             for try await text in group { #expect(text == "2") }
         }
@@ -180,49 +180,49 @@ struct WaitingTests {
 
     @Test("A blocking query over the limit gets 429, while one with another index still succeeds")
     func tooMany() async throws {
-        let bench = try ConsulBench(waitingMax: 1)
-        let index = try await bench.index("/v1/catalog/services")
-        let first = Task { await bench.ask(.get, "/v1/catalog/services?index=\(index)") }
-        try await bench.until { bench.door.counts.waiting == 1 }
-        let refused = await bench.ask(.get, "/v1/catalog/services?index=\(index)")
+        let fixture = try ConsulFixture(waitingMax: 1)
+        let index = try await fixture.index("/v1/catalog/services")
+        let first = Task { await fixture.ask(.get, "/v1/catalog/services?index=\(index)") }
+        try await fixture.until { fixture.api.counts.waiting == 1 }
+        let refused = await fixture.ask(.get, "/v1/catalog/services?index=\(index)")
         #expect(refused.status == .tooManyRequests && refused.headers[.retryAfter] != nil)
-        #expect(await bench.ask(.get, "/v1/catalog/services?index=\(index + 1)").status == .ok)
-        #expect(bench.door.counts.refused == 1)
+        #expect(await fixture.ask(.get, "/v1/catalog/services?index=\(index + 1)").status == .ok)
+        #expect(fixture.api.counts.refused == 1)
         first.cancel()
         _ = await first.value
     }
 
     @Test("A blocking query returns the unchanged response when its wait time expires")
     func timeout() async throws {
-        let bench = try ConsulBench()
-        try await bench.register(#"{"Name":"web"}"#)
-        let index = try await bench.index("/v1/catalog/service/web")
-        let answer = await bench.ask(.get, "/v1/catalog/service/web?index=\(index)&wait=1ms")
+        let fixture = try ConsulFixture()
+        try await fixture.register(#"{"Name":"web"}"#)
+        let index = try await fixture.index("/v1/catalog/service/web")
+        let answer = await fixture.ask(.get, "/v1/catalog/service/web?index=\(index)&wait=1ms")
         #expect(answer.headers[.consulIndex] == "\(index)")
         #expect(try JSONValue.parse(answer.bytes).count == 1)
         // An index from another node may be higher than this node's.
-        let ahead = await bench.ask(.get, "/v1/catalog/service/web?index=\(index + 9)&wait=10m")
+        let ahead = await fixture.ask(.get, "/v1/catalog/service/web?index=\(index + 9)&wait=10m")
         #expect(ahead.headers[.consulIndex] == "\(index)")
     }
 
     @Test("A cancelled blocking query stops waiting")
     func gone() async throws {
-        let bench = try ConsulBench()
-        let index = try await bench.index("/v1/catalog/services")
-        let task = Task { await bench.ask(.get, "/v1/catalog/services?index=\(index)") }
-        try await bench.until { bench.door.counts.waiting == 1 }
+        let fixture = try ConsulFixture()
+        let index = try await fixture.index("/v1/catalog/services")
+        let task = Task { await fixture.ask(.get, "/v1/catalog/services?index=\(index)") }
+        try await fixture.until { fixture.api.counts.waiting == 1 }
         task.cancel()
         _ = await task.value
-        #expect(bench.door.counts.waiting == 0)
+        #expect(fixture.api.counts.waiting == 0)
     }
 }
 
-extension ConsulBench {
+extension ConsulFixture {
     fileprivate func first(_ target: String) async throws -> Int64 {
         try #require(await ask(.get, target).headers[.consulIndex].flatMap { Int64($0) })
     }
 
-    fileprivate func waiting(_ target: String, _ index: Int64, done: @Sendable () -> Void) async -> HTTPAnswer {
+    fileprivate func waiting(_ target: String, _ index: Int64, done: @Sendable () -> Void) async -> HTTPResponse {
         let answer = await ask(.get, "\(target)\(target.contains("?") ? "&" : "?")index=\(index)&wait=10m")
         done()
         return answer

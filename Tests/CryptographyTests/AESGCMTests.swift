@@ -51,7 +51,7 @@ struct AESGCMTests {
     /// The same context alternates between sealing and opening.
     @Test("The NIST vectors pass repeatedly with one cipher instance", arguments: vectors)
     func knownTexts(key: String, nonce: String, text: String, data: String, sealed: String) throws {
-        let cipher = try AESGCM(key: SecretOctets(try octets(hex: key)))
+        let cipher = try AESGCM(key: SecretBytes(try octets(hex: key)))
         let (nonce, text, data) = (try octets(hex: nonce), try octets(hex: text), try octets(hex: data))
         let expected = try octets(hex: sealed)
         for _ in 0..<3 {
@@ -66,7 +66,7 @@ struct AESGCMTests {
 
     @Test("Opening fails after a bit flip or truncation, or with the wrong nonce, data or key")
     func damage() throws {
-        let cipher = try AESGCM(key: SecretOctets([UInt8](repeating: 1, count: 16)))
+        let cipher = try AESGCM(key: SecretBytes([UInt8](repeating: 1, count: 16)))
         let nonce = [UInt8](repeating: 2, count: 12)
         let sealed = try cipher.seal([1, 2, 3], nonce: nonce, authenticating: [4])
         func refused(
@@ -89,16 +89,16 @@ struct AESGCMTests {
         for count in 0..<sealed.count { #expect(refused(Array(sealed[..<count]), by: cipher)) }
         #expect(refused(sealed, [UInt8](repeating: 3, count: 12), by: cipher))
         #expect(refused(sealed, nonce, [], by: cipher))
-        #expect(refused(sealed, by: try AESGCM(key: SecretOctets([UInt8](repeating: 3, count: 16)))))
+        #expect(refused(sealed, by: try AESGCM(key: SecretBytes([UInt8](repeating: 3, count: 16)))))
     }
 
     @Test("Keys and nonces of invalid lengths are rejected")
     func lengths() throws {
         for count in 0..<40 where ![16, 24, 32].contains(count) {
-            let key = SecretOctets([UInt8](repeating: 0, count: count))
+            let key = SecretBytes([UInt8](repeating: 0, count: count))
             #expect(throws: CryptographyError.self) { try AESGCM(key: key) }
         }
-        let cipher = try AESGCM(key: SecretOctets([UInt8](repeating: 0, count: 32)))
+        let cipher = try AESGCM(key: SecretBytes([UInt8](repeating: 0, count: 32)))
         for count in [0, 11, 13, 16] {
             let nonce = [UInt8](repeating: 0, count: count)
             #expect(throws: CryptographyError.self) { try cipher.seal([1], nonce: nonce) }
@@ -108,7 +108,7 @@ struct AESGCMTests {
 
     @Test("One cipher can be used from many threads")
     func threads() async throws {
-        let cipher = try AESGCM(key: SecretOctets([UInt8](repeating: 7, count: 32)))
+        let cipher = try AESGCM(key: SecretBytes([UInt8](repeating: 7, count: 32)))
         try await withThrowingTaskGroup(of: Void.self) { group in
             for number in UInt8(0)..<8 {
                 group.addTask {

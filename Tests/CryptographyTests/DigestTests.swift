@@ -61,7 +61,7 @@ struct DigestTests {
             ),
         ] as [(HashFunction, String, String, String)])
     func authenticationCodes(function: HashFunction, key: String, message: String, code: String) throws {
-        let key = SecretOctets(try octets(hex: key))
+        let key = SecretBytes(try octets(hex: key))
         #expect(hex(function.authenticationCode(of: try octets(hex: message), key: key).octets) == code)
     }
 
@@ -89,7 +89,7 @@ struct DigestTests {
             ),
         ])
     func keys(secret: String, salt: String, info: String, extracted: String, key: String) throws {
-        let (secret, salt, info) = (SecretOctets(try octets(hex: secret)), try octets(hex: salt), try octets(hex: info))
+        let (secret, salt, info) = (SecretBytes(try octets(hex: secret)), try octets(hex: salt), try octets(hex: info))
         let pseudorandom = try HKDF().extract(secret, salt: salt)
         #expect(hex(pseudorandom.octets) == extracted)
         let count = key.count / 2
@@ -101,7 +101,7 @@ struct DigestTests {
     @Test("HKDF rejects output and info lengths outside its limits", arguments: [(0, 0), (255 * 32 + 1, 0), (1, 1_025)])
     func keyBounds(count: Int, info: Int) throws {
         #expect(throws: CryptographyError.self) {
-            try HKDF().expand(SecretOctets([1]), info: [UInt8](repeating: 0, count: info), count: count)
+            try HKDF().expand(SecretBytes([1]), info: [UInt8](repeating: 0, count: info), count: count)
         }
     }
 
@@ -146,7 +146,7 @@ struct DigestTests {
         let pairs: [([UInt8], [UInt8])] = [([], []), ([1, 2], [1, 2]), ([1, 2], [1, 3]), ([1], [1, 2]), ([], [0])]
         for (one, other) in pairs {
             #expect(one.equalsInConstantTime(other) == (one == other))
-            #expect((SecretOctets(one) == SecretOctets(other)) == (one == other))
+            #expect((SecretBytes(one) == SecretBytes(other)) == (one == other))
         }
         #expect([UInt8].random(count: 32) != .random(count: 32))
         #expect([UInt8].random(count: 0).isEmpty)

@@ -9,9 +9,9 @@ struct KeyTests {
     @Test("Both sides of an X25519 exchange derive the same secret")
     func sharedSecret() throws {
         let one = try X25519PrivateKey(
-            SecretOctets(octets(hex: "77076d0a7318a57d3c16c17251b26645df4c2f87ebc0992ab177fba51db92c2a")))
+            SecretBytes(octets(hex: "77076d0a7318a57d3c16c17251b26645df4c2f87ebc0992ab177fba51db92c2a")))
         let other = try X25519PrivateKey(
-            SecretOctets(octets(hex: "5dab087e624a8a4b79e17f8b83800ee66f3bb1292618b6fd1c2f8b27ff88e0eb")))
+            SecretBytes(octets(hex: "5dab087e624a8a4b79e17f8b83800ee66f3bb1292618b6fd1c2f8b27ff88e0eb")))
         #expect(hex(one.publicKey) == "8520f0098930a754748b7ddcb43ef75a0dbf3a0d26381af4eba4a98eaa9b4e6a")
         #expect(hex(other.publicKey) == "de9edb7d7b7dc1b4d35b61c2ece435373f8343c85b78674dadfc7e146f882b4f")
         let secret = "4a5d9d5ba4ce2de1728e3bf480350f25e07e21c947d19e3376f09b3c1e161742"
@@ -25,7 +25,7 @@ struct KeyTests {
         let key = X25519PrivateKey()
         for count in [0, 31, 33] {
             let octets = [UInt8](repeating: 1, count: count)
-            #expect(throws: CryptographyError.self) { try X25519PrivateKey(SecretOctets(octets)) }
+            #expect(throws: CryptographyError.self) { try X25519PrivateKey(SecretBytes(octets)) }
             #expect(throws: CryptographyError.self) { try key.sharedSecret(with: octets) }
         }
         for first: UInt8 in [0, 1] {
@@ -61,7 +61,7 @@ struct KeyTests {
             Signed(
                 algorithm: .ed25519,
                 privateParts: .ed25519(
-                    SecretOctets(try octets(hex: "4ccd089b28ff96da9db6c346ec114e0f5b8a319f35aba624da8cf6ed4fb8a6fb"))),
+                    SecretBytes(try octets(hex: "4ccd089b28ff96da9db6c346ec114e0f5b8a319f35aba624da8cf6ed4fb8a6fb"))),
                 publicParts: .ed25519(
                     try octets(hex: "3d4017c3e843895a92b70aa74d1b7ebc9c982ccf2ec4968cc0cd55f12af4660c")),
                 message: [0x72],
@@ -73,7 +73,7 @@ struct KeyTests {
             Signed(
                 algorithm: .ecdsaP256SHA256,
                 privateParts: .p256(
-                    SecretOctets(try octets(hex: "c9afa9d845ba75166b5c215767b1d6934e50c3db36e89b127b8a622b120f6721"))),
+                    SecretBytes(try octets(hex: "c9afa9d845ba75166b5c215767b1d6934e50c3db36e89b127b8a622b120f6721"))),
                 publicParts: .p256(p256), message: Array("sample".utf8),
                 signature: try octets(
                     hex: """
@@ -83,7 +83,7 @@ struct KeyTests {
             Signed(
                 algorithm: .ecdsaP384SHA384,
                 privateParts: .p384(
-                    SecretOctets(
+                    SecretBytes(
                         try octets(
                             hex: """
                                 6b9d3dad2e1b8c1c05b19875b6659f4de23c3b667bf297ba9aa47740787137d8\
@@ -97,7 +97,7 @@ struct KeyTests {
                         130e740a19624526203b6351d0a3a94fa329c145786e679e7b82c71a38628ac8
                         """)),
             Signed(
-                algorithm: .rsaSHA256, privateParts: .rsa(numbers.map { SecretOctets($0) }),
+                algorithm: .rsaSHA256, privateParts: .rsa(numbers.map { SecretBytes($0) }),
                 publicParts: .rsa(modulus: numbers[0], exponent: numbers[1]), message: Array("sample".utf8),
                 signature: try octets(hex: RSANumbers.signature)),
         ]
@@ -153,8 +153,8 @@ struct KeyTests {
             #expect(throws: CryptographyError.self, "\(parts)") { try PublicKey(parts) }
         }
         for parts: PrivateKeyParts in [
-            .ed25519(SecretOctets([1])), .p256(SecretOctets([1])), .p384(SecretOctets(p256)),
-            .p256(SecretOctets([UInt8](repeating: 0, count: 32))), .rsa([]),
+            .ed25519(SecretBytes([1])), .p256(SecretBytes([1])), .p384(SecretBytes(p256)),
+            .p256(SecretBytes([UInt8](repeating: 0, count: 32))), .rsa([]),
         ] {
             #expect(throws: CryptographyError.self, "\(parts)") { try PrivateKey(parts) }
         }
@@ -171,7 +171,7 @@ struct KeyTests {
             (["-algorithm", "RSA", "-pkeyopt", "rsa_keygen_bits:512"], nil, 0),
         ] as [([String], SignatureAlgorithm?, Int)])
     func pem(arguments: [String], algorithm: SignatureAlgorithm?, bits: Int) async throws {
-        let folder = try await TestAuthority()
+        let folder = try await TestCA()
         let (privatePath, publicPath) = (folder.path("a.key"), folder.path("a.pub"))
         try await folder.openssl(["genpkey"] + arguments + ["-out", privatePath])
         try await folder.openssl(["pkey", "-in", privatePath, "-pubout", "-out", publicPath])

@@ -63,7 +63,7 @@ import Testing
         #expect(try server.ask("web.skydns.local", .txt).texts == [#"web.skydns.local. TXT "x""#])
     }
 
-    @Test func anAddressHoldsAsLongAsAllThatLedToIt() throws {
+    @Test func aFlattenedAddressHasTheShortestTTLOfItsChain() throws {
         let server = try ViewHarness()
         try server.put("/skydns/local/skydns/shop/a", #"{"host":"10.0.0.1"}"#)
         try server.put("/skydns/local/skydns/shop/b", #"{"host":"lb.skydns.local"}"#, leaseSeconds: 20)
@@ -80,7 +80,7 @@ import Testing
     // MARK: External hosts
 
     @Test(arguments: [RRType.a, .aaaa, .txt, .mx, .https, .caa, .cname])
-    func aForeignHostIsNeverDenied(type: RRType) throws {
+    func anExternalHostIsNeverDenied(type: RRType) throws {
         let server = try ViewHarness()
         try server.put("/skydns/local/skydns/elb", #"{"host":"lb.example.test"}"#)
         let answer = try server.ask("elb.skydns.local", type)
@@ -94,7 +94,7 @@ import Testing
         (.servFail, .noError, ["elb.skydns.local. CNAME lb.example.test."]),
         (.nxDomain, .nxDomain, ["elb.skydns.local. CNAME lb.example.test."]),
     ])
-    func whatForwardersSayOfAForeignHost(theirs: RCODE, ours: RCODE, expected: [String]) throws {
+    func theUpstreamResultDeterminesTheResponseForAnExternalHost(theirs: RCODE, ours: RCODE, expected: [String]) throws {
         let server = try ViewHarness { $0.forwards = true }
         try server.put("/skydns/local/skydns/elb", #"{"host":"lb.example.test"}"#)
         let answer = try server.ask("elb.skydns.local", .a) { question in
@@ -106,14 +106,14 @@ import Testing
         #expect(answer.authorities.isEmpty)
     }
 
-    @Test func addressesWithoutThoseOfAForeignHostAreNotKeptForLong() throws {
+    @Test func anIncompleteAddressSetHasAShortTTL() throws {
         let server = try Self.server(["10.0.0.1", "lb.example.test"]) { $0.forwards = true }
         let answer = try server.ask("shop.skydns.local", .a) { _ in ExternalAnswer(rcode: .servFail) }
         #expect(answer.texts == ["shop.skydns.local. A 10.0.0.1"])
         #expect(answer.answers.map(\.ttl) == [60])
     }
 
-    @Test func severalForeignHostsOfWhichNobodyTellsAreAFailure() throws {
+    @Test func severalUnresolvableExternalHostsGiveServFail() throws {
         let server = try Self.server(["lb1.example.test", "lb2.example.test"]) { $0.forwards = true }
         let answer = try server.ask("shop.skydns.local", .a) { _ in ExternalAnswer(rcode: .servFail) }
         #expect(answer.rcode == .servFail && answer.answers.isEmpty && answer.authorities.isEmpty)

@@ -60,7 +60,7 @@ import Testing
             server.time.advance(7_000)
         }
         let found = try questions.map { try Self.octets(server, $0.name, $0.type, edns: $0.edns, tcp: false) }
-        #expect(server.view.answerMemory.octets == server.view.answerOctetsFound)
+        #expect(server.view.answerMemory.octets == server.view.countedAnswerBytes)
         for (question, octets) in zip(questions, found) {
             // This caches a record-based response, which takes precedence from now on.
             let folded = try DomainName(question.name).folded.wire
@@ -93,7 +93,7 @@ import Testing
     @Test("Responses are evicted at the memory limit and recomposed on demand")
     func bound() throws {
         let most = 4_000
-        let server = try ViewHarness(answerOctets: most)
+        let server = try ViewHarness(responseBytes: most)
         let names = 600
         for number in 0..<names { try server.register("web", "i\(number)", host: .ipv4(UInt32(number) + 1)) }
         let lines = (0..<names).map { "n\($0) 60 A 192.0.2.\($0 % 250)\n" }.joined()
@@ -108,7 +108,7 @@ import Testing
                 #expect(other.answers.map(\.rdata) == [[192, 0, 2, UInt8(number % 250)]])
                 #expect(server.view.answerMemory.octets <= most)
             }
-            #expect(server.view.answerMemory.octets == server.view.answerOctetsFound)
+            #expect(server.view.answerMemory.octets == server.view.countedAnswerBytes)
             #expect(server.view.answerMemory.octets > most / 2, "room is used")
             #expect(server.view.answerMemory.dropped > names * round)
         }
@@ -116,6 +116,6 @@ import Testing
         #expect(try server.ask("web.skydns.local", .a, tcp: true).answers.count == names)
         // Removing a zone frees its responses.
         server.view.setZones([])
-        #expect(server.view.answerMemory.octets == server.view.answerOctetsFound)
+        #expect(server.view.answerMemory.octets == server.view.countedAnswerBytes)
     }
 }

@@ -39,7 +39,7 @@ import Testing
         ("corp.test", [.ns, .soa]), ("info.corp.test", [.hinfo]), ("alias.corp.test", [.a, .cname]),
         ("dangling.corp.test", [.cname]), ("x.wild.corp.test", [.mx]),
     ])
-    func aNameHasSomeOfItsSets(name: String, expected: [RRType]) throws {
+    func anANYQueryReturnsSomeRRsets(name: String, expected: [RRType]) throws {
         let answer = try server().ask(name, .any)
         #expect(answer.rcode == .noError)
         let types = Set(answer.answers.map(\.type))
@@ -48,7 +48,7 @@ import Testing
         #expect(!answer.flags.contains(.recursionDesired) && !answer.flags.contains(.recursionAvailable))
     }
 
-    @Test func whatIsNotThereIsDenied() throws {
+    @Test func missingNamesAreDeniedAndDelegationsAreReferred() throws {
         let server = try server()
         for name in ["gone.skydns.local", "gone.corp.test"] {
             let answer = try server.ask(name, .any)
@@ -83,7 +83,7 @@ import Testing
         #expect(types.count { $0 == .a } == 2 && types.contains(.aaaa))
     }
 
-    @Test func largeSetsAreNoAmplifier() throws {
+    @Test func largeSetsAreTruncatedOverUDP() throws {
         let server = try ViewHarness()
         for number in 0..<200 { try server.register("big", "i\(number)", host: .ipv4(UInt32(number) + 1)) }
         let answer = try server.ask("big.skydns.local", .any, edns: 4096)
@@ -91,7 +91,7 @@ import Testing
         #expect(try server.ask("big.skydns.local", .any, tcp: true).answers.count == 200)
     }
 
-    @Test func forwardedAnswersAreNoAmplifiersEither() async throws {
+    @Test func forwardedANYResponsesAreTruncatedOverUDP() async throws {
         try await ScriptedUpstream.run {
             [$0.message.reply((1...35).map { record("www.example.org", .a, "192.0.2.\($0)") })]
         } _: { upstream in
@@ -106,7 +106,7 @@ import Testing
         }
     }
 
-    @Test func addressesOfForeignHostsAreAskedFor() throws {
+    @Test func addressesOfExternalHostsAreResolved() throws {
         let server = try ViewHarness { $0.forwards = true }
         try server.put("/skydns/local/skydns/elb", #"{"host":"lb.example.test"}"#)
         var asked: Set<RRType> = []

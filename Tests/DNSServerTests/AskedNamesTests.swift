@@ -6,10 +6,10 @@ import Testing
 @testable import DNSServer
 
 /// Caching of responses for synthesized names.
-@Suite struct AskedNamesTests {
-    private static func server(answerOctets: Int = AnswerMemory.usual) throws -> ViewHarness {
+@Suite struct SynthesizedNamesTests {
+    private static func server(responseBytes: Int = AnswerMemory.usual) throws -> ViewHarness {
         let consul = try OwnerName("consul")
-        let server = try ViewHarness(answerOctets: answerOctets) {
+        let server = try ViewHarness(responseBytes: responseBytes) {
             $0.consul = ConsulDomain(name: consul, datacenter: "dc1") { _ in
                 nil
             } nodeAlone: { entry in
@@ -49,7 +49,7 @@ import Testing
         let first = try composed()
         #expect(first.count == 1)
         for _ in 0..<3 { #expect(try composed() == (first.answers, 0)) }
-        #expect(server.view.answerMemory.octets == server.view.answerOctetsFound)
+        #expect(server.view.answerMemory.octets == server.view.countedAnswerBytes)
         try server.delete("/skydns/local/skydns/none")
         #expect(try composed().count == 0, "nothing has changed")
         try server.register("web", "i4", host: .ipv4(0x0A00_0004), tags: ["blue"])
@@ -68,7 +68,7 @@ import Testing
     func agree() throws {
         for round in 0..<4 * SeededRandom.effort {
             var random = SeededRandom(test: "synthesized names round \(round)")
-            let server = try Self.server(answerOctets: random.oneIn(2) ? 8_000 : AnswerMemory.usual)
+            let server = try Self.server(responseBytes: random.oneIn(2) ? 8_000 : AnswerMemory.usual)
             for _ in 0..<400 {
                 let id = "i\(random.below(5))"
                 let service = ["web", "api", "none"][random.below(3)]
@@ -89,7 +89,7 @@ import Testing
                 let anew = try server.ask(name, type, tcp: true, notes: notes)
                 #expect(kept.texts == anew.texts && kept.rcode == anew.rcode, "\(name) \(type), seed \(random.seed)")
             }
-            #expect(server.view.answerMemory.octets == server.view.answerOctetsFound, "seed \(random.seed)")
+            #expect(server.view.answerMemory.octets == server.view.countedAnswerBytes, "seed \(random.seed)")
         }
     }
 
@@ -118,8 +118,8 @@ import Testing
 
     /// The first case reaches the byte limit and the second the name limit.
     @Test("Synthesized responses have their own limit and leave room for others", arguments: [(40_000, 300), (1 << 20, 1_100)])
-    func bound(answerOctets: Int, names: Int) throws {
-        let server = try Self.server(answerOctets: answerOctets)
+    func bound(responseBytes: Int, names: Int) throws {
+        let server = try Self.server(responseBytes: responseBytes)
         #expect(try server.ask("web.skydns.local", .a).answers.count == 3)
         let others = server.view.answerMemory.octets
         let tags = (0..<names).map { "t\($0)" }
@@ -129,9 +129,9 @@ import Testing
         }
         for number in 0..<names {
             #expect(try server.ask("t\(number).tagged.service.consul", .a).answers.count == 1)
-            #expect(server.view.answerMemory.octets <= others + answerOctets / 8)
+            #expect(server.view.answerMemory.octets <= others + responseBytes / 8)
         }
-        #expect(server.view.answerMemory.octets == server.view.answerOctetsFound)
+        #expect(server.view.answerMemory.octets == server.view.countedAnswerBytes)
         #expect(server.view.answerMemory.dropped > 0)
     }
 }

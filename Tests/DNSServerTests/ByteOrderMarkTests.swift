@@ -4,7 +4,7 @@ import Testing
 
 /// Files that start with a byte order mark. `ZoneFileFormatTests` covers zone files.
 @Suite struct ByteOrderMarkTests {
-    @Test func resolvConfMayBeginWithOne() {
+    @Test func resolvConfMayBeginWithAByteOrderMark() {
         let conf = ResolvConf.parse("\u{feff}nameserver 192.0.2.9\n")
         #expect(conf.ignored == [])
         #expect(conf.nameservers.map(\.ipAddress) == ["192.0.2.9"])

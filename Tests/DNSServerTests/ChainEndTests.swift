@@ -86,7 +86,7 @@ import Testing
         try Self.check(example, server)
     }
 
-    @Test func anAliasDeniesNothingOfARegistryThatIsNotKnown() throws {
+    @Test func anAliasIntoAnUnloadedRegistryIsNotDenied() throws {
         let server = try Self.serve(["corp.test": "web CNAME web.skydns.local.\n"])
         let unknown = Example(name: "web.corp.test", type: .a, answers: [.cname])
         server.view.setHasContent(false)
@@ -102,7 +102,7 @@ import Testing
         try Self.check(unknown, server)
     }
 
-    @Test func theSOAHasTheNegativeTTLAndTheSerialOfNow() throws {
+    @Test func theSOAHasTheNegativeTTLAndTheCurrentSerial() throws {
         let server = try Self.serve(["corp.test": "a CNAME missing\ngone CNAME gone.skydns.local.\n"])
         let own = try server.ask("a.corp.test", .a).authorities
         #expect(own.map(\.ttl) == [30])
@@ -148,7 +148,7 @@ import Testing
         Example(name: "www.long.corp.test", type: .any, rcode: .yxDomain, answers: [.dname]),
         Example(name: "x.turn.corp.test", type: .a, answers: [.dname, .cname, .dname, .cname]),
     ])
-    func namesBelowADNAMEStandForOthers(example: Example) throws {
+    func namesBelowADNAMEAreRedirected(example: Example) throws {
         let label = String(repeating: "x", count: 60)
         let server = try Self.serve(
             [
@@ -169,7 +169,7 @@ import Testing
         try Self.check(example, server)
     }
 
-    @Test func theCNAMEOfADNAMEIsMadeOfTheQuestion() throws {
+    @Test func aDNAMESynthesizesACNAMEForTheQueryName() throws {
         let server = try Self.serve(["corp.test": "old 600 DNAME new\na.b.new A 192.0.2.7\n"])
         let answer = try server.ask("a.b.old.corp.test", .a)
         #expect(

@@ -183,7 +183,7 @@ import Testing
         let changes = Result {
             for _ in 0..<2 {
                 _ = try server.registry.apply((0..<10_000).map(ViewFillingTests.intent))
-                try #require(server.view.faults() == [])
+                try #require(server.view.invariantViolations() == [])
                 _ = try server.registry.apply([
                     .deleteRange(namespace: .default, lower: Array("/skydns/".utf8), upper: Array("/skydns0".utf8))
                 ])
@@ -195,6 +195,6 @@ import Testing
         for _ in 0..<2 { #expect(try await results.next()?.get() ?? 0 > 0) }
         server.view.reclaim()
         server.view.reclaim()
-        #expect(server.view.counts.retired == 0 && server.view.faults() == [])
+        #expect(server.view.counts.retired == 0 && server.view.invariantViolations() == [])
     }
 }

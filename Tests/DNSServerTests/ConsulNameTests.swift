@@ -86,7 +86,7 @@ import Testing
         }
     }
 
-    @Test func nothingThereIsCached() throws {
+    @Test func consulResponsesHaveATTLOfZero() throws {
         let server = try Self.server()
         let answer = try server.ask("web.service.consul", .srv)
         #expect((answer.answers + answer.additionals).allSatisfy { $0.ttl == 0 })

@@ -50,7 +50,7 @@ import Testing
         }
     }
 
-    @Test func otherNamesAreNobodys() throws {
+    @Test func namesOutsideAllDomainsAreRefused() throws {
         #expect(try Self.server().ask("a.server1.dev.region1.example.org", .srv).rcode == .refused)
     }
 }
@@ -104,13 +104,13 @@ import Testing
     func eachTenantHasItsOwnNames(name: String, type: RRType, expected: String) throws {
         let server = try Self.server()
         for _ in 0..<2 { #expect(try server.summary(name, type) == expected) }
-        #expect(server.view.faults() == [])
+        #expect(server.view.invariantViolations() == [])
     }
 
     @Test("The HTTP APIs list a key as a service only for the tenant whose domain serves it")
     func dialectsAgree() throws {
         let server = try Self.server()
-        let names = AnsweringNames(server.view)
+        let names = ServedNames(server.view)
         for (namespace, own) in [
             (Namespace.default, "local/skydns"), (Self.blue, "test/blue"), (Self.inner, "local/skydns/team/b"),
             (Namespace("unseen"), ""),
@@ -126,7 +126,7 @@ import Testing
 
     /// Aliases and targets may point to another tenant's names but never include their data.
     @Test(arguments: ["web.blue.test", "none.blue.test", "web.b.team.skydns.local", "none.b.team.skydns.local"])
-    func nothingLeadsIntoAnothersDomain(host: String) throws {
+    func aliasesAreNotFollowedIntoAnotherTenantsDomain(host: String) throws {
         let server = try Self.server()
         try server.put("/skydns/local/skydns/alias", #"{"host":"\#(host)","port":80}"#)
         let zone = try ZoneFileParser.parse(
@@ -148,7 +148,7 @@ import Testing
     }
 
     /// Derived names and stripped targets never cross into another tenant's domain.
-    @Test func madeNamesAndTargetsStayWithTheirTenant() throws {
+    @Test func derivedNamesAndTargetsStayWithTheirTenant() throws {
         let server = try Self.server()
         try server.register("B", "x", host: .ipv4(0x0A00_0063), tags: ["team"])
         try server.put("/skydns/local/skydns/team/B/y", #"{"host":"10.0.0.99"}"#)
@@ -162,7 +162,7 @@ import Testing
         try server.put("/skydns/test/blue/deep/er", #"{"host":"10.0.0.7","targetstrip":3}"#, in: Self.blue)
         let stripped = try server.ask("er.deep.blue.test", .srv)
         #expect(stripped.additionals.map(ViewHarness.text) == ["er.deep.blue.test. A 10.0.0.7"])
-        #expect(server.view.faults() == [])
+        #expect(server.view.invariantViolations() == [])
     }
 
     @Test func oneKeyOfTwoTenantsIsTwoEntries() throws {
@@ -177,7 +177,7 @@ import Testing
         #expect(try pointers() == ["i2.same.b.team.skydns.local.", "i2.same.skydns.local."])
         #expect(try server.ask("same.blue.test", .a).rcode == .nxDomain)
         #expect(try server.ask("same.skydns.local", .a).answers.count == 1)
-        let names = AnsweringNames(server.view)
+        let names = ServedNames(server.view)
         let entry = try #require(server.registry.entry(namespace: Self.inner, key: Array(key.utf8)))
         #expect(names.of(entry).first == "same.b.team.skydns.local")
         #expect(names.of(service: "same", in: Self.inner) == ["same.b.team.skydns.local"])
@@ -200,7 +200,7 @@ import Testing
         return "\(answer.rcode) \(answer.flags) \(records) \(answer.hasOPT) \(answer.options)"
     }
 
-    @Test(arguments: [false, true]) func strangersHearTheSameOfEveryName(forwards: Bool) throws {
+    @Test(arguments: [false, true]) func disallowedClientsGetTheSameRefusalForEveryName(forwards: Bool) throws {
         let server = try Self.guarded(forwards: forwards)
         var shapes: [Bool: Set<String>] = [:]
         for name in ["", "web.", "i1.web.", "none.", "*.", "any.", "_web._tcp.", "_tcp.", "local.dns."] {
@@ -222,7 +222,7 @@ import Testing
         }
     }
 
-    @Test func whoMayAskIsAnswered() throws {
+    @Test func allowedClientsAreAnswered() throws {
         let server = try Self.guarded()
         for _ in 0..<2 {
             #expect(try server.ask("web.blue.test", .a, client: Self.friend).texts == ["web.blue.test. A 10.0.0.2"])
@@ -232,7 +232,7 @@ import Testing
         }
     }
 
-    @Test func othersMayAskFromOneQuestionToTheNext() throws {
+    @Test func clientRestrictionsCanChangeAtRunTime() throws {
         let server = try Self.guarded()
         var configuration = server.view.configuration
         func isAnswered(_ client: [UInt8]) throws -> Bool {
@@ -250,7 +250,7 @@ import Testing
         #expect(try !isAnswered(Self.friend) && isAnswered(Self.stranger))
     }
 
-    @Test func aReverseAnswerNamesWhatItsClientMayAskFor() throws {
+    @Test func reverseResponsesRespectClientRestrictions() throws {
         let server = try Self.guarded()
         let (both, own) = ("9.0.0.10.in-addr.arpa", "2.0.0.10.in-addr.arpa")
         #expect(try server.ask(both, .ptr, client: Self.friend).answers.count == 3)
@@ -262,7 +262,7 @@ import Testing
     }
 
     /// When the default namespace is restricted, enclosing zones reveal nothing about it.
-    @Test func theDefaultNamespaceCanBeGuarded() throws {
+    @Test func theDefaultNamespaceCanBeRestricted() throws {
         let network = try #require(ClientNetwork(octets: [10, 0, 0, 0], prefixLength: 8))
         let server = try ViewHarness { $0.tenant.clients = [network] }
         try server.register("web", "i1", host: .ipv4(0x0A00_0001))

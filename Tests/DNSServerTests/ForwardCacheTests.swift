@@ -9,7 +9,7 @@ import Testing
 @Suite struct ForwardCacheTests {
     private static let client = ClientQuery("www.example.org").with { $0.edns = EDNS() }
 
-    @Test func answerIsKeptAndItsTTLCountsDown() async throws {
+    @Test func responseIsCachedAndItsTTLCountsDown() async throws {
         try await ScriptedUpstream.run {
             [$0.message.address(ttl: 100)]
         } _: { upstream in
@@ -44,7 +44,7 @@ import Testing
         }
     }
 
-    @Test func differentQuestionsAreKeptApart() async throws {
+    @Test func differentQueriesAreCachedSeparately() async throws {
         try await ScriptedUpstream.run { saw in
             [saw.message.reply([record(saw.message.name, saw.message.questions[0].type, "\\# 4 C0000201")])]
         } _: { upstream in
@@ -65,7 +65,7 @@ import Testing
         (sent: UInt32(0xffff_ffff), handed: UInt32(3600), queries: 1), (0x8000_0000, 3600, 1), (0x7fff_ffff, 3600, 1),
         (3601, 3600, 1), (5, 5, 1), (0, 0, 2),
     ])
-    func longTTLsAreCut(_ row: (sent: UInt32, handed: UInt32, queries: Int)) async throws {
+    func longTTLsAreCapped(_ row: (sent: UInt32, handed: UInt32, queries: Int)) async throws {
         try await ScriptedUpstream.run { saw in
             // Patch the TTL, which precedes RDLENGTH and the address.
             var packet = saw.message.reply([record("www.example.org", .a, ttl: 0, "192.0.2.1")], edns: nil)
@@ -79,7 +79,7 @@ import Testing
         }
     }
 
-    @Test func shortTTLsAreRaisedWhenAsked() async throws {
+    @Test func shortTTLsAreRaisedToTheConfiguredMinimum() async throws {
         try await ScriptedUpstream.run {
             [$0.message.address(ttl: 0)]
         } _: { upstream in
@@ -109,7 +109,7 @@ import Testing
         }
     }
 
-    @Test(arguments: [RCODE.nxDomain, .noError]) func negativeAnswerIsKeptForTheMinimum(_ rcode: RCODE) async throws {
+    @Test(arguments: [RCODE.nxDomain, .noError]) func negativeResponseIsCachedForTheSOAMinimum(_ rcode: RCODE) async throws {
         try await ScriptedUpstream.run { saw in
             [saw.message.reply(authorities: [soa("example.org", ttl: 900, minimum: 30)], rcode: rcode)]
         } _: { upstream in
@@ -140,7 +140,7 @@ import Testing
         }
     }
 
-    @Test func longNegativeAnswersAreCut() async throws {
+    @Test func longNegativeTTLsAreCapped() async throws {
         try await ScriptedUpstream.run { saw in
             [saw.message.reply(authorities: [soa("example.org", ttl: 86400, minimum: 86400)], rcode: .nxDomain)]
         } _: { upstream in
@@ -151,7 +151,7 @@ import Testing
 
     /// Without the SOA of an enclosing zone there is no negative TTL (RFC 2308 §5).
     @Test(arguments: [[], [soa("example.net")], [soa("sub.www.example.org")]])
-    func negativeAnswerWithoutItsSOAIsNotKept(_ authorities: [ResourceRecord]) async throws {
+    func negativeResponseWithoutItsSOAIsNotCached(_ authorities: [ResourceRecord]) async throws {
         try await ScriptedUpstream.run {
             [$0.message.reply(authorities: authorities, rcode: .nxDomain)]
         } _: { upstream in
@@ -193,7 +193,7 @@ import Testing
         }
     }
 
-    @Test func fullCacheForgetsWhatWasUnusedLongest() async throws {
+    @Test func fullCacheEvictsTheLeastRecentlyUsedEntry() async throws {
         try await ScriptedUpstream.run {
             [$0.message.address()]
         } _: { upstream in
@@ -251,7 +251,7 @@ import Testing
         }
     }
 
-    @Test func expiredNXDOMAINSaysSo() async throws {
+    @Test func staleNXDOMAINHasItsOwnExtendedError() async throws {
         try await ScriptedUpstream.run { saw in
             guard saw.ordinal == 0 else { return [saw.message.reply(rcode: .servFail)] }
             return [saw.message.reply(authorities: [soa("example.org", minimum: 5)], rcode: .nxDomain)]
@@ -267,7 +267,7 @@ import Testing
         }
     }
 
-    @Test func expiredAnswersEndAtLast() async throws {
+    @Test func staleResponsesEventuallyExpire() async throws {
         try await ScriptedUpstream.run { saw in
             saw.ordinal == 0 ? [saw.message.address(ttl: 10)] : [saw.message.reply(rcode: .servFail)]
         } _: { upstream in
@@ -281,7 +281,7 @@ import Testing
         }
     }
 
-    @Test func zeroTurnsItOff() async throws {
+    @Test func serveStaleOfZeroDisablesStaleResponses() async throws {
         try await ScriptedUpstream.run { saw in
             saw.ordinal == 0 ? [saw.message.address(ttl: 10)] : [saw.message.reply(rcode: .servFail)]
         } _: { upstream in
@@ -301,7 +301,7 @@ import Testing
             // Waiting for the normal timeout would exceed the test's time limit.
             let forwarder = forwarder(to: [upstream.address], clock: clock, patience: .seconds(600)) {
                 $0.upstreams.totalTimeout = .seconds(600)
-                $0.patienceWithStale = .milliseconds(80)
+                $0.staleResponseTimeout = .milliseconds(80)
             }
             _ = try await forwarder.ask(Self.client)
             clock.advance(milliseconds: 10000)

@@ -9,7 +9,7 @@ import Testing
 
 /// Upstream queries: what is sent and which responses are accepted.
 @Suite struct ForwardExchangeTests {
-    @Test func answerIsTheClientsOwn() async throws {
+    @Test func responseHasTheClientsIDQuestionAndFlags() async throws {
         try await ScriptedUpstream.run { saw in
             [
                 saw.message.reply(
@@ -33,7 +33,7 @@ import Testing
         }
     }
 
-    @Test func recursionDesiredIsCopiedAndAlwaysAskedFor() async throws {
+    @Test func recursionDesiredIsEchoedAndAlwaysSetUpstream() async throws {
         try await ScriptedUpstream.run {
             [$0.message.address()]
         } _: { upstream in
@@ -44,7 +44,7 @@ import Testing
         }
     }
 
-    @Test func ednsIsAnsweredToWhoSentIt() async throws {
+    @Test func ednsClientsGetAnOPTRecordAndTheirOptionsAreNotForwarded() async throws {
         try await ScriptedUpstream.run { saw in
             [saw.message.reply([record("a.example.org", .a, "192.0.2.1")], edns: EDNS(payloadSize: 4096))]
         } _: { upstream in
@@ -161,11 +161,11 @@ import Testing
             let forwarder = forwarder(to: [upstream.address])
             try await forwarder.expectAddress(ClientQuery("www.example.org"))
             #expect(upstream.seen.map(\.transport) == [.udp, .tcp])
-            #expect(forwarder.counters.unsuitablePackets == UpstreamExchange.unsuitableMax)
+            #expect(forwarder.counters.unsuitablePackets == UpstreamExchange.maxUnsuitable)
         }
     }
 
-    @Test func truncatedAnswerIsAskedForOverTCP() async throws {
+    @Test func truncatedResponseIsRetriedOverTCP() async throws {
         let records = (0..<100).map { record("big.example.org", .a, "192.0.2.\($0)") }
         try await ScriptedUpstream.run { saw in
             guard saw.transport == .udp else { return [saw.message.reply(records)] }
@@ -189,7 +189,7 @@ import Testing
         }
     }
 
-    @Test func clientOverTCPIsAskedOverTCP() async throws {
+    @Test func tcpQueriesAreForwardedOverTCP() async throws {
         try await ScriptedUpstream.run {
             [$0.message.address()]
         } _: { upstream in
@@ -199,7 +199,7 @@ import Testing
         }
     }
 
-    @Test func serverWithoutEDNSIsAskedAgainWithoutIt() async throws {
+    @Test func serverWithoutEDNSIsRetriedWithoutIt() async throws {
         try await ScriptedUpstream.run { saw in
             if saw.message.edns == nil {
                 return [saw.message.reply([record(saw.message.name, .a, "192.0.2.1")], edns: nil)]

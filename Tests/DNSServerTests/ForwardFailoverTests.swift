@@ -12,7 +12,7 @@ import Testing
     /// The timeout for unresponsive servers. It is long enough for working ones on a busy machine.
     private static let patience = Duration.milliseconds(400)
 
-    @Test func serverFailureIsAskedOnceAgainAndPassedOn() async throws {
+    @Test func servFailIsRetriedOnceAndPassedOn() async throws {
         let error = EDNS.Option(code: .extendedError, data: [0, 6])
         try await ScriptedUpstream.run { saw in
             [saw.message.reply(rcode: .servFail, edns: EDNS(options: [error]))]
@@ -25,7 +25,7 @@ import Testing
         }
     }
 
-    @Test func serverFailureIsCuredByTheSecondTry() async throws {
+    @Test func retryAfterServFailCanSucceed() async throws {
         try await ScriptedUpstream.run { saw in
             [saw.ordinal == 0 ? saw.message.reply(rcode: .servFail) : saw.message.address()]
         } _: { upstream in
@@ -63,7 +63,7 @@ import Testing
         }
     }
 
-    @Test(arguments: Fault.allCases) func nextServerIsAsked(_ fault: Fault) async throws {
+    @Test(arguments: Fault.allCases) func nextServerIsTriedAfterAFailure(_ fault: Fault) async throws {
         try await ScriptedUpstream.run {
             fault.reply(to: $0.message)
         } _: { bad in
@@ -79,7 +79,7 @@ import Testing
         }
     }
 
-    @Test(arguments: Fault.allCases) func lastWordIsPassedOn(_ fault: Fault) async throws {
+    @Test(arguments: Fault.allCases) func lastErrorIsPassedOn(_ fault: Fault) async throws {
         try await ScriptedUpstream.run {
             fault.reply(to: $0.message)
         } _: { upstream in
@@ -113,7 +113,7 @@ import Testing
         #expect(forwarder.counters.timeouts == 0)
     }
 
-    @Test func closedPortCostsNoTimeOnTheWayToTheNext() async throws {
+    @Test func closedPortFailsOverImmediately() async throws {
         try await ScriptedUpstream.run {
             [$0.message.address()]
         } _: { upstream in
@@ -165,7 +165,7 @@ import Testing
         }
     }
 
-    @Test func serverThatIsBackIsAnsweringAgain() async throws {
+    @Test func recoveredServerIsNoLongerMarkedSilent() async throws {
         try await ScriptedUpstream.run {
             $0.ordinal == 0 ? [] : [$0.message.address()]
         } _: { upstream in
@@ -176,7 +176,7 @@ import Testing
     }
 
     @Test(arguments: ["expyuzz4wqqyqhjn.ONION", "a.b.alt", "x.Invalid"])
-    func namesOutsideTheDNSStayHere(_ name: String) async throws {
+    func specialUseNamesAreNotForwarded(_ name: String) async throws {
         try await ScriptedUpstream.run {
             [$0.message.address()]
         } _: { upstream in

@@ -36,7 +36,7 @@ import Testing
         }
     }
 
-    @Test func serverIsSharedWithClients() async throws {
+    @Test func cacheIsSharedWithClientQueries() async throws {
         try await Self.run({ [$0.message.address()] }) { forwarder, upstream in
             _ = try await forwarder.ask(ClientQuery("WWW.example.org"))
             let found = forwarder.cachedLookup(name: try DomainName("www.EXAMPLE.org"), type: .a)
@@ -44,7 +44,7 @@ import Testing
         }
     }
 
-    @Test func cnameWithoutTheTypeIsAlone() async throws {
+    @Test func cnameIsReturnedAloneIfItsTargetLacksTheType() async throws {
         let alias = record("www.example.org", .cname, ttl: 30, "host.example.net.")
         try await Self.run({ [$0.message.reply([alias], authorities: [soa("example.net")])] }) { forwarder, _ in
             let found = await forwarder.lookup(name: try DomainName("www.example.org"), type: .aaaa)
@@ -56,7 +56,7 @@ import Testing
         (RCODE.noError, ForwardedRRset.noData), (.nxDomain, .nxdomain), (.servFail, .failed), (.refused, .failed),
         (.yxDomain, .failed),
     ])
-    func absenceIsTold(_ row: (rcode: RCODE, found: ForwardedRRset)) async throws {
+    func negativeResultsAreReported(_ row: (rcode: RCODE, found: ForwardedRRset)) async throws {
         try await Self.run({ [$0.message.reply(authorities: [soa("example.org")], rcode: row.rcode)] }) {
             forwarder, _ in
             let found = await forwarder.lookup(name: try DomainName("www.example.org"), type: .a)
@@ -73,7 +73,7 @@ import Testing
         }
     }
 
-    @Test func cutAnswerIsAskedForOverTCP() async throws {
+    @Test func truncatedLookupIsRetriedOverTCP() async throws {
         let script: ScriptedUpstream.Script = { saw in
             [saw.transport == .tcp ? saw.message.address() : saw.message.reply(flags: [.response, .truncated])]
         }

@@ -6,7 +6,7 @@ import Testing
 
 /// Coalescing of identical queries, and the limits on queries in flight.
 @Suite struct ForwardMergeTests {
-    @Test func equalQuestionsAreAskedOnce() async throws {
+    @Test func identicalQueriesAreCoalesced() async throws {
         try await ScriptedUpstream.run(isOpen: false) {
             [$0.message.address()]
         } _: { upstream in
@@ -68,7 +68,7 @@ import Testing
         }
     }
 
-    @Test func tooManyQuestionsAreRefused() async throws {
+    @Test func tooManyQueriesInFlightAreRejected() async throws {
         try await ScriptedUpstream.run(isOpen: false) {
             [$0.message.address()]
         } _: { upstream in
@@ -86,7 +86,7 @@ import Testing
         }
     }
 
-    @Test func cancelledClientDoesNotTakeTheOthersAlong() async throws {
+    @Test func cancellingOneClientDoesNotAffectOthers() async throws {
         try await ScriptedUpstream.run(isOpen: false) {
             [$0.message.address()]
         } _: { upstream in

@@ -15,7 +15,7 @@ import Testing
         ("local", .ns, .noError, 1), (".", .dnskey, .noError, 1), (".", .a, .noError, 1),
         ("db.example", .a, .noError, 1),
     ])
-    func hostsOfOneLabelAreNotAskedFor(_ name: String, _ type: RRType, _ rcode: RCODE, _ asked: Int) async throws {
+    func singleLabelAddressQueriesAreNotForwarded(_ name: String, _ type: RRType, _ rcode: RCODE, _ asked: Int) async throws {
         try await ScriptedUpstream.run(script: Self.nothing) { upstream in
             try await ResolverHarness.run(forwarder(to: [upstream.address])) { resolver in
                 let answer = try await resolver.ask(ClientQuery(name, type))
@@ -27,7 +27,7 @@ import Testing
         }
     }
 
-    @Test func labelsThatAHostNeedsAreASetting() async throws {
+    @Test func ndotsIsConfigurable() async throws {
         try await ScriptedUpstream.run {
             [$0.message.address()]
         } _: { upstream in
@@ -66,7 +66,7 @@ import Testing
         #expect(try domain.ask("web.svc.localhost", .a).texts == ["web.svc.localhost. A 10.0.0.1"])
     }
 
-    @Test func registrationsBearTheReverseNamesOfTheirAddresses() throws {
+    @Test func registrationsOverrideTheLoopbackReverseName() throws {
         let server = try ViewHarness()
         try server.register("redis", "r1", host: .ipv4(0x7f00_0001))
         let texts = try server.ask("1.0.0.127.in-addr.arpa", .ptr).texts
@@ -87,7 +87,7 @@ import Testing
         ("63.100.in-addr.arpa", .ptr, nil), ("in-addr.arpa", .soa, nil), ("onion", .ds, nil), ("home.arpa", .ds, nil),
         ("1.0.0.2.ip6.arpa", .ptr, nil), ("10.example.org", .ptr, nil),
     ])
-    func namesOfThisSiteAreNotForServersElsewhere(_ name: String, _ type: RRType, _ rcode: RCODE?) throws {
+    func siteLocalNamesAreNotForwardedToPublicServers(_ name: String, _ type: RRType, _ rcode: RCODE?) throws {
         let elsewhere = try SocketAddress(ipAddress: "192.0.2.53", port: 53)
         // `cachedAnswer` sends no packets.
         switch forwarder(to: [elsewhere]).cachedAnswer(try ClientQuery(name, type).request) {
@@ -98,7 +98,7 @@ import Testing
     }
 
     @Test(arguments: ["10.0.0.53", "127.0.0.53", "169.254.169.253", "fd00::53", "fe80::1"])
-    func namesOfThisSiteAreForItsServers(_ address: String) throws {
+    func siteLocalNamesAreForwardedToPrivateServers(_ address: String) throws {
         let site = try SocketAddress(ipAddress: address, port: 53)
         let elsewhere = try ["192.0.2.53", "2001:db8::53"].map { try SocketAddress(ipAddress: $0, port: 53) }
         let forwarder = forwarder(to: elsewhere + [site])

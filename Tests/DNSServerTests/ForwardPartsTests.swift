@@ -16,7 +16,7 @@ import Testing
         var random = SeededRandom.fromEnvironment()
         var capacity = 8
         let octetsMax = 400
-        var cache = AnswerCache<Int>(capacity: capacity, octetsMax: octetsMax)
+        var cache = LRUAnswerCache<Int>(capacity: capacity, octetsMax: octetsMax)
         // Newest first.
         var model: [(key: Int, value: Int, octets: Int)] = []
         var evictions = 0
@@ -81,7 +81,7 @@ import Testing
         for _ in 0..<3 { #expect(order.next(now: 0, random: .system) == [0, 1, 2]) }
     }
 
-    @Test func rotateStartsOneFurtherOn() {
+    @Test func rotateStartsAtTheNextServer() {
         var order = UpstreamOrder(count: 3, policy: .rotate, holdDown: .seconds(10))
         let seen = (0..<4).map { _ in order.next(now: 0, random: .system) }
         #expect(seen == [[0, 1, 2], [1, 2, 0], [2, 0, 1], [0, 1, 2]])
@@ -112,7 +112,7 @@ import Testing
         #expect(Set(order.next(now: 2000, random: .system)) == [0, 1, 2], "everybody is still asked")
     }
 
-    @Test func nobodyIsNobody() {
+    @Test func noServersGiveAnEmptyOrder() {
         var order = UpstreamOrder(count: 0, policy: .rotate, holdDown: .seconds(10))
         #expect(order.next(now: 0, random: .system) == [])
     }
@@ -136,7 +136,7 @@ import Testing
         ("[::ffff:10.0.0.5]:53", "0.0.0.0:53", false), ("[::ffff:127.0.0.1]:53", "127.0.0.1:53", false),
         ("[2001:db8::5]:53", "[2001:db8:0::5]:53", false), ("[::]:53", "[::1]:53", false),
     ])
-    func ownAddressesAreLeftOut(_ upstream: String, _ listener: String, _ isKept: Bool) throws {
+    func ownAddressesAreExcluded(_ upstream: String, _ listener: String, _ isKept: Bool) throws {
         let local = try ["10.0.0.5:0", "127.0.0.1:0", "[2001:db8::5]:0", "[::1]:0"].map(Self.address)
         let upstream = try Self.address(upstream)
         let kept = Forwarder.excluding([upstream], listeners: [try Self.address(listener)], localAddresses: local)
@@ -155,7 +155,7 @@ import Testing
         }
     }
 
-    @Test func withoutListenersNothingIsLeftOut() throws {
+    @Test func withoutListenersNothingIsExcluded() throws {
         let upstream = try Self.address("127.0.0.1:53")
         #expect(Forwarder.excluding([upstream], listeners: []) == [upstream])
     }
@@ -194,7 +194,7 @@ import Testing
         ("nameserver fe80::1%nosuchif0", "unknown interface 'nosuchif0' in 'fe80::1%nosuchif0'"),
         ("nameserver fe80::1%", "unknown interface '' in 'fe80::1%'"),
     ])
-    func badLineIsToldAndLeftOut(_ line: String, _ reason: String) {
+    func badLineIsReportedAndIgnored(_ line: String, _ reason: String) {
         let conf = ResolvConf.parse("\n\(line)\nnameserver 192.0.2.9\n")
         #expect(conf.ignored == [ResolvConf.IgnoredLine(line: 2, reason: reason)])
         #expect(conf.nameservers.map(\.ipAddress) == ["192.0.2.9"])
@@ -211,7 +211,7 @@ import Testing
     @Test func hugeFileIsBounded() {
         let lines = (0..<1000).map { "nameserver 10.0.\($0 / 250).\($0 % 250)\nnonsense" }
         let conf = ResolvConf.parse(lines.joined(separator: "\n"))
-        #expect(conf.nameservers.count == ResolvConf.nameserversMax)
+        #expect(conf.nameservers.count == ResolvConf.maxNameservers)
         #expect(conf.ignored.count == 16)
         #expect(ResolvConf.parse("").nameservers.isEmpty)
     }

@@ -25,7 +25,7 @@ import Testing
         return RelevantRecords(message, question: question, dnssecOK: dnssecOK)
     }
 
-    @Test func recordsOfOtherNamesAreNotHandedOn() async throws {
+    @Test func unrelatedRecordsAreDropped() async throws {
         try await ScriptedUpstream.run { saw in
             [
                 saw.message.reply(
@@ -65,7 +65,7 @@ import Testing
         #expect(try Self.relevant([chaos]).meaning == .lame)
     }
 
-    @Test(arguments: [1, 2, 3, 30]) func loopIsHandedOnAndNotKept(_ length: Int) async throws {
+    @Test(arguments: [1, 2, 3, 30]) func cnameLoopIsPassedOnAndNotCached(_ length: Int) async throws {
         let loop = (0..<length).map { place in
             let owner = place == 0 ? "www.example.org" : "n\(place).example.org"
             let target = place == length - 1 ? "www.example.org." : "n\(place + 1).example.org."
@@ -92,7 +92,7 @@ import Testing
         #expect(relevant.meaning == .unsupported, "not kept")
     }
 
-    @Test func askedForAliasesAreNotFollowed() throws {
+    @Test func cnameQueriesDoNotFollowAliases() throws {
         let aliases = [
             record("www.example.org", .cname, "a.example.net."), record("a.example.net", .cname, "b.example."),
         ]
@@ -101,7 +101,7 @@ import Testing
         #expect(relevant.meaning == .data)
     }
 
-    @Test func aliasOfASubtreeIsKept() throws {
+    @Test func coveringDNAMEIsRetained() throws {
         let records = [
             record("example.org", .dname, "example.net."), record("www.example.org", .cname, "www.example.net."),
             record("www.example.net", .a, "192.0.2.1"),
@@ -111,7 +111,7 @@ import Testing
         #expect(try Self.relevant([atTheName]).answers == [], "it redirects only what is below")
     }
 
-    @Test func emptyAnswerWithoutSOAIsHandedOn() throws {
+    @Test func emptyResponseWithoutSOAIsPassedOn() throws {
         let relevant = try Self.relevant([])
         #expect(relevant.meaning == .unsupported)
     }
@@ -190,7 +190,7 @@ import Testing
                 message, relevant: relevant, question: question, bounds: .init(), keepsAA: false))
     }
 
-    @Test(arguments: [false, true]) func everySizeIsKeptTo(_ hasEDNS: Bool) throws {
+    @Test(arguments: [false, true]) func everySizeLimitIsRespected(_ hasEDNS: Bool) throws {
         let whole = try Self.answer(answers: 40, authorities: 0)
         for limit in [512...600, 1200...1260, 2600...2700].joined() {
             let query = ClientQuery("www.example.org", .txt).with {
@@ -219,7 +219,7 @@ import Testing
         #expect(message.answers.allSatisfy { $0.ttl == 30 })
     }
 
-    @Test func negativeAnswerWithoutItsSOAIsCut() throws {
+    @Test func negativeResponseIsTruncatedIfItsSOADoesNotFit() throws {
         let negative = try Self.answer(answers: 0, authorities: 1)
         let query = ClientQuery("www.example.org", .txt).with { $0.limit = 40 }
         let message = try Message(reading: negative.message(for: try query.request, age: .seconds(0)))

@@ -22,7 +22,7 @@ import Testing
         }
     }
 
-    @Test func nobodyWaitsForOldServers() async throws {
+    @Test func newQueriesDoNotWaitForReplacedServers() async throws {
         try await ScriptedUpstream.run(isOpen: false) {
             [$0.message.address()]
         } _: { old in
@@ -41,7 +41,7 @@ import Testing
         }
     }
 
-    @Test func cacheServesOnWithoutServers() async throws {
+    @Test func cacheIsServedWithoutUpstreams() async throws {
         try await ScriptedUpstream.run {
             [$0.message.address(ttl: 100)]
         } _: { upstream in
@@ -57,12 +57,12 @@ import Testing
         }
     }
 
-    @Test func slowAnswerFillsTheCacheBehindAnExpiredOne() async throws {
+    @Test func slowResponseRefreshesTheCacheAfterAStaleOneWasServed() async throws {
         try await ScriptedUpstream.run {
             [$0.message.address(ttl: 100)]
         } _: { upstream in
             let clock = VirtualClock()
-            let forwarder = forwarder(to: [upstream.address], clock: clock) { $0.patienceWithStale = .milliseconds(20) }
+            let forwarder = forwarder(to: [upstream.address], clock: clock) { $0.staleResponseTimeout = .milliseconds(20) }
             try await forwarder.expectAddress(Self.client)
             clock.advance(milliseconds: 100_000)
             upstream.hold()
@@ -80,7 +80,7 @@ import Testing
     @Test(arguments: [
         (Int?.none, RCODE.servFail, 2), (1, .servFail, 1), (3, .servFail, 3), (3, .refused, 1), (3, .noError, 1),
     ])
-    func attemptsAreASetting(_ attempts: Int?, _ rcode: RCODE, _ asked: Int) async throws {
+    func attemptsAreConfigurable(_ attempts: Int?, _ rcode: RCODE, _ asked: Int) async throws {
         try await ScriptedUpstream.run {
             [$0.message.reply(authorities: [soa("example.org")], rcode: rcode)]
         } _: { upstream in
@@ -97,7 +97,7 @@ import Testing
         ("options timeout:99 attempts:100000", .sequential, 30, 5, 30_000),
         ("options attempts:2\noptions attempts:1", .sequential, 2, 1, 4_000),
     ])
-    func optionsOfTheFileCount(
+    func resolvConfOptionsApply(
         _ options: String, _ policy: ForwardPolicy, _ seconds: Int, _ attempts: Int?, _ total: Int
     ) throws {
         let conf = ResolvConf.parse("nameserver 192.0.2.1\n\(options)\nnameserver 192.0.2.2\n")
@@ -112,7 +112,7 @@ import Testing
     }
 
     @Test(arguments: ["options timeout:x", "options attempts", "options timeout:-1"])
-    func optionWithoutANumberIsTold(_ line: String) {
+    func optionWithoutANumberIsReported(_ line: String) {
         let reason = "option '\(line.dropFirst(8))' needs a number"
         #expect(ResolvConf.parse(line).ignored == [ResolvConf.IgnoredLine(line: 1, reason: reason)])
     }
@@ -124,7 +124,7 @@ import Testing
     }
 
     /// The default maximum is seven days (RFC 8767 §4).
-    @Test func longTTLsOfStubServersAreCut() async throws {
+    @Test func longTTLsOfStubServersAreCapped() async throws {
         try await ScriptedUpstream.run {
             [$0.message.address(ttl: 0x7fff_ffff)]
         } _: { upstream in

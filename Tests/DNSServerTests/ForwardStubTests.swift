@@ -37,7 +37,7 @@ import Testing
         #expect(StubZones([.root: [address]]).match(try OwnerName("a.b"))?.name == .root)
     }
 
-    @Test(arguments: [RCODE.noError, .nxDomain]) func authorityAndCodeAreKept(_ rcode: RCODE) async throws {
+    @Test(arguments: [RCODE.noError, .nxDomain]) func aaFlagAndRCODEArePassedThrough(_ rcode: RCODE) async throws {
         try await ScriptedUpstream.run { saw in
             let records = rcode == .noError ? [record("\(saw.message.name)", .a, ttl: 86400, "192.0.2.2")] : []
             return [saw.message.reply(records, rcode: rcode, flags: [.response, .authoritative])]
@@ -62,7 +62,7 @@ import Testing
         }
     }
 
-    @Test func shortNamesAreAskedForToo() async throws {
+    @Test func singleLabelNamesAreForwardedToStubZones() async throws {
         try await ScriptedUpstream.run {
             [$0.message.address()]
         } _: { upstream in
@@ -72,7 +72,7 @@ import Testing
         }
     }
 
-    @Test(arguments: [DNSTransport.udp, .tcp]) func secondServerIsAsked(_ transport: DNSTransport) async throws {
+    @Test(arguments: [DNSTransport.udp, .tcp]) func secondServerIsTriedAfterAFailure(_ transport: DNSTransport) async throws {
         try await ScriptedUpstream.run {
             [$0.message.address()]
         } _: { upstream in
@@ -117,7 +117,7 @@ import Testing
         #expect(forwarder.counters.upstreamQueries == 4, "failures are not kept either")
     }
 
-    @Test func equalQuestionsOfDifferentZonesAreKeptApart() async throws {
+    @Test func queriesToDifferentZonesAreNotCoalesced() async throws {
         try await ScriptedUpstream.run(isOpen: false) {
             [$0.message.address()]
         } _: { upstream in

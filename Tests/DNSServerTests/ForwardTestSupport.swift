@@ -10,7 +10,7 @@ import Testing
 @testable import DNSServer
 
 /// A query received by the scripted server.
-struct UpstreamSaw: Sendable {
+struct ReceivedQuery: Sendable {
     let message: Message
     let transport: DNSTransport
     /// The client's port.
@@ -23,10 +23,10 @@ struct UpstreamSaw: Sendable {
 ///
 /// While it is on hold (`isOpen` is false), responses are queued until `open()` is called.
 final class ScriptedUpstream: Sendable {
-    typealias Script = @Sendable (UpstreamSaw) -> [[UInt8]]
+    typealias Script = @Sendable (ReceivedQuery) -> [[UInt8]]
 
     private struct State {
-        var seen: [UpstreamSaw] = []
+        var seen: [ReceivedQuery] = []
         var isOpen: Bool
         var held: [@Sendable () -> Void] = []
     }
@@ -52,7 +52,7 @@ final class ScriptedUpstream: Sendable {
                 return
             }
             let saw = values.withLock { state in
-                let saw = UpstreamSaw(message: message, transport: transport, port: port, ordinal: state.seen.count)
+                let saw = ReceivedQuery(message: message, transport: transport, port: port, ordinal: state.seen.count)
                 state.seen.append(saw)
                 return saw
             }
@@ -71,7 +71,7 @@ final class ScriptedUpstream: Sendable {
         self.state = state
     }
 
-    var seen: [UpstreamSaw] { state.values.withLock { $0.seen } }
+    var seen: [ReceivedQuery] { state.values.withLock { $0.seen } }
     var count: Int { seen.count }
 
     /// Queues further responses until `open()` is called.
@@ -179,7 +179,7 @@ func forwarder(
     var configuration = ForwarderConfiguration(upstreams: upstreams, policy: .sequential)
     configuration.upstreams.queryTimeout = patience
     configuration.upstreams.totalTimeout = .seconds(60)
-    configuration.patienceWithStale = .seconds(60)
+    configuration.staleResponseTimeout = .seconds(60)
     adjust(&configuration)
     return Forwarder(
         configuration: configuration, group: MultiThreadedEventLoopGroup.singleton, clock: clock.registryClock,

@@ -40,7 +40,7 @@ import Testing
         #expect(try server.ask("many.skydns.local", .a, tcp: true).answers.count == 250)
         try removeAll(server)
         #expect(try server.ask("many.skydns.local", .a).rcode == .nxDomain)
-        #expect(server.view.counts.names == names && server.view.faults().isEmpty)
+        #expect(server.view.counts.names == names && server.view.invariantViolations().isEmpty)
     }
 
     @Test func keysThatAreWrittenMeanwhileStay() throws {
@@ -64,7 +64,7 @@ import Testing
         let answer = try server.ask("many.skydns.local", .a)
         #expect(answer.texts.map { $0.split(separator: " ").last } == ["10.0.0.8", "10.9.9.7", "10.9.9.9"])
         #expect(try server.ask("i10.many.skydns.local", .a).rcode == .nxDomain)
-        #expect(server.view.faults().isEmpty)
+        #expect(server.view.invariantViolations().isEmpty)
         try removeAll(server)
         #expect(try server.ask("many.skydns.local", .a).rcode == .nxDomain)
     }

@@ -5,9 +5,9 @@ import Testing
 @testable import DNSServer
 
 /// Composing without the view's lock: the limits on tree reads, and revalidation before publishing.
-@Suite struct LookTests {
+@Suite struct TreeReadTests {
     /// The number of names visited under the lock is limited for any registry and query.
-    @Test func looksAreBounded() throws {
+    @Test func treeReadsAreLimited() throws {
         let server = try ViewHarness()
         for number in 0..<9_000 { try server.register("huge", "i\(number)", host: .ipv4(UInt32(number) + 1)) }
         // Few registrations below very many names.
@@ -24,8 +24,8 @@ import Testing
         }
         let reverse = try server.ask("1.0.2.10.in-addr.arpa", .ptr, tcp: true)
         #expect(reverse.flags.contains(.truncated) && reverse.answers.count > 1_000)
-        #expect(server.view.greatestLook > ViewTree.sampleMembers)
-        #expect(server.view.greatestLook <= ViewTree.namesAtOnce)
+        #expect(server.view.maxReadSteps > ViewTree.sampleMembers)
+        #expect(server.view.maxReadSteps <= ViewTree.maxNamesPerRead)
         // Each sample sets TC, and the next one continues after it.
         var seen: Set<[UInt8]> = []
         for _ in 0..<4 {
@@ -48,7 +48,7 @@ import Testing
     ]
 
     /// Checks whether a response is published when a change occurs while it is being composed.
-    @Test(arguments: harmless) func onlyWhatHoldsIsPublished(host: String, published: [Change]) throws {
+    @Test(arguments: harmless) func onlyResponsesThatAreStillValidArePublished(host: String, published: [Change]) throws {
         for change in Change.allCases {
             let server = try ViewHarness()
             try server.put("/skydns/local/skydns/web/a", #"{"host":"10.0.0.1"}"#)
@@ -74,7 +74,7 @@ import Testing
             // The next query sees the current data.
             let count = change == .below || change == .sameName ? 2 : 1
             #expect(try server.ask("web.skydns.local", .a).answers.count == count, "\(host), \(change)")
-            #expect(server.view.faults() == [])
+            #expect(server.view.invariantViolations() == [])
         }
     }
 

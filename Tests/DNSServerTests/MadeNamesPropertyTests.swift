@@ -7,7 +7,7 @@ import Testing
 
 /// Compares the ownership of derived names with a model. It must depend only on the current registrations, not on their
 /// order.
-@Suite struct MadeNamesPropertyTests {
+@Suite struct DerivedNamesPropertyTests {
     /// A registration: its labels from the leaf up to the domain, and a number that identifies its address.
     private struct Known: Hashable {
         let path: [String]
@@ -55,7 +55,7 @@ import Testing
     }
 
     @Test(arguments: 0..<20 * SeededRandom.effort)
-    func namesBelongToWhoBearsThem(round: Int) throws {
+    func nameOwnershipMatchesTheModel(round: Int) throws {
         var random = SeededRandom(seed: UInt64(round))
         let server = try ViewHarness()
         var known: [Known] = []
@@ -84,9 +84,9 @@ import Testing
                 let owners = Self.owners(name, known)
                 try #require(owners.contains(found), "round \(round), step \(step): \(name) has \(found) of \(owners)")
             }
-            try #require(server.view.faults() == [], "round \(round), step \(step)")
+            try #require(server.view.invariantViolations() == [], "round \(round), step \(step)")
         }
-        if !known.isEmpty { try MadeNamesTests.checkTargets(server, "skydns.local", .srv) }
+        if !known.isEmpty { try DerivedNamesTests.checkTargets(server, "skydns.local", .srv) }
         // A server that sees the same registrations in another order must agree.
         let other = try ViewHarness()
         for next in known.shuffled(using: &random) { try next.add(to: other) }

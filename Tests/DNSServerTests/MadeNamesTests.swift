@@ -6,7 +6,7 @@ import Testing
 @testable import DNSServer
 
 /// Names derived for registrations whose original names clients cannot use.
-@Suite struct MadeNamesTests {
+@Suite struct DerivedNamesTests {
     /// Whether a name consists only of letters, digits, inner hyphens and dots.
     static func isHostName(_ name: String) -> Bool {
         name.split(separator: ".").allSatisfy { label in
@@ -51,7 +51,7 @@ import Testing
         }
         try server.delete("/skydns/local/skydns/" + path)
         #expect(try server.ask(target + ".skydns.local", .a).rcode == .nxDomain)
-        #expect(server.view.faults() == [])
+        #expect(server.view.invariantViolations() == [])
     }
 
     @Test func keyFoldersResolveInAnyLetterCase() throws {
@@ -66,7 +66,7 @@ import Testing
         #expect(try server.numbers("myapp.east") == [2])
         try server.delete("/skydns/local/skydns/East/MyApp/Two")
         #expect(try server.numbers("east") == nil)
-        #expect(server.view.counts.names == 1 && server.view.faults() == [])
+        #expect(server.view.counts.names == 1 && server.view.invariantViolations() == [])
     }
 
     @Test func registrationsHaveHostNames() throws {
@@ -94,7 +94,7 @@ import Testing
         #expect(try Self.checkTargets(server, "skydns.local", .ns) == ["a-1.ns.dns.skydns.local"])
     }
 
-    @Test func whoBearsANameExactlyHasItAlone() throws {
+    @Test func anExactNameWinsOverADerivedOne() throws {
         let server = try ViewHarness()
         func addresses(_ name: String) throws -> [String] {
             try server.ask(name + ".skydns.local", .a).answers.map { "\($0.rdata[3])" }.sorted()
@@ -121,11 +121,11 @@ import Testing
         try server.delete("/skydns/local/skydns/web-api/k")
         try delete("web.api", "x")
         #expect(try server.ask("web-api.skydns.local", .a).rcode == .nxDomain)
-        #expect(server.view.counts.names == 1 && server.view.faults() == [])
+        #expect(server.view.counts.names == 1 && server.view.invariantViolations() == [])
     }
 
     /// Retired nodes are freed periodically, so this can happen at any step of a change. AddressSanitizer checks it.
-    @Test func aNameMayChangeHandsForEver() throws {
+    @Test func aDerivedNameCanChangeOwnerRepeatedly() throws {
         let server = try ViewHarness()
         try server.put("/skydns/local/skydns/web_api/a", #"{"host":"10.0.0.1"}"#)
         var random = SeededRandom(seed: 1)
@@ -139,7 +139,7 @@ import Testing
         }
         server.view.expireReservations(now: .max)
         #expect(try server.ask("web-api.skydns.local", .a).texts == ["web-api.skydns.local. A 10.0.0.1"])
-        #expect(server.view.faults() == [])
+        #expect(server.view.invariantViolations() == [])
     }
 
     @Test func otherScriptsHaveNamesOfTheirOwn() throws {
@@ -157,7 +157,7 @@ import Testing
         #expect(try server.ask("gr-e.skydns.local", .a).texts == ["gr-e.skydns.local. A 0.0.0.4"])
     }
 
-    @Test func twoKeysWithOneHostNameAreToldApart() throws {
+    @Test func keysWithTheSameHostNameGetDistinctTargets() throws {
         let server = try ViewHarness()
         for (number, id) in ["a-1", "a:1", "a_1", "a.1"].enumerated() {
             try server.put("/skydns/local/skydns/web/\(id)", #"{"host":"10.0.0.\#(number)","port":80}"#)
@@ -167,9 +167,9 @@ import Testing
         #expect(Set(try Self.checkTargets(server, "web.skydns.local", .srv)).count == 3)
     }
 
-    @Test func theNamesOfARegistrationAreTold() throws {
+    @Test func theNamesOfARegistrationAreReported() throws {
         let server = try ViewHarness()
-        let names = AnsweringNames(server.view)
+        let names = ServedNames(server.view)
         func told(_ id: String) throws -> [String] {
             names.of(try #require(server.registry.entry(namespace: .default, id: id)))
         }

@@ -57,7 +57,7 @@ import Testing
             #expect(try server.ask("\(name).\(tail)", .a).rcode == .nxDomain, "\(name)")
         }
         #expect(try server.ask("a.\(tail)", .a).answers.count == 3)
-        #expect(server.view.faults() == [])
+        #expect(server.view.invariantViolations() == [])
     }
 
     @Test("Names longer than the DNS allows can be added and removed")
@@ -75,10 +75,10 @@ import Testing
         }
         // Add enough other names to make the table grow.
         for number in 0..<2_000 { try server.register("web", "i\(number)", host: .ipv4(0x0A00_0002)) }
-        #expect(server.view.faults() == [])
+        #expect(server.view.invariantViolations() == [])
         #expect(try server.ask("1i.s.skydns.local", .a).answers.count == 1)
         server.advance(seconds: 60)
-        #expect(server.view.faults() == [])
+        #expect(server.view.invariantViolations() == [])
         #expect(try server.ask("1i.s.skydns.local", .a).rcode == .nxDomain)
     }
 }

@@ -9,15 +9,15 @@ import Testing
 
     private static let evil = record("www.example.org", .a, "6.6.6.6")
 
-    private static func foreign(_ saw: UpstreamSaw) -> [UInt8] {
+    private static func foreign(_ saw: ReceivedQuery) -> [UInt8] {
         saw.message.reply([evil], id: saw.message.id ^ 1)
     }
 
-    private static func cut(_ saw: UpstreamSaw) -> [UInt8] {
+    private static func cut(_ saw: ReceivedQuery) -> [UInt8] {
         saw.message.reply([evil], flags: [.response, .truncated])
     }
 
-    @Test func answersAreTheQuestionsOwn() async throws {
+    @Test func mismatchedDatagramsAreIgnored() async throws {
         try await ScriptedUpstream.run {
             [[1, 2, 3], Self.foreign($0), $0.message.address()]
         } _: { server in
@@ -26,7 +26,7 @@ import Testing
         }
     }
 
-    @Test func cutAnswersAreAskedForOverTCP() async throws {
+    @Test func truncatedResponsesAreRetriedOverTCP() async throws {
         try await ScriptedUpstream.run {
             [$0.transport == .udp ? Self.cut($0) : $0.message.address()]
         } _: { server in
@@ -36,12 +36,12 @@ import Testing
         }
     }
 
-    @Test func silenceIsAskedAgain() async throws {
+    @Test func timeoutsAreRetried() async throws {
         try await ScriptedUpstream.run {
             $0.ordinal < 2 ? [] : [$0.message.address()]
         } _: { server in
             var client = NameServer(server.address)
-            client.attemptTime = .milliseconds(100)
+            client.attemptTimeout = .milliseconds(100)
             client.attempts = 20
             _ = try await client.ask(Self.question())
             #expect(server.count >= 3)
@@ -60,13 +60,13 @@ import Testing
             return message.isEmpty ? [] : [message]
         } _: { server in
             var client = NameServer(server.address)
-            client.attemptTime = .milliseconds(500)
+            client.attemptTimeout = .milliseconds(500)
             let error = await #expect(throws: NameServer.Failure.self) { try await client.ask(Self.question()) }
             #expect(error?.description.hasPrefix(why) == true && error?.transport == .tcp)
         }
     }
 
-    @Test func closedPortsAreToldAtOnce() async throws {
+    @Test func closedPortsAreReportedImmediately() async throws {
         let client = NameServer(try await closedPort())
         let error = await #expect(throws: NameServer.Failure.self) { try await client.ask(Self.question()) }
         #expect(error?.description == "cannot be reached over UDP")

@@ -97,7 +97,7 @@ import Testing
         }
         #expect((harness.engine.value.counters.composed == before) == isPlain)
         harness.view.reclaim()
-        #expect(harness.view.answerMemory.octets == harness.view.answerOctetsFound && harness.view.faults().isEmpty)
+        #expect(harness.view.answerMemory.octets == harness.view.countedAnswerBytes && harness.view.invariantViolations().isEmpty)
     }
 
     @Test("An updated registration's response uses the current settings and zone files")
@@ -197,7 +197,7 @@ import Testing
         for number in 1...5 { try harness.delete("/skydns/local/skydns/web/i\(number)") }
         try harness.delete("/skydns/local/skydns/web/deep/i4")
         #expect(try harness.ask("\(label).web.skydns.local", .a).rcode == .nxDomain)
-        #expect(harness.view.faults() == [])
+        #expect(harness.view.invariantViolations() == [])
     }
 
     @Test(

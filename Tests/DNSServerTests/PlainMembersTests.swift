@@ -126,7 +126,7 @@ import Testing
             let difference = try run.difference()
             try #require(difference == nil, "seed \(seed), round \(round): \(difference ?? "")")
         }
-        #expect(run.server.view.faults() == [])
+        #expect(run.server.view.invariantViolations() == [])
     }
 
     /// Ways to rewrite an instance, and whether each invalidates the service's responses.
@@ -188,7 +188,7 @@ import Testing
         case .noLease: try register(.permanent)
         }
         #expect(try composed() - before == (way.changesAnswers ? 2 : 0))
-        #expect(harness.view.faults() == [])
+        #expect(harness.view.invariantViolations() == [])
     }
 
     @Test("Canonically equivalent Unicode tags are distinct, and deleting an instance removes all its names")
@@ -201,7 +201,7 @@ import Testing
             .delete(namespace: .default, key: server.registry.layout.primaryKey(service: "web", id: "i1"))
         ])
         #expect(try server.ask("web.xn--caf-dma.skydns.local", .a).rcode == .nxDomain)
-        #expect(server.view.faults() == [])
+        #expect(server.view.invariantViolations() == [])
     }
 
     @Test("Keys that are not services don't change the view")

@@ -6,7 +6,7 @@ import DNSWire
 ///
 /// Names are strings without a trailing dot. It supports A and TXT queries, leading query wildcards, zone wildcards,
 /// delegations, CNAMEs, DNAMEs, and nested domains of several tenants.
-struct PlainModel {
+struct ReferenceModel {
     /// The records of one zone file: owner, type, data as text.
     struct File {
         var records: [Record] = []

@@ -5,13 +5,13 @@ import Testing
 @testable import DNSServer
 
 /// Raising and lowering a DNS thread's scheduling priority.
-@Suite struct PrecedenceTests {
+@Suite struct ThreadPriorityTests {
     /// `ran` is the CPU time in milliseconds during a 50 ms interval.
     @Test(arguments: [(0, true), (37, true), (38, false), (50, false)])
-    func share(ran: Int64, goesFirst: Bool) {
-        var precedence = Precedence()
+    func share(ran: Int64, isRaised: Bool) {
+        var precedence = ThreadPriority()
         #expect(precedence.judge(now: 1_000, ran: 7_000_000) == nil)
-        #expect(precedence.judge(now: 1_050, ran: 7_000_000 + ran * 1_000_000) == goesFirst)
+        #expect(precedence.judge(now: 1_050, ran: 7_000_000 + ran * 1_000_000) == isRaised)
     }
 
     private static var level: Int32 { getpriority(.init(PRIO_PROCESS.rawValue), 0) }
@@ -22,11 +22,11 @@ import Testing
             // Use a dedicated thread, because the nice level is per thread.
             Thread.detachNewThread {
                 var levels = [Self.level]
-                var precedence = Precedence()
+                var precedence = ThreadPriority()
                 precedence.look(now: 0)
                 precedence.look(now: 10_000)
                 levels.append(Self.level)
-                #expect(precedence.goesFirst == (levels[0] == 0 && levels[1] == -20))
+                #expect(precedence.isRaised == (levels[0] == 0 && levels[1] == -20))
                 let end = ContinuousClock.now + .milliseconds(200)
                 while ContinuousClock.now < end {}
                 // Report only 50 ms as elapsed, so that the thread appears fully busy.

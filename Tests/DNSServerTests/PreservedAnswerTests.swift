@@ -68,7 +68,7 @@ struct PreservedAnswerTests {
         #expect(answer.options == Self.staleAnswer)
     }
 
-    @Test func aRenewalMakesItFreshAtOnceAndNothingIsComposedForIt() throws {
+    @Test func aRenewalClearsStalenessWithoutRecomposing() throws {
         let server = try Self.harness(preserved: ["a", "b", "c"])
         _ = try server.ask("web.skydns.local", .a, edns: 1232)
         let composed = server.engine.value.counters.composed
@@ -79,14 +79,14 @@ struct PreservedAnswerTests {
         #expect(server.engine.value.counters.composed == composed)
     }
 
-    @Test func namesThatAreNotThereAreNotStale() throws {
+    @Test func negativeResponsesAreNotMarkedStale() throws {
         let server = try Self.harness(preserved: ["a", "b", "c"])
         #expect(try server.ask("none.skydns.local", .a, edns: 1232).options.isEmpty)
         #expect(try server.ask("web.skydns.local", .aaaa, edns: 1232).options.isEmpty)
         #expect(server.engine.value.counters.preserved == 0)
     }
 
-    @Test func theErrorStaysWithinWhatTheClientTakes() throws {
+    @Test func theExtendedErrorRespectsTheClientsSizeLimit() throws {
         let ids = (0..<40).map { "i\($0)" }
         let server = try Self.harness(preserved: Set(ids), all: ids)
         var marked = 0

@@ -8,18 +8,18 @@ import Testing
 
 /// The query log, dnstap and latency histograms.
 @Suite struct QueryTapTests {
-    private static let ends = MessageEnds(
+    private static let ends = MessageEndpoints(
         client: ClientAddress(octets: [10, 0, 0, 1]), clientPort: 4242,
         server: ClientAddress(octets: [0xfd, 0] + [UInt8](repeating: 0, count: 13) + [1]), serverPort: 53)
-    private static let facts = QuestionFacts(
-        ends: ends, isTCP: false, askedAt: 1_700_000_000_000_000_005, answeredAt: 1_700_000_000_002_000_000)
+    private static let facts = QueryMetadata(
+        ends: ends, isTCP: false, queryTime: 1_700_000_000_000_000_005, answeredAt: 1_700_000_000_002_000_000)
 
     private static func query(_ name: String) throws -> [UInt8] {
         [0, 1, 1, 0, 0, 1, 0, 0, 0, 0, 0, 0] + (try DomainName(name).wire) + [0, 33, 0, 1]
     }
 
-    private static func take(_ tap: QueryTap) -> [TappedQuestion] {
-        var questions: [TappedQuestion] = []
+    private static func take(_ tap: QueryTap) -> [TappedQuery] {
+        var questions: [TappedQuery] = []
         tap.take { questions.append($0) }
         return questions
     }

@@ -20,7 +20,7 @@ import Testing
             #expect(any.map { Int($0.rdata[3]) } == numbers, sourceLocation: source)
             #expect(try server.numbers("exporter.redis") == [2], sourceLocation: source)
             #expect(try server.numbers("i2.exporter.redis") == [2], sourceLocation: source)
-            #expect(server.view.faults() == [], sourceLocation: source)
+            #expect(server.view.invariantViolations() == [], sourceLocation: source)
         }
         try server.add("exporter", 2, tags: [tag])
         try expect([2])
@@ -29,10 +29,10 @@ import Testing
         try server.add(service, 1)
         try expect([1])
         #expect(try server.ask("_redis._tcp.skydns.local", .srv).answers.count == 1)
-        #expect(AnsweringNames(server.view).of(service: service).first == "redis.skydns.local")
+        #expect(ServedNames(server.view).of(service: service).first == "redis.skydns.local")
         try server.add(service, 1, status: "DOWN")
         try expect([])
-        #expect(AnsweringNames(server.view).of(service: service) == [])
+        #expect(ServedNames(server.view).of(service: service) == [])
         try server.remove(service, 1)
         server.advance(seconds: 3599)
         server.view.reclaim()
@@ -125,7 +125,7 @@ import Testing
         #expect(try server.numbers("web") == [3, 4])
         #expect(try server.numbers("db.staging") == [5], "the namespace has no such service")
         let tagged = try #require(server.registry.entry(namespace: .default, id: "i3"))
-        let names = AnsweringNames(server.view).of(tagged)
+        let names = ServedNames(server.view).of(tagged)
         #expect(!names.contains("web.staging.skydns.local") && names.contains("i3.web.staging.skydns.local"))
         try server.remove("web", 4)
         #expect(try server.numbers("web.staging") == [] && server.numbers("staging") == [])
@@ -133,7 +133,7 @@ import Testing
         #expect(try server.numbers("web.staging") == [3] && server.numbers("staging") == [3, 5])
         // The tag becomes the namespace without a change of names.
         try server.add("web", 3, kubernetesNamespace: "staging")
-        #expect(try server.numbers("staging") == [3] && server.view.faults() == [])
+        #expect(try server.numbers("staging") == [3] && server.view.invariantViolations() == [])
     }
 
     @Test func aKubernetesServiceWithoutReadyPodsKeepsItsName() throws {
@@ -162,7 +162,7 @@ import Testing
     @Test func manyTaggedServicesDoNotCrowdOutTheService() throws {
         let server = try ViewHarness()
         try server.add("prod", 1)
-        for number in 2...ViewTree.namesAtOnce + 10 { try server.add("app\(number)", number, tags: ["prod"]) }
+        for number in 2...ViewTree.maxNamesPerRead + 10 { try server.add("app\(number)", number, tags: ["prod"]) }
         let response = try server.ask("prod.skydns.local", .a)
         #expect(response.texts == ["prod.skydns.local. A 10.0.0.1"] && !response.flags.contains(.truncated))
     }
@@ -171,7 +171,7 @@ import Testing
         let tenants = [
             Tenant(.default, domain: try OwnerName("a.test")), Tenant(Namespace("b"), domain: try OwnerName("b.test")),
         ]
-        var reserved = ReservedNames(made: MadeNames(domains: Domains(tenants)), limit: 2)
+        var reserved = ReservedNames(made: DerivedNames(domains: Domains(tenants)), limit: 2)
         let all = try ["one.b.test", "one.a.test", "two.a.test", "three.a.test"].map {
             Reservation(.service, try OwnerName($0).wire)
         }
@@ -211,6 +211,6 @@ import Testing
                 try #require(found == expected.keys.sorted(), "step \(step): \(label)")
             }
         }
-        #expect(server.view.faults() == [])
+        #expect(server.view.invariantViolations() == [])
     }
 }

@@ -38,7 +38,7 @@ struct ResolverHarness: Sendable {
             deferred.submit(
                 DeferredQuery(
                     bytes: octets, deferral: left, transport: .udp,
-                    path: .tcp(MessageEnds(client: ClientAddress(octets: client))) {
+                    path: .tcp(MessageEndpoints(client: ClientAddress(octets: client))) {
                         continuation.resume(returning: $0)
                     }))
         }

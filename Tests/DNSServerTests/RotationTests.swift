@@ -173,7 +173,7 @@ import Testing
     }
 
     @Test("Compression pointers stay valid in long responses")
-    func longAnswers() throws {
+    func largeResponseBuilder() throws {
         let server = try ViewHarness()
         for number in 0..<700 {
             try server.put(
@@ -195,7 +195,7 @@ import Testing
         } _: { upstream in
             let forwarder = forwarder(to: [upstream.address])
             var request = try ClientQuery("www.example.org").request
-            request.turnsAddresses = true
+            request.rotatesAddresses = true
             var first = Set<String>()
             for _ in 0..<200 {
                 let answer = try await forwarder.forward(request).message()

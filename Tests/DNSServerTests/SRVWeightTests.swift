@@ -51,7 +51,7 @@ import Testing
             #expect(try weights(server, "i1.web") == [own])
             #expect(try weights(server, "web").last == others)
         }
-        #expect(server.view.faults() == [])
+        #expect(server.view.invariantViolations() == [])
     }
 
     @Test func samplesWithoutTheWeightedInstanceAreUnscaledToo() throws {

@@ -51,7 +51,7 @@ import Testing
             address: "here", bind: { () throws(SystemCallError) -> any DatagramTransport in try sockets.bind() },
             engine: harness.engine, deferred: deferred, totals: EngineTotals(), clock: .system,
             logger: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })
-        #expect(worker.signOfLife == nil)
+        #expect(worker.livenessCount == nil)
         try worker.start()
         defer { worker.stop() }
         let client = forwarder(to: [try SocketAddress(ipAddress: "127.0.0.1", port: sockets.port)]) { $0.cacheSize = 0 }
@@ -63,9 +63,9 @@ import Testing
         #expect(sockets.count == 2)
         try await client.expectAddress(ClientQuery("web.skydns.local"))
 
-        let before = worker.signOfLife
-        await eventually("it shows life without a question", { worker.signOfLife != before })
+        let before = worker.livenessCount
+        await eventually("it shows life without a question", { worker.livenessCount != before })
         worker.stop()
-        await eventually("it ends", { worker.signOfLife == nil })
+        await eventually("it ends", { worker.livenessCount == nil })
     }
 }

@@ -32,7 +32,7 @@ import Testing
         #expect(try server.ask("bad.test", .soa).rcode == .noError)
         server.view.setZones([good, server.view.prepareUnknown(try OwnerName("bad.test"))])
         #expect(try server.ask("www.bad.test", .a).rcode == .servFail)
-        #expect(server.view.faults() == [])
+        #expect(server.view.invariantViolations() == [])
     }
 
     /// An unreadable file for a registry domain does not hide its registrations.

@@ -32,19 +32,19 @@ struct ViewFillingTests {
         let filled = DNSView(configuration: server.view.configuration, layout: server.registry.layout, seed: 7)
         let empty = filled.counts.names
         server.registry.addObserver(filled)
-        #expect(filled.faults().isEmpty && filled.counts.names == server.view.counts.names)
+        #expect(filled.invariantViolations().isEmpty && filled.counts.names == server.view.counts.names)
         let entries = server.registry.instances(namespace: .default)
         #expect(entries.count == count)
         // Checking every entry would take a minute.
         for entry in entries.enumerated().filter({ $0.offset.isMultiple(of: 11) }).map(\.element) {
-            #expect(AnsweringNames(filled).of(entry) == AnsweringNames(server.view).of(entry))
+            #expect(ServedNames(filled).of(entry) == ServedNames(server.view).of(entry))
             guard let host = entry.registration?.host else { continue }
             #expect(filled.entries(at: host).entries.map(\.key) == server.view.entries(at: host).entries.map(\.key))
         }
         _ = try server.registry.apply([
             .deleteRange(namespace: .default, lower: Array("/skydns/".utf8), upper: Array("/skydns0".utf8))
         ])
-        #expect(filled.counts.names == empty && filled.faults().isEmpty)
+        #expect(filled.counts.names == empty && filled.invariantViolations().isEmpty)
     }
 
     @Test("The IPv4 table matches a model under random inserts and removals", arguments: 0..<20)

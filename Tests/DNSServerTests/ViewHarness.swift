@@ -15,10 +15,10 @@ final class ViewHarness: @unchecked Sendable {
     /// - Parameters:
     ///   - isMirror: Whether the registry mirrors an external store.
     ///   - observer: An observer that is notified before the view.
-    ///   - answerOctets: The memory limit for cached responses, in bytes.
+    ///   - responseBytes: The memory limit for cached responses, in bytes.
     init(
         domain: String = "skydns.local", isMirror: Bool = false, udpSizes: UDPSizes = UDPSizes(),
-        observer: (any RegistryObserver)? = nil, answerOctets: Int = AnswerMemory.usual,
+        observer: (any RegistryObserver)? = nil, responseBytes: Int = AnswerMemory.usual,
         _ change: (inout ViewConfiguration) -> Void = { _ in }
     ) throws {
         self.udpSizes = udpSizes
@@ -32,7 +32,7 @@ final class ViewHarness: @unchecked Sendable {
             layout: KeyLayout(prefix: "skydns", domain: name, tenants: tenants.map { ($0.namespace, $0.domains) }),
             node: "test", origin: 1, clock: time.clock, isMirror: isMirror)
         view = DNSView(
-            configuration: configuration, layout: registry.layout, seed: 7, answerOctets: answerOctets,
+            configuration: configuration, layout: registry.layout, seed: 7, responseBytes: responseBytes,
             clock: time.clock)
         if let observer { registry.addObserver(observer) }
         registry.addObserver(view)

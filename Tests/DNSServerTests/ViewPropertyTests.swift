@@ -18,14 +18,14 @@ import Testing
         for round in 0..<rounds {
             // A small memory limit forces evictions.
             let octets = round.isMultiple(of: 2) ? AnswerMemory.usual : 2_000
-            var run = try ViewRun(seed: random.next(), hasTwoTenants: hasTwoTenants, answerOctets: octets)
+            var run = try ViewRun(seed: random.next(), hasTwoTenants: hasTwoTenants, responseBytes: octets)
             for step in 0..<(Self.steps / rounds) {
                 let fault = try run.step()
                 try #require(fault == nil, "seed \(random.seed), round \(round), step \(step): \(fault ?? "")")
                 guard step % 500 == 0 else { continue }
                 let view = run.server.view
-                try #require(view.faults() == [], "seed \(random.seed)")
-                try #require(view.answerMemory.octets == view.answerOctetsFound, "seed \(random.seed), step \(step)")
+                try #require(view.invariantViolations() == [], "seed \(random.seed)")
+                try #require(view.answerMemory.octets == view.countedAnswerBytes, "seed \(random.seed), step \(step)")
                 try #require(view.answerMemory.octets <= octets)
             }
         }
@@ -63,7 +63,7 @@ import Testing
                 server.time.advance(60)
             }
             try #require(seen.count == members.count, "seed \(random.seed), step \(step): not all members are shown")
-            try #require(server.view.faults() == [], "seed \(random.seed), step \(step)")
+            try #require(server.view.invariantViolations() == [], "seed \(random.seed), step \(step)")
         }
     }
 }

@@ -7,7 +7,7 @@ import RegistryStore
 /// Applies the same random steps to a view and its model.
 struct ViewRun {
     let server: ViewHarness
-    private var model: PlainModel
+    private var model: ReferenceModel
     private var random: SeededRandom
     /// A second tenant, whose domain is nested in the default one's and contains another default domain.
     private let other: Namespace?
@@ -15,25 +15,25 @@ struct ViewRun {
     private let apexes: [String]
     private static let hosts = ["a", "b", "x", "y.x", "z.y.x", "deep.er.w", "w", "*.w", "*", "*.x"]
 
-    init(seed: UInt64, hasTwoTenants: Bool = false, answerOctets: Int = AnswerMemory.usual) throws {
+    init(seed: UInt64, hasTwoTenants: Bool = false, responseBytes: Int = AnswerMemory.usual) throws {
         random = SeededRandom(seed: seed)
         let apexes = ["example.test", "part.example.test", "other.test", "skydns.local", "s1.skydns.local"]
         guard hasTwoTenants else {
-            server = try ViewHarness(answerOctets: answerOctets)
+            server = try ViewHarness(responseBytes: responseBytes)
             other = nil
             self.apexes = apexes
-            model = PlainModel(domains: ["skydns.local": "default"])
+            model = ReferenceModel(domains: ["skydns.local": "default"])
             return
         }
         let tenant = Tenant(Namespace("blue"), domain: try OwnerName("s2.skydns.local"))
         let inner = try OwnerName("x.d.s2.skydns.local")
-        server = try ViewHarness(answerOctets: answerOctets) {
+        server = try ViewHarness(responseBytes: responseBytes) {
             $0.tenant.otherDomains = [inner]
             $0.otherTenants = [tenant]
         }
         other = tenant.namespace
         self.apexes = apexes + ["s2.skydns.local", "i3.s3.s2.skydns.local"]
-        model = PlainModel(
+        model = ReferenceModel(
             domains: ["skydns.local": "default", "s2.skydns.local": "blue", "x.d.s2.skydns.local": "default"])
     }
 
@@ -131,7 +131,7 @@ struct ViewRun {
             for _ in 0...random.below(3) {
                 let owner = pick(Self.hosts) + "." + apex
                 if random.oneIn(2) {
-                    file.records.removeAll { PlainModel.isAt($0.owner, orBelow: owner) }
+                    file.records.removeAll { ReferenceModel.isAt($0.owner, orBelow: owner) }
                 } else {
                     file.records.append(.init(owner: owner, type: "A", data: "192.0.2.\(random.below(9))"))
                 }
@@ -157,18 +157,18 @@ struct ViewRun {
         server.view.setZones(zones.map(server.view.prepare))
     }
 
-    private func delegate(_ apex: String, _ file: inout PlainModel.File) {
+    private func delegate(_ apex: String, _ file: inout ReferenceModel.File) {
         guard !file.records.contains(where: { $0.type == "NS" }) else { return }
         file.records.append(.init(owner: "sub.\(apex)", type: "NS", data: "ns.sub.\(apex)"))
         file.records.append(.init(owner: "ns.sub.\(apex)", type: "A", data: "192.0.2.53"))
     }
 
-    private static func withOneAlias(_ records: [PlainModel.File.Record]) -> [PlainModel.File.Record] {
+    private static func withOneAlias(_ records: [ReferenceModel.File.Record]) -> [ReferenceModel.File.Record] {
         var seen: Set<String> = []
         return records.filter { !["CNAME", "DNAME"].contains($0.type) || seen.insert($0.owner).inserted }
     }
 
-    private static func zone(_ apex: String, _ file: PlainModel.File) throws -> Zone {
+    private static func zone(_ apex: String, _ file: ReferenceModel.File) throws -> Zone {
         let records = Set(file.records).sorted { ($0.owner, $0.type, $0.data) < ($1.owner, $1.type, $1.data) }
         let lines = records.map { record in
             "\(record.owner). 60 \(record.type) \(record.data)\(record.type == "A" ? "" : ".")"
@@ -209,7 +209,7 @@ struct ViewRun {
         let type = random.oneIn(6) ? "TXT" : "A"
         let answer = try server.ask(name, type == "A" ? .a : .txt, tcp: true)
         let expected = model.answer(name, type)
-        let found: PlainModel.Answer
+        let found: ReferenceModel.Answer
         let isReferral = answer.rcode == .noError && !answer.flags.contains(.authoritative)
         if answer.rcode == .refused {
             found = .refused

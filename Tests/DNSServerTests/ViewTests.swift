@@ -84,7 +84,7 @@ import Testing
                 == shares.enumerated().map { "web.skydns.local. SRV 10 \($1) 0 n\($0).web.skydns.local." })
     }
 
-    @Test func theRestOfTheLeaseBoundsTheTTL() throws {
+    @Test func theRemainingLeaseLimitsTheTTL() throws {
         let server = try ViewHarness()
         try server.register("web", "a", host: .ipv4(1), leaseSeconds: 30)
         #expect(try server.ask("web.skydns.local", .a).answers.first?.ttl == 30)
@@ -120,13 +120,13 @@ import Testing
         #expect(try ttl() == 150)
         server.advance(seconds: 151)
         #expect(try ttl() == 100, "renewed elsewhere: half of its length")
-        server.registry.deadlines.answerSecondsMax = 30
+        server.registry.deadlines.maxAnswerSeconds = 30
         #expect(try ttl() == 30, "the store cannot be followed")
-        server.registry.deadlines.answerSecondsMax = .max
+        server.registry.deadlines.maxAnswerSeconds = .max
         #expect(try ttl() == 100)
     }
 
-    @Test func anotherConfigurationHoldsForWhatWasComposedBefore() throws {
+    @Test func aNewConfigurationInvalidatesCachedResponses() throws {
         let server = try ViewHarness()
         try server.put("/skydns/local/skydns/web/a", #"{"host":"10.0.0.1"}"#)
         var configuration = server.view.configuration
@@ -154,7 +154,7 @@ import Testing
         #expect(server.engine.value.counters.composed == composed)
     }
 
-    @Test(arguments: [512, 1232]) func largeSetsAreCutToWholeRecordsWithTC(size: Int) throws {
+    @Test(arguments: [512, 1232]) func largeSetsAreTruncatedToWholeRecords(size: Int) throws {
         let server = try ViewHarness()
         for number in 0..<200 { try server.register("big", "i\(number)", host: .ipv4(UInt32(number) + 1)) }
         let answer = try server.ask("big.skydns.local", .a, edns: size)
@@ -167,7 +167,7 @@ import Testing
         #expect(whole.answers.count == 200)
     }
 
-    @Test func additionalsGoFirstAndWithoutTC() throws {
+    @Test func additionalsAreDroppedFirstWithoutTC() throws {
         let server = try ViewHarness()
         for number in 0..<8 { try server.register("some", "service-number-\(number)", host: .ipv4(UInt32(number) + 1)) }
         let answer = try server.ask("some.skydns.local", .srv)
@@ -211,7 +211,7 @@ import Testing
         #expect(try server.ask("skydns.local", .soa).rcode == .noError)
     }
 
-    @Test func nothingIsAnsweredThatNobodyVouchesFor() throws {
+    @Test func aPossiblyOutdatedRegistryGivesServFail() throws {
         let server = try ViewHarness()
         try server.register("web", "i", host: .ipv4(1))
         #expect(try server.ask("web.skydns.local", .a).answers.count == 1)

@@ -14,7 +14,7 @@ import Testing
     private static func soa(_ apex: String) -> String { "\(apex). 60 IN SOA ns h 1 1 1 1 30\n" }
 
     /// One edit removes a name and its child, while registrations add new names.
-    @Test func aNameLeavesWithTheOneBelowIt() throws {
+    @Test func aNameCanBeRemovedTogetherWithItsChild() throws {
         let server = try ViewHarness()
         let rest = Self.soa("example.test") + "www.example.test. 60 A 192.0.2.1\n"
         let both = "a.example.test. 60 A 192.0.2.2\nb.a.example.test. 60 A 192.0.2.3\n"
@@ -30,11 +30,11 @@ import Testing
             #expect(try server.ask("one\(round).skydns.local", .a).texts == ["one\(round).skydns.local. A 10.0.0.1"])
             #expect(try server.ask("two\(round).skydns.local", .a).texts == ["two\(round).skydns.local. A 10.0.0.2"])
         }
-        #expect(server.view.faults() == [])
+        #expect(server.view.invariantViolations() == [])
     }
 
     /// The first response is composed before the target has the queried type.
-    @Test func anAliasHasWhatItsTargetGetsLater() throws {
+    @Test func anAliasReflectsRecordsAddedToItsTarget() throws {
         let server = try ViewHarness()
         try server.put("/skydns/local/skydns/alias", #"{"host":"target.skydns.local"}"#)
         #expect(try server.ask("alias.skydns.local", .txt).texts == [])
@@ -47,7 +47,7 @@ import Testing
 
     /// An RRset too large for a message is truncated with TC, even over TCP and in any section.
     @Test(arguments: ["big.example.test", "sub.example.test", "host.sub.example.test", "example.test"])
-    func moreThanAMessageHoldsIsCut(name: String) throws {
+    func oversizedRRsetsAreTruncated(name: String) throws {
         let server = try ViewHarness()
         let filler = String(repeating: "f", count: 60)
         var text = Self.soa("example.test")
@@ -66,7 +66,7 @@ import Testing
     }
 
     /// Zone numbers are reused, so a process can serve any number of zones over time.
-    @Test func zonesComeAndGoForEver() throws {
+    @Test func zoneNumbersAreReused() throws {
         let server = try ViewHarness()
         let kept = Self.soa("kept.test") + "www.kept.test. 60 A 192.0.2.1\n"
         var first = 0

@@ -155,7 +155,7 @@ import Testing
 
     /// Errors must not leak the content of included files outside the zone's folder into logs.
     @Test(arguments: ["/etc/secret", "../secret", "//etc/secret"])
-    func filesElsewhereAreNotQuoted(path: String) {
+    func filesOutsideTheZoneFolderAreNotQuoted(path: String) {
         let read = path.hasPrefix("/") ? path : "zones/" + path
         let error = #expect(throws: ZoneFileProblem.self) {
             try Self.parse(Self.head + "$INCLUDE \(path)", files: [read: "root secret\n"])

@@ -58,7 +58,7 @@ import Testing
         #expect(other.origin == (try OwnerName("given.test")))
     }
 
-    @Test func timesToLiveAreFound() throws {
+    @Test func defaultTTLsFollowBIND() throws {
         // Without `$TTL` or a TTL on the SOA, the SOA minimum is the default, as in BIND.
         let zone = try Self.parse("@ SOA a b 1 2 3 4 300\n NS a\na 9 A 192.0.2.1\nb A 192.0.2.1\n$TTL 8\nc A 192.0.2.1")
         #expect(zone.soa.ttl == 300)
@@ -94,7 +94,7 @@ import Testing
             ])
     }
 
-    @Test func aZoneWithoutServersIsOdd() throws {
+    @Test func aZoneWithoutNSRecordsGetsAWarning() throws {
         let zone = try Self.parse("@ 60 SOA a b 1 2 3 4 5\n")
         #expect(zone.warnings.count == 1)
     }
@@ -137,7 +137,7 @@ import Testing
     ]
 
     @Test(arguments: problems)
-    func problemsNameThePlace(text: String, message: String) {
+    func problemsIncludeTheirLocation(text: String, message: String) {
         let error = #expect(throws: ZoneFileProblem.self) { try Self.parse(text) }
         #expect(error?.description == "zones/example.test.zone:" + message)
     }

@@ -2,7 +2,7 @@ import DNSWire
 import RegdnsTestKit
 
 /// Generates random well-formed names, RDATA and messages, and corrupts them.
-enum MessageMaker {
+enum MessageGenerator {
     static func name(_ random: inout SeededRandom) -> DomainName {
         // A small vocabulary makes names share suffixes and differ only in case.
         let words = ["a", "b", "web", "WEB", "Example", "example", "test", "_tcp"]

@@ -12,7 +12,7 @@ import Testing
     @Test func writtenMessagesAreReadBack() throws {
         var random = SeededRandom(test: #function)
         for round in 0..<2_000 * SeededRandom.effort {
-            let message = MessageMaker.message(&random)
+            let message = MessageGenerator.message(&random)
             let octets = GoldenVectorTests.rewrite(message)
             let again = try Message(reading: octets)
             #expect(
@@ -23,7 +23,7 @@ import Testing
     @Test func limitsAreKeptByWholeRecords() throws {
         var random = SeededRandom(test: #function)
         for round in 0..<2_000 * SeededRandom.effort {
-            let message = MessageMaker.message(&random)
+            let message = MessageGenerator.message(&random)
             let limit = Int.random(in: 512...1_500, using: &random)
             let octets = GoldenVectorTests.rewrite(message, limit: limit)
             let again = try Message(reading: octets)
@@ -40,8 +40,8 @@ import Testing
         var random = SeededRandom(test: #function)
         for round in 0..<2_000 * SeededRandom.effort {
             let question = Question(
-                name: MessageMaker.name(&random), type: Self.types.randomElement(using: &random) ?? .a)
-            let edns = random.oneIn(2) ? nil : MessageMaker.edns(&random)
+                name: MessageGenerator.name(&random), type: Self.types.randomElement(using: &random) ?? .a)
+            let edns = random.oneIn(2) ? nil : MessageGenerator.edns(&random)
             let writer = ResponseWriter(limit: 4_096, id: 7, flags: .recursionDesired, question: question, edns: edns)
             let octets = writer.finish()
             let query = parseQuery(octets)
@@ -56,7 +56,7 @@ import Testing
     @Test func namesSurviveTheirText() throws {
         var random = SeededRandom(test: #function)
         for _ in 0..<5_000 * SeededRandom.effort {
-            let name = MessageMaker.name(&random)
+            let name = MessageGenerator.name(&random)
             #expect(try DomainName(name.description) == name, "seed \(random.seed): \(name)")
             #expect(try OwnerName(name.description) == name.folded, "seed \(random.seed): \(name)")
             #expect(try OwnerName(wire: name.wire) == name.folded, "seed \(random.seed): \(name)")
@@ -67,12 +67,12 @@ import Testing
         var random = SeededRandom(test: #function)
         for _ in 0..<5_000 * SeededRandom.effort {
             let type = Self.types.randomElement(using: &random) ?? .a
-            let rdata = random.oneIn(4) ? random.octets(upTo: 40) : MessageMaker.rdata(type, &random)
+            let rdata = random.oneIn(4) ? random.octets(upTo: 40) : MessageGenerator.rdata(type, &random)
             let text = RecordText.format(type: type, rdata: rdata)
             guard let again = try? RecordText.parse(type: type, text: text) else {
                 // Parsing may fail only for RDATA that is invalid for its type.
                 #expect(
-                    text.hasPrefix("\\# ") && !MessageMaker.isSound(type, rdata), "seed \(random.seed): \(type) \(text)"
+                    text.hasPrefix("\\# ") && !MessageGenerator.isSound(type, rdata), "seed \(random.seed): \(type) \(text)"
                 )
                 continue
             }
@@ -88,8 +88,8 @@ import Testing
             if random.oneIn(4) {
                 octets = random.octets(upTo: 80)
             } else {
-                octets = GoldenVectorTests.rewrite(MessageMaker.message(&random), limit: 512)
-                MessageMaker.damage(&octets, &random)
+                octets = GoldenVectorTests.rewrite(MessageGenerator.message(&random), limit: 512)
+                MessageGenerator.damage(&octets, &random)
             }
             let query = parseQuery(octets)
             #expect(query.questionEnd <= max(octets.count, 12), "seed \(random.seed)")
@@ -119,7 +119,7 @@ import Testing
             let text = String(decoding: octets, as: UTF8.self)
             let type = Self.types.randomElement(using: &random) ?? .a
             if let rdata = try? RecordText.parse(type: type, text: text) {
-                #expect(MessageMaker.isSound(type, rdata), "seed \(random.seed): \(type) \(text)")
+                #expect(MessageGenerator.isSound(type, rdata), "seed \(random.seed): \(type) \(text)")
             }
             _ = try? OwnerName(text)
             _ = RRType(name: text)

@@ -9,31 +9,31 @@ import RegistryStore
 import Testing
 
 /// A store with the HTTP API and the dashboard, called without sockets.
-struct Bench {
+struct DashboardFixture {
     let clock = VirtualClock()
     let registry: Registry
     let router: Router
 
     /// - Parameter hasTenants: Whether tokens are required. A tenant's token is its name, and the operator's is
     ///   `operator`.
-    init(hasTenants: Bool = false, providers: OperationsDoor.Providers = .init()) throws {
+    init(hasTenants: Bool = false, providers: OperationsAPI.Providers = .init()) throws {
         registry = Registry(
             layout: KeyLayout(prefix: "skydns", domain: try OwnerName("skydns.local")), node: "n1", origin: 1,
             clock: clock.registryClock)
         let counters = HTTPCounters()
         var routes = RouteTable<Operation>()
-        Amalgam8Door(
+        Amalgam8API(
             registry: registry, writer: registry, leases: LeasePolicy(),
             feed: EventFeed(registry: registry, counters: counters)
         ).addRoutes(to: &routes)
-        OperationsDoor(registry: registry, build: .init(version: "1"), providers: providers).addRoutes(to: &routes)
-        ClusterDoor(control: NoCluster(), counters: counters).addRoutes(to: &routes)
-        DashboardDoor(
-            registry: registry, api: InnerCalls(routes), manners: DashboardManners(looksAtTokens: hasTenants),
+        OperationsAPI(registry: registry, build: .init(version: "1"), providers: providers).addRoutes(to: &routes)
+        ClusterAPI(control: NoCluster(), counters: counters).addRoutes(to: &routes)
+        DashboardAPI(
+            registry: registry, api: InternalDispatcher(routes), manners: DashboardDialect(requiresTokens: hasTenants),
             serviceNames: { name, _ in ["\(name).skydns.local"] }
         ).addRoutes(to: &routes)
         router = Router(
-            routes: routes, manners: Amalgam8Manners(clock: clock.registryClock),
+            routes: routes, manners: Amalgam8Dialect(clock: clock.registryClock),
             authenticator: hasTenants ? TrustingAuthenticator() : OpenAuthenticator(),
             rules: RequestRules(operators: hasTenants ? Operators { $0 == "operator" } : nil), counters: counters,
             warnings: WarningLimiter(now: { 0 }), logger: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })

@@ -13,25 +13,25 @@ struct FormsTests {
 
     @Test("An instance is registered, changed and deregistered")
     func life() async throws {
-        let bench = try Bench()
-        let registered = await bench.send("/ui/register", Self.filled)
+        let fixture = try DashboardFixture()
+        let registered = await fixture.send("/ui/register", Self.filled)
         #expect(registered.headers[.location] == "/ui/instance?id=i1&done=registered")
-        let entry = try #require(bench.registry.entry(namespace: .default, id: "i1"))
+        let entry = try #require(fixture.registry.entry(namespace: .default, id: "i1"))
         #expect(entry.lease == nil && entry.instance?.tags == ["a", "b"] && entry.registration?.weight == 5)
-        #expect(await bench.ask("/ui/instance?id=i1&done=registered").text.contains("Instance registered."))
+        #expect(await fixture.ask("/ui/instance?id=i1&done=registered").text.contains("Instance registered."))
 
         #expect(
-            await bench.ask("/ui/change?id=i1&to=OUT_OF_SERVICE").text.contains("Set this instance to OUT_OF_SERVICE?"))
-        let changed = await bench.send("/ui/change", ["form": "mark", "id": "i1", "to": "OUT_OF_SERVICE"])
+            await fixture.ask("/ui/change?id=i1&to=OUT_OF_SERVICE").text.contains("Set this instance to OUT_OF_SERVICE?"))
+        let changed = await fixture.send("/ui/change", ["form": "mark", "id": "i1", "to": "OUT_OF_SERVICE"])
         #expect(changed.headers[.location] == "/ui/instance?id=i1&done=changed")
-        let after = try #require(bench.registry.entry(namespace: .default, id: "i1"))
+        let after = try #require(fixture.registry.entry(namespace: .default, id: "i1"))
         #expect(after.instance?.status == "OUT_OF_SERVICE" && after.lease == nil)
         #expect(after.instance?.metadata == entry.instance?.metadata && after.registration?.weight == 5)
 
-        let gone = await bench.send("/ui/change", ["form": "mark", "id": "i1", "to": "gone"])
+        let gone = await fixture.send("/ui/change", ["form": "mark", "id": "i1", "to": "gone"])
         #expect(gone.headers[.location] == "/ui/service?name=web")
-        #expect(bench.registry.entry(namespace: .default, id: "i1") == nil)
-        let late = await bench.send("/ui/change", ["form": "mark", "id": "i1", "to": "gone"])
+        #expect(fixture.registry.entry(namespace: .default, id: "i1") == nil)
+        let late = await fixture.send("/ui/change", ["form": "mark", "id": "i1", "to": "gone"])
         #expect(late.status == .gone)
     }
 
@@ -43,10 +43,10 @@ struct FormsTests {
             ("weight", "70000", "weight: expected a whole number from 0 to 65535"), ("endpoint", "", "endpoint.value"),
         ])
     func refusals(field: String, value: String, reason: String) async throws {
-        let bench = try Bench()
+        let fixture = try DashboardFixture()
         var fields = Self.filled.filter { $0.key != field }.map { "\($0.key)=\(URLText.encodePathSegment($0.value))" }
         fields.append("\(field)=\(URLText.encodePathSegment(value))")
-        let answer = await bench.router.respond(
+        let answer = await fixture.router.respond(
             to: HTTPCall(
                 method: .post, target: "/ui/register",
                 headers: [
@@ -55,7 +55,7 @@ struct FormsTests {
         let text = String(decoding: answer.bytes, as: UTF8.self)
         #expect(answer.status == .badRequest && text.contains(reason), "\(text)")
         #expect(text.contains(#"name="id" value="i1""#))
-        #expect(bench.registry.counts().entries == 0)
+        #expect(fixture.registry.counts().entries == 0)
     }
 
     @Test(
@@ -69,18 +69,18 @@ struct FormsTests {
             ([.origin: "https://front", .forwardedHost: "front"], "mark", .seeOther),
         ] as [(HTTPFields, String, HTTPStatus)])
     func strangers(headers: HTTPFields, mark: String, status: HTTPStatus) async throws {
-        let bench = try Bench()
-        let id = try await bench.register("web")
+        let fixture = try DashboardFixture()
+        let id = try await fixture.register("web")
         var fields = headers
         fields[.host] = "regdns:8080"
         if fields[.cookie] == nil { fields[.cookie] = "regdns_form=mark" }
         if fields[.contentType] == nil { fields[.contentType] = "application/x-www-form-urlencoded" }
-        let answer = await bench.router.respond(
+        let answer = await fixture.router.respond(
             to: HTTPCall(
                 method: .post, target: "/ui/change", headers: fields, body: Array("form=\(mark)&id=\(id)&to=gone".utf8))
         )
         #expect(answer.status == status)
-        #expect((bench.registry.entry(namespace: .default, id: id) == nil) == (status == .seeOther))
+        #expect((fixture.registry.entry(namespace: .default, id: id) == nil) == (status == .seeOther))
     }
 }
 
@@ -88,60 +88,60 @@ struct FormsTests {
 struct AccessTests {
     @Test("A tenant sees its own namespace, an operator sees all, and anonymous users must sign in")
     func sight() async throws {
-        let bench = try Bench(hasTenants: true)
-        try await bench.register("apple", token: "mine")
-        try await bench.register("pear", "10.0.0.2:80", token: "theirs")
-        let stranger = await bench.ask("/ui/")
+        let fixture = try DashboardFixture(hasTenants: true)
+        try await fixture.register("apple", token: "mine")
+        try await fixture.register("pear", "10.0.0.2:80", token: "theirs")
+        let stranger = await fixture.ask("/ui/")
         #expect(stranger.status == .unauthorized && stranger.text.contains(#"name="token""#))
-        let mine = await bench.ask("/ui/", token: "mine").text
+        let mine = await fixture.ask("/ui/", token: "mine").text
         #expect(mine.contains("apple") && !mine.contains("pear") && !mine.contains("Cluster"))
-        let foreign = await bench.ask("/ui/service?name=pear&ns=theirs", token: "mine").text
+        let foreign = await fixture.ask("/ui/service?name=pear&ns=theirs", token: "mine").text
         #expect(foreign.contains("no registered instances"))
-        #expect(await bench.ask("/ui/cluster", token: "mine").status == .forbidden)
-        let all = await bench.ask("/ui/", token: "operator").text
+        #expect(await fixture.ask("/ui/cluster", token: "mine").status == .forbidden)
+        let all = await fixture.ask("/ui/", token: "operator").text
         #expect(all.contains("apple") && all.contains("pear") && all.contains("Cluster"))
         #expect(all.contains("/ui/service?name=pear&amp;ns=theirs"))
-        let theirs = await bench.ask("/ui/?ns=theirs", token: "operator").text
+        let theirs = await fixture.ask("/ui/?ns=theirs", token: "operator").text
         #expect(!theirs.contains("apple") && theirs.contains("pear"))
-        #expect(await bench.ask("/ui/service?name=pear&ns=theirs", token: "operator").text.contains("10.0.0.2:80"))
+        #expect(await fixture.ask("/ui/service?name=pear&ns=theirs", token: "operator").text.contains("10.0.0.2:80"))
     }
 
     @Test("The operator token cannot change instances")
     func operators() async throws {
-        let bench = try Bench(hasTenants: true)
-        let id = try await bench.register("apple", token: "mine")
+        let fixture = try DashboardFixture(hasTenants: true)
+        let id = try await fixture.register("apple", token: "mine")
         for path in ["/ui/register", "/ui/change?id=\(id)&to=gone&ns=mine"] {
-            #expect(await bench.ask(path, token: "operator").status == .forbidden)
+            #expect(await fixture.ask(path, token: "operator").status == .forbidden)
         }
         let form: KeyValuePairs = ["form": "mark", "id": id, "to": "gone", "ns": "mine"]
-        #expect(await bench.send("/ui/change?ns=mine", form, token: "operator").status == .forbidden)
-        #expect(bench.registry.entry(namespace: Namespace("mine"), id: id) != nil)
+        #expect(await fixture.send("/ui/change?ns=mine", form, token: "operator").status == .forbidden)
+        #expect(fixture.registry.entry(namespace: Namespace("mine"), id: id) != nil)
     }
 
     @Test("Signing in sets a cookie for the dashboard only and redirects to the previous page")
     func signIn() async throws {
-        let bench = try Bench(hasTenants: true)
+        let fixture = try DashboardFixture(hasTenants: true)
         let cases: [(referrer: String, place: String)] = [
             ("http://regdns:8080/ui/service?name=a%2Fb", "/ui/service?name=a%2Fb"), ("http://regdns:8080/ui/", "/ui/"),
             ("http://regdns:8080/api/v1/services", "/ui/"), ("http://evil//evil.com/ui/", "/ui/"), ("x", "/ui/"),
             ("http://regdns:8080/ui/sign-in", "/ui/"),
         ]
         for (referrer, place) in cases {
-            let answer = await bench.send("/ui/sign-in", ["token": " a b "], headers: [.referer: referrer])
+            let answer = await fixture.send("/ui/sign-in", ["token": " a b "], headers: [.referer: referrer])
             #expect(answer.status == .seeOther && answer.headers[.location] == place, "\(referrer)")
             #expect(
                 answer.headers[.setCookie] == "regdns_token=a%20b; Path=/ui/; HttpOnly; SameSite=Strict", "\(referrer)")
         }
-        let foreign = await bench.send("/ui/sign-in", ["token": "a"], headers: [.origin: "http://evil"])
+        let foreign = await fixture.send("/ui/sign-in", ["token": "a"], headers: [.origin: "http://evil"])
         #expect(foreign.status == .forbidden && foreign.headers[.setCookie] == nil)
-        let out = await bench.send("/ui/sign-out", ["form": "mark"], token: "mine")
+        let out = await fixture.send("/ui/sign-out", ["form": "mark"], token: "mine")
         #expect(out.headers[.setCookie]?.contains("Max-Age=0") == true)
     }
 
     @Test("The API ignores the cookie, and the dashboard ignores the Authorization header")
     func cookies() async throws {
-        let bench = try Bench(hasTenants: true)
-        #expect(await bench.ask("/api/v1/services", token: "mine").status == .unauthorized)
-        #expect(await bench.ask("/ui/", headers: [.authorization: "Bearer mine"]).status == .unauthorized)
+        let fixture = try DashboardFixture(hasTenants: true)
+        #expect(await fixture.ask("/api/v1/services", token: "mine").status == .unauthorized)
+        #expect(await fixture.ask("/ui/", headers: [.authorization: "Bearer mine"]).status == .unauthorized)
     }
 }

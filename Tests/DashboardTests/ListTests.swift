@@ -17,10 +17,10 @@ struct ListTests {
             ("sort=instances&order=desc", "mixed apple Banana cherry zebra"),
         ])
     func serviceOrder(query: String, expected: String) async throws {
-        let bench = try Bench()
-        for name in ["cherry", "Banana", "apple", "mixed"] { try await bench.register(name) }
-        for name in ["mixed", "zebra"] { try await bench.register(name, "10.0.0.2:80", Self.starting) }
-        let page = await bench.ask("/ui/?" + query)
+        let fixture = try DashboardFixture()
+        for name in ["cherry", "Banana", "apple", "mixed"] { try await fixture.register(name) }
+        for name in ["mixed", "zebra"] { try await fixture.register(name, "10.0.0.2:80", Self.starting) }
+        let page = await fixture.ask("/ui/?" + query)
         #expect(page.rows == expected.split(separator: " ").map { "default/\($0)" })
         #expect(page.text.contains(#"data-key="default/zebra" class="outage""#))
         #expect(page.text.ranges(of: "No healthy instances").count == 1)
@@ -31,18 +31,18 @@ struct ListTests {
         "Instances sort by ID in any case, by endpoint numerically, and unhealthy first by status",
         arguments: [("", "a B c"), ("order=desc", "c B a"), ("sort=endpoint", "c a B"), ("sort=status", "B a c")])
     func instanceOrder(query: String, expected: String) async throws {
-        let bench = try Bench()
-        try await bench.register("web", "10.0.0.9:443", #","instance_id":"a""#)
-        try await bench.register("web", "10.0.0.10:80", #","instance_id":"B""# + Self.starting)
-        try await bench.register("web", "10.0.0.9:80", #","instance_id":"c""#)
-        #expect(await bench.ask("/ui/service?name=web&" + query).rows.joined(separator: " ") == expected)
+        let fixture = try DashboardFixture()
+        try await fixture.register("web", "10.0.0.9:443", #","instance_id":"a""#)
+        try await fixture.register("web", "10.0.0.10:80", #","instance_id":"B""# + Self.starting)
+        try await fixture.register("web", "10.0.0.9:80", #","instance_id":"c""#)
+        #expect(await fixture.ask("/ui/service?name=web&" + query).rows.joined(separator: " ") == expected)
     }
 
     @Test("Heading and page links keep the namespace, the filter and the order")
     func links() async throws {
-        let bench = try Bench(hasTenants: true)
-        for number in 100..<510 { try await bench.register("s\(number)", token: "team") }
-        let text = await bench.ask("/ui/?ns=team&q=s&sort=name", token: "operator").text
+        let fixture = try DashboardFixture(hasTenants: true)
+        for number in 100..<510 { try await fixture.register("s\(number)", token: "team") }
+        let text = await fixture.ask("/ui/?ns=team&q=s&sort=name", token: "operator").text
         #expect(text.contains(#"aria-sort="ascending"><a href="/ui/?ns=team&amp;q=s&amp;sort=name&amp;order=desc""#))
         #expect(text.contains(#"href="/ui/?ns=team&amp;q=s&amp;sort=name&amp;page=5""#))
         #expect(text.contains(#"name="sort" value="name"><input type="number" name="page" min="1" max="5""#))
@@ -58,22 +58,22 @@ struct ListTests {
 
     @Test("Any tag can be found and used, however many there are", arguments: ["/ui/?", "/ui/service?name=web&"])
     func manyTags(list: String) async throws {
-        let bench = try Bench()
+        let fixture = try DashboardFixture()
         for number in 100..<250 {
-            try await bench.register(
+            try await fixture.register(
                 "web", "10.0.0.\(number):80", #","instance_id":"\#(number)","tags":["t\#(number)"]"#)
         }
-        #expect(await bench.ask(list).text.ranges(of: #"<option value="t"#).count == FilterChoices.limit)
-        let typing = await bench.ask(list + "tag=T24")
+        #expect(await fixture.ask(list).text.ranges(of: #"<option value="t"#).count == FilterChoices.limit)
+        let typing = await fixture.ask(list + "tag=T24")
         #expect(typing.text.contains(#"<option value="t249">"#) && typing.text.contains("Clear the filters"))
-        #expect(await bench.ask(list + "tag=t249").rows.count == 1)
+        #expect(await fixture.ask(list + "tag=t249").rows.count == 1)
     }
 
     @Test("An empty registry shows how to register a service")
     func emptyState() async throws {
-        let text = try await Bench().ask("/ui/").text
+        let text = try await DashboardFixture().ask("/ui/").text
         #expect(text.contains("No services yet") && text.contains("--server http://regdns:8080<"))
-        #expect(try await Bench(hasTenants: true).ask("/ui/", token: "team").text.contains("--token TOKEN"))
+        #expect(try await DashboardFixture(hasTenants: true).ask("/ui/", token: "team").text.contains("--token TOKEN"))
     }
 
     @Test("Counts have thousands separators", arguments: [(0, "0 keys"), (1, "1 key"), (1_002_030, "1,002,030 keys")])

@@ -11,66 +11,66 @@ import Testing
 struct PagesTests {
     @Test("The service list shows health and applies filters")
     func services() async throws {
-        let bench = try Bench()
-        try await bench.register("web", "10.0.0.1:80", #","tags":["blue"]"#)
-        try await bench.register("web", "10.0.0.2:80", #","status":"STARTING""#)
-        try await bench.register("db", "10.0.0.3:5432")
+        let fixture = try DashboardFixture()
+        try await fixture.register("web", "10.0.0.1:80", #","tags":["blue"]"#)
+        try await fixture.register("web", "10.0.0.2:80", #","status":"STARTING""#)
+        try await fixture.register("db", "10.0.0.3:5432")
         let cases: [(query: String, web: Bool, db: Bool)] = [
             ("", true, true), ("?q=WE", true, false), ("?q=0.0.3", false, true), ("?tag=blue", true, false),
             ("?status=UP", true, true), ("?status=not-up", true, false), ("?source=api", true, true),
             ("?source=etcd", false, false), ("?q=nobody", false, false), ("?tag=blue&status=STARTING", false, false),
         ]
         for (query, web, db) in cases {
-            let page = await bench.ask("/ui/" + query)
+            let page = await fixture.ask("/ui/" + query)
             #expect(page.status == .ok)
             #expect(page.text.contains(#"data-key="default/web""#) == web, "\(query)")
             #expect(page.text.contains(#"data-key="default/db""#) == db, "\(query)")
         }
-        #expect(await bench.ask("/ui/").text.contains("1 unhealthy"))
+        #expect(await fixture.ask("/ui/").text.contains("1 unhealthy"))
     }
 
     @Test("Long lists are paginated")
     func parts() async throws {
-        let bench = try Bench()
-        for number in 100..<350 { try await bench.register("s\(number)") }
-        let first = await bench.ask("/ui/").text
+        let fixture = try DashboardFixture()
+        for number in 100..<350 { try await fixture.register("s\(number)") }
+        let first = await fixture.ask("/ui/").text
         #expect(first.contains("1–100 of 250") && first.contains("page=2") && !first.contains("page=0"))
         #expect(first.contains(#"data-key="default/s199""#) && !first.contains(#"data-key="default/s200""#))
-        let last = await bench.ask("/ui/?page=99").text
+        let last = await fixture.ask("/ui/?page=99").text
         #expect(last.contains("201–250 of 250") && last.contains(#"data-key="default/s349""#))
     }
 
     @Test("An instance shows its lease, its source and why it does not resolve")
     func instance() async throws {
-        let bench = try Bench()
-        let id = try await bench.register("web", "no host here", #","ttl":60,"metadata":{"a":"<b>"},"tags":["t"]"#)
-        bench.clock.advance(milliseconds: 20_000)
+        let fixture = try DashboardFixture()
+        let id = try await fixture.register("web", "no host here", #","ttl":60,"metadata":{"a":"<b>"},"tags":["t"]"#)
+        fixture.clock.advance(milliseconds: 20_000)
         for path in ["/ui/service?name=web", "/ui/instance?id=\(id)"] {
-            let page = await bench.ask(path)
+            let page = await fixture.ask(path)
             #expect(page.text.contains(#"data-left="40000""#) && page.text.contains("40 s"), "\(path)")
             #expect(page.text.contains("endpoint value:") && page.text.contains("{&quot;a&quot;:"), "\(path)")
             #expect(page.text.contains("n1") && page.text.contains("api"), "\(path)")
         }
-        #expect(await bench.ask("/ui/instance?id=nobody").text.contains("Instance not found"))
-        #expect(await bench.ask("/ui/service?name=nobody").text.contains("no registered instances"))
+        #expect(await fixture.ask("/ui/instance?id=nobody").text.contains("Instance not found"))
+        #expect(await fixture.ask("/ui/service?name=nobody").text.contains("no registered instances"))
     }
 
     @Test("A tenant's changes are listed newest first, even among many from other tenants")
     func changes() async throws {
-        let bench = try Bench(hasTenants: true)
-        let id = try await bench.register("mine-first", token: "mine")
-        for number in 0..<600 { try await bench.register("theirs\(number)", token: "theirs") }
-        try await bench.register("mine-last", token: "mine")
-        _ = try bench.registry.apply([
+        let fixture = try DashboardFixture(hasTenants: true)
+        let id = try await fixture.register("mine-first", token: "mine")
+        for number in 0..<600 { try await fixture.register("theirs\(number)", token: "theirs") }
+        try await fixture.register("mine-last", token: "mine")
+        _ = try fixture.registry.apply([
             .delete(
-                namespace: Namespace("mine"), key: bench.registry.layout.primaryKey(service: "mine-first", id: id),
+                namespace: Namespace("mine"), key: fixture.registry.layout.primaryKey(service: "mine-first", id: id),
                 preconditions: [])
         ])
-        let page = await bench.ask("/ui/changes", token: "mine").text
+        let page = await fixture.ask("/ui/changes", token: "mine").text
         let told = page.matches(of: />(deregistered|mine-last|mine-first)</).map { String($0.output.1) }
         #expect(told == ["deregistered", "mine-first", "mine-last", "mine-first"], "\(told)")
         #expect(!page.contains("theirs"))
-        #expect(await bench.ask("/ui/changes", token: "operator").text.contains("theirs599"))
+        #expect(await fixture.ask("/ui/changes", token: "operator").text.contains("theirs599"))
     }
 
     @Test("A revision gets the time at which it was first seen")
@@ -90,12 +90,12 @@ struct PagesTests {
 
     @Test("Server problems appear on every page")
     func problems() async throws {
-        var providers = OperationsDoor.Providers()
+        var providers = OperationsAPI.Providers()
         providers.degradations = { [.init(what: "forwarding", why: "<no> forwarder answers")] }
         providers.notReady = { ["zones: loading"] }
-        let bench = try Bench(providers: providers)
+        let fixture = try DashboardFixture(providers: providers)
         for place in ["/ui/", "/ui/changes", "/ui/cluster", "/ui/sources", "/ui/resolve", "/ui/register"] {
-            let page = await bench.ask(place)
+            let page = await fixture.ask(place)
             #expect(page.text.contains("&lt;no&gt; forwarder answers") && page.text.contains("zones: loading"))
         }
     }
@@ -103,10 +103,10 @@ struct PagesTests {
     @Test("User input is escaped in every field on every page")
     func text() async throws {
         let evil = "<script>alert(1)</script>\\\"'><img src=x onerror=alert(1)>"
-        let bench = try Bench()
+        let fixture = try DashboardFixture()
         let more =
             #","tags":["\#(evil)"],"metadata":{"\#(evil)":"\#(evil)"},"text":"\#(evil)","instance_id":"\#(evil)""#
-        let id = try await bench.register("<script>alert(1)</script>\"'", evil, more)
+        let id = try await fixture.register("<script>alert(1)</script>\"'", evil, more)
         let name = URLText.encodePathSegment("<script>alert(1)</script>\"'")
         let asked = URLText.encodePathSegment(id)
         let showing = [
@@ -116,7 +116,7 @@ struct PagesTests {
             "/ui/resolve?name=\(name)&type=\(asked)",
         ]
         for path in showing + ["/ui/change?id=\(asked)&to=\(asked)", "/ui/cluster?x=\(asked)", "/ui/assets/\(asked)"] {
-            let page = await bench.ask(path).text
+            let page = await fixture.ask(path).text
             #expect(!page.contains("<script>") && !page.contains("<img"), "\(path)")
             #expect(page.contains("&lt;script&gt;") == showing.contains(path), "\(path)")
         }
@@ -124,26 +124,26 @@ struct PagesTests {
 
     @Test("Pages have a strict content security policy and are not cached")
     func fields() async throws {
-        let bench = try Bench()
+        let fixture = try DashboardFixture()
         for path in ["/ui/", "/ui/instance?id=x", "/ui/assets/none"] {
-            let headers = await bench.ask(path).headers
-            let policy = headers[FieldName("Content-Security-Policy")] ?? ""
+            let headers = await fixture.ask(path).headers
+            let policy = headers[HeaderName("Content-Security-Policy")] ?? ""
             #expect(policy.hasPrefix("default-src 'none'; script-src 'self'; ") && !policy.contains("unsafe"))
             #expect(headers[.cacheControl] == "no-store" && headers[.xContentTypeOptions] == "nosniff")
         }
-        let compressed = await bench.ask("/ui/", headers: [.acceptEncoding: "gzip"])
+        let compressed = await fixture.ask("/ui/", headers: [.acceptEncoding: "gzip"])
         #expect(compressed.headers[.contentEncoding] == "gzip")
     }
 
     @Test("Embedded files match the repository and are served under content-hashed names")
     func files() async throws {
         let web = TestFiles.tests.deletingLastPathComponent().appending(path: "Sources/Dashboard/Web")
-        let bench = try Bench()
-        let page = await bench.ask("/ui/").text
+        let fixture = try DashboardFixture()
+        let page = await fixture.ask("/ui/").text
         for (asset, file) in [
             (Asset.style, "dashboard.css"), (.script, "dashboard.js"), (.icon, "icon.svg"),
         ] {
-            let answer = await bench.ask("/ui/assets/\(asset.name)")
+            let answer = await fixture.ask("/ui/assets/\(asset.name)")
             let text = try String(contentsOf: web.appending(path: file), encoding: .utf8)
             #expect(answer.text == text, "run scripts/embed-dashboard.py")
             #expect(answer.headers[.cacheControl]?.contains("immutable") == true)
@@ -153,13 +153,13 @@ struct PagesTests {
 
     @Test("The root path redirects browsers to the dashboard and returns an empty 200 to other clients")
     func root() async throws {
-        let bench = try Bench()
-        let browser = await bench.ask("/", headers: [.accept: "text/html,application/xhtml+xml;q=0.9"])
+        let fixture = try DashboardFixture()
+        let browser = await fixture.ask("/", headers: [.accept: "text/html,application/xhtml+xml;q=0.9"])
         #expect(browser.status == .seeOther && browser.headers[.location] == "/ui/")
         for accept in ["*/*", "application/json"] {
-            let other = await bench.ask("/", headers: [.accept: accept])
+            let other = await fixture.ask("/", headers: [.accept: accept])
             #expect(other.status == .ok && other.text.isEmpty)
         }
-        #expect(await bench.ask("/ui").headers[.location] == "/ui/")
+        #expect(await fixture.ask("/ui").headers[.location] == "/ui/")
     }
 }

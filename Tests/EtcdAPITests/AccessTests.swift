@@ -13,8 +13,8 @@ import Testing
 /// Tests which methods and paths require authentication, and what key prefixes allow.
 struct AccessTests {
     /// Treats the keys of `rights` as tokens.
-    private struct Gate: EtcdGate {
-        static let rights: [String: EtcdRight] = [
+    private struct Gate: EtcdAuthenticator {
+        static let rights: [String: EtcdAccess] = [
             "operator": .operators, "tenant": .keys(.default, prefixes: []),
             "app": .keys(.default, prefixes: [Array("/app/".utf8), Array("/b".utf8)]),
             "other": .keys(Namespace("other"), prefixes: []),
@@ -45,7 +45,7 @@ struct AccessTests {
 
     private let handler: EtcdHTTPHandler
 
-    init() throws { handler = EtcdHTTPHandler(keyspace: try Door().keyspace, gate: Gate()) }
+    init() throws { handler = EtcdHTTPHandler(keyspace: try EtcdFixture().keyspace, gate: Gate()) }
 
     /// Returns a call's authorization error, or nil if it was admitted.
     private func refusal(
@@ -128,7 +128,7 @@ struct AccessTests {
                 seen.withLock { $0.append(call) }
                 return try Messages.write(EtcdAuthStatusResponse())
             })
-        let routes = EtcdHTTPHandler(keyspace: try Door().keyspace, proxy: proxy, gate: Gate()).routes
+        let routes = EtcdHTTPHandler(keyspace: try EtcdFixture().keyspace, proxy: proxy, gate: Gate()).routes
         for name in ["token", "authorization"] {
             let call = GRPCCall(
                 path: "/p", metadata: [(name, "tenant"), ("hasleader", "true"), ("grpc-timeout", "5S")])
@@ -160,7 +160,7 @@ struct AccessTests {
                     throw .leaseNotFound
                 })
         }
-        let routes = GuardedRoutes(gate: Gate(), context: nil, doors: TenantDoors()).guarding(open)
+        let routes = AuthorizedRoutes(gate: Gate(), context: nil, tenantHandlers: TenantHandlers()).guarding(open)
         for (path, status, count) in [
             ("/v3electionpb.Election/Observe", GRPCStatus.permissionDenied, 0),
             ("/etcdserverpb.Lease/LeaseKeepAlive", .leaseNotFound, 1),
@@ -179,9 +179,9 @@ struct AccessTests {
         var open = GRPCRoutes()
         open.add(service: "etcdserverpb.KV", "Later", .immediate { request, _ throws(GRPCStatus) in request })
         let tenants = EtcdTenants(handler)
-        let doors = TenantDoors()
-        doors.tenants = tenants
-        let routes = GuardedRoutes(gate: Gate(), context: nil, doors: doors).guarding(open)
+        let tenantHandlers = TenantHandlers()
+        tenantHandlers.tenants = tenants
+        let routes = AuthorizedRoutes(gate: Gate(), context: nil, tenantHandlers: tenantHandlers).guarding(open)
         guard case .immediateOrLater(let answer)? = routes.methods["/etcdserverpb.KV/Later"] else { throw Missing() }
         _ = try answer(ByteBuffer(), GRPCCall(path: "", metadata: [("token", "tenant")]))
         #expect(throws: GRPCStatus.permissionDenied) {
@@ -195,7 +195,7 @@ struct AccessTests {
         var open = GRPCRoutes()
         open.add(service: "etcdserverpb.KV", "Range", .immediate { request, _ throws(GRPCStatus) in request })
         let others = KeyRange(prefix: Array("/t/".utf8))
-        let routes = GuardedRoutes(gate: Gate(), context: nil, doors: TenantDoors(), othersKeys: others).guarding(open)
+        let routes = AuthorizedRoutes(gate: Gate(), context: nil, tenantHandlers: TenantHandlers(), otherTenantsKeys: others).guarding(open)
         guard case .immediateOrLater(let answer)? = routes.methods["/etcdserverpb.KV/Range"] else { throw Missing() }
         for (key, end, isAllowed) in [
             ("/s", "", true), ("/s", "/t", true), ("/s", "/t/", true), ("/t/x", "", false), ("/s", "/t/a", false),
@@ -383,7 +383,7 @@ struct AccessTests {
     func place() async {
         let peer = "10.0.0.1"
         #expect(await ask("/v2/stats/store", [:], peer: peer) == 200)
-        #expect(await ask("/v2/stats/store", [FieldName("Via"): "1.1 proxy"], peer: peer) == 401)
+        #expect(await ask("/v2/stats/store", [HeaderName("Via"): "1.1 proxy"], peer: peer) == 401)
         #expect(await ask("/v2/stats/store", [:], peer: "10.0.0.2") == 401)
     }
 

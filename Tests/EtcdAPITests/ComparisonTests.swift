@@ -26,11 +26,11 @@ struct ComparisonTests {
         comparesLocally: Bool = false
     ) async throws -> (text: String, refused: Int) {
         var configuration = EtcdV3Configuration()
-        configuration.hasSeveralMembers = gossips
+        configuration.isGossipEnabled = gossips
         configuration.comparesLocally = comparesLocally
-        let door = try V3Door(configuration: configuration)
-        let handler = EtcdHTTPHandler(keyspace: door.keyspace, v3: door.v3)
-        try door.put("\(directory)/k", "free")
+        let api = try V3Fixture(configuration: configuration)
+        let handler = EtcdHTTPHandler(keyspace: api.keyspace, v3: api.v3)
+        try api.put("\(directory)/k", "free")
         let isForm = write.method != "DELETE"
         var call = HTTPCall(
             method: RequestMethod(write.method),
@@ -46,13 +46,13 @@ struct ComparisonTests {
     func refusal(index: Int) async throws {
         let write = Self.writes[index]
         for directory in ["/locks", "/skydns/local/skydns/web"] {
-            let lone = try await answer(write, below: directory, gossips: false)
-            #expect(lone.text.hasPrefix("20") && lone.refused == 0, "\(write)")
+            let singleNode = try await answer(write, below: directory, gossips: false)
+            #expect(singleNode.text.hasPrefix("20") && singleNode.refused == 0, "\(write)")
             let local = try await answer(write, below: directory, gossips: true, comparesLocally: true)
-            #expect(local == lone, "\(write)")
+            #expect(local == singleNode, "\(write)")
             let cluster = try await answer(write, below: directory, gossips: true)
             guard directory == "/locks" && !write.isPlain else {
-                #expect(cluster == lone, "\(write)")
+                #expect(cluster == singleNode, "\(write)")
                 continue
             }
             let cause = "\"cause\":\"\(ComparisonRule.refusal)\",\"index\":2"

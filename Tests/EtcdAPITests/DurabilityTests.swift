@@ -72,15 +72,15 @@ struct DurabilityTests {
         handler = EtcdHTTPHandler(keyspace: Keyspace(registry: registry, durability: disk))
     }
 
-    private func begin(_ method: RequestMethod, _ path: String) -> Answering<EtcdReply> {
+    private func begin(_ method: RequestMethod, _ path: String) -> Deferred<EtcdReply> {
         handler.begin(HTTPCall(method: method, target: path))
     }
 
     /// Returns the status of an immediate response, or else a function that waits for the response.
-    private func status(_ replying: Answering<EtcdReply>) -> (now: Int?, later: (@Sendable () async -> EtcdReply)?) {
+    private func status(_ replying: Deferred<EtcdReply>) -> (now: Int?, later: (@Sendable () async -> EtcdReply)?) {
         switch replying {
         case .now(let reply): (reply.status.code, nil)
-        case .later(let wait), .whileThere(let wait), .unlessGone(let wait): (nil, wait)
+        case .later(let wait), .longPoll(let wait), .cancelOnDisconnect(let wait): (nil, wait)
         }
     }
 
@@ -105,7 +105,7 @@ struct DurabilityTests {
         disk.open(.unavailable(reason: "full", retryAfterSeconds: 1))
         let reply = await wait()
         #expect(reply.status.code == 503 && reply.headers[.retryAfter] == "1")
-        registry.refuseKeeping(.unavailable(reason: "full", retryAfterSeconds: 1))
+        registry.setPersistenceFailure(.unavailable(reason: "full", retryAfterSeconds: 1))
         #expect(status(begin(.put, "/v2/keys/b?value=1")).now == 503)
         #expect(registry.entry(namespace: .default, key: Array("/b".utf8)) == nil)
         // Repeating the write finds it applied, but still not persisted.
@@ -124,7 +124,7 @@ struct DurabilityTests {
         #expect(registry.revision == before + 1)
     }
 
-    private func call(_ method: String, _ request: [UInt8]) throws -> GRPCAnswer {
+    private func call(_ method: String, _ request: [UInt8]) throws -> GRPCResponse {
         let path = "/etcdserverpb.\(method)"
         let call = GRPCCall(path: path)
         switch try #require(handler.routes.methods[path]) {
@@ -134,7 +134,7 @@ struct DurabilityTests {
         }
     }
 
-    private func isNow(_ answer: GRPCAnswer) -> Bool {
+    private func isNow(_ answer: GRPCResponse) -> Bool {
         if case .now = answer { return true }
         return false
     }
@@ -160,7 +160,7 @@ struct DurabilityTests {
             ("KV/DeleteRange", try delete.serializedBytes()), ("KV/Txn", try txn.serializedBytes()),
             ("Lease/LeaseRevoke", try revoke.serializedBytes()),
         ]
-        var answers: [GRPCAnswer] = []
+        var answers: [GRPCResponse] = []
         for (method, request) in writes {
             answers.append(try call(method, request))
             #expect(answers.last.map(isNow) == false, "\(method) was answered before it was kept")

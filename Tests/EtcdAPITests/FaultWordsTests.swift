@@ -4,7 +4,7 @@ import Testing
 @testable import HTTPServer
 
 /// Tests the etcd port's responses to requests that the listener rejects.
-struct FaultWordsTests {
+struct RequestErrorResponseTests {
     @Test(
         arguments: [
             (.hosts(0), 400, "400 Bad Request: missing required Host header"),
@@ -12,13 +12,13 @@ struct FaultWordsTests {
             (.malformed(expected: "a number"), 400, "400 Bad Request"), (.expectation, 417, "417 Expectation Failed"),
             (.headTooLong(bound: 1), 431, "431 Request Header Fields Too Large"),
             (.bodyTooLong(bound: 1), 413, "\"errorCode\":602"), (.noMemory(octets: 1), 503, "\"errorCode\":"),
-        ] as [(RequestFault, Int, String)])
-    func words(fault: RequestFault, status: Int, text: String) throws {
-        let answer = try #require(try Door().handler.answer(to: fault, of: nil))
+        ] as [(RequestRejection, Int, String)])
+    func words(fault: RequestRejection, status: Int, text: String) throws {
+        let answer = try #require(try EtcdFixture().handler.answer(to: fault, of: nil))
         #expect(answer.status.code == status)
         #expect(String(decoding: answer.bytes, as: UTF8.self).contains(text))
         if case .noMemory = fault { #expect(answer.headers[.retryAfter] == "1") }
     }
 
-    @Test func slowOnesHearNothing() throws { #expect(try Door().handler.answer(to: .bodyTooSlow, of: nil) == nil) }
+    @Test func slowClientsGetNoResponse() throws { #expect(try EtcdFixture().handler.answer(to: .bodyTooSlow, of: nil) == nil) }
 }

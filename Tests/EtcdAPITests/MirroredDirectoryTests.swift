@@ -48,7 +48,7 @@ struct MirroredDirectoryTests {
     }
 
     @Test(arguments: ["", "x", "[]", #"{"ends":"soon"}"#, #"{"ends":1e400}"#, #"{"ends":99999999999999999999}"#])
-    func aMarkerThatCannotBeReadIsADirectoryThatStays(value: String) {
+    func aMalformedMarkerIsAPermanentDirectory(value: String) {
         mirror([], [put("dir/a", Array(value.utf8), at: 5)], at: 5)
         clock.advance(milliseconds: 1_000_000)
         keyspace.expireDirectories()
@@ -57,7 +57,7 @@ struct MirroredDirectoryTests {
     }
 
     @Test(arguments: [Int64.min, -1, 0, .max])
-    func endsThatAreAbsurd(end: Int64) {
+    func extremeExpiryTimesAreAccepted(end: Int64) {
         mirror([], [put("dir/a", DirectoryMarker(end: end).value, at: 5)], at: 5)
         #expect(names() == ["/a"])
         #expect(keyspace.directoryNode(Array("/a".utf8)).life?.expiration == end)
@@ -67,7 +67,7 @@ struct MirroredDirectoryTests {
         "", "{}", #"{"action":"nothing","directory":"/a","now":{}}"#, #"{"action":"delete","directory":"a","now":{}}"#,
         #"{"action":"delete","directory":"/%z","now":{}}"#, #"{"action":"delete","directory":"/other","now":{}}"#,
     ])
-    func whatIsNoOperationIsToldKeyByKey(value: String) async throws {
+    func anInvalidOperationYieldsPerKeyEvents(value: String) async throws {
         registry.mirror([put("/a/b", [], at: 4), put("/a/c", [], at: 4)], revision: 4)
         let (events, _) = try keyspace.watch(Array("/a".utf8), recursive: true, stream: true, since: 5)
         mirror(
@@ -79,7 +79,7 @@ struct MirroredDirectoryTests {
     }
 
     @Test(arguments: ["/a", "/a/b", "/", "/a/", "/a//b", "/b/../a"])
-    func aLieAboutADirectoryThatIsThereChangesNothing(path: String) {
+    func aFalseDeleteOperationChangesNothing(path: String) {
         mirror([], ["dir/a", "dir/a/b", "dir/a/b/c", "dir/ab"].map { put($0, Array("{}".utf8), at: 5) }, at: 5)
         let lie = #"{"action":"delete","directory":"\#(path)","now":{}}"#
         mirror([], [put("last", Array(lie.utf8), at: 6)], at: 6)
@@ -93,10 +93,10 @@ struct MirroredDirectoryTests {
         #expect(names() == ["/a", "/ab"] && names("/a").isEmpty)
     }
 
-    @Test func anOperationSurvivesItsWriting() throws {
-        var note = WriteNote(action: .update, key: Array("/a b/\u{e9}".utf8) + [0xff], isRefresh: true)
+    @Test func anOperationRoundTrips() throws {
+        var note = V2WriteContext(action: .update, key: Array("/a b/\u{e9}".utf8) + [0xff], isRefresh: true)
         note.directory = KeyspaceNode(
-            key: note.key, kind: .directory(nodes: nil), life: KeyspaceLife(endsAt: 77, millisecondsLeft: 5),
+            key: note.key, kind: .directory(nodes: nil), life: KeyspaceExpiry(endsAt: 77, millisecondsLeft: 5),
             modifiedIndex: 0, createdIndex: 3)
         note.previous = KeyspaceNode(
             key: note.key, kind: .directory(nodes: nil), modifiedIndex: 3, createdIndex: 3)
@@ -104,15 +104,15 @@ struct MirroredDirectoryTests {
         #expect(DirectoryOperation(operation.value) == operation)
     }
 
-    @Test func moreNewsThanAreKeptAreReadAgain() {
+    @Test func aChangeQueueOverflowReloadsTheMarkers() {
         for revision in Int64(2)..<6_000 {
             mirror([], [put("dir/d\(revision)", Array("{}".utf8), at: revision)], at: revision)
         }
         mirror([], [.delete(key: Array("dir/d2".utf8))], at: 6_000)
-        #expect(keyspace.remembering { $0.counts.directories } == 5_997)
+        #expect(keyspace.withDirectoryTree { $0.counts.directories } == 5_997)
     }
 
-    @Test func aNewHistoryForgetsWhatIsNotThere() {
+    @Test func aNewHistoryDropsMissingDirectories() {
         mirror([], [put("dir/a", Array("{}".utf8), at: 5)], at: 5)
         #expect(names() == ["/a"])
         registry.mirror(

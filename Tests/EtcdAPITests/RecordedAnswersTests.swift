@@ -4,7 +4,7 @@ import Testing
 
 /// Replays the requests that `Tests/Vectors/etcd_v2_capture.py` recorded from a real etcd 3.4, and expects identical
 /// responses.
-struct RecordedAnswersTests {
+struct RecordedResponsesTests {
     struct Recording: Decodable {
         let etcd: String
         let cases: [Case]
@@ -49,16 +49,16 @@ struct RecordedAnswersTests {
     ]
 
     @Test(arguments: try recording.get().cases)
-    func answersAsRecorded(_ recorded: Case) async throws {
-        let door = try Door()
-        let base = Int(try required(try await door.get("/").fields["x-etcd-index"]))!
+    func respondsAsRecorded(_ recorded: Case) async throws {
+        let api = try EtcdFixture()
+        let base = Int(try required(try await api.get("/").fields["x-etcd-index"]))!
         for step in recorded.steps {
-            if let seconds = step.wait { door.wait(milliseconds: Int64(seconds * 1000)) }
+            if let seconds = step.wait { api.wait(milliseconds: Int64(seconds * 1000)) }
             guard let request = step.request, let expected = step.response else { continue }
             let line = "\(request.method) \(request.target)"
             guard Self.exceptions[line] == nil else { continue }
             let body = (request.body ?? "").unicodeScalars.map { UInt8(truncatingIfNeeded: $0.value) }
-            let answer = try await door.send(
+            let answer = try await api.send(
                 request.method, fill(request.target, base), body: Array(fill(body, base)),
                 fields: request.headers ?? [:])
             #expect(answer.status == expected.status, "\(line)")
@@ -74,7 +74,7 @@ struct RecordedAnswersTests {
     }
 
     /// Compares a header. For server-specific values, checks only the format.
-    private func check(_ answer: Door.Answer, _ name: String, _ expected: String, _ line: String) {
+    private func check(_ answer: EtcdFixture.Answer, _ name: String, _ expected: String, _ line: String) {
         switch expected {
         case "{cluster}": #expect(answer.fields[name]?.count == 16, "\(line)")
         case "{raft}": #expect(answer.fields[name].flatMap(Int.init) != nil, "\(line)")

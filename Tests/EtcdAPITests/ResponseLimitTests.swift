@@ -43,7 +43,7 @@ struct ResponseLimitTests {
 
     @Test("A few large values are listed off the event loop")
     func largeValues() throws {
-        #expect(try handler(value: Array(repeating: 97, count: 60_000)).keyspace.holdsMany(below: []))
-        #expect(try !handler(value: [97]).keyspace.holdsMany(below: []))
+        #expect(try handler(value: Array(repeating: 97, count: 60_000)).keyspace.hasManyKeys(below: []))
+        #expect(try !handler(value: [97]).keyspace.hasManyKeys(below: []))
     }
 }

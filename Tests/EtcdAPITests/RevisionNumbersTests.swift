@@ -7,37 +7,37 @@ import Testing
 /// Tests clients that arrive with revisions from another node.
 struct RevisionNumbersTests {
     /// Returns one fixture per node tag, as in one cluster.
-    private func doors(_ marks: UInt8...) throws -> [V3Door] { try marks.map { try V3Door(mark: $0) } }
+    private func tenantHandlers(_ marks: UInt8...) throws -> [V3Fixture] { try marks.map { try V3Fixture(mark: $0) } }
 
     @Test func indicesAreTheRevisionsOfTheStore() async throws {
-        let door = try Door()
-        #expect(door.keyspace.index == 1 && door.registry.revision == 1)
-        let written = try await door.put("/a", "value=1")
+        let api = try EtcdFixture()
+        #expect(api.keyspace.index == 1 && api.registry.revision == 1)
+        let written = try await api.put("/a", "value=1")
         #expect(written.fields["x-etcd-index"] == "2" && written.text.contains("\"modifiedIndex\":2"))
-        let named = try await door.send("POST", "/v2/keys/q", body: Array("value=1".utf8), fields: formFields)
+        let named = try await api.send("POST", "/v2/keys/q", body: Array("value=1".utf8), fields: formFields)
         #expect(named.text.contains("/q/00000000000000000003"))
     }
 
     @Test(arguments: [(UInt8(5), UInt8(9)), (9, 5)])
     func aWaitThatMovesIsRefusedWithAGreaterIndex(_ first: UInt8, _ second: UInt8) throws {
-        let doors = try doors(first, second)
-        for _ in 0..<100 { try doors[0].put("a", "1") }
-        let asked = doors[0].keyspace.index + 1
+        let tenantHandlers = try tenantHandlers(first, second)
+        for _ in 0..<100 { try tenantHandlers[0].put("a", "1") }
+        let asked = tenantHandlers[0].keyspace.index + 1
         let error = try #require(throws: V2Error.self) {
-            try doors[1].keyspace.watch([], recursive: true, stream: false, since: UInt64(asked))
+            try tenantHandlers[1].keyspace.watch([], recursive: true, stream: false, since: UInt64(asked))
         }
         #expect(error.code == .historyCleared && error.index > asked)
         #expect(throws: Never.self) {
-            try doors[1].keyspace.watch([], recursive: true, stream: false, since: UInt64(error.index + 1))
+            try tenantHandlers[1].keyspace.watch([], recursive: true, stream: false, since: UInt64(error.index + 1))
         }
     }
 
     @Test func namesMadeInAClusterGrow() async throws {
-        let door = try V3Door(mark: 255)
+        let api = try V3Fixture(mark: 255)
         var last = ""
         for number in 0..<200 {
-            if number % 50 == 0 { door.clock.advance(milliseconds: 1_000) }
-            let event = try door.keyspace.write(.append(below: Array("/q".utf8), KeyspaceWrite(value: [65])))
+            if number % 50 == 0 { api.clock.advance(milliseconds: 1_000) }
+            let event = try api.keyspace.write(.append(below: Array("/q".utf8), KeyspaceWrite(value: [65])))
             let name = String(decoding: event.node.key, as: UTF8.self)
             #expect(name.count == "/q/".count + 20 && name > last)
             last = name

@@ -16,19 +16,19 @@ struct ServerTests {
     /// Serves an empty store on an ephemeral port while `body` runs, then shuts down.
     func serving<Result: Sendable>(
         routes: GRPCRoutes = GRPCRoutes(), _ change: (inout EtcdServerConfiguration) -> Void = { _ in },
-        _ body: @Sendable (EtcdServer, Door) async throws -> Result
+        _ body: @Sendable (EtcdServer, EtcdFixture) async throws -> Result
     ) async throws -> Result {
         var configuration = EtcdServerConfiguration(addresses: [.init(host: "127.0.0.1", port: 0)])
         configuration.limits.drainTimeout = .seconds(1)
         change(&configuration)
-        let door = try Door()
+        let api = try EtcdFixture()
         let server = try await EtcdServer.bind(
-            configuration: configuration, handler: door.handler, routes: routes)
+            configuration: configuration, handler: api.handler, routes: routes)
         let services = ServiceGroup(services: [server], logger: Logger(label: "tests"))
         return try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask { try await services.run() }
             defer { group.cancelAll() }
-            let result = try await body(server, door)
+            let result = try await body(server, api)
             // Shut down gracefully, because cancellation would not send clients a status.
             await services.triggerGracefulShutdown()
             try await group.waitForAll()
@@ -102,7 +102,7 @@ struct ServerTests {
     }
 
     @Test func pipelinedRequestsAndAClientThatHasSentAll() async throws {
-        try await serving { server, door in
+        try await serving { server, api in
             let client = try await Client(server)
             let puts = (0..<50).map {
                 "PUT /v2/keys/p/\($0)?value=x HTTP/1.1\r\nHost: x\r\nContent-Length: 0\r\n\r\n"
@@ -111,12 +111,12 @@ struct ServerTests {
             let answers = try await client.untilClosed()
             #expect(answers.matches(of: /HTTP\/1.1 201 Created/).count == 50)
             #expect(answers.matches(of: /"createdIndex":(\d+)/).map { Int($0.1) } == Array(2...51))
-            #expect(door.registry.revision == 51)
+            #expect(api.registry.revision == 51)
             try await eventually { server.counters.connectionsOpen == 0 }
         }
     }
 
-    @Test func halfClosedClientsGetTheirAnswer() async throws {
+    @Test func halfClosedClientsGetTheirResponse() async throws {
         try await serving { server, _ in
             let client = try await Client(server)
             try await client.send(request + "\r\n")
@@ -196,7 +196,7 @@ struct ServerTests {
     }
 
     @Test(arguments: Slowness.allCases)
-    func slowClientsAreCut(_ slowness: Slowness) async throws {
+    func slowClientsAreDisconnected(_ slowness: Slowness) async throws {
         try await serving({ slowness.shorten(&$0) }) { server, _ in
             let client = try await Client(server)
             // The send may fail if the timeout has already fired, which is harmless.
@@ -206,11 +206,11 @@ struct ServerTests {
         }
     }
 
-    @Test func aClientThatDoesNotReadIsCut() async throws {
-        try await serving({ $0.limits.writeTimeout = .milliseconds(100) }) { server, door in
+    @Test func aClientThatDoesNotReadIsDisconnected() async throws {
+        try await serving({ $0.limits.writeTimeout = .milliseconds(100) }) { server, api in
             let value = [UInt8](repeating: 0x78, count: 1_000_000)
             for number in 0..<24 {
-                _ = try door.registry.apply([
+                _ = try api.registry.apply([
                     .put(namespace: .default, key: Array("/v/\(number)".utf8), value: .bytes(value), lease: .permanent)
                 ])
             }
@@ -241,11 +241,11 @@ struct ServerTests {
         }
     }
 
-    @Test func goingDownEndsIdleConnectionsAndTakesNoMore() async throws {
+    @Test func shutdownClosesIdleConnectionsAndStopsAccepting() async throws {
         let configuration = EtcdServerConfiguration(addresses: [.init(host: "127.0.0.1", port: 0)])
         let logger = Logger(label: "test")
         let server = try await EtcdServer.bind(
-            configuration: configuration, handler: try Door().handler)
+            configuration: configuration, handler: try EtcdFixture().handler)
         let services = ServiceGroup(services: [server], logger: logger)
         async let running: Void = services.run()
         let client = try await Client(server)
@@ -261,35 +261,35 @@ struct ServerTests {
     @Test func aServerThatNeverRunsIsClosed() async throws {
         let configuration = EtcdServerConfiguration(addresses: [.init(host: "127.0.0.1", port: 0)])
         let server = try await EtcdServer.bind(
-            configuration: configuration, handler: try Door().handler)
+            configuration: configuration, handler: try EtcdFixture().handler)
         let client = try await Client(server)
         try await client.send(request + "\r\n")
         await server.close()
         #expect(try await client.untilClosed().isEmpty)
     }
 
-    @Test func aBusyPortSaysWhichAndWhy() async throws {
-        try await serving { server, door in
+    @Test func aBindErrorNamesTheAddressAndCause() async throws {
+        try await serving { server, api in
             let busy = server.addresses[0]
             var configuration = EtcdServerConfiguration(addresses: [.init(host: "127.0.0.1", port: 0), busy])
             configuration.addresses.append(busy)
             let error = await #expect(throws: ListenError.self) {
                 _ = try await EtcdServer.bind(
-                    configuration: configuration, handler: door.handler)
+                    configuration: configuration, handler: api.handler)
             }
             #expect(error?.description == "\(busy): cannot listen: address already in use")
         }
     }
 
-    @Test func bytesThatAreNoTextInATargetAreRefused() async throws {
-        try await serving { server, door in
+    @Test func invalidUTF8InATargetIsRejected() async throws {
+        try await serving { server, api in
             let client = try await Client(server)
             var bytes = ByteBuffer(string: "PUT /v2/keys/")
             bytes.writeBytes([0xFF, 0xFE])
             bytes.writeString("?value=x HTTP/1.1\r\nHost: x\r\nContent-Length: 0\r\n\r\n")
             try await client.channel.writeAndFlush(bytes)
             #expect(try await client.untilClosed().hasPrefix("HTTP/1.1 400 "))
-            #expect(door.registry.revision == 1)
+            #expect(api.registry.revision == 1)
         }
     }
 }

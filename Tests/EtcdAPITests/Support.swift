@@ -5,7 +5,7 @@ import RegdnsTestKit
 import RegistryStore
 
 /// The etcd HTTP handler over its own store, without a listener.
-struct Door {
+struct EtcdFixture {
     let clock = VirtualClock()
     let registry: Registry
     let keyspace: Keyspace
@@ -53,7 +53,7 @@ struct Door {
         arrival: EtcdAddress? = nil
     ) async throws -> EtcdReply {
         var headers = HTTPFields()
-        for (name, value) in fields { headers.append(FieldName(name), value) }
+        for (name, value) in fields { headers.append(HeaderName(name), value) }
         let origin = HTTPCall.Origin(arrival: arrival.map { ListenAddress(host: $0.host, port: $0.port) })
         return await handler.reply(
             to: HTTPCall(method: RequestMethod(method), target: target, headers: headers, body: body, origin: origin))
@@ -66,7 +66,7 @@ struct Door {
     }
 
     /// Starts a v2 watch on a key.
-    func watch(_ key: String, _ query: String = "") async throws -> EtcdEvents {
+    func watch(_ key: String, _ query: String = "") async throws -> EtcdEventStream {
         let reply = try await reply("GET", "/v2/keys\(key)?wait=true\(query)")
         guard case .events(let events) = reply.body else { throw Missing() }
         return events
@@ -93,13 +93,13 @@ struct Door {
 
 extension EtcdHTTPHandler {
     /// Handles a request as the etcd port's listener would, including authentication.
-    func respond(to call: HTTPCall) async -> HTTPAnswer {
+    func respond(to call: HTTPCall) async -> HTTPResponse {
         switch plan(call) {
         case .answer(let answer): answer
         case .read(let answer):
             switch answer(call) {
             case .now(let answer): answer
-            case .later(let wait), .whileThere(let wait), .unlessGone(let wait): await wait()
+            case .later(let wait), .longPoll(let wait), .cancelOnDisconnect(let wait): await wait()
             }
         }
     }

@@ -47,7 +47,7 @@ struct TenantIsolationTests {
         try keyspace.write(.set(Array(key.utf8), KeyspaceWrite(value: Array(repeating: 97, count: bytes)))).index
     }
 
-    private func watch(_ keyspace: Keyspace, since: Int64 = 0) throws(V2Error) -> EtcdEvents {
+    private func watch(_ keyspace: Keyspace, since: Int64 = 0) throws(V2Error) -> EtcdEventStream {
         try keyspace.watch([], recursive: true, stream: false, since: UInt64(since)).events
     }
 
@@ -143,7 +143,7 @@ struct TenantIsolationTests {
         _ = try watch(a)
 
         var configuration = EtcdV3Configuration()
-        configuration.watchersMax = 8
+        configuration.maxWatchers = 8
         let services = [a, b].map { EtcdV3(keyspace: $0, configuration: configuration) }
         let clients = services.map { WatchClient($0, on: EmbeddedEventLoop()) }
         for client in clients { for _ in 0..<8 { try client.create("k") } }

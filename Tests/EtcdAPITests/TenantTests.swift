@@ -13,12 +13,12 @@ import Testing
 struct TenantTests {
     private static let (red, blue) = (Namespace("red"), Namespace("blue"))
 
-    private let door: Door
+    private let api: EtcdFixture
     private let tenants: EtcdTenants
 
     init() throws {
-        door = try Door()
-        tenants = EtcdTenants(door.handler, bound: 2)
+        api = try EtcdFixture()
+        tenants = EtcdTenants(api.handler, bound: 2)
     }
 
     /// Sends a request as a tenant, and returns the status and the whole body.
@@ -31,7 +31,7 @@ struct TenantTests {
     }
 
     /// Returns the whole body, even if it is streamed.
-    private func text(of answer: HTTPAnswer) async throws -> String {
+    private func text(of answer: HTTPResponse) async throws -> String {
         let text = GrowingBytes()
         switch answer.body {
         case .bytes(let bytes): await text.add(bytes)
@@ -60,7 +60,7 @@ struct TenantTests {
         #expect(try await send("DELETE", "/v2/keys/a?recursive=true", of: Self.red).status == 200)
         #expect(try await send("GET", "/v2/keys/a/b", of: Self.red).status == 404)
         #expect(try await send("GET", "/v2/keys/a/b", of: Self.blue).status == 200)
-        #expect(door.registry.counts().namespaces == 3)
+        #expect(api.registry.counts().namespaces == 3)
     }
 
     @Test("A tenant's directory expires after a restart, even without a request from that tenant")
@@ -68,20 +68,20 @@ struct TenantTests {
         try await send("PUT", "/v2/keys/d", "dir=true&ttl=5", of: Self.red)
         try await send("PUT", "/v2/keys/d/k", "value=1", of: Self.red)
         let later = EtcdTenants(
-            EtcdHTTPHandler(keyspace: Keyspace(registry: door.registry, clock: door.clock.registryClock)))
+            EtcdHTTPHandler(keyspace: Keyspace(registry: api.registry, clock: api.clock.registryClock)))
         later.expireDirectories()
-        #expect(door.registry.range(namespace: Self.red, lower: [], upper: nil).totalCount == 1)
-        door.clock.advance(milliseconds: 5_000)
+        #expect(api.registry.range(namespace: Self.red, lower: [], upper: nil).totalCount == 1)
+        api.clock.advance(milliseconds: 5_000)
         later.expireDirectories()
-        #expect(door.registry.range(namespace: Self.red, lower: [], upper: nil).totalCount == 0)
+        #expect(api.registry.range(namespace: Self.red, lower: [], upper: nil).totalCount == 0)
     }
 
     @Test("A watch sees only its own tenant's events, and resumes from the reported index")
     func watches() async throws {
         try await send("PUT", "/v2/keys/k", "value=1", of: Self.red)
         let answer = await tenants.answer(to: Self.call("GET", "/v2/keys/k?wait=true"), of: Self.red)
-        let first = try #require(answer.headers[FieldName("X-Etcd-Index")].flatMap { Int64($0) })
-        #expect(first == door.registry.revision)
+        let first = try #require(answer.headers[HeaderName("X-Etcd-Index")].flatMap { Int64($0) })
+        #expect(first == api.registry.revision)
         try await send("PUT", "/v2/keys/k", "value=2", of: Self.blue)
         try await send("PUT", "/v2/keys/k", "value=3", of: .default)
         try await send("PUT", "/v2/keys/k", "value=4", of: Self.red)
@@ -102,7 +102,7 @@ struct TenantTests {
         for form in ["value=0", "value=1&prevExist=true"] {
             try await send("PUT", "/v2/keys/k", form, of: Self.red)
         }
-        door.clock.advance(milliseconds: 1)
+        api.clock.advance(milliseconds: 1)
         try await send("PUT", "/v2/keys/d", "dir=true&ttl=60", of: Self.blue)
         #expect(try await send("GET", "/v2/keys/", of: third).status == 200)
         #expect(tenants.counts == counts(open: 2, dropped: 1, refused: 0))
@@ -130,7 +130,7 @@ struct TenantTests {
         func waitForRoom() async throws(RegistryError) {}
         func whenSettled(_ done: @escaping @Sendable (RegistryError?) -> Void) { done(nil) }
         func keep(note: [UInt8]?, of key: [UInt8]) { notes.withLock { $0[key] = note } }
-        var keptNotes: [[UInt8]: [UInt8]] { notes.withLock { $0 } }
+        var persistedNotes: [[UInt8]: [UInt8]] { notes.withLock { $0 } }
     }
 
     @Test("Each tenant's createdIndex survives a restart, and notes of deleted keys are discarded")
@@ -139,7 +139,7 @@ struct TenantTests {
         func start() -> EtcdTenants {
             EtcdTenants(
                 EtcdHTTPHandler(
-                    keyspace: Keyspace(registry: door.registry, durability: notes, clock: door.clock.registryClock)))
+                    keyspace: Keyspace(registry: api.registry, durability: notes, clock: api.clock.registryClock)))
         }
         let tenants = start()
         func ask(_ tenants: EtcdTenants, _ method: String, _ form: String, _ tenant: Namespace) async throws -> String {
@@ -151,11 +151,11 @@ struct TenantTests {
             let answer = try await ask(tenants, "PUT", "value=2&prevExist=true", tenant)
             created[tenant] = answer.split(separator: #""createdIndex":"#).dropFirst().first?.prefix { $0.isNumber }
         }
-        #expect(notes.keptNotes.count == 3)
+        #expect(notes.persistedNotes.count == 3)
         // Delete the key directly in the store, bypassing the tenant's v2 handler.
-        try door.registry.apply([.delete(namespace: Self.blue, key: Array("/k".utf8))])
+        try api.registry.apply([.delete(namespace: Self.blue, key: Array("/k".utf8))])
         let later = start()
-        #expect(notes.keptNotes.count == 2)
+        #expect(notes.persistedNotes.count == 2)
         for tenant in [Self.red, .default] {
             let index = try #require(created[tenant])
             #expect(try await ask(later, "GET", "", tenant).contains(#""createdIndex":\#(index)}"#))
@@ -170,40 +170,40 @@ struct TenantTests {
 
     @Test("Opening a tenant does not advance the revision, even on a tagged node", arguments: [0, 3])
     func revisions(mark: UInt8) async throws {
-        let door = try V3Door(mark: mark)
-        try door.put("k")
-        let revision = door.registry.revision
-        let tenants = EtcdTenants(EtcdHTTPHandler(keyspace: door.keyspace, v3: door.v3))
+        let api = try V3Fixture(mark: mark)
+        try api.put("k")
+        let revision = api.registry.revision
+        let tenants = EtcdTenants(EtcdHTTPHandler(keyspace: api.keyspace, v3: api.v3))
         _ = await tenants.answer(to: Self.call("GET", "/v2/keys/"), of: Self.red)
-        #expect(tenants.counts.open == 1 && door.registry.revision == revision)
+        #expect(tenants.counts.open == 1 && api.registry.revision == revision)
     }
 
     // MARK: v3
 
     private func v3(_ tenant: Namespace) -> EtcdV3 {
-        EtcdV3(keyspace: Keyspace(registry: door.registry, namespace: tenant, clock: door.clock.registryClock))
+        EtcdV3(keyspace: Keyspace(registry: api.registry, namespace: tenant, clock: api.clock.registryClock))
     }
 
     @Test("Two tenants can use the same lease number independently")
     func leases() throws {
-        let doors = [v3(.default), v3(Self.red), v3(Self.blue)]
+        let tenantHandlers = [v3(.default), v3(Self.red), v3(Self.blue)]
         var grant = EtcdLeaseGrantRequest()
         (grant.id, grant.ttl) = (7, 60)
         var revoke = EtcdLeaseRevokeRequest()
         revoke.id = 7
-        for door in doors {
-            #expect(try door.lease.grant(grant).id == 7)
-            #expect(throws: GRPCStatus.leaseExists) { try door.lease.grant(grant) }
-            _ = try door.kv.put(.put("k", "v", lease: 7))
-            #expect(try door.kv.range(.range("k")).kvs.map(\.lease) == [7])
-            #expect(try door.lease.leases(EtcdLeaseLeasesRequest()).leases.map(\.id) == [7])
+        for api in tenantHandlers {
+            #expect(try api.lease.grant(grant).id == 7)
+            #expect(throws: GRPCStatus.leaseExists) { try api.lease.grant(grant) }
+            _ = try api.kv.put(.put("k", "v", lease: 7))
+            #expect(try api.kv.range(.range("k")).kvs.map(\.lease) == [7])
+            #expect(try api.lease.leases(EtcdLeaseLeasesRequest()).leases.map(\.id) == [7])
         }
         // The default tenant's lease numbers are also their IDs on disk and between nodes.
-        #expect(door.registry.leases(in: .default) == [LeaseID(7)])
-        _ = try doors[1].lease.revoke(revoke)
-        #expect(throws: GRPCStatus.leaseNotFound) { try doors[1].lease.revoke(revoke) }
-        #expect(throws: GRPCStatus.leaseNotFound) { try doors[1].kv.put(.put("k", "v", lease: 7)) }
-        for (door, count) in zip(doors, [1, 0, 1]) { #expect(try door.kv.range(.range("k")).kvs.count == count) }
+        #expect(api.registry.leases(in: .default) == [LeaseID(7)])
+        _ = try tenantHandlers[1].lease.revoke(revoke)
+        #expect(throws: GRPCStatus.leaseNotFound) { try tenantHandlers[1].lease.revoke(revoke) }
+        #expect(throws: GRPCStatus.leaseNotFound) { try tenantHandlers[1].kv.put(.put("k", "v", lease: 7)) }
+        for (api, count) in zip(tenantHandlers, [1, 0, 1]) { #expect(try api.kv.range(.range("k")).kvs.count == count) }
     }
 
     @Test("A tenant cannot use another tenant's lease")
@@ -226,10 +226,10 @@ struct TenantTests {
         let (own, red, blue) = (v3(.default), v3(Self.red), v3(Self.blue))
         var revisions: [Int64] = []
         for _ in 0..<4 {
-            for door in [red, blue] { revisions.append(try door.kv.put(.put("k", "v")).header.revision) }
+            for api in [red, blue] { revisions.append(try api.kv.put(.put("k", "v")).header.revision) }
         }
-        func past(_ door: EtcdV3, _ revision: Int64) throws -> Int {
-            try door.kv.range(.range("k") { $0.revision = revision }).kvs.count
+        func past(_ api: EtcdV3, _ revision: Int64) throws -> Int {
+            try api.kv.range(.range("k") { $0.revision = revision }).kvs.count
         }
         var compact = EtcdCompactionRequest()
         compact.revision = revisions[4]

@@ -25,9 +25,9 @@ struct TextTests {
 
     /// An external cluster can expire a key while this node's clock still shows time left.
     @Test(arguments: [(KeyspaceEvent.Action.expire, false), (.delete, true)])
-    func secondsLeftOfWhatEnded(_ action: KeyspaceEvent.Action, _ isShown: Bool) {
+    func anExpiredNodeHasNoTTL(_ action: KeyspaceEvent.Action, _ isShown: Bool) {
         let node = KeyspaceNode(
-            key: Array("/k".utf8), kind: .file(value: [0x31]), life: KeyspaceLife(endsAt: 0, millisecondsLeft: 200),
+            key: Array("/k".utf8), kind: .file(value: [0x31]), life: KeyspaceExpiry(endsAt: 0, millisecondsLeft: 200),
             modifiedIndex: 1, createdIndex: 1)
         let event = KeyspaceEvent(action: action, node: node.removed, previous: node, index: 2)
         #expect(String(decoding: event.json(), as: UTF8.self).contains("\"ttl\":1") == isShown)
@@ -51,7 +51,7 @@ struct TextTests {
     }
 
     @Test(arguments: ["", "*", "a", "ftp://x/y", "/%", "/%4", "/%zz", "/a%"])
-    func targetsThatAreNone(_ target: String) {
+    func invalidTargetsAreRejected(_ target: String) {
         #expect(RequestTarget(target) == nil)
     }
 
@@ -68,7 +68,7 @@ struct TextTests {
     @Test(arguments: 0..<64 * SeededRandom.effort)
     func anyBytesAreRead(seed: Int) async throws {
         var random = SeededRandom(seed: UInt64(seed))
-        let door = try Door()
+        let api = try EtcdFixture()
         for _ in 0..<64 {
             let noise = random.bytes(upTo: 48, of: Array("%+&=;/.?_aZ0\u{0}\u{FF}".utf8) + [0xFF, 0xC3])
             _ = try? FormValues(form: noise[...], query: noise[...])
@@ -76,7 +76,7 @@ struct TextTests {
             let target =
                 "/v2/keys/" + String(decoding: random.bytes(upTo: 32, of: Array("%2FaA/.?_&=".utf8)), as: UTF8.self)
             let method = ["PUT", "GET", "DELETE", "POST", "HEAD"][random.below(5)]
-            let answer = try await door.send(method, target, body: noise, fields: formFields)
+            let answer = try await api.send(method, target, body: noise, fields: formFields)
             #expect((200..<500).contains(answer.status))
         }
     }

@@ -10,15 +10,15 @@ extension ServerTests {
         "GET /v2/keys/w?wait=true&recursive=true\(query) HTTP/\(version)\r\nHost: x\r\n\r\n"
     }
 
-    @Test func theHeadOfAWaitComesAtOnceAndTheConnectionGoesOn() async throws {
-        try await serving { server, door in
+    @Test func aWaitSendsItsHeadImmediatelyAndKeepsTheConnection() async throws {
+        try await serving { server, api in
             let client = try await Client(server)
             try await client.send(wait(""))
             try await eventually { client.received.all.contains("\r\n\r\n") }
             #expect(client.received.all.hasPrefix("HTTP/1.1 200 OK\r\n"))
             #expect(client.received.all.contains("X-Etcd-Index: 1\r\n"))
             #expect(client.received.all.lowercased().contains("transfer-encoding: chunked\r\n"))
-            try await door.put("/w/a", "value=1")
+            try await api.put("/w/a", "value=1")
             try await eventually { client.received.all.hasSuffix("\r\n0\r\n\r\n") }
             #expect(client.received.all.contains("\"action\":\"set\""))
             try await client.send("GET /version HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n")
@@ -28,7 +28,7 @@ extension ServerTests {
 
     @Test(arguments: ["", "&stream=true"])
     func aClientThatGoesAwayFreesItsWatch(_ query: String) async throws {
-        try await serving { server, door in
+        try await serving { server, api in
             for isHalfClosed in [false, true] {
                 let client = try await Client(server)
                 try await client.send(wait(query))
@@ -41,11 +41,11 @@ extension ServerTests {
     }
 
     @Test func aStreamToAnHTTP10ClientHasNoChunks() async throws {
-        try await serving { server, door in
+        try await serving { server, api in
             let client = try await Client(server)
             try await client.send(wait("", "1.0"))
             try await eventually { server.counters.watches == 1 }
-            let written = try await door.put("/w/a", "value=1")
+            let written = try await api.put("/w/a", "value=1")
             let answer = try await client.untilClosed()
             #expect(!answer.lowercased().contains("chunked"))
             #expect(answer.hasSuffix("\r\n\r\n" + written.text))
@@ -54,8 +54,8 @@ extension ServerTests {
 
     /// As in etcd, the response is aborted, because clients would mistake a complete empty response for an event.
     @Test(arguments: ["", "&stream=true"])
-    func aShutdownBreaksWaitsOff(_ query: String) async throws {
-        let client = try await serving { server, door in
+    func aShutdownAbortsWaits(_ query: String) async throws {
+        let client = try await serving { server, api in
             let client = try await Client(server)
             try await client.send(wait(query))
             try await eventually { client.received.all.contains("\r\n\r\n") }
@@ -67,7 +67,7 @@ extension ServerTests {
 
     /// The stream ends normally, with the error line of etcd's gateway.
     @Test func aShutdownEndsWatchesOfTheGatewayWithAnError() async throws {
-        let client = try await serving { server, door in
+        let client = try await serving { server, api in
             let client = try await Client(server)
             let body = #"{"create_request":{"key":"L2E="}}"#
             try await client.send(
@@ -85,13 +85,13 @@ extension ServerTests {
         try await serving {
             (configuration: inout EtcdServerConfiguration) in
             configuration.limits.writeTimeout = .milliseconds(200)
-        } _: { server, door in
+        } _: { server, api in
             let client = try await Client(server)
             try await client.channel.setOption(.autoRead, value: false).get()
             try await client.send(wait("&stream=true"))
             try await eventually { server.counters.watches == 1 }
             let value = "value=" + String(repeating: "x", count: 1 << 20)
-            for number in 0..<40 { try await door.put("/w/\(number)", value) }
+            for number in 0..<40 { try await api.put("/w/\(number)", value) }
             try await eventually { server.counters.deadlinesSending == 1 && server.counters.watches == 0 }
             try await client.close()
         }

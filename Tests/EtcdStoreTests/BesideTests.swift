@@ -8,7 +8,7 @@ import Testing
 /// Tests what CoreDNS or SkyDNS would resolve from the same cluster. They read only keys and values, and know nothing
 /// of status or tags.
 @Suite("Sharing a cluster with CoreDNS and SkyDNS", .serialized)
-struct BesideTests {
+struct CoreDNSCoexistenceTests {
     /// A value as CoreDNS and SkyDNS decode it. One that fails to decode breaks every name above it.
     private struct PeerService: Decodable {
         let host: String?

@@ -6,11 +6,11 @@ import Testing
 /// Tests the mapping between cluster keys and registry keys.
 struct ClusterKeysTests {
     private static let other = Namespace("other")
-    private let keys = ClusterKeys(
+    private let keys = ClusterKeyMapping(
         range: KeyRange(prefix: Array("/p/".utf8)),
         places: [
-            MirrorPlace(namespace: other, prefix: Array("dir/p/".utf8), storePrefix: Array("/p/_x/d/".utf8)),
-            MirrorPlace(namespace: other, prefix: Array("last".utf8), storePrefix: Array("/p/_x/last".utf8)),
+            MirrorKeyMapping(namespace: other, prefix: Array("dir/p/".utf8), storePrefix: Array("/p/_x/d/".utf8)),
+            MirrorKeyMapping(namespace: other, prefix: Array("last".utf8), storePrefix: Array("/p/_x/last".utf8)),
         ])
 
     private func bytes(_ text: String) -> [UInt8] { Array(text.utf8) }
@@ -25,11 +25,11 @@ struct ClusterKeysTests {
             ("/p/a", false, "/p/a"), ("/p/_x/d/a/b", true, "dir/p/a/b"), ("/p/_x/last", true, "last"),
             ("/p/_x/d/", true, "dir/p/"), ("/p/_x/e", false, "/p/_x/e"),
         ])
-    func keys(there: String, isOther: Bool, here: String) {
-        let found = keys.here(bytes(there))
+    func keys(remote: String, isOther: Bool, local: String) {
+        let found = keys.local(bytes(remote))
         #expect(found.namespace == (isOther ? Self.other : .default))
-        #expect(found.key == bytes(here))
-        #expect(keys.there(found.namespace, found.key) == bytes(there))
+        #expect(found.key == bytes(local))
+        #expect(keys.remote(found.namespace, found.key) == bytes(remote))
     }
 
     @Test(
@@ -39,7 +39,7 @@ struct ClusterKeysTests {
             (true, "other"),
         ])
     func noPlace(isOther: Bool, key: String) {
-        #expect(keys.there(isOther ? Self.other : .default, bytes(key)) == nil)
+        #expect(keys.remote(isOther ? Self.other : .default, bytes(key)) == nil)
     }
 
     @Test(
@@ -53,9 +53,9 @@ struct ClusterKeysTests {
             (true, "dir/p/", "dir/p0", ["/p/_x/d/ /p/_x/d0"]), (true, "dir/q/", "dir/q0", []),
             (true, "dir/p/a", nil, ["/p/_x/d/a /p/_x/d0", "/p/_x/last /p/_x/lasu"]),
         ] as [(Bool, String, String?, [String])])
-    func ranges(isOther: Bool, lower: String, upper: String?, there: [String]) {
-        let spans = keys.there(
+    func ranges(isOther: Bool, lower: String, upper: String?, remote: [String]) {
+        let spans = keys.remote(
             isOther ? Self.other : .default, KeyRange(lower: bytes(lower), upper: upper.map(bytes)))
-        #expect(spans.map(text) == there)
+        #expect(spans.map(text) == remote)
     }
 }

@@ -11,10 +11,10 @@ struct ClusterReaderTests {
 
     @Test("The first successful member is enough, even if others hang or fail")
     func first() async {
-        let away = Promise<Result<Int, GRPCStatus>>()
-        let members: [Member] = [{ await away.wait() }, { Self.failure }, { .success(7) }]
+        let unreachable = Promise<Result<Int, GRPCStatus>>()
+        let members: [Member] = [{ await unreachable.wait() }, { Self.failure }, { .success(7) }]
         #expect(await ClusterReader.first(of: members) == .success(7))
-        away.fulfil(Self.failure)
+        unreachable.fulfil(Self.failure)
     }
 
     @Test("If no member responds, the error is returned")

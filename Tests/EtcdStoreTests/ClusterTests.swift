@@ -41,7 +41,7 @@ struct ClusterTests {
         let fixture = try StoreFixture([cluster.members[0].endpoint])
         try await fixture.untilLive()
         try await fixture.untilEqual(probe)
-        #expect(fixture.registry.deadlines.answerSecondsMax == .max)
+        #expect(fixture.registry.deadlines.maxAnswerSeconds == .max)
 
         try await probe.put(path(1), "changed")
         try await probe.delete(path(2))
@@ -153,7 +153,7 @@ struct ClusterTests {
         cluster.members[1].pause()
         cluster.members[2].pause()
         try await fixture.until("staleness") { fixture.store.status.staleSeconds ?? 0 > 0.3 }
-        #expect(fixture.registry.deadlines.answerSecondsMax == 30)
+        #expect(fixture.registry.deadlines.maxAnswerSeconds == 30)
         #expect(fixture.store.status.hasContent)
         let begin = ContinuousClock.now
         await #expect(throws: RegistryError.self) {
@@ -165,7 +165,7 @@ struct ClusterTests {
         cluster.members[1].resume()
         cluster.members[2].resume()
         try await fixture.untilLive()
-        #expect(fixture.registry.deadlines.answerSecondsMax == .max)
+        #expect(fixture.registry.deadlines.maxAnswerSeconds == .max)
         try await probe.put(path(7), "after the outage")
         try await fixture.untilEqual(probe)
         try await fixture.store.renew(namespace: .default, id: "i-1")
@@ -183,7 +183,7 @@ struct ClusterTests {
         let fixture = try StoreFixture([cluster.members[0].endpoint]) { $0.timings.coldSerializable = 500 }
         try await fixture.until("content") { fixture.store.status.hasContent }
         #expect(fixture.entry(Self.steady) != nil)
-        #expect(fixture.registry.deadlines.answerSecondsMax == 30)
+        #expect(fixture.registry.deadlines.maxAnswerSeconds == 30)
         cluster.members[1].resume()
         cluster.members[2].resume()
         try await fixture.untilLive()
@@ -193,7 +193,7 @@ struct ClusterTests {
     }
 
     /// Disconnects a store, runs `meanwhile` against the cluster, and waits for the store to catch up.
-    private func away(
+    private func unreachable(
         on release: EtcdRelease, _ meanwhile: (EtcdProbe, _ lease: Int64) async throws -> Void
     ) async throws -> StoreFixture {
         let cluster = try await EtcdCluster(1, release: release)
@@ -201,7 +201,7 @@ struct ClusterTests {
         try await fill(probe, 50)
         let lease = try await probe.grant(seconds: 600)
         try await probe.put("/skydns/local/skydns/leased/a", service(3), lease: lease)
-        let gate = Gate()
+        let gate = NetworkSwitch()
         let fixture = try StoreFixture([cluster.members[0].endpoint]) {
             $0.client.configureTransport = { try gate.pass($0) }
         }
@@ -221,7 +221,7 @@ struct ClusterTests {
 
     @Test("The follower lists again if the cluster was compacted while it was disconnected", arguments: EtcdRelease.allCases)
     func compaction(on release: EtcdRelease) async throws {
-        let fixture = try await away(on: release) { probe, lease in
+        let fixture = try await unreachable(on: release) { probe, lease in
             try await probe.revoke(lease)
             try await probe.delete(path(1))
             try await probe.compact(try await probe.put(path(2), "while away"))
@@ -233,7 +233,7 @@ struct ClusterTests {
 
     @Test("A lease revoked while the follower is disconnected is picked up by the watch", arguments: EtcdRelease.allCases)
     func revokedWhileAway(on release: EtcdRelease) async throws {
-        let fixture = try await away(on: release) { probe, lease in try await probe.revoke(lease) }
+        let fixture = try await unreachable(on: release) { probe, lease in try await probe.revoke(lease) }
         #expect(fixture.entry("leased/a") == nil)
         #expect(fixture.count("lists") == 1, "the watch goes on where it was")
     }

@@ -114,11 +114,11 @@ struct CoreTests {
                 case .live: return "live"
                 case .lost(let reason, _): return "lost: \(reason)"
                 case .compacted(let revision): return "compacted \(revision)"
-                case .listsAnew: return "lists anew"
+                case .relisting: return "lists anew"
                 case .historyChanged: return "history changed"
                 case .staleList: return "stale list"
                 case .auditFailed: return "audit failed"
-                case .tooMuch: return "too much"
+                case .sizeLimitExceeded: return "too much"
                 }
             }
         }

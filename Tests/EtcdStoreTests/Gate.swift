@@ -2,7 +2,7 @@ import NIOCore
 import Synchronization
 
 /// Lets a test cut the network between a store and its cluster.
-final class Gate: Sendable {
+final class NetworkSwitch: Sendable {
     /// Thrown for connection attempts while the network is cut.
     struct Shut: Error {}
 

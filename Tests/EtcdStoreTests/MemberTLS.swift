@@ -6,15 +6,15 @@ import TLS
 
 /// The certificates of a cluster's client listeners, and of a client that they accept.
 struct MemberTLS: Sendable {
-    let authority: TestAuthority
-    let server: TestAuthority.Identity
+    let authority: TestCA
+    let server: TestCA.Identity
     /// Nil if client certificates are not required.
-    let administrator: TestAuthority.Identity?
+    let administrator: TestCA.Identity?
     let client: ClientTLS
 
     /// - Parameter demandsCertificates: Whether clients need a certificate, whose common name is then their etcd user.
     init(demandsCertificates: Bool = false) async throws {
-        authority = try await TestAuthority()
+        authority = try await TestCA()
         server = try await authority.issue("server", names: "DNS:localhost,IP:127.0.0.1")
         administrator = demandsCertificates ? try await authority.issue("root", names: "DNS:root") : nil
         client = try ClientTLS.reading(authority, administrator)
@@ -32,10 +32,10 @@ struct MemberTLS: Sendable {
     }
 }
 
-extension TLSParts {
-    static func reading(_ authority: TestAuthority, _ identity: TestAuthority.Identity? = nil) throws -> TLSParts {
+extension TLSMaterial {
+    static func reading(_ authority: TestCA, _ identity: TestCA.Identity? = nil) throws -> TLSMaterial {
         func read(_ path: String) throws -> [UInt8] { Array(try Data(contentsOf: URL(filePath: path))) }
-        return TLSParts(
+        return TLSMaterial(
             authorities: try read(authority.certificate), certificate: try identity.map { try read($0.certificate) },
             key: try identity.map { try read($0.key) })
     }
@@ -43,7 +43,7 @@ extension TLSParts {
 
 extension ClientTLS {
     /// Returns client TLS settings like the store's: a trusted CA and an optional client certificate.
-    static func reading(_ authority: TestAuthority, _ identity: TestAuthority.Identity? = nil) throws -> ClientTLS {
+    static func reading(_ authority: TestCA, _ identity: TestCA.Identity? = nil) throws -> ClientTLS {
         try ClientTLS(try .reading(authority, identity), protocols: ["h2"])
     }
 }

@@ -29,7 +29,7 @@ struct ProxiedDirectoryTests {
     private func path(_ name: String = "") -> String { "/v2/keys\(directory)\(name)" }
 
     private func watch(_ node: ProxyFixture, _ path: String, _ query: String = "&recursive=true") async throws
-        -> EtcdEvents
+        -> EtcdEventStream
     {
         let reply = await node.begin(.get, "\(path)?wait=true\(query)")
         guard case .events(let events) = reply.body else {
@@ -39,13 +39,13 @@ struct ProxiedDirectoryTests {
         return events
     }
 
-    private func line(_ events: EtcdEvents) async throws -> String {
+    private func line(_ events: EtcdEventStream) async throws -> String {
         String(decoding: try #require(await events.next()), as: UTF8.self)
     }
 
     /// Waits until a node's mirror reaches the index of another node's response.
     private func catchUp(_ node: ProxyFixture, with answer: ProxyFixture.Answer) async throws {
-        let index = try #require(answer.fields[FieldName("X-Etcd-Index")].flatMap { Int64($0) })
+        let index = try #require(answer.fields[HeaderName("X-Etcd-Index")].flatMap { Int64($0) })
         try await node.fixture.until("the other node's write") { node.fixture.registry.revision >= index }
     }
 

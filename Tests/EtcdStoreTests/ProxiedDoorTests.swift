@@ -12,7 +12,7 @@ import Testing
 
 /// Tests the JSON gateway and the v2 API with a real cluster as the store.
 @Suite("The etcd port's HTTP APIs with a real cluster", .serialized, .timeLimit(.minutes(2)))
-struct ProxiedDoorTests {
+struct ProxiedHTTPTests {
     private func withProxy(_ body: (ProxyFixture, EtcdProbe) async throws -> Void) async throws {
         let cluster = try await EtcdCluster(1)
         let probe = EtcdProbe(cluster.members[0])
@@ -212,7 +212,7 @@ struct ProxiedDoorTests {
     @Test("v2 watches see the action of v2 writes, and other clients' puts as set")
     func v2Waits() async throws {
         try await withProxy { proxy, probe in
-            func next(_ query: String = "") async throws -> EtcdEvents {
+            func next(_ query: String = "") async throws -> EtcdEventStream {
                 let reply = await proxy.begin(.get, "/v2/keys\(directory)?wait=true&recursive=true\(query)")
                 guard case .events(let events) = reply.body else { throw CancellationError() }
                 return events

@@ -37,14 +37,14 @@ final class ProxyFixture: Sendable {
             }
         }
         let registry = fixture.registry
-        let wide = WideKeyspace(
+        let wide = FullKeyspace(
             besides: Array(StoreFixture.prefix.utf8), clock: .system, idleMilliseconds: wideIdleMilliseconds,
             revision: { registry.revision }
         ) {
             var configuration = EtcdStoreConfiguration(endpoints: endpoints, prefix: Array("/".utf8))
-            configuration.places = WideKeyspace.places(besides: Array(StoreFixture.prefix.utf8))
+            configuration.places = FullKeyspace.places(besides: Array(StoreFixture.prefix.utf8))
             configuration.keysMax = wideKeysMax
-            configuration.passesCallsOn = false
+            configuration.proxiesCalls = false
             adjust(&configuration)
             var limits = RegistryLimits()
             limits.maxEntries = wideKeysMax
@@ -52,9 +52,9 @@ final class ProxyFixture: Sendable {
             var logger = Logger(label: "wide")
             logger.logLevel = .critical
             let store = EtcdStore(configuration, registry: copy, logger: logger)
-            return WideKeyspace.Source(
+            return FullKeyspace.Source(
                 keyspace: Keyspace(
-                    registry: copy, writer: store, leftToOthers: Array(StoreFixture.prefix.utf8), numbers: .clusters),
+                    registry: copy, writer: store, externallyExpiredPrefix: Array(StoreFixture.prefix.utf8), numbers: .clusters),
                 writer: store,
                 run: { await store.run() }, hasContent: { store.status.hasContent },
                 isOverLimit: { store.isOverLimit },

@@ -35,7 +35,7 @@ struct ProxyTests {
     private func key(_ path: String) -> String { "\(StoreFixture.prefix)local/skydns/\(path)" }
 
     /// Reads and failing requests, none of which changes the cluster.
-    private var questions: [(path: String, request: any Message)] {
+    private var requests: [(path: String, request: any Message)] {
         var all = EtcdRangeRequest()
         all.key = Data([0])
         all.rangeEnd = Data([0])
@@ -68,7 +68,7 @@ struct ProxyTests {
             let member = cluster.members[0]
             try await EtcdProbe(member).put((0..<50).map { (key("k\($0)"), "value \($0)") } + [("/else", "1")])
             let direct = try await GRPCClient.connect(host: "127.0.0.1", port: member.clientPort)
-            for (path, request) in questions {
+            for (path, request) in requests {
                 let bytes = try ClusterConnection.bytes(of: request)
                 let answers = await [direct, client].asyncMap { client in
                     await outcome(client, "/etcdserverpb.\(path)", bytes)

@@ -79,7 +79,7 @@ struct RenewalTests {
         let endpoint = cluster.members[0].endpoint
         let connection = ClusterConnection(EtcdStoreConfiguration(endpoints: [endpoint], prefix: []))
         try await connection.connect(to: endpoint)
-        let keepAlives = KeepAlives(connection: connection, clock: .system)
+        let keepAlives = KeepAliveConnection(connection: connection, clock: .system)
         let reading = Task { await keepAlives.run() }
         reading.cancel()
         await reading.value

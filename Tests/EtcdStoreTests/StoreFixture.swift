@@ -14,13 +14,13 @@ import Testing
 final class StoreFixture: Sendable {
     static let prefix = "/skydns/"
     /// The default timeout for waits.
-    static let patience: Duration = .seconds(60)
+    static let timeout: Duration = .seconds(60)
 
     let registry: Registry
     let store: EtcdStore
     let layout: KeyLayout
     private let task: Task<Void, Never>
-    private let keys: ClusterKeys
+    private let keys: ClusterKeyMapping
 
     init(
         _ endpoints: [EtcdStoreConfiguration.Endpoint], credentials: EtcdStoreConfiguration.Credentials? = nil,
@@ -32,7 +32,7 @@ final class StoreFixture: Sendable {
             endpoints: endpoints, prefix: Array(Self.prefix.utf8), credentials: credentials)
         configuration.timings.backoffMax = 500
         adjust(&configuration)
-        keys = ClusterKeys(configuration)
+        keys = ClusterKeyMapping(configuration)
         var logger = Logger(label: "test")
         logger.logLevel = ProcessInfo.processInfo.environment["REGDNS_TEST_LOG"] == nil ? .critical : .debug
         let store = EtcdStore(configuration, registry: registry, logger: logger)
@@ -72,10 +72,10 @@ final class StoreFixture: Sendable {
 
     /// Polls until the condition holds, and fails the test on timeout.
     func until(
-        _ what: String, within patience: Duration = StoreFixture.patience,
+        _ what: String, within timeout: Duration = StoreFixture.timeout,
         sourceLocation: SourceLocation = #_sourceLocation, _ condition: () async throws -> Bool
     ) async throws {
-        let deadline = ContinuousClock.now + patience
+        let deadline = ContinuousClock.now + timeout
         while try await !condition() {
             guard ContinuousClock.now < deadline else {
                 Issue.record("\(what) did not come: \(store.status)", sourceLocation: sourceLocation)
@@ -102,7 +102,7 @@ final class StoreFixture: Sendable {
     var content: [MirroredValue] {
         registry.namespaces().flatMap { registry.range(namespace: $0, lower: [], upper: nil).entries }.map { entry in
             MirroredValue(
-                key: keys.there(entry), value: registry.value(of: entry), lease: entry.lease,
+                key: keys.remote(entry), value: registry.value(of: entry), lease: entry.lease,
                 createRevision: entry.createRevision, modRevision: entry.modRevision, putCount: entry.putCount)
         }.sorted { $0.key.lexicographicallyPrecedes($1.key) }
     }

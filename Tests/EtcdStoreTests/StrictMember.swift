@@ -23,12 +23,12 @@ final class StrictMember: Sendable {
         link = Task { await upstream.run() }
         let layout = KeyLayout(prefix: "skydns", domain: try OwnerName("skydns.local"))
         let write = ProxiedWrite(
-            keys: ClusterKeys(configuration),
+            keys: ClusterKeyMapping(configuration),
             registry: Registry(layout: layout, node: "relay", origin: 1, isMirror: true))
         let proxy = ClusterProxy(link: upstream, write: write, counters: counters) { _ in }
         let server = GRPCServer(
             routes: tokens.guarding(proxy.routes), configuration: GRPCServerConfiguration(),
-            held: HeldBytes(bound: 64 << 20))
+            held: MemoryBudget(bound: 64 << 20))
         listener = try await ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton)
             .childChannelInitializer { channel in
                 channel.eventLoop.makeCompletedFuture { try server.configure(channel) { $0.close(promise: nil) } }

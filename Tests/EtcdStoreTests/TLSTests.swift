@@ -126,7 +126,7 @@ struct TLSTests {
         let tls = try await MemberTLS()
         let cluster = try await EtcdCluster(1, tls: tls)
         var endpoint = cluster.members[0].endpoint
-        let stranger = try await TestAuthority("Stranger")
+        let stranger = try await TestCA("Stranger")
         try await expectProblem("its certificate is not trusted", at: endpoint, try .reading(stranger))
         // A member reads its certificate for every connection.
         _ = try await tls.authority.issue("server", names: "DNS:other.test,IP:127.0.0.2")
@@ -151,7 +151,7 @@ struct TLSTests {
         let endpoint = cluster.members[0].endpoint
         try await expectProblem(
             "the server requires a client certificate", at: endpoint, try .reading(tls.authority))
-        let stranger = try await TestAuthority("Stranger")
+        let stranger = try await TestCA("Stranger")
         let identity = try await stranger.issue("root", names: "DNS:root")
         try await expectProblem(
             "the server rejected our client certificate", at: endpoint, try .reading(tls.authority, identity))
@@ -180,14 +180,14 @@ struct TLSTests {
         let client = try ClientTLS.reading(tls.authority)
         let fixture = try StoreFixture([member.endpoint]) { $0.use(client) }
         try await fixture.untilLive()
-        #expect(throws: TLSPartError.self) { try client.renew(TLSParts(authorities: Array("nothing".utf8))) }
+        #expect(throws: TLSMaterialError.self) { try client.renew(TLSMaterial(authorities: Array("nothing".utf8))) }
         try await member.kill()
         try await cluster.start(member)
         try await fixture.until("another connection") { fixture.count("connects") == 2 }
         try await fixture.untilLive()
 
         // The cluster switches to another CA.
-        let next = try await TestAuthority("Next")
+        let next = try await TestCA("Next")
         let identity = try await next.issue("server", names: "IP:127.0.0.1")
         for (new, old) in [(identity.certificate, tls.server.certificate), (identity.key, tls.server.key)] {
             try Data(contentsOf: URL(filePath: new)).write(to: URL(filePath: old))

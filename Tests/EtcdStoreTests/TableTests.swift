@@ -7,13 +7,13 @@ import Testing
 
 /// Tests how lists and events are applied to the mirror, without a cluster.
 struct TableTests {
-    private let table: ClusterTable
+    private let table: ClusterMirror
 
     init() throws {
         let layout = KeyLayout(prefix: "skydns", domain: try OwnerName("skydns.local"))
-        table = ClusterTable(
+        table = ClusterMirror(
             registry: Registry(layout: layout, node: "n", origin: 1, isMirror: true),
-            keys: ClusterKeys(range: KeyRange(prefix: Array("/p/".utf8))))
+            keys: ClusterKeyMapping(range: KeyRange(prefix: Array("/p/".utf8))))
     }
 
     private func value(_ key: String, _ revision: Int64, _ text: String = "v", lease: Int64 = 0) -> MirroredValue {

@@ -8,12 +8,12 @@ import Testing
 @testable import EtcdStore
 
 /// Tests where the cluster stores tenants' keys, without a cluster.
-struct TenantPlaceTests {
+struct TenantKeyMappingTests {
     private static let root = "/p/_regdns/tenants/"
-    private let keys = ClusterKeys(
+    private let keys = ClusterKeyMapping(
         range: KeyRange(prefix: Array("/p/".utf8)),
         places: [
-            MirrorPlace(
+            MirrorKeyMapping(
                 namespace: Namespace.default.with(.directories), prefix: Array("dir/p/".utf8),
                 storePrefix: Array("/p/_regdns/directories/".utf8))
         ], tenants: Array(root.utf8))
@@ -32,10 +32,10 @@ struct TenantPlaceTests {
         ] {
             let namespace = Namespace(tenant, kind)
             for key in ["/p/local/a", "x", "/", "//"] {
-                let there = keys.there(namespace, Array(key.utf8))
-                #expect(text(there) == "\(Self.root)\(part)/\(name)/\(key)")
-                let here = keys.here(there ?? [])
-                #expect(here.namespace == namespace && here.key == Array(key.utf8))
+                let remote = keys.remote(namespace, Array(key.utf8))
+                #expect(text(remote) == "\(Self.root)\(part)/\(name)/\(key)")
+                let local = keys.local(remote ?? [])
+                #expect(local.namespace == namespace && local.key == Array(key.utf8))
             }
         }
     }
@@ -48,18 +48,18 @@ struct TenantPlaceTests {
         ])
     func noPlace(path: String) {
         let key = Array((Self.root + path).utf8)
-        #expect(keys.here(key).namespace == .default && keys.here(key).key == key)
-        #expect(keys.there(.default, key) == key)
+        #expect(keys.local(key).namespace == .default && keys.local(key).key == key)
+        #expect(keys.remote(.default, key) == key)
     }
 
     @Test("A tenant's ranges cover only its keys, and the default tenant's ranges exclude them")
     func ranges() {
-        let spans = keys.there(Namespace("t"), KeyRange(lower: [], upper: nil))
+        let spans = keys.remote(Namespace("t"), KeyRange(lower: [], upper: nil))
         #expect(spans == [KeyRange(prefix: Array("\(Self.root)t/keys/".utf8))])
-        let part = keys.there(Namespace("t"), KeyRange(lower: [0x61], upper: [0x62]))
+        let part = keys.remote(Namespace("t"), KeyRange(lower: [0x61], upper: [0x62]))
         #expect(part.map { text($0.lower) } == ["\(Self.root)t/keys/a"])
         #expect(part.map { text($0.upper) } == ["\(Self.root)t/keys/b"])
-        let own = keys.there(.default, .all)
+        let own = keys.remote(.default, .all)
         #expect(own.count == 3 && !own.contains { $0.contains(Array("\(Self.root)t/keys/a".utf8)) })
     }
 
@@ -94,15 +94,15 @@ struct ClusterTenantTests {
     func registrations() async throws {
         let cluster = try await EtcdCluster(1)
         let probe = EtcdProbe(cluster.members[0])
-        let here = try StoreFixture([cluster.members[0].endpoint], adjust: Self.configure)
-        let there = try StoreFixture([cluster.members[0].endpoint], adjust: Self.configure)
-        for fixture in [here, there] { try await fixture.untilLive() }
+        let local = try StoreFixture([cluster.members[0].endpoint], adjust: Self.configure)
+        let remote = try StoreFixture([cluster.members[0].endpoint], adjust: Self.configure)
+        for fixture in [local, remote] { try await fixture.untilLive() }
 
-        try await here.store.apply([registration(here, "i", in: .default)])
+        try await local.store.apply([registration(local, "i", in: .default)])
         let before = try await probe.range("/").kvs
-        try await here.store.apply([registration(here, "i", in: Self.team)])
-        let entry = try #require(here.registry.entry(namespace: Self.team, id: "i"))
-        #expect(entry.storedValue == nil && entry.key == here.key("web/i"))
+        try await local.store.apply([registration(local, "i", in: Self.team)])
+        let entry = try #require(local.registry.entry(namespace: Self.team, id: "i"))
+        #expect(entry.storedValue == nil && entry.key == local.key("web/i"))
         let after = try await probe.range("/").kvs
         #expect(after.filter { kv in before.contains { $0.key == kv.key } } == before)
         let added = after.filter { kv in !before.contains { $0.key == kv.key } }
@@ -110,21 +110,21 @@ struct ClusterTenantTests {
             added.map { String(decoding: $0.key, as: UTF8.self) } == ["\(Self.place)keys//skydns/local/skydns/web/i"])
 
         // The other node has not seen this tenant before.
-        try await there.until("the tenant") { there.registry.entry(namespace: Self.team, id: "i") != nil }
-        #expect(there.registry.instances(namespace: .default).count == 1)
-        #expect(there.registry.counts().namespaces == 2)
-        try await there.store.renew(namespace: Self.team, id: "i")
+        try await remote.until("the tenant") { remote.registry.entry(namespace: Self.team, id: "i") != nil }
+        #expect(remote.registry.instances(namespace: .default).count == 1)
+        #expect(remote.registry.counts().namespaces == 2)
+        try await remote.store.renew(namespace: Self.team, id: "i")
 
         // Registering again reuses the lease, which belongs to the tenant.
-        try await there.store.apply([registration(there, "i", in: Self.team)])
-        let lease = try #require(there.registry.entry(namespace: Self.team, id: "i")?.lease)
+        try await remote.store.apply([registration(remote, "i", in: Self.team)])
+        let lease = try #require(remote.registry.entry(namespace: Self.team, id: "i")?.lease)
         #expect(lease == entry.lease)
-        await #expect(throws: RegistryError.unknownLease(lease)) { _ = try await here.store.keepAlive(lease) }
-        #expect(try await here.store.keepAlive(lease, in: Self.team).namespace == Self.team)
+        await #expect(throws: RegistryError.unknownLease(lease)) { _ = try await local.store.keepAlive(lease) }
+        #expect(try await local.store.keepAlive(lease, in: Self.team).namespace == Self.team)
 
-        try await there.store.apply([.deleteRange(namespace: Self.team, lower: [], upper: nil)])
+        try await remote.store.apply([.deleteRange(namespace: Self.team, lower: [], upper: nil)])
         #expect(try await probe.range("/").kvs == before)
-        for fixture in [here, there] {
+        for fixture in [local, remote] {
             try await fixture.until("the end") { fixture.registry.namespaces() == [.default] }
             try await fixture.untilEqual(probe)
             await fixture.stop()
@@ -170,7 +170,7 @@ struct ClusterTenantTests {
         try await fixture.untilLive()
         let keyspace = Keyspace(registry: fixture.registry, writer: fixture.store, numbers: .clusters)
         let tenants = EtcdTenants(EtcdHTTPHandler(keyspace: keyspace, proxy: fixture.store.proxyRoutes))
-        func send(_ method: String, _ target: String, _ form: String = "") async -> HTTPAnswer {
+        func send(_ method: String, _ target: String, _ form: String = "") async -> HTTPResponse {
             await tenants.answer(
                 to: HTTPCall(
                     method: RequestMethod(method), target: target,

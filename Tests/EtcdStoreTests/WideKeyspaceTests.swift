@@ -9,7 +9,7 @@ import Testing
 
 /// Tests v2 keys outside the service prefix.
 @Suite("v2 keys outside the prefix, in a real cluster", .serialized, .timeLimit(.minutes(2)))
-struct WideKeyspaceTests {
+struct FullKeyspaceTests {
     private func withProxy(
         keysMax: Int = 10_000, idleMilliseconds: Int64 = 600_000,
         _ body: (ProxyFixture, EtcdProbe) async throws -> Void
@@ -33,7 +33,7 @@ struct WideKeyspaceTests {
     func keysAndDirectories() async throws {
         try await withProxy { proxy, probe in
             try await probe.put("/services/web/a", "10.0.0.1:80")
-            #expect(proxy.handler.counters.wide == WideKeyspace.Counts())
+            #expect(proxy.handler.counters.wide == FullKeyspace.Counts())
             let read = try await proxy.http(.get, "/v2/keys/services/web/a")
             #expect(read.value("node", "value") == "10.0.0.1:80")
             let set = try await proxy.http(.put, "/v2/keys/services/web/b", "value=2&ttl=60")
@@ -109,7 +109,7 @@ struct WideKeyspaceTests {
     }
 
     @Test("Requests are rejected if the cluster is too large to mirror, and service keys still work")
-    func tooMuch() async throws {
+    func sizeLimitExceeded() async throws {
         try await withProxy(keysMax: 20) { proxy, probe in
             for number in 0..<30 { try await probe.put("/registry/\(number)", "x") }
             for _ in 0..<2 {

@@ -7,10 +7,10 @@ import Testing
 @testable import HTTPServer
 
 /// Instances are shared between the Eureka API and the other APIs.
-struct AcrossDoorsTests {
+struct CrossAPITests {
     @Test("An instance from the HTTP API has an address, a port and a VIP address in Eureka")
     func native() async throws {
-        let bench = try EurekaBench()
+        let fixture = try EurekaFixture()
         for (value, type, host, port, secure) in [
             ("10.0.0.1:80", "tcp", "10.0.0.1", "true", "false"),
             ("https://10.0.0.2", "https", "10.0.0.2", "false", "true"),
@@ -20,23 +20,23 @@ struct AcrossDoorsTests {
             let body =
                 #"{"service_name":"web","instance_id":"n1","metadata":{"a":[1]},"#
                 + #""endpoint":{"type":"\#(type)","value":"\#(value)"}}"#
-            #expect(await bench.ask(.post, "/api/v1/instances", body).status == .created)
-            let view = try #require(try await bench.instance("WEB", "n1"), "\(value)")
+            #expect(await fixture.ask(.post, "/api/v1/instances", body).status == .created)
+            let view = try #require(try await fixture.instance("WEB", "n1"), "\(value)")
             #expect(view.at("hostName")?.stringValue == host)
             #expect(view.at("ipAddr")?.stringValue == host)
             #expect(view.at("port.@enabled")?.stringValue == port, "\(value)")
             #expect(view.at("securePort.@enabled")?.stringValue == secure, "\(value)")
             #expect(view.at("metadata.a")?.stringValue == "[1]")
-            let vip = try await bench.json("/eureka/vips/web")
+            let vip = try await fixture.json("/eureka/vips/web")
             #expect(vip.at("applications.application.0.name")?.stringValue == "WEB")
         }
-        #expect(try await bench.json("/eureka/apps/web").at("application.instance")?.arrayValue?.count == 1)
+        #expect(try await fixture.json("/eureka/apps/web").at("application.instance")?.arrayValue?.count == 1)
         // Eureka clients can renew it, take it out of service and restore it.
-        #expect(await bench.ask(.put, "/eureka/apps/WEB/n1?lastDirtyTimestamp=5").status == .ok)
-        #expect(await bench.ask(.put, "/eureka/apps/WEB/n1/status?value=OUT_OF_SERVICE").status == .ok)
-        #expect(bench.registry.instances(namespace: .default).map(\.isAnswered) == [false])
-        #expect(await bench.ask(.delete, "/eureka/apps/WEB/n1/status").status == .ok)
-        let entry = try #require(bench.registry.entry(namespace: .default, id: "n1"))
+        #expect(await fixture.ask(.put, "/eureka/apps/WEB/n1?lastDirtyTimestamp=5").status == .ok)
+        #expect(await fixture.ask(.put, "/eureka/apps/WEB/n1/status?value=OUT_OF_SERVICE").status == .ok)
+        #expect(fixture.registry.instances(namespace: .default).map(\.isAnswered) == [false])
+        #expect(await fixture.ask(.delete, "/eureka/apps/WEB/n1/status").status == .ok)
+        let entry = try #require(fixture.registry.entry(namespace: .default, id: "n1"))
         #expect(entry.instance?.status == "UP")
         #expect(entry.instance?.origin == "amalgam8")
         #expect(entry.instance?.endpoint == "odd value")
@@ -44,60 +44,60 @@ struct AcrossDoorsTests {
 
     @Test("An application joins an existing service with the same name in lower case")
     func joining() async throws {
-        let bench = try EurekaBench()
-        func services() -> [String] { bench.registry.serviceNames(namespace: .default) }
-        try await bench.register("WEB", "i1")
-        _ = await bench.ask(.put, "/eureka/apps/WEB/i1/status?value=OUT_OF_SERVICE")
-        #expect(await bench.ask(.put, "/eureka/apps/WEB/i1").status == .ok)
+        let fixture = try EurekaFixture()
+        func services() -> [String] { fixture.registry.serviceNames(namespace: .default) }
+        try await fixture.register("WEB", "i1")
+        _ = await fixture.ask(.put, "/eureka/apps/WEB/i1/status?value=OUT_OF_SERVICE")
+        #expect(await fixture.ask(.put, "/eureka/apps/WEB/i1").status == .ok)
         let native = #"{"service_name":"web","endpoint":{"type":"tcp","value":"10.0.0.1:80"}}"#
-        #expect(await bench.ask(.post, "/api/v1/instances", native).status == .created)
+        #expect(await fixture.ask(.post, "/api/v1/instances", native).status == .created)
         #expect(services() == ["WEB", "web"])
         // The 404 makes the client register again.
-        #expect(await bench.ask(.put, "/eureka/apps/WEB/i1").status == .notFound)
-        try await bench.register("WEB", "i1")
+        #expect(await fixture.ask(.put, "/eureka/apps/WEB/i1").status == .notFound)
+        try await fixture.register("WEB", "i1")
         #expect(services() == ["web"])
-        #expect(await bench.ask(.put, "/eureka/apps/WEB/i1").status == .ok)
-        #expect(try await bench.status("WEB", "i1") == "OUT_OF_SERVICE")
-        let changes = try await bench.json("/eureka/apps/delta").at("applications.application")?.arrayValue
+        #expect(await fixture.ask(.put, "/eureka/apps/WEB/i1").status == .ok)
+        #expect(try await fixture.status("WEB", "i1") == "OUT_OF_SERVICE")
+        let changes = try await fixture.json("/eureka/apps/delta").at("applications.application")?.arrayValue
         #expect(changes?.count == 1)
         let instances = changes?.first?.member("instance")?.arrayValue ?? []
         #expect(instances.map { $0.member("actionType")?.stringValue } == ["ADDED", "ADDED"])
-        #expect(await bench.ask(.delete, "/eureka/apps/WEB/i1").status == .ok)
+        #expect(await fixture.ask(.delete, "/eureka/apps/WEB/i1").status == .ok)
     }
 
     @Test("A SkyDNS value can be read, renewed and deleted, but not changed")
     func etcd() async throws {
-        let bench = try EurekaBench()
-        try bench.registry.apply([
+        let fixture = try EurekaFixture()
+        try fixture.registry.apply([
             .put(
                 namespace: .default, key: Array("/skydns/local/skydns/east/db".utf8),
                 value: .bytes(Array(#"{"host":"10.0.0.9","port":5432}"#.utf8)), lease: .permanent)
         ])
-        let list = try await bench.json("/eureka/apps/east")
+        let list = try await fixture.json("/eureka/apps/east")
         let id = try #require(list.at("application.instance.0.instanceId")?.stringValue)
         #expect(list.at("application.instance.0.ipAddr")?.stringValue == "10.0.0.9")
         #expect(list.at("application.instance.0.port.$")?.int64Value == 5432)
-        #expect(await bench.ask(.put, "/eureka/apps/EAST/\(id)").status == .ok)
-        let refused = await bench.ask(.put, "/eureka/apps/EAST/\(id)/status?value=DOWN")
+        #expect(await fixture.ask(.put, "/eureka/apps/EAST/\(id)").status == .ok)
+        let refused = await fixture.ask(.put, "/eureka/apps/EAST/\(id)/status?value=DOWN")
         #expect(refused.status == .conflict)
         #expect(refused.text.contains("written through the etcd API"))
-        #expect(await bench.ask(.delete, "/eureka/apps/EAST/\(id)").status == .ok)
-        #expect(bench.registry.instances(namespace: .default).isEmpty)
+        #expect(await fixture.ask(.delete, "/eureka/apps/EAST/\(id)").status == .ok)
+        #expect(fixture.registry.instances(namespace: .default).isEmpty)
     }
 
     @Test("A Eureka instance survives a round trip through its etcd value")
     func form() async throws {
-        let bench = try EurekaBench()
-        try await bench.register("web", "i1", #","metadata":{"amalgam8.tags":"v1"},"asgName":"g""#)
-        let entry = try #require(bench.registry.instances(namespace: .default).first)
+        let fixture = try EurekaFixture()
+        try await fixture.register("web", "i1", #","metadata":{"amalgam8.tags":"v1"},"asgName":"g""#)
+        let entry = try #require(fixture.registry.instances(namespace: .default).first)
         #expect(entry.key == Array("/skydns/local/skydns/web/web:i1".utf8))
         // Append a space so that the value differs and must be parsed.
         let bytes = SkyDNSMessage.encode(try #require(entry.registration)) + [0x20]
-        try bench.registry.apply([.put(namespace: .default, key: entry.key, value: .bytes(bytes), lease: .keep)])
-        let view = try #require(try await bench.instance("WEB", "i1"))
+        try fixture.registry.apply([.put(namespace: .default, key: entry.key, value: .bytes(bytes), lease: .keep)])
+        let view = try #require(try await fixture.instance("WEB", "i1"))
         #expect(view.at("asgName")?.stringValue == "g")
         #expect(view.at("vipAddress")?.stringValue == "vip1,vip2")
-        #expect(bench.registry.instances(namespace: .default).first?.identity?.tags == ["v1"])
+        #expect(fixture.registry.instances(namespace: .default).first?.identity?.tags == ["v1"])
     }
 
     @Test(
@@ -108,10 +108,10 @@ struct AcrossDoorsTests {
             ("h1.example", "none", "h1.example:8080", .name("h1.example")), ("no host", "1", "no host:8080", .none),
         ])
     func endpoint(name: String, address: String, endpoint: String, host: ServiceHost) async throws {
-        let bench = try EurekaBench()
+        let fixture = try EurekaFixture()
         let body = #"{"instance":{"hostName":"\#(name)","ipAddr":"\#(address)","port":8080}}"#
-        #expect(await bench.ask(.post, "/eureka/apps/web", body).status == .noContent)
-        let registration = try #require(bench.registry.instances(namespace: .default).first?.registration)
+        #expect(await fixture.ask(.post, "/eureka/apps/web", body).status == .noContent)
+        let registration = try #require(fixture.registry.instances(namespace: .default).first?.registration)
         #expect(registration.instance?.endpoint == endpoint)
         #expect(registration.host == host)
         #expect(registration.port == 8080)
@@ -119,28 +119,28 @@ struct AcrossDoorsTests {
 
     @Test("Both dialects renew, change and cancel the same instance")
     func dialects() async throws {
-        let bench = try EurekaBench()
+        let fixture = try EurekaFixture()
         let amalgam8 = "/api/eureka/default/v2"
-        try await bench.register("Web", "i1", #","metadata":{}"#, at: amalgam8)
-        #expect(await bench.ask(.put, "/eureka/apps/WEB/i1").status == .ok)
-        #expect(await bench.ask(.put, "\(amalgam8)/apps/Web/i1").status == .ok)
-        #expect(await bench.ask(.put, "\(amalgam8)/apps/WEB/i1").status == .gone)
-        #expect(await bench.ask(.put, "\(amalgam8)/apps/Web/i1/status?value=OUT_OF_SERVICE").status == .ok)
-        #expect(try await bench.status("WEB", "i1") == "OUT_OF_SERVICE")
+        try await fixture.register("Web", "i1", #","metadata":{}"#, at: amalgam8)
+        #expect(await fixture.ask(.put, "/eureka/apps/WEB/i1").status == .ok)
+        #expect(await fixture.ask(.put, "\(amalgam8)/apps/Web/i1").status == .ok)
+        #expect(await fixture.ask(.put, "\(amalgam8)/apps/WEB/i1").status == .gone)
+        #expect(await fixture.ask(.put, "\(amalgam8)/apps/Web/i1/status?value=OUT_OF_SERVICE").status == .ok)
+        #expect(try await fixture.status("WEB", "i1") == "OUT_OF_SERVICE")
         // Amalgam8 suspends the lease while out of service, and a change through Netflix's dialect does not resume it.
-        _ = await bench.ask(.put, "/eureka/apps/WEB/i1/metadata?a=1")
-        bench.clock.advance(milliseconds: 3_600_000)
-        _ = bench.registry.expireDue()
-        #expect(try await bench.status("WEB", "i1") == "OUT_OF_SERVICE")
-        let xml = await bench.ask(.get, "\(amalgam8)/apps/Web/i1", headers: [.accept: "application/xml"])
+        _ = await fixture.ask(.put, "/eureka/apps/WEB/i1/metadata?a=1")
+        fixture.clock.advance(milliseconds: 3_600_000)
+        _ = fixture.registry.expireDue()
+        #expect(try await fixture.status("WEB", "i1") == "OUT_OF_SERVICE")
+        let xml = await fixture.ask(.get, "\(amalgam8)/apps/Web/i1", headers: [.accept: "application/xml"])
         #expect(xml.text.contains("<app>Web</app>"))
-        #expect(await bench.ask(.delete, "/eureka/apps/WEB/i1").status == .ok)
-        #expect(await bench.ask(.delete, "\(amalgam8)/apps/Web/i1").status == .gone)
+        #expect(await fixture.ask(.delete, "/eureka/apps/WEB/i1").status == .ok)
+        #expect(await fixture.ask(.delete, "\(amalgam8)/apps/Web/i1").status == .gone)
     }
 
     /// Treats every token as a namespace name.
     private struct Trusting: Authenticator {
-        func authenticate(_ credentials: Credentials) -> Answering<AuthenticationVerdict> {
+        func authenticate(_ credentials: Credentials) -> Deferred<AuthenticationVerdict> {
             if case .token(let token) = credentials, !token.isEmpty { return .now(.namespace(Namespace(token))) }
             return .now(.missing)
         }
@@ -148,15 +148,15 @@ struct AcrossDoorsTests {
 
     @Test("The token is read from the path unless there is an Authorization header")
     func tokens() async throws {
-        let bench = try EurekaBench(authenticator: Trusting())
-        try await bench.register("web", "i1", at: "/api/eureka/one/v2")
-        #expect(bench.registry.namespaces() == [Namespace("one")])
+        let fixture = try EurekaFixture(authenticator: Trusting())
+        try await fixture.register("web", "i1", at: "/api/eureka/one/v2")
+        #expect(fixture.registry.namespaces() == [Namespace("one")])
         for (path, field, status) in [
             ("one", nil, 200), ("two", nil, 404), ("two", "Bearer one", 200), ("one", "Bearer two", 404),
             ("one", "Basic x", 401), ("", nil, 401), ("", "Bearer one", 200),
         ] as [(String, String?, Int)] {
             let headers: HTTPFields = field.map { [.authorization: $0] } ?? [:]
-            let answer = await bench.ask(.get, "/api/eureka/\(path)/v2/apps/web/i1", headers: headers)
+            let answer = await fixture.ask(.get, "/api/eureka/\(path)/v2/apps/web/i1", headers: headers)
             #expect(answer.status.code == status, "\(path) \(field ?? "")")
         }
     }

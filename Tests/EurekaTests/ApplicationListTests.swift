@@ -76,12 +76,12 @@ struct ApplicationListTests {
 
     @Test("The parser reads regdns's own list in JSON and XML")
     func roundTrip() async throws {
-        let bench = try EurekaBench()
-        try await bench.register("WEB", "i1")
-        try await bench.register("WEB", "i2")
-        _ = await bench.ask(.put, "/eureka/apps/WEB/i2/status?value=OUT_OF_SERVICE")
+        let fixture = try EurekaFixture()
+        try await fixture.register("WEB", "i1")
+        try await fixture.register("WEB", "i2")
+        _ = await fixture.ask(.put, "/eureka/apps/WEB/i2/status?value=OUT_OF_SERVICE")
         for accept in ["application/json", "application/xml"] {
-            let answer = await bench.ask(.get, "/eureka/apps", headers: [.accept: accept])
+            let answer = await fixture.ask(.get, "/eureka/apps", headers: [.accept: accept])
             let list = try ApplicationList(parsing: answer.bytes)
             #expect(list.hash == ApplicationList.hash(of: list.instances))
             #expect(

@@ -32,19 +32,19 @@ struct DeltaTests {
 
     @Test("Applying a delta brings a client's cache up to date")
     func following() async throws {
-        let bench = try EurekaBench()
-        try await bench.register("web", "i1")
-        try await bench.register("web", "i2")
+        let fixture = try EurekaFixture()
+        try await fixture.register("web", "i1")
+        try await fixture.register("web", "i2")
         var client = Client()
-        let whole = try await bench.json("/eureka/apps")
+        let whole = try await fixture.json("/eureka/apps")
         client.read(whole, isWhole: true)
         #expect(client.statuses == ["WEB/i1": "UP", "WEB/i2": "UP"])
-        _ = await bench.ask(.put, "/eureka/apps/WEB/i1/status?value=DOWN")
-        _ = await bench.ask(.delete, "/eureka/apps/WEB/i2")
-        try await bench.register("db", "i3")
-        _ = await bench.ask(
+        _ = await fixture.ask(.put, "/eureka/apps/WEB/i1/status?value=DOWN")
+        _ = await fixture.ask(.delete, "/eureka/apps/WEB/i2")
+        try await fixture.register("db", "i3")
+        _ = await fixture.ask(
             .post, "/api/v1/instances", #"{"service_name":"n","endpoint":{"type":"tcp","value":"10.0.0.1:1"}}"#)
-        let changes = try await bench.json("/eureka/apps/delta")
+        let changes = try await fixture.json("/eureka/apps/delta")
         client.read(changes, isWhole: false)
         #expect(client.statuses.count == 3)
         #expect(client.statuses["WEB/i1"] == "DOWN")
@@ -53,27 +53,27 @@ struct DeltaTests {
         let version = changes.at("applications.versions__delta")?.stringValue
         #expect(version != whole.at("applications.versions__delta")?.stringValue)
         // The version stays the same while nothing changes.
-        let again = try await bench.json("/eureka/apps")
+        let again = try await fixture.json("/eureka/apps")
         #expect(again.at("applications.versions__delta")?.stringValue == version)
     }
 
     @Test("Changes stay in the delta for three minutes")
     func window() async throws {
-        let bench = try EurekaBench()
-        try await bench.register("web", "i1", #","leaseInfo":{"durationInSecs":600}"#)
+        let fixture = try EurekaFixture()
+        try await fixture.register("web", "i1", #","leaseInfo":{"durationInSecs":600}"#)
         for second in stride(from: 0, through: 420, by: 30) {
-            let changes = try await bench.json("/eureka/apps/delta")
+            let changes = try await fixture.json("/eureka/apps/delta")
             let count = changes.at("applications.application")?.arrayValue?.count
             if second <= 150 { #expect(count == 1, "after \(second) s") }
             if second >= 240 { #expect(count == 0, "after \(second) s") }
             #expect(changes.at("applications.apps__hashcode")?.stringValue == "UP_1_")
-            bench.clock.advance(milliseconds: 30_000)
+            fixture.clock.advance(milliseconds: 30_000)
         }
     }
 
     /// The hash code and the number of instances in the default namespace's delta.
-    private func delta(_ bench: EurekaBench) async throws -> String {
-        let changes = try await bench.json("/eureka/apps/delta")
+    private func delta(_ fixture: EurekaFixture) async throws -> String {
+        let changes = try await fixture.json("/eureka/apps/delta")
         var client = Client()
         client.read(changes, isWhole: false)
         return (changes.at("applications.apps__hashcode")?.stringValue ?? "") + " with \(client.statuses.count)"
@@ -103,16 +103,16 @@ struct DeltaTests {
     func isolation() async throws {
         var limits = RegistryLimits()
         limits.feedEvents = 16
-        let bench = try EurekaBench(limits: limits)
-        try await bench.register("web", "i1")
-        try await bench.register("web", "i2")
+        let fixture = try EurekaFixture(limits: limits)
+        try await fixture.register("web", "i1")
+        try await fixture.register("web", "i2")
         var client = Client()
-        client.read(try await bench.json("/eureka/apps"), isWhole: true)
-        _ = await bench.ask(.delete, "/eureka/apps/WEB/i2")
-        try churn(DeltaLog.changesMax + 1, in: Namespace("other"), bench.registry)
-        for number in 0...DeltaLog.changesMax { try put("\(number)", at: "/counter", in: .default, bench.registry) }
-        try bench.registry.compact(through: bench.registry.revision)
-        let changes = try await bench.json("/eureka/apps/delta")
+        client.read(try await fixture.json("/eureka/apps"), isWhole: true)
+        _ = await fixture.ask(.delete, "/eureka/apps/WEB/i2")
+        try churn(DeltaLog.maxChanges + 1, in: Namespace("other"), fixture.registry)
+        for number in 0...DeltaLog.maxChanges { try put("\(number)", at: "/counter", in: .default, fixture.registry) }
+        try fixture.registry.compact(through: fixture.registry.revision)
+        let changes = try await fixture.json("/eureka/apps/delta")
         client.read(changes, isWhole: false)
         #expect(client.statuses == ["WEB/i1": "UP"])
         #expect(changes.at("applications.apps__hashcode")?.stringValue == "UP_1_")
@@ -120,54 +120,54 @@ struct DeltaTests {
 
     @Test("Large replaced values count towards the memory limit")
     func memoryLimit() async throws {
-        let bench = try EurekaBench()
+        let fixture = try EurekaFixture()
         let padding = String(repeating: "x", count: 200_000)
         for port in 1...(DeltaLog.bytesMax / padding.utf8.count + 2) {
             let value = #"{"host":"10.0.0.1","port":\#(port),"padding":"\#(padding)"}"#
-            try put(value, at: "/skydns/local/skydns/busy/one", in: .default, bench.registry)
+            try put(value, at: "/skydns/local/skydns/busy/one", in: .default, fixture.registry)
         }
-        #expect(try await delta(bench) == "INCOMPLETE_1_ with 0")
+        #expect(try await delta(fixture) == "INCOMPLETE_1_ with 0")
     }
 
     @Test("A namespace over its limit gets an incomplete delta until the dropped changes leave the window")
     func overflow() async throws {
-        let bench = try EurekaBench()
-        try churn(DeltaLog.changesMax + 1, in: .default, bench.registry)
-        bench.clock.advance(milliseconds: DeltaLog.windowMilliseconds - 1)
-        try await bench.register("web", "i1")
-        #expect(try await delta(bench) == "INCOMPLETE_1_ with 0")
-        bench.clock.advance(milliseconds: 1)
-        #expect(try await delta(bench) == "UP_2_ with 1")
+        let fixture = try EurekaFixture()
+        try churn(DeltaLog.maxChanges + 1, in: .default, fixture.registry)
+        fixture.clock.advance(milliseconds: DeltaLog.windowMilliseconds - 1)
+        try await fixture.register("web", "i1")
+        #expect(try await delta(fixture) == "INCOMPLETE_1_ with 0")
+        fixture.clock.advance(milliseconds: 1)
+        #expect(try await delta(fixture) == "UP_2_ with 1")
     }
 
     @Test("The log starts with the store's history, and is incomplete for one window if that is compacted")
     func initialHistory() throws {
-        let bench = try EurekaBench()
-        try churn(3, in: .default, bench.registry)
-        let complete = DeltaLog(observing: bench.registry, clock: bench.clock.registryClock)
+        let fixture = try EurekaFixture()
+        try churn(3, in: .default, fixture.registry)
+        let complete = DeltaLog(observing: fixture.registry, clock: fixture.clock.registryClock)
         #expect(complete.changes(in: .default)?.count == 3)
-        try bench.registry.compact(through: bench.registry.revision)
-        let late = DeltaLog(observing: bench.registry, clock: bench.clock.registryClock)
+        try fixture.registry.compact(through: fixture.registry.revision)
+        let late = DeltaLog(observing: fixture.registry, clock: fixture.clock.registryClock)
         #expect(late.changes(in: .default) == nil)
-        bench.clock.advance(milliseconds: DeltaLog.windowMilliseconds)
+        fixture.clock.advance(milliseconds: DeltaLog.windowMilliseconds)
         #expect(late.changes(in: .default)?.isEmpty == true)
     }
 
     @Test("Listing an external store again makes the log incomplete")
     func relisting() throws {
-        let bench = try EurekaBench()
-        let log = DeltaLog(observing: bench.registry, clock: bench.clock.registryClock)
+        let fixture = try EurekaFixture()
+        let log = DeltaLog(observing: fixture.registry, clock: fixture.clock.registryClock)
         log.registryDidChange(ChangeBatch(revision: 7, changes: [], restarts: true))
         #expect(log.changes(in: .default) == nil)
     }
 
     @Test("Metrics count retained and dropped changes, and idle namespaces are freed")
     func metrics() throws {
-        let bench = try EurekaBench()
-        let log = DeltaLog(observing: bench.registry, clock: bench.clock.registryClock)
-        try churn(DeltaLog.changesMax + 2, in: Namespace("other"), bench.registry)
-        #expect(log.metrics().flatMap(\.samples).map(\.value) == [Double(DeltaLog.changesMax), 2])
-        bench.clock.advance(milliseconds: DeltaLog.windowMilliseconds)
+        let fixture = try EurekaFixture()
+        let log = DeltaLog(observing: fixture.registry, clock: fixture.clock.registryClock)
+        try churn(DeltaLog.maxChanges + 2, in: Namespace("other"), fixture.registry)
+        #expect(log.metrics().flatMap(\.samples).map(\.value) == [Double(DeltaLog.maxChanges), 2])
+        fixture.clock.advance(milliseconds: DeltaLog.windowMilliseconds)
         #expect(log.metrics().flatMap(\.samples).map(\.value) == [0, 2])
     }
 }

@@ -10,7 +10,7 @@ import Testing
 @testable import HTTPServer
 
 /// A store on a virtual clock with the Eureka API and the HTTP API, called without sockets.
-struct EurekaBench {
+struct EurekaFixture {
     let clock = VirtualClock()
     let registry: Registry
     let router: Router
@@ -21,16 +21,16 @@ struct EurekaBench {
         writer: ((Registry) -> any RegistryWriter)? = nil
     ) throws {
         let counters = HTTPCounters()
-        let manners = Amalgam8Manners(clock: clock.registryClock)
+        let manners = Amalgam8Dialect(clock: clock.registryClock)
         registry = Registry(
             layout: KeyLayout(prefix: "skydns", domain: try OwnerName("skydns.local")), node: "n1", origin: 1,
             limits: limits, clock: clock.registryClock)
         var routes = RouteTable<HTTPServer.Operation>()
-        Amalgam8Door(
+        Amalgam8API(
             registry: registry, writer: registry, leases: LeasePolicy(),
             feed: EventFeed(registry: registry, counters: counters)
         ).addRoutes(to: &routes)
-        EurekaDoor(
+        EurekaAPI(
             registry: registry, writer: writer?(registry) ?? registry, leases: LeasePolicy(), manners: manners,
             clock: clock.registryClock
         ).addRoutes(to: &routes)
@@ -41,7 +41,7 @@ struct EurekaBench {
 
     func ask(
         _ method: RequestMethod, _ target: String, _ body: String? = nil, headers: HTTPFields = [:]
-    ) async -> HTTPAnswer {
+    ) async -> HTTPResponse {
         var headers = headers
         if body != nil, headers[.contentType] == nil { headers[.contentType] = "application/json" }
         headers[.host] = "regdns:8080"
@@ -79,7 +79,7 @@ struct EurekaBench {
     }
 }
 
-extension HTTPAnswer {
+extension HTTPResponse {
     var text: String { String(decoding: bytes, as: UTF8.self) }
 }
 

@@ -6,9 +6,9 @@ import Testing
 struct EurekaResponseLimitTests {
     @Test("Lists stop at the limit", arguments: ["apps", "apps/WEB", "apps/delta"])
     func lists(path: String) async throws {
-        let bench = try EurekaBench()
-        try await bench.register("WEB", "one")
-        let answer = await ResponseLimit.$bytes.withValue(100) { await bench.ask(.get, "/eureka/\(path)") }
+        let fixture = try EurekaFixture()
+        try await fixture.register("WEB", "one")
+        let answer = await ResponseLimit.$bytes.withValue(100) { await fixture.ask(.get, "/eureka/\(path)") }
         #expect(answer.status == .badRequest)
     }
 }

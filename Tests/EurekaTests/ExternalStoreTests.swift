@@ -8,8 +8,8 @@ import Testing
 /// The Eureka API on a registry that mirrors an external store.
 struct ExternalStoreTests {
     /// Returns a store with an instance that has not reached the mirror yet.
-    private static func ahead(_ registry: Registry, instance: String) -> StandInStore {
-        StandInStore(registry, refusal: { _ in nil }) { (registry, namespace, id) throws(RegistryError) in
+    private static func ahead(_ registry: Registry, instance: String) -> FakeExternalStore {
+        FakeExternalStore(registry, refusal: { _ in nil }) { (registry, namespace, id) throws(RegistryError) in
             guard id == instance else { return }
             let attributes = InstanceAttributes(
                 service: String(id.prefix { $0 != ":" }), id: id, tags: [], status: "UP", endpointType: "tcp",
@@ -25,18 +25,18 @@ struct ExternalStoreTests {
 
     @Test("Requests return 503 until the store has been read")
     func unread() async throws {
-        let bench = try EurekaBench { StandInStore($0, hasContent: false) }
+        let fixture = try EurekaFixture { FakeExternalStore($0, hasContent: false) }
         for prefix in ["/eureka", "/api/eureka/default/v2"] {
             for (method, path) in [
                 (RequestMethod.get, "/apps"), (.get, "/apps/WEB"), (.get, "/apps/WEB/i1"), (.get, "/vips/a"),
                 (.get, "/instances/i1"), (.put, "/apps/WEB/i1"), (.delete, "/apps/WEB/i1"),
             ] {
-                let answer = await bench.ask(method, prefix + path)
+                let answer = await fixture.ask(method, prefix + path)
                 #expect(answer.status == .serviceUnavailable, "\(method) \(prefix)\(path)")
                 #expect(answer.headers[.retryAfter] == "1")
             }
         }
-        #expect(await bench.ask(.get, "/eureka/apps/delta").status == .serviceUnavailable)
+        #expect(await fixture.ask(.get, "/eureka/apps/delta").status == .serviceUnavailable)
     }
 
     @Test("An instance that another node has just registered is found", arguments: ["WEB:i1", "web:i1"])
@@ -45,12 +45,12 @@ struct ExternalStoreTests {
             (RequestMethod.get, "/apps/WEB/i1"), (.put, "/apps/WEB/i1"), (.delete, "/apps/WEB/i1"),
             (.put, "/apps/WEB/i1/status?value=DOWN"), (.put, "/apps/WEB/i1/metadata?a=1"),
         ] {
-            let bench = try EurekaBench { Self.ahead($0, instance: id) }
-            #expect(await bench.ask(method, "/eureka" + path).status == .ok, "\(method) \(path)")
-            #expect(await bench.ask(method, "/eureka/apps/WEB/i2").status == .notFound, "\(method)")
+            let fixture = try EurekaFixture { Self.ahead($0, instance: id) }
+            #expect(await fixture.ask(method, "/eureka" + path).status == .ok, "\(method) \(path)")
+            #expect(await fixture.ask(method, "/eureka/apps/WEB/i2").status == .notFound, "\(method)")
         }
-        let bench = try EurekaBench { Self.ahead($0, instance: id) }
+        let fixture = try EurekaFixture { Self.ahead($0, instance: id) }
         let app = String(id.prefix { $0 != ":" })
-        #expect(await bench.ask(.put, "/api/eureka/default/v2/apps/\(app)/i1").status == .ok)
+        #expect(await fixture.ask(.put, "/api/eureka/default/v2/apps/\(app)/i1").status == .ok)
     }
 }

@@ -10,7 +10,7 @@ import Testing
 @testable import GRPC
 
 /// Compares the server's responses with those recorded from etcd 3.4.23.
-struct AnswerTests {
+struct ResponseTests {
     private static let ok = Wire.message([10, 1, 97])
     private static let type = "content-type: application/grpc"
 
@@ -18,7 +18,7 @@ struct AnswerTests {
         let testDescription: String
         var path = "/test.Echo/Now"
         var changes: [(String, String?)] = []
-        var body = AnswerTests.ok
+        var body = ResponseTests.ok
         let status: Int
         let message: String
     }
@@ -159,7 +159,7 @@ struct AnswerTests {
     }
 
     /// HPACK indices shift with each new dynamic table entry, so identical bytes can decode to different headers.
-    @Test func fieldsOfCallsThatRepeatThemselves() throws {
+    @Test func repeatedHeaderBlocksDecodeCorrectly() throws {
         var random = SeededRandom(test: "repeated")
         let wire = try Wire()
         for _ in 0..<300 {

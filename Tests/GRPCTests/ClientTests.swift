@@ -18,7 +18,7 @@ struct ClientTests {
         var configuration = GRPCServerConfiguration()
         change(&configuration)
         let server = GRPCServer(
-            routes: routes, configuration: configuration, held: HeldBytes(bound: 268_435_456))
+            routes: routes, configuration: configuration, held: MemoryBudget(bound: 268_435_456))
         let channel = try await ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton)
             .childChannelInitializer { channel in
                 channel.eventLoop.makeCompletedFuture {
@@ -70,7 +70,7 @@ struct ClientTests {
 
     @Test func errorsOfACall() async throws {
         try await serving { listener in
-            let client = try await listener.connect { $0.messageBytesMax = 1000 }
+            let client = try await listener.connect { $0.maxMessageBytes = 1000 }
             await #expect(throws: GRPCStatus(.notFound, "100 % né\nx")) {
                 try await client.unary("/test.Echo/Fail", ByteBuffer(string: "x"))
             }
@@ -173,7 +173,7 @@ struct ClientTests {
         }
     }
 
-    @Test func diedConnectionsEndTheirCalls() async throws {
+    @Test func closingTheConnectionEndsItsCalls() async throws {
         let reasons = Mutex<[GRPCStatus]>([])
         try await serving { listener in
             let client = try await listener.connect {
@@ -230,7 +230,7 @@ struct ClientTests {
             ([], true, "https", "closed by the server before the HTTP/2 handshake"),
             (Array("HTTP/1.1 400 Bad Request\r\n\r\n".utf8), false, "http", "the server does not support HTTP/2"),
         ])
-    func connectionsThatAreNone(words: [UInt8], closes: Bool, scheme: String, expected: String) async throws {
+    func failedHandshakesAreExplained(words: [UInt8], closes: Bool, scheme: String, expected: String) async throws {
         let (listener, port) = try await speaker(words, thenCloses: closes)
         var configuration = GRPCClientConfiguration()
         configuration.connectTimeout = .milliseconds(200)
@@ -242,7 +242,7 @@ struct ClientTests {
         try await listener.close()
     }
 
-    @Test func whoIsCancelledWaitsNoLongerForASilentServer() async throws {
+    @Test func cancellationEndsAPendingConnect() async throws {
         let (listener, port) = try await speaker([])
         let before = ContinuousClock.now
         var configuration = GRPCClientConfiguration()
@@ -275,7 +275,7 @@ struct ClientTests {
         #expect(channel.isActive == (pings == 0), "no answer")
     }
 
-    @Test func nobodyThere() async throws {
+    @Test func closedPortIsUnavailable() async throws {
         let listener = try await ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton)
             .bind(host: "127.0.0.1", port: 0).get()
         let port = listener.localAddress?.port ?? 0
@@ -307,7 +307,7 @@ struct ClientTests {
         }
     }
 
-    @Test func aPortWhereNobodyListensIsSaidSo() async throws {
+    @Test func refusedConnectionIsExplained() async throws {
         // Bind and close to get an unused port.
         let channel = try await ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton)
             .bind(host: "127.0.0.1", port: 0).get()

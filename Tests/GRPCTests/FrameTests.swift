@@ -49,7 +49,7 @@ struct FrameTests {
         }
     }
 
-    private static func block(_ fields: [(String, String)]) -> [UInt8] { FieldBlock(fields).bytes }
+    private static func block(_ fields: [(String, String)]) -> [UInt8] { HeaderBlock(fields).bytes }
 
     private static func request(_ changes: [(String, String?)] = []) -> [UInt8] {
         block(Wire.fields("/test.Echo/Now", changes).map { ($0.name, $0.value) })
@@ -110,7 +110,7 @@ struct FrameTests {
     }
 
     @Test(arguments: [Array("GET / HTTP/1.1\r\n".utf8), Array("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".utf8) + Wire.frame(6)])
-    func whatBeginsOtherwiseIsNone(_ bytes: [UInt8]) throws {
+    func invalidPrefaceClosesTheConnection(_ bytes: [UInt8]) throws {
         let wire = try Wire(speaksHTTP2: false)
         for byte in bytes where wire.isOpen { try wire.server.writeInbound(ByteBuffer(bytes: [byte])) }
         #expect(!wire.isOpen)
@@ -201,7 +201,7 @@ struct FrameTests {
     }
 
     /// A client that shrinks its HPACK table gets one table size update to 0 (RFC 7541 §4.2).
-    @Test func tablesOfFieldsShrink() throws {
+    @Test func tableSizeUpdateIsSentOnce() throws {
         let raw = try Raw(settings: [0, 1, 0, 0, 0, 0])
         _ = try raw.heard()
         for stream: UInt32 in [1, 3] {
@@ -241,7 +241,7 @@ struct FrameTests {
     }
 
     /// Only the last initial window size in a SETTINGS frame is applied, because each one would visit every stream.
-    @Test func windowsOfOneFrameAreOne() throws {
+    @Test func lastInitialWindowSizeWins() throws {
         let raw = try Raw(settings: [0, 4, 0, 0, 0, 0])
         try raw.say(Wire.frame(1, flags: 4, on: 1, Self.request()) + Wire.frame(0, flags: 1, on: 1, Self.message))
         _ = try raw.heard()
@@ -258,8 +258,8 @@ struct FrameTests {
     }
 
     /// CVE-2025-8671: resets that the client provokes from the server count against the limit.
-    @Test func provokedResetsAreCut() throws {
-        let raw = try Raw { $0.resetsMax = 100 }
+    @Test func provokedResetsAreLimited() throws {
+        let raw = try Raw { $0.maxResets = 100 }
         var stream: UInt32 = 1
         while raw.wire.isOpen, stream < 1000 {
             try raw.say(Self.call(stream, [1], to: "/test.Echo/Never") + Wire.frame(8, on: stream, [0, 0, 0, 0]))
@@ -270,7 +270,7 @@ struct FrameTests {
     }
 
     /// Empty DATA frames on a finished call count as a flood, because flow control does not limit them.
-    @Test func emptyFramesAreCut() throws {
+    @Test func emptyFramesAreLimited() throws {
         let raw = try Raw(settings: [0, 4, 0, 0, 0, 0])
         try raw.say(Wire.frame(1, flags: 4, on: 1, Self.request()) + Wire.frame(0, on: 1, Self.message))
         var count = 0
@@ -282,7 +282,7 @@ struct FrameTests {
     }
 
     /// Reading a response one byte at a time counts as a flood.
-    @Test func crumbsAreCut() throws {
+    @Test func tinyWindowUpdatesAreLimited() throws {
         let raw = try Raw(settings: [0, 4, 0, 0, 0, 0])
         try raw.say(Self.call(1, Array("10000".utf8), to: "/test.Echo/Big"))
         var count = 0
@@ -294,7 +294,7 @@ struct FrameTests {
     }
 
     /// Calls that are reset while waiting for the connection window do not accumulate in the send queue.
-    @Test func shutWindowsGatherNothing() throws {
+    @Test func resetStreamsLeaveTheSendQueue() throws {
         let raw = try Raw()
         for stream in stride(from: UInt32(1), to: 1001, by: 2) {
             try raw.say(Self.call(stream, Array("70000".utf8), to: "/test.Echo/Big"))
@@ -322,7 +322,7 @@ struct FrameTests {
     }
 
     /// The headers of pending calls are charged to the memory budget.
-    @Test func longFieldsAreHeld() throws {
+    @Test func headersAreChargedToTheBudget() throws {
         let raw = try Raw(heldBytes: 20_000)
         _ = try raw.heard()
         let fields = Self.request([("x", String(repeating: "v", count: 10_000))])
@@ -333,11 +333,11 @@ struct FrameTests {
     }
 
     /// Headers of any length survive an HPACK round trip.
-    @Test func fieldsThereAndBack() throws {
+    @Test func headersRoundTrip() throws {
         var random = SeededRandom(test: "fields")
         for length in [0, 1, 126, 127, 128, 254, 255, 256, 5000] {
             let fields = [("x-\(length)", String(repeating: "v", count: length)), ("n", "\(random.below(1000))")]
-            var bytes = ByteBuffer(bytes: FieldBlock(fields).bytes)
+            var bytes = ByteBuffer(bytes: HeaderBlock(fields).bytes)
             var decoder = HPACKDecoder(allocator: ByteBufferAllocator())
             let read = try decoder.decodeHeaders(from: &bytes)
             #expect(read == HPACKHeaders(fields))

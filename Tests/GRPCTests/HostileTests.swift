@@ -9,7 +9,7 @@ import Testing
 @testable import GRPC
 
 /// Abusive and broken clients are limited, counted and disconnected.
-struct HostileTests {
+struct AbuseTests {
     private static let ok = Wire.message([10, 1, 97])
 
     // MARK: Floods
@@ -25,7 +25,7 @@ struct HostileTests {
     ]
 
     @Test(arguments: floods)
-    func floodsAreCut(name: String, frame: [UInt8]) throws {
+    func floodsCloseTheConnection(name: String, frame: [UInt8]) throws {
         let wire = try Wire(speaksHTTP2: false)
         try wire.server.writeInbound(ByteBuffer(bytes: Wire.preface))
         var sent = 0
@@ -55,7 +55,7 @@ struct HostileTests {
 
     /// Clients send a bandwidth-estimation ping for each response.
     @Test func aPingForEachAnswerIsNoFlood() throws {
-        let wire = try Wire { $0.controlFramesMax = 300 }
+        let wire = try Wire { $0.maxControlFrames = 300 }
         for _ in 0..<1500 {
             wire.write(.ping(HTTP2PingData(withInteger: 5), ack: false), on: .rootStream)
             _ = try wire.call(Wire.fields(), Self.ok)
@@ -65,8 +65,8 @@ struct HostileTests {
     }
 
     /// CVE-2023-44487.
-    @Test func rapidResetsAreCut() throws {
-        let wire = try Wire { $0.resetsMax = 300 }
+    @Test func rapidResetsAreLimited() throws {
+        let wire = try Wire { $0.maxResets = 300 }
         var count = 0
         while wire.isOpen, count < 2000 {
             let id = try wire.open(Wire.fields("/test.Echo/Never"))
@@ -80,7 +80,7 @@ struct HostileTests {
         #expect(wire.counters.callsOpen == 0)
     }
 
-    @Test(arguments: [(1, 10), (9000, 2)]) func fieldsInEndlessPiecesAreCut(bytes: Int, most: Int) throws {
+    @Test(arguments: [(1, 10), (9000, 2)]) func continuationFloodIsLimited(bytes: Int, most: Int) throws {
         let wire = try Wire(speaksHTTP2: false)
         try wire.server.writeInbound(ByteBuffer(bytes: Wire.preface + Wire.frame(1, on: 1, [0x82])))
         var count = 0
@@ -103,7 +103,7 @@ struct HostileTests {
         #expect(!wire.isOpen)
     }
 
-    @Test func tinyPiecesOfAMessageAreCut() throws {
+    @Test func tinyDataFramesAreLimited() throws {
         let wire = try Wire()
         let id = try wire.open(Wire.fields("/test.Echo/Stream"))
         try wire.send([0, 0, 0x10, 0, 0], on: id)
@@ -118,8 +118,8 @@ struct HostileTests {
 
     // MARK: Concurrency limits and slow clients
 
-    @Test func callsAtOnceAreBounded() throws {
-        let wire = try Wire { $0.streamsMax = 20 }
+    @Test func concurrentCallsAreLimited() throws {
+        let wire = try Wire { $0.maxStreams = 20 }
         let ids = try (0..<30).map { _ in try wire.open(Wire.fields("/test.Echo/Stream")) }
         #expect(wire.counters.callsOpen == 20)
         wire.write(.rstStream(.cancel), on: ids[0])
@@ -150,7 +150,7 @@ struct HostileTests {
     @Test(
         arguments: [("/test.Echo/Now", []), ("/test.Echo/Now", [0, 0, 0, 0, 9]), ("/test.Echo/Stream", [0, 0])]
             as [(String, [UInt8])])
-    func slowSendersAreTold(path: String, start: [UInt8]) throws {
+    func slowRequestsTimeOut(path: String, start: [UInt8]) throws {
         let wire = try Wire()
         let id = try wire.open(Wire.fields(path))
         if !start.isEmpty { try wire.send(start, on: id) }
@@ -171,7 +171,7 @@ struct HostileTests {
         #expect(wire.log.pings > 20, "the client is asked whether it is there")
     }
 
-    @Test func silentClientsAreCut() throws {
+    @Test func silentClientsAreDisconnected() throws {
         let wire = try Wire()
         _ = try wire.open(Wire.fields("/test.Echo/Stream"))
         for _ in 0..<160 {
@@ -182,7 +182,7 @@ struct HostileTests {
         #expect(wire.counters.deadlinesKeepalive == 1)
     }
 
-    @Test func idleConnectionsAreClosedWithAWord() throws {
+    @Test func idleConnectionsGetGoAway() throws {
         let wire = try Wire()
         _ = try wire.call(Wire.fields(), Self.ok)
         try wire.pass(320)
@@ -237,7 +237,7 @@ struct HostileTests {
     }
 
     @Test func unreadAnswersAreBoundedPerConnection() throws {
-        let wire = try Wire { $0.connectionHeldBytesMax = 3_000_000 }
+        let wire = try Wire { $0.maxConnectionBytes = 3_000_000 }
         let answers = try (0..<5).map { _ in
             try wire.call(Wire.fields("/test.Echo/Big"), Wire.message(Array("1000000".utf8)))
         }
@@ -272,7 +272,7 @@ struct HostileTests {
     }
 
     /// The client disconnects from a server that floods it with pings, whether or not it reads the acknowledgements.
-    @Test(arguments: [true, false]) func serversThatFloodAreLeft(takesAnswers: Bool) throws {
+    @Test(arguments: [true, false]) func clientDisconnectsFromAFloodingServer(takesAnswers: Bool) throws {
         let channel = EmbeddedChannel()
         let client = try GRPCClient(channel, GRPCClientConfiguration())
         try channel.connect(to: SocketAddress(ipAddress: "127.0.0.1", port: 1)).wait()

@@ -28,7 +28,7 @@ struct PartsTests {
         #expect(text.utf8.count <= 9)
     }
 
-    @Test func textsThereAndBack() {
+    @Test func statusTextRoundTrips() {
         var random = SeededRandom(test: "texts")
         for _ in 0..<200 {
             let text = String(decoding: random.octets(upTo: 40), as: UTF8.self)
@@ -95,10 +95,10 @@ struct PartsTests {
     }
 
     @Test func heldMemoryIsTakenInChunksAndGivenBack() {
-        let shared = HeldBytes(bound: 100_000)
-        let own = HeldHere.ownBytes
-        var one = HeldHere(shared: shared, bound: own + 80_000)
-        var two = HeldHere(shared: shared, bound: own + 80_000)
+        let shared = MemoryBudget(bound: 100_000)
+        let own = ConnectionMemoryBudget.ownBytes
+        var one = ConnectionMemoryBudget(shared: shared, bound: own + 80_000)
+        var two = ConnectionMemoryBudget(shared: shared, bound: own + 80_000)
         let answers = [one.hold(own), two.hold(own)]
         #expect(answers == [true, true])
         #expect(shared.count == 0)
@@ -108,8 +108,8 @@ struct PartsTests {
         let before = shared.count
         one.letGo(80_000)
         #expect(shared.count < before - 60_000)
-        one.letGoOfAll()
-        two.letGoOfAll()
+        one.releaseAll()
+        two.releaseAll()
         #expect(shared.count == 0)
     }
 }

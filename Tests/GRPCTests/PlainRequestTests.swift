@@ -10,7 +10,7 @@ import Testing
 /// Plain HTTP requests on a gRPC connection.
 struct PlainRequestTests {
     /// A handler that responds according to the path and records its events.
-    final class Answers: HTTP2Requests {
+    final class Answers: HTTP2RequestHandlerFactory {
         final class Request: HTTP2Request {
             let stream: any HTTP2Stream
             var heard: [String] = []
@@ -72,7 +72,7 @@ struct PlainRequestTests {
         HPACKHeaders([(":method", "PUT"), (":scheme", "http"), (":path", path), (":authority", "h")] + more)
     }
 
-    @Test func areHandedOnBesideCalls() throws {
+    @Test func plainRequestsAreServedAlongsideCalls() throws {
         let answers = Answers()
         let wire = try Wire(requests: answers)
         let put = try wire.call(Self.fields("/a", [("content-type", "application/json")]), [1, 2, 3])

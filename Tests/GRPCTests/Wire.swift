@@ -15,7 +15,7 @@ final class Wire {
     let client: EmbeddedChannel
     let log = FrameLog()
     let grpc: GRPCServer
-    let held: HeldBytes
+    let held: MemoryBudget
     private var nextID = 1
 
     /// - Parameters:
@@ -23,12 +23,12 @@ final class Wire {
     ///   - requests: Handles requests that are not gRPC calls.
     ///   - speaksHTTP2: False if the test writes the client's raw bytes, including the preface.
     init(
-        _ routes: GRPCRoutes = .forTests(), heldBytes: Int = 268_435_456, requests: (any HTTP2Requests)? = nil,
+        _ routes: GRPCRoutes = .forTests(), heldBytes: Int = 268_435_456, requests: (any HTTP2RequestHandlerFactory)? = nil,
         speaksHTTP2: Bool = true, _ change: (inout GRPCServerConfiguration) -> Void = { _ in }
     ) throws {
         var configuration = GRPCServerConfiguration()
         change(&configuration)
-        held = HeldBytes(bound: heldBytes)
+        held = MemoryBudget(bound: heldBytes)
         grpc = GRPCServer(routes: routes, configuration: configuration, held: held)
         server = EmbeddedChannel(loop: loop)
         client = EmbeddedChannel(loop: loop)

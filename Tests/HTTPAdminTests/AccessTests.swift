@@ -9,7 +9,7 @@ import Testing
 struct AccessTests {
     /// Asynchronously recognizes tokens that start with `k-`.
     private struct SlowAuthenticator: Authenticator {
-        func authenticate(_ credentials: Credentials) -> Answering<AuthenticationVerdict> {
+        func authenticate(_ credentials: Credentials) -> Deferred<AuthenticationVerdict> {
             .later {
                 guard case .token(let token) = credentials else { return .missing }
                 return token.hasPrefix("k-") ? .namespace(Namespace("slow")) : .notRecognised
@@ -47,15 +47,15 @@ struct AccessTests {
             (.slowThenTrusted, "Bearer team", "team"), (.slowThenTrusted, nil, missing), (.slow, "Bearer x", refused),
         ] as [(Chain, String?, String)])
     func chains(chain: Chain, field: String?, expected: String) async throws {
-        let bench = try Bench(authenticator: chain.authenticator)
+        let fixture = try APIFixture(authenticator: chain.authenticator)
         for name in ["default", "team", "slow", "a b"] {
-            try bench.registry.apply([
+            try fixture.registry.apply([
                 .put(
-                    namespace: Namespace(name), key: bench.registry.layout.primaryKey(service: name, id: "1"),
+                    namespace: Namespace(name), key: fixture.registry.layout.primaryKey(service: name, id: "1"),
                     value: .bytes(Array(#"{"host":"10.0.0.1","service":"\#(name)","id":"1"}"#.utf8)), lease: .permanent)
             ])
         }
-        let answer = await bench.ask(.get, "/api/v1/services", headers: field.map { [.authorization: $0] } ?? [:])
+        let answer = await fixture.ask(.get, "/api/v1/services", headers: field.map { [.authorization: $0] } ?? [:])
         if answer.status == .ok {
             #expect(answer.text.hasPrefix(#"{"services":["\#(expected)"]"#), "\(answer.text)")
         } else {
@@ -72,14 +72,14 @@ struct AccessTests {
 
     @Test("Server-wide routes require the operator token, or a local client if there is no token")
     func operators() async throws {
-        let withToken = try Bench(
+        let withToken = try APIFixture(
             authenticator: TrustingAuthenticator(), rules: RequestRules(operators: Operators { $0 == "secret" }))
-        let without = try Bench(
+        let without = try APIFixture(
             authenticator: TrustingAuthenticator(), rules: RequestRules(operators: Operators(owns: nil)))
         let here = HTTPCall.Origin(peer: "::ffff:127.0.0.1")
         for (method, path) in Self.operatorPaths {
             // Without gossip, the cluster routes return 409.
-            func isAnswered(_ answer: HTTPAnswer) -> Bool { answer.status == .ok || answer.status == .conflict }
+            func isAnswered(_ answer: HTTPResponse) -> Bool { answer.status == .ok || answer.status == .conflict }
             #expect(
                 isAnswered(await withToken.ask(method, path, headers: [.authorization: "Bearer secret"])), "\(path)")
             #expect(await withToken.ask(method, path, from: here).status == .unauthorized)
@@ -90,13 +90,13 @@ struct AccessTests {
             }
             #expect(await without.ask(method, path).status == .forbidden)
             for field in ["X-Forwarded-For", "Via", "Forwarded", "X-Forwarded-Proto"] {
-                let answer = await without.ask(method, path, headers: [FieldName(field): "x"], from: here)
+                let answer = await without.ask(method, path, headers: [HeaderName(field): "x"], from: here)
                 #expect(answer.status == .forbidden)
             }
         }
         for path in ["/", "/uptime", "/healthz", "/readyz"] { #expect(await withToken.ask(.get, path).status == .ok) }
         // On a single-tenant server everyone is an operator, whatever token a scraper sends.
-        let alone = try Bench()
+        let alone = try APIFixture()
         #expect(await alone.ask(.get, "/metrics", headers: [.authorization: "Bearer x"]).status == .ok)
         #expect(await alone.ask(.get, "/api/v1/status").status == .ok)
     }
@@ -119,15 +119,15 @@ struct AccessTests {
     func redirection(path: String, fields: [String: String], peer: String?, status: Int) async throws {
         var rules = RequestRules()
         rules.requiresHTTPS = true
-        let bench = try Bench(rules: rules)
+        let fixture = try APIFixture(rules: rules)
         var headers: HTTPFields = [.authorization: "Bearer foreign"]
         if status == 200 { headers = [:] }
-        for (name, value) in fields { headers.append(FieldName(name), value) }
-        let answer = await bench.ask(.get, path, headers: headers, from: .init(peer: peer))
+        for (name, value) in fields { headers.append(HeaderName(name), value) }
+        let answer = await fixture.ask(.get, path, headers: headers, from: .init(peer: peer))
         #expect(answer.status.code == status)
         #expect(answer.headers[.location] == (status == 301 ? "https://regdns:8080" + path : nil))
         if status == 301 { #expect(answer.bytes.isEmpty) }
-        let secure = await bench.ask(.get, path, from: .init(peer: "10.0.0.1", isTLS: true))
+        let secure = await fixture.ask(.get, path, from: .init(peer: "10.0.0.1", isTLS: true))
         #expect(secure.status == (status == 404 ? .notFound : .ok))
     }
 
@@ -138,11 +138,11 @@ struct AccessTests {
         let clock = VirtualClock()
         var rules = RequestRules()
         rules.quota = RequestQuota(perSecond: 3, now: clock.registryClock.monotonicMilliseconds)
-        let bench = try Bench(authenticator: TrustingAuthenticator(), rules: rules)
+        let fixture = try APIFixture(authenticator: TrustingAuthenticator(), rules: rules)
         func statuses(_ name: String, _ count: Int) async -> [Int] {
             var codes: [Int] = []
             for _ in 0..<count {
-                let answer = await bench.ask(.get, "/api/v1/services", headers: [.authorization: "Bearer \(name)"])
+                let answer = await fixture.ask(.get, "/api/v1/services", headers: [.authorization: "Bearer \(name)"])
                 codes.append(answer.status.code)
                 #expect(answer.headers[.retryAfter] == (answer.status == .tooManyRequests ? "1" : nil))
             }
@@ -155,7 +155,7 @@ struct AccessTests {
         clock.advance(milliseconds: 60_000)
         #expect(await statuses("a", 4) == [200, 200, 200, 429])
         #expect(rules.quota?.counts.refused == 4)
-        #expect(await bench.ask(.get, "/healthz").status == .ok)
+        #expect(await fixture.ask(.get, "/healthz").status == .ok)
     }
 
     @Test("A full quota table evicts idle tenants, and otherwise uses a shared overflow bucket")

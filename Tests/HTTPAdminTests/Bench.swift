@@ -9,7 +9,7 @@ import Testing
 @testable import HTTPServer
 
 /// A registry on a virtual clock with the HTTP APIs in front of it, called without sockets.
-struct Bench {
+struct APIFixture {
     let clock = VirtualClock()
     let registry: Registry
     let counters = HTTPCounters()
@@ -18,7 +18,7 @@ struct Bench {
     init(
         limits: RegistryLimits = RegistryLimits(), leases: LeasePolicy = LeasePolicy(),
         feed: EventFeed.Settings = EventFeed.Settings(),
-        operations: OperationsDoor.Providers = OperationsDoor.Providers(),
+        operations: OperationsAPI.Providers = OperationsAPI.Providers(),
         writer: ((Registry) -> any RegistryWriter)? = nil,
         cluster: any ClusterControl = NoCluster(), names: DNSNames? = nil,
         authenticator: any Authenticator = OpenAuthenticator(), rules: RequestRules = RequestRules()
@@ -29,18 +29,18 @@ struct Bench {
             clock: clock.registryClock)
         let writer: any RegistryWriter = writer?(registry) ?? registry
         var routes = RouteTable<Operation>()
-        Amalgam8Door(
+        Amalgam8API(
             registry: registry, writer: writer, leases: leases,
             feed: EventFeed(registry: registry, counters: counters, settings: feed, names: names), names: names
         ).addRoutes(to: &routes)
-        DefinitionsDoor(registry: registry, writer: writer).addRoutes(to: &routes)
-        OperationsDoor(
-            registry: registry, build: OperationsDoor.Build(version: "1.2.3", revision: "abc"), providers: operations,
+        DefinitionsAPI(registry: registry, writer: writer).addRoutes(to: &routes)
+        OperationsAPI(
+            registry: registry, build: OperationsAPI.Build(version: "1.2.3", revision: "abc"), providers: operations,
             clock: clock.registryClock
         ).addRoutes(to: &routes)
-        var settings = ClusterDoor.Settings()
+        var settings = ClusterAPI.Settings()
         settings.feed = feed
-        ClusterDoor(control: cluster, counters: counters, settings: settings).addRoutes(to: &routes)
+        ClusterAPI(control: cluster, counters: counters, settings: settings).addRoutes(to: &routes)
         router = TestRouter.make(
             routes, counters: counters, clock: clock.registryClock, authenticator: authenticator, rules: rules)
     }
@@ -49,7 +49,7 @@ struct Bench {
     func ask(
         _ method: RequestMethod, _ target: String, _ body: String? = nil, headers: HTTPFields = [:],
         from origin: HTTPCall.Origin = HTTPCall.Origin()
-    ) async -> HTTPAnswer {
+    ) async -> HTTPResponse {
         var headers = headers
         if body != nil, headers[.contentType] == nil { headers[.contentType] = "application/json" }
         headers[.host] = "regdns:8080"

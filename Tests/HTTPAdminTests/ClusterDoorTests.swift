@@ -118,14 +118,14 @@ private final class RecordingCluster: ClusterControl {
     }
 }
 
-struct ClusterDoorTests {
+struct ClusterAPITests {
     private static let key = "HfE3cCvQSkCxyvJ/0d0z3JtNHqKAqdYTLsOLJzf3m1s="
 
     private func ask(
         _ cluster: some ClusterControl, _ method: RequestMethod, _ path: String, _ body: String? = nil,
         headers: HTTPFields = [:]
-    ) async throws -> HTTPAnswer {
-        await (try Bench(cluster: cluster)).ask(method, "/api/v1/cluster/" + path, body, headers: headers)
+    ) async throws -> HTTPResponse {
+        await (try APIFixture(cluster: cluster)).ask(method, "/api/v1/cluster/" + path, body, headers: headers)
     }
 
     @Test(arguments: [
@@ -174,13 +174,13 @@ struct ClusterDoorTests {
             ("keys/install", #"{"key":"\#(key)"}"#, "install 32"), ("keys/use", #"{"key":"\#(key)"}"#, "use 32"),
             ("keys/remove", #"{"key":"\#(key)"}"#, "remove 32"),
         ] as [(String, String?, String)])
-    func wishesArrive(path: String, body: String?, wish: String) async throws {
+    func requestsReachTheCluster(path: String, body: String?, wish: String) async throws {
         let cluster = RecordingCluster()
         #expect(try await ask(cluster, .post, path, body).status == .ok)
         #expect(cluster.asked.first == wish)
     }
 
-    @Test func aJoinThatNobodyAnswersIsNoSuccess() async throws {
+    @Test func joinWithoutAResponseFails() async throws {
         let answer = try await ask(RecordingCluster(), .post, "join", #"{"addresses":["silent:1"]}"#)
         #expect(answer.status == .badGateway)
         #expect(answer.text.contains(#""Error":"No node responded at these addresses","dialled":1,"joined":[]"#))
@@ -257,14 +257,14 @@ struct ClusterDoorTests {
         #expect(cluster.asked.isEmpty)
     }
 
-    @Test func eventsAreTold() async throws {
+    @Test func eventsAreStreamed() async throws {
         var feed = EventFeed.Settings()
         feed.streams = 1
         feed.heartbeat = .milliseconds(20)
-        let bench = try Bench(feed: feed, cluster: RecordingCluster())
-        let answer = await bench.ask(.get, "/api/v1/cluster/events")
+        let fixture = try APIFixture(feed: feed, cluster: RecordingCluster())
+        let answer = await fixture.ask(.get, "/api/v1/cluster/events")
         #expect(answer.headers[.contentType] == "text/event-stream; charset=utf-8")
-        let refused = await bench.ask(.get, "/api/v1/cluster/events")
+        let refused = await fixture.ask(.get, "/api/v1/cluster/events")
         #expect(refused.status == .serviceUnavailable)
         guard case .stream(let produce) = answer.body else {
             Issue.record("no stream")

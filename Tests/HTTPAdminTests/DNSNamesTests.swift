@@ -6,8 +6,8 @@ import Testing
 
 /// The DNS fields in HTTP API responses, with a fake name lookup.
 struct DNSNamesTests {
-    private func bench() throws -> Bench {
-        try Bench(
+    private func fixture() throws -> APIFixture {
+        try APIFixture(
             names: DNSNames(
                 ofEntry: { entry in
                     guard entry.registration?.isAnswered == true, let service = entry.indexedService else { return [] }
@@ -32,8 +32,8 @@ struct DNSNamesTests {
             ("web", ":8000", #""dns":false,"dns_reason":"endpoint value: "#),
         ])
     func registration(service: String, endpoint: String, words: String) async throws {
-        let bench = try bench()
-        let answer = await bench.ask(.post, "/api/v1/instances", Bench.body(service, endpoint))
+        let fixture = try fixture()
+        let answer = await fixture.ask(.post, "/api/v1/instances", APIFixture.body(service, endpoint))
         #expect(answer.status == .created)
         #expect(answer.text.contains(words), "\(answer.text)")
         #expect(answer.text.hasSuffix(#""dns_names":[]}"#) == words.contains("false"))
@@ -41,27 +41,27 @@ struct DNSNamesTests {
 
     @Test("An instance that resolves under its service name is shown without DNS fields, as in Amalgam8")
     func expected() async throws {
-        let bench = try bench()
-        let answer = await bench.ask(.post, "/api/v1/instances", Bench.body("Web", "10.0.0.8:80"))
+        let fixture = try fixture()
+        let answer = await fixture.ask(.post, "/api/v1/instances", APIFixture.body("Web", "10.0.0.8:80"))
         #expect(answer.status == .created && !answer.text.contains(#""dns"#), "\(answer.text)")
         for path in ["instances", "services", "services/Web"] {
-            #expect(await !bench.ask(.get, "/api/v1/" + path).text.contains("dns"), "\(path)")
+            #expect(await !fixture.ask(.get, "/api/v1/" + path).text.contains("dns"), "\(path)")
         }
-        #expect(await bench.ask(.get, "/api/v1/instances?fields=dns_names").text.contains(#""dns_names":["#))
+        #expect(await fixture.ask(.get, "/api/v1/instances?fields=dns_names").text.contains(#""dns_names":["#))
     }
 
     @Test("Unexpected DNS names appear in every instance and service response")
     func everywhere() async throws {
-        let bench = try bench()
-        let id = try await bench.register("web.api", "10.0.0.8:80")
+        let fixture = try fixture()
+        let id = try await fixture.register("web.api", "10.0.0.8:80")
         let names = #""dns_names":["web-api.example","one.web-api.example"]"#
         for path in ["instances", "instances/\(id)", "services/web.api", "instances?fields=dns_names"] {
-            #expect(await bench.ask(.get, "/api/v1/" + path).text.contains(names), "\(path)")
+            #expect(await fixture.ask(.get, "/api/v1/" + path).text.contains(names), "\(path)")
         }
-        #expect(await !bench.ask(.get, "/api/v1/instances?fields=ttl").text.contains("dns"))
-        let services = await bench.ask(.get, "/api/v1/services").text
+        #expect(await !fixture.ask(.get, "/api/v1/instances?fields=ttl").text.contains("dns"))
+        let services = await fixture.ask(.get, "/api/v1/services").text
         #expect(services == #"{"services":["web.api"],"dns_names":{"web.api":["web-api.example"]}}"#)
-        let update = await bench.ask(.put, "/api/v1/instances/\(id)", Bench.body("web", "nowhere at all"))
+        let update = await fixture.ask(.put, "/api/v1/instances/\(id)", APIFixture.body("web", "nowhere at all"))
         #expect(update.text.contains(#""dns":false"#))
     }
 }

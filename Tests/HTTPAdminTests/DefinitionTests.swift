@@ -13,7 +13,7 @@ struct DefinitionTests {
 
     @Test("A sequence of definition requests returns the expected statuses")
     func statuses() async throws {
-        let bench = try Bench()
+        let fixture = try APIFixture()
         let steps: [(method: RequestMethod, path: String, body: String?, status: HTTPStatus)] = [
             (.get, "", nil, .ok), (.get, "/web", nil, .notFound), (.delete, "/web", nil, .notFound),
             (.put, "/web", "{}", .created), (.put, "/web", Self.odd, .ok), (.put, "/web", Self.odd, .ok),
@@ -26,11 +26,11 @@ struct DefinitionTests {
             (.get, "/web", nil, .notFound), (.put, "/web", "{}", .created),
         ]
         for (index, step) in steps.enumerated() {
-            let answer = await bench.ask(step.method, "/api/v1/definitions" + step.path, step.body)
+            let answer = await fixture.ask(step.method, "/api/v1/definitions" + step.path, step.body)
             #expect(answer.status == step.status, "\(index): \(step.method) \(step.path): \(answer.text)")
             if answer.status.code >= 400 { #expect(answer.text.contains(#""detail":""#), "\(answer.text)") }
         }
-        let typed = await bench.ask(.put, "/api/v1/definitions/web", "{}", headers: [.contentType: "text/plain"])
+        let typed = await fixture.ask(.put, "/api/v1/definitions/web", "{}", headers: [.contentType: "text/plain"])
         #expect(typed.status == .unsupportedMediaType)
     }
 
@@ -52,23 +52,23 @@ struct DefinitionTests {
             (#"{"requirements":{"memory":true}}"#, "requirements.memory: expected a number"),
         ])
     func refusals(body: String, detail: String) async throws {
-        let bench = try Bench()
-        let answer = await bench.ask(.put, "/api/v1/definitions/web", body)
+        let fixture = try APIFixture()
+        let answer = await fixture.ask(.put, "/api/v1/definitions/web", body)
         #expect(answer.status == .badRequest)
         let said = try JSONValue.parse(answer.bytes).member("detail")?.stringValue ?? ""
         #expect(said.hasPrefix(detail), "\(said)")
-        #expect(await bench.ask(.get, "/api/v1/definitions/web").status == .notFound)
+        #expect(await fixture.ask(.get, "/api/v1/definitions/web").status == .notFound)
     }
 
     @Test("A definition is returned byte for byte and appears unchanged in the list")
     func octets() async throws {
-        let bench = try Bench()
+        let fixture = try APIFixture()
         for (service, text) in [("odd", Self.odd), ("marked", "\u{feff}" + Self.odd), ("null", #"{"cpu":null}"#)] {
-            #expect(await bench.ask(.put, "/api/v1/definitions/\(service)", text).status == .created)
-            let answer = await bench.ask(.get, "/api/v1/definitions/\(service)")
-            #expect(answer.bytes == Array(text.utf8) && answer.headers[.contentType] == HTTPAnswer.jsonType)
+            #expect(await fixture.ask(.put, "/api/v1/definitions/\(service)", text).status == .created)
+            let answer = await fixture.ask(.get, "/api/v1/definitions/\(service)")
+            #expect(answer.bytes == Array(text.utf8) && answer.headers[.contentType] == HTTPResponse.jsonType)
         }
-        let list = await bench.ask(.get, "/api/v1/definitions")
+        let list = await fixture.ask(.get, "/api/v1/definitions")
         let definitions = try JSONValue.parse(list.bytes).member("definitions")
         let odd = try JSONValue.parse(Array(Self.odd.utf8))
         #expect(definitions == .object([("marked", odd), ("null", .object([("cpu", .null)])), ("odd", odd)]))
@@ -76,17 +76,17 @@ struct DefinitionTests {
 
     @Test("Long lists are paginated by count and by size")
     func parts() async throws {
-        let bench = try Bench()
+        let fixture = try APIFixture()
         let long = #"{"x":""# + String(repeating: "y", count: 1 << 20) + #""}"#
         for number in 0..<1_005 {
             let text = number < 6 ? long : "{}"
-            _ = await bench.ask(.put, "/api/v1/definitions/s%20\(10_000 + number)", text)
+            _ = await fixture.ask(.put, "/api/v1/definitions/s%20\(10_000 + number)", text)
         }
         var names: [String] = []
         var parts: [Int] = []
         var query = ""
         repeat {
-            let answer = await bench.ask(.get, "/api/v1/definitions" + query)
+            let answer = await fixture.ask(.get, "/api/v1/definitions" + query)
             let list = try JSONValue.parse(answer.bytes)
             guard case .object(let definitions)? = list.member("definitions") else { break }
             names += definitions.map(\.0)
@@ -101,17 +101,17 @@ struct DefinitionTests {
     func apart() async throws {
         var limits = RegistryLimits()
         limits.namespaceCapacity = 1
-        let bench = try Bench(limits: limits)
+        let fixture = try APIFixture(limits: limits)
         let text = #"{"host":"10.0.0.1","port":80,"text":"t"}"#
-        #expect(await bench.ask(.put, "/api/v1/definitions/web", text).status == .created)
-        #expect(await bench.ask(.put, "/api/v1/definitions/web", "{}").status == .ok)
-        #expect(await bench.ask(.put, "/api/v1/definitions/db", text).status == .forbidden)
+        #expect(await fixture.ask(.put, "/api/v1/definitions/web", text).status == .created)
+        #expect(await fixture.ask(.put, "/api/v1/definitions/web", "{}").status == .ok)
+        #expect(await fixture.ask(.put, "/api/v1/definitions/db", text).status == .forbidden)
         for path in ["instances", "services", "skipped"] {
-            let answer = await bench.ask(.get, "/api/v1/" + path)
+            let answer = await fixture.ask(.get, "/api/v1/" + path)
             #expect(answer.text.contains("[]"), "\(answer.text)")
         }
-        #expect(bench.registry.range(namespace: .default, lower: [], upper: nil).entries.isEmpty)
+        #expect(fixture.registry.range(namespace: .default, lower: [], upper: nil).entries.isEmpty)
         // Instances and definitions have separate capacities.
-        _ = try await bench.register("web", "10.0.0.1:80")
+        _ = try await fixture.register("web", "10.0.0.1:80")
     }
 }

@@ -13,12 +13,12 @@ struct EncodingTests {
     ]
 
     /// Sends `body` with its `#` replaced by the given bytes.
-    private func send(_ bench: Bench, _ method: RequestMethod, _ path: String, _ body: String, _ octets: [UInt8])
-        async -> (HTTPAnswer, offset: Int)
+    private func send(_ fixture: APIFixture, _ method: RequestMethod, _ path: String, _ body: String, _ octets: [UInt8])
+        async -> (HTTPResponse, offset: Int)
     {
         let parts = body.utf8.split(separator: UInt8(ascii: "#"), maxSplits: 1, omittingEmptySubsequences: false)
         let bytes = Array(parts[0]) + octets + Array(parts[1])
-        let answer = await bench.router.respond(
+        let answer = await fixture.router.respond(
             to: HTTPCall(method: method, target: path, headers: [.contentType: "application/json"], body: bytes))
         return (answer, parts[0].count)
     }
@@ -26,23 +26,23 @@ struct EncodingTests {
     @Test(
         "Invalid UTF-8 in any field is rejected with the field name and offset",
         arguments: [
-            ("metadata", Bench.body("web", "a:1", ##","metadata":{"owner":"#"}"##)),
-            ("metadata", Bench.body("web", "a:1", ##","metadata":{"#":1}"##)),
-            ("service_name", Bench.body("#", "a:1")), ("endpoint", Bench.body("web", "#")),
-            ("tags", Bench.body("web", "a:1", ##","tags":["a","#"]"##)),
-            ("text", Bench.body("web", "a:1", ##","text":"#""##)),
-            ("instance_id", Bench.body("web", "a:1", ##","instance_id":"#""##)),
-            ("unknown", Bench.body("web", "a:1", ##","unknown":"#""##)),
-            ("body", Bench.body("web", "a:1", ##","#":1"##)),
+            ("metadata", APIFixture.body("web", "a:1", ##","metadata":{"owner":"#"}"##)),
+            ("metadata", APIFixture.body("web", "a:1", ##","metadata":{"#":1}"##)),
+            ("service_name", APIFixture.body("#", "a:1")), ("endpoint", APIFixture.body("web", "#")),
+            ("tags", APIFixture.body("web", "a:1", ##","tags":["a","#"]"##)),
+            ("text", APIFixture.body("web", "a:1", ##","text":"#""##)),
+            ("instance_id", APIFixture.body("web", "a:1", ##","instance_id":"#""##)),
+            ("unknown", APIFixture.body("web", "a:1", ##","unknown":"#""##)),
+            ("body", APIFixture.body("web", "a:1", ##","#":1"##)),
         ])
     func refused(field: String, body: String) async throws {
-        let bench = try Bench()
-        let id = try await bench.register("web", "a:1")
+        let fixture = try APIFixture()
+        let id = try await fixture.register("web", "a:1")
         for (octets, first) in Self.encodings {
             for (method, path) in [
                 (RequestMethod.post, "/api/v1/instances"), (.put, "/api/v1/instances/\(id)"),
             ] {
-                let (answer, offset) = await send(bench, method, path, body, octets)
+                let (answer, offset) = await send(fixture, method, path, body, octets)
                 #expect(answer.status == .badRequest)
                 #expect(answer.error == "Failed to register instance")
                 let place = octets == [0x4d, 0xfc, 0x6c] ? offset + 1 : offset
@@ -50,37 +50,37 @@ struct EncodingTests {
                 #expect(answer.detail?.hasPrefix(reason) == true, "\(answer.text)")
             }
         }
-        #expect(bench.registry.counts().entries == 1)
+        #expect(fixture.registry.counts().entries == 1)
     }
 
     @Test("Valid UTF-8 is returned unchanged")
     func accepted() async throws {
-        let bench = try Bench()
-        let id = try await bench.register("web", "a:1", #","metadata":"Müller 你 😀""#)
-        #expect(await bench.ask(.get, "/api/v1/instances/\(id)").text.contains(#""metadata":"Müller 你 😀""#))
+        let fixture = try APIFixture()
+        let id = try await fixture.register("web", "a:1", #","metadata":"Müller 你 😀""#)
+        #expect(await fixture.ask(.get, "/api/v1/instances/\(id)").text.contains(#""metadata":"Müller 你 😀""#))
     }
 
     @Test("Invalid UTF-8 written through etcd never reaches a JSON response or event")
     func throughEtcd() async throws {
-        let bench = try Bench()
+        let fixture = try APIFixture()
         for (number, encoding) in Self.encodings.enumerated() {
             let head = #"{"host":"10.0.0.1","service":"web","id":"\#(number)","text":""#
             let value =
                 Array(head.utf8) + encoding.octets + Array(#"","metadata":{"owner":""#.utf8) + encoding.octets
                 + Array(#""}}"#.utf8)
             let key = Array("/skydns/local/skydns/web/\(number)".utf8)
-            try bench.registry.apply([
+            try fixture.registry.apply([
                 .put(namespace: .default, key: key, value: .bytes(value), lease: .permanent)
             ])
         }
         for path in ["/api/v1/instances", "/api/v1/services/web", "/api/v1/instances/0", "/api/v1/skipped"] {
-            let answer = await bench.ask(.get, path)
+            let answer = await fixture.ask(.get, path)
             #expect(answer.status == .ok)
             #expect(String(validating: answer.bytes, as: UTF8.self) != nil, "\(path)")
         }
-        #expect(await bench.ask(.get, "/api/v1/instances/0").text.contains(#""metadata":{"owner":"M\#u{fffd}l"}"#))
+        #expect(await fixture.ask(.get, "/api/v1/instances/0").text.contains(#""metadata":{"owner":"M\#u{fffd}l"}"#))
 
-        let feed = await bench.ask(.get, "/api/v1/events", headers: [.lastEventID: "0"])
+        let feed = await fixture.ask(.get, "/api/v1/events", headers: [.lastEventID: "0"])
         guard case .stream(let produce) = feed.body else {
             Issue.record("no stream: \(feed.status)")
             return

@@ -7,7 +7,7 @@ import Testing
 
 struct EventFeedTests {
     /// Reads a stream until `count` events have arrived, and returns their text.
-    private func events(_ answer: HTTPAnswer, count: Int) async -> [String] {
+    private func events(_ answer: HTTPResponse, count: Int) async -> [String] {
         guard case .stream(let produce) = answer.body else {
             Issue.record("no stream: \(answer.status)")
             return []
@@ -25,20 +25,20 @@ struct EventFeedTests {
         }
     }
 
-    private func resume(_ bench: Bench, from revision: Int64, _ query: String = "") async -> HTTPAnswer {
-        await bench.ask(.get, "/api/v1/events" + query, headers: [.lastEventID: "\(revision)"])
+    private func resume(_ fixture: APIFixture, from revision: Int64, _ query: String = "") async -> HTTPResponse {
+        await fixture.ask(.get, "/api/v1/events" + query, headers: [.lastEventID: "\(revision)"])
     }
 
     @Test func everyKindOfChange() async throws {
-        let bench = try Bench()
-        let id = try await bench.register("web", "a", #","ttl":10"#)
-        _ = try await bench.register("web", "a", #","ttl":10,"tags":["t"]"#)
-        _ = await bench.ask(.put, "/api/v1/instances/\(id)/heartbeat")
-        let other = try await bench.register("api", "b")
-        _ = await bench.ask(.delete, "/api/v1/instances/\(other)")
-        bench.clock.advance(milliseconds: 11_000)
-        _ = bench.registry.expireDue()
-        let answer = await resume(bench, from: 0)
+        let fixture = try APIFixture()
+        let id = try await fixture.register("web", "a", #","ttl":10"#)
+        _ = try await fixture.register("web", "a", #","ttl":10,"tags":["t"]"#)
+        _ = await fixture.ask(.put, "/api/v1/instances/\(id)/heartbeat")
+        let other = try await fixture.register("api", "b")
+        _ = await fixture.ask(.delete, "/api/v1/instances/\(other)")
+        fixture.clock.advance(milliseconds: 11_000)
+        _ = fixture.registry.expireDue()
+        let answer = await resume(fixture, from: 0)
         #expect(answer.headers[.contentType] == "text/event-stream; charset=utf-8")
         let events = await events(answer, count: 5)
         let kinds = events.map { $0.split(separator: "\n").first.map(String.init) ?? "" }
@@ -52,25 +52,25 @@ struct EventFeedTests {
     }
 
     @Test func newStreamsStartNow() async throws {
-        let bench = try Bench()
-        _ = try await bench.register("web", "a")
-        let answer = await bench.ask(.get, "/api/v1/events")
-        _ = try await bench.register("web", "b")
+        let fixture = try APIFixture()
+        _ = try await fixture.register("web", "a")
+        let answer = await fixture.ask(.get, "/api/v1/events")
+        _ = try await fixture.register("web", "b")
         let events = await events(answer, count: 2)
         #expect(events[0] == "event: ready\nid: 1\ndata: {\"revision\":1}")
         #expect(events[1].hasPrefix("event: registered\nid: 2\n"))
     }
 
     @Test func waitingStreamsAreWoken() async throws {
-        let bench = try Bench()
-        let answer = await bench.ask(.get, "/api/v1/events")
+        let fixture = try APIFixture()
+        let answer = await fixture.ask(.get, "/api/v1/events")
         guard case .stream(let produce) = answer.body else { return }
         let (pieces, continuation) = AsyncStream<[UInt8]>.makeStream()
         try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask { try await produce { continuation.yield($0) } }
             var iterator = pieces.makeAsyncIterator()
             _ = await iterator.next()
-            _ = try await bench.register("web", "a")
+            _ = try await fixture.register("web", "a")
             let second = String(decoding: await iterator.next() ?? [], as: UTF8.self)
             #expect(second.hasPrefix("event: registered\n"))
             group.cancelAll()
@@ -79,54 +79,54 @@ struct EventFeedTests {
 
     @Test(.timeLimit(.minutes(1)))
     func aStreamWaitsBehindARevisionAtWhichNothingHappened() async throws {
-        let bench = try Bench()
-        _ = try await bench.register("web", "a")
-        guard case .stream(let produce) = await resume(bench, from: bench.registry.revision).body else { return }
-        bench.registry.beginRevisions(at: 1, mark: 9)
+        let fixture = try APIFixture()
+        _ = try await fixture.register("web", "a")
+        guard case .stream(let produce) = await resume(fixture, from: fixture.registry.revision).body else { return }
+        fixture.registry.beginRevisions(at: 1, mark: 9)
         await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask { try await produce { _ in } }
-            while bench.registry.counts().waiters == 0 { await Task.yield() }
+            while fixture.registry.counts().waiters == 0 { await Task.yield() }
             group.cancelAll()
         }
     }
 
     @Test func oneServiceOnly() async throws {
-        let bench = try Bench()
-        _ = try await bench.register("web", "a")
-        _ = try await bench.register("api", "b")
-        let events = await events(await resume(bench, from: 0, "?service_name=api"), count: 1)
+        let fixture = try APIFixture()
+        _ = try await fixture.register("web", "a")
+        _ = try await fixture.register("api", "b")
+        let events = await events(await resume(fixture, from: 0, "?service_name=api"), count: 1)
         #expect(events.first?.contains(#""service_name":"api""#) == true)
         #expect(events.first?.hasPrefix("event: registered\nid: 2\n") == true)
     }
 
-    @Test func idStandsOnTheLastEventOfABatch() async throws {
-        let bench = try Bench()
+    @Test func onlyTheLastEventOfABatchHasAnID() async throws {
+        let fixture = try APIFixture()
         let value = #"{"host":"10.0.0.1"}"#
-        try bench.registry.apply(
+        try fixture.registry.apply(
             (1...3).map { number in
                 .put(
                     namespace: .default, key: Array("/skydns/local/skydns/web/\(number)".utf8),
                     value: .bytes(Array(value.utf8)), lease: .permanent)
             })
-        let events = await events(await resume(bench, from: 0), count: 3)
+        let events = await events(await resume(fixture, from: 0), count: 3)
         #expect(events.map { $0.contains("\nid: ") } == [false, false, true])
     }
 
     @Test func valuesThatStopBeingServicesAreGone() async throws {
-        let bench = try Bench()
-        try bench.put("/skydns/local/skydns/web/1", #"{"host":"10.0.0.1"}"#)
-        try bench.put("/skydns/local/skydns/web/1", "nonsense")
-        let events = await events(await resume(bench, from: 0), count: 2)
+        let fixture = try APIFixture()
+        try fixture.put("/skydns/local/skydns/web/1", #"{"host":"10.0.0.1"}"#)
+        try fixture.put("/skydns/local/skydns/web/1", "nonsense")
+        let events = await events(await resume(fixture, from: 0), count: 2)
         #expect(events.map { $0.prefix(15) } == ["event: register", "event: deregist"])
     }
 
     @Test(arguments: [Int64(0), 99])
-    func whoCannotResumeIsToldToListAgain(last: Int64) async throws {
+    func unresumableStreamGetsCompacted(last: Int64) async throws {
         var limits = RegistryLimits()
         limits.feedEvents = 2
-        let bench = try Bench(limits: limits)
-        for number in 1...5 { _ = try await bench.register("web", "h\(number)") }
-        let answer = await resume(bench, from: last)
+        let fixture = try APIFixture(limits: limits)
+        for number in 1...5 { _ = try await fixture.register("web", "h\(number)") }
+        let answer = await resume(fixture, from: last)
         let events = await events(answer, count: 1)
         #expect(events.first == "event: compacted\nid: 5\ndata: {\"revision\":5}")
     }
@@ -134,29 +134,29 @@ struct EventFeedTests {
     @Test func heartbeatsMoveTheIDPastWhatIsNotSeen() async throws {
         var settings = EventFeed.Settings()
         settings.heartbeat = .milliseconds(5)
-        let bench = try Bench(feed: settings)
-        try bench.put("/other/key", "x")
-        let events = await events(await resume(bench, from: 0), count: 1)
+        let fixture = try APIFixture(feed: settings)
+        try fixture.put("/other/key", "x")
+        let events = await events(await resume(fixture, from: 0), count: 1)
         #expect(events.first == "id: 1\n: heartbeat")
     }
 
     @Test func streamsAreBounded() async throws {
         var settings = EventFeed.Settings()
         settings.streams = 1
-        let bench = try Bench(feed: settings)
-        var first: HTTPAnswer? = await bench.ask(.get, "/api/v1/events")
+        let fixture = try APIFixture(feed: settings)
+        var first: HTTPResponse? = await fixture.ask(.get, "/api/v1/events")
         #expect(first?.status == .ok)
-        let second = await bench.ask(.get, "/api/v1/events")
+        let second = await fixture.ask(.get, "/api/v1/events")
         #expect(second.status == .serviceUnavailable)
-        #expect(bench.counters.total(.streamRefused) == 1)
+        #expect(fixture.counters.total(.streamRefused) == 1)
         // A stream that never started also releases its slot.
         first = nil
-        #expect(await bench.ask(.get, "/api/v1/events").status == .ok)
+        #expect(await fixture.ask(.get, "/api/v1/events").status == .ok)
     }
 
     @Test(arguments: ["x", "-1", "1.5", "99999999999999999999"])
     func malformedResume(last: String) async throws {
-        let answer = await (try Bench()).ask(.get, "/api/v1/events", headers: [.lastEventID: last])
+        let answer = await (try APIFixture()).ask(.get, "/api/v1/events", headers: [.lastEventID: last])
         #expect(answer.status == .badRequest)
     }
 }

@@ -13,11 +13,11 @@ enum TestRouter {
 
     static func make(counters: HTTPCounters = HTTPCounters()) -> Router {
         var routes = RouteTable<HTTPServer.Operation>()
-        routes.add(.get, "/open", Operation("Open", access: .open) { _ in HTTPAnswer(status: .ok) })
+        routes.add(.get, "/open", Operation("Open", access: .open) { _ in HTTPResponse(status: .ok) })
         routes.add(
             .post, "/echo/{x}",
             Operation("Echo", access: .tenant) { invocation in
-                HTTPAnswer(status: .created, body: .bytes(invocation.call.body))
+                HTTPResponse(status: .created, body: .bytes(invocation.call.body))
             })
         return make(routes, counters: counters, clock: clock)
     }
@@ -27,13 +27,13 @@ enum TestRouter {
         authenticator: any Authenticator = OpenAuthenticator(), rules: RequestRules = RequestRules()
     ) -> Router {
         Router(
-            routes: routes, manners: Amalgam8Manners(clock: clock), authenticator: authenticator, rules: rules,
+            routes: routes, manners: Amalgam8Dialect(clock: clock), authenticator: authenticator, rules: rules,
             counters: counters, warnings: WarningLimiter(now: { 0 }),
             logger: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })
     }
 }
 
-extension HTTPAnswer {
+extension HTTPResponse {
     var text: String { String(decoding: bytes, as: UTF8.self) }
     /// The `Error` field of an error response.
     var error: String? { member("Error") }
@@ -44,14 +44,14 @@ extension HTTPAnswer {
 }
 
 /// Behavior shared by all responses of the HTTP API.
-struct Amalgam8MannersTests {
+struct Amalgam8DialectTests {
     private func echo(_ headers: HTTPFields = [:], body: String = "{}") -> HTTPCall {
         var headers = headers
         if headers[.contentType] == nil { headers[.contentType] = "application/json" }
         return HTTPCall(method: .post, target: "/echo/1", headers: headers, body: Array(body.utf8))
     }
 
-    @Test func everyAnswerCarriesTheSameFields() async {
+    @Test func everyResponseHasTheCommonHeaders() async {
         let router = TestRouter.make()
         let paths = [("/open", 200), ("/none", 404), ("/echo/%zz", 400), ("/echo/1", 405)]
         for (path, status) in paths {
@@ -104,7 +104,7 @@ struct Amalgam8MannersTests {
     }
 
     @Test(arguments: ["/v2/keys", "/v2x", "/v3/kv", "/versions"])
-    func whatNobodyKnowsIs404(path: String) async {
+    func unknownPathsReturn404(path: String) async {
         let answer = await TestRouter.make().respond(to: HTTPCall(method: .get, target: path))
         #expect(answer.status == .notFound)
         #expect(answer.error == "Resource not found")

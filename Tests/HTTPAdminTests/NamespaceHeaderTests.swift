@@ -12,7 +12,7 @@ struct NamespaceHeaderTests {
         /// Whether the verdict arrives asynchronously, as it does for passwords.
         let isDeferred: Bool
 
-        func authenticate(_ credentials: Credentials) -> Answering<AuthenticationVerdict> {
+        func authenticate(_ credentials: Credentials) -> Deferred<AuthenticationVerdict> {
             guard case .token(let token) = credentials else { return .now(.missing) }
             let verdict: AuthenticationVerdict = token == "operator" ? .operator : .namespace(Namespace(token))
             return isDeferred ? .later { verdict } : .now(verdict)
@@ -26,9 +26,9 @@ struct NamespaceHeaderTests {
         return headers
     }
 
-    private func register(_ bench: Bench, token: String?, namespaces: [String]) async -> HTTPAnswer {
-        await bench.ask(
-            .post, "/api/v1/instances", Bench.body("web", "a:1"),
+    private func register(_ fixture: APIFixture, token: String?, namespaces: [String]) async -> HTTPResponse {
+        await fixture.ask(
+            .post, "/api/v1/instances", APIFixture.body("web", "a:1"),
             headers: Self.headers(token: token, namespaces: namespaces))
     }
 
@@ -43,27 +43,27 @@ struct NamespaceHeaderTests {
         ] as [(String?, [String], Int, String?)])
     func selection(token: String?, namespaces: [String], status: Int, written: String?) async throws {
         for isDeferred in [false, true] {
-            let bench = try Bench(authenticator: TestAuthenticator(isDeferred: isDeferred))
-            let response = await register(bench, token: token, namespaces: namespaces)
+            let fixture = try APIFixture(authenticator: TestAuthenticator(isDeferred: isDeferred))
+            let response = await register(fixture, token: token, namespaces: namespaces)
             #expect(response.status.code == status, "\(response.text)")
-            #expect(bench.registry.namespaces().map(\.tenant) == (written.map { [$0] } ?? []))
+            #expect(fixture.registry.namespaces().map(\.tenant) == (written.map { [$0] } ?? []))
         }
     }
 
     @Test("Without authentication only the default namespace can be named")
     func withoutAuthentication() async throws {
-        let bench = try Bench()
-        let rejected = await register(bench, token: nil, namespaces: ["team"])
+        let fixture = try APIFixture()
+        let rejected = await register(fixture, token: nil, namespaces: ["team"])
         #expect(rejected.status == .forbidden && rejected.error == "Namespace not allowed")
-        #expect(await register(bench, token: nil, namespaces: ["default"]).status == .created)
+        #expect(await register(fixture, token: nil, namespaces: ["default"]).status == .created)
     }
 
     @Test("An operator does not use up a tenant's request quota")
     func quota() async throws {
         var rules = RequestRules()
         rules.quota = RequestQuota(perSecond: 1, now: { 0 })
-        let bench = try Bench(authenticator: TestAuthenticator(isDeferred: false), rules: rules)
-        for _ in 0..<3 { #expect(await register(bench, token: "operator", namespaces: ["team"]).status == .created) }
-        #expect(await register(bench, token: "team", namespaces: []).status == .created)
+        let fixture = try APIFixture(authenticator: TestAuthenticator(isDeferred: false), rules: rules)
+        for _ in 0..<3 { #expect(await register(fixture, token: "operator", namespaces: ["team"]).status == .created) }
+        #expect(await register(fixture, token: "team", namespaces: []).status == .created)
     }
 }

@@ -8,21 +8,21 @@ import Testing
 
 struct OperationsTests {
     @Test func rootIsEmpty() async throws {
-        let bench = try Bench()
-        let answer = await bench.ask(.get, "/")
+        let fixture = try APIFixture()
+        let answer = await fixture.ask(.get, "/")
         #expect(answer.status == .ok && answer.bytes.isEmpty)
-        #expect(await bench.ask(.head, "/").status == .methodNotAllowed)
+        #expect(await fixture.ask(.head, "/").status == .methodNotAllowed)
     }
 
     @Test func uptime() async throws {
-        var providers = OperationsDoor.Providers()
+        var providers = OperationsAPI.Providers()
         providers.loadAverages = { [0.5, 1, 2.25] }
-        let bench = try Bench(operations: providers)
-        bench.clock.advance(milliseconds: 61_500)
+        let fixture = try APIFixture(operations: providers)
+        fixture.clock.advance(milliseconds: 61_500)
         let expected =
             #"{"UPTIME":{"healthy":true,"properties":{"uptime":"1m1.5s","load_1m":0.5,"load_5m":1,"load_15m":2.25,"#
             + #""build_version":"1.2.3","build_revision":"abc","build_date":"","build_goversion":""}}}"#
-        #expect(await bench.ask(.get, "/uptime").text == expected)
+        #expect(await fixture.ask(.get, "/uptime").text == expected)
     }
 
     @Test func loadAverageOfTheKernel() {
@@ -31,55 +31,55 @@ struct OperationsTests {
     }
 
     @Test func aliveAndReady() async throws {
-        var providers = OperationsDoor.Providers()
+        var providers = OperationsAPI.Providers()
         providers.facts = { [("store", "memory"), ("sync", "interval")] }
         providers.notReady = { ["zones: loading"] }
-        let bench = try Bench(operations: providers)
+        let fixture = try APIFixture(operations: providers)
         #expect(
-            await bench.ask(.get, "/healthz").text
+            await fixture.ask(.get, "/healthz").text
                 == #"{"status":"alive","node":"n1","store":"memory","sync":"interval"}"#)
-        let waiting = await bench.ask(.get, "/readyz")
+        let waiting = await fixture.ask(.get, "/readyz")
         #expect(waiting.status == .serviceUnavailable)
         #expect(waiting.text == #"{"ready":false,"reasons":["zones: loading"]}"#)
-        let ready = await (try Bench()).ask(.head, "/readyz")
+        let ready = await (try APIFixture()).ask(.head, "/readyz")
         #expect(ready.status == .ok)
     }
 
-    @Test func hangingPartsAreTold() async throws {
-        var providers = OperationsDoor.Providers()
+    @Test func hungComponentsAreReported() async throws {
+        var providers = OperationsAPI.Providers()
         providers.notAlive = { ["thread 1: no sign of life"] }
-        let bench = try Bench(operations: providers)
-        let answer = await bench.ask(.get, "/healthz")
+        let fixture = try APIFixture(operations: providers)
+        let answer = await fixture.ask(.get, "/healthz")
         #expect(answer.status == .serviceUnavailable)
         #expect(
             answer.text == #"{"status":"hanging","node":"n1","reasons":["thread 1: no sign of life"],"#
                 + #""Error":"thread 1: no sign of life","detail":"thread 1: no sign of life"}"#)
-        #expect(await bench.ask(.get, "/uptime").text.contains(#""healthy":false"#))
+        #expect(await fixture.ask(.get, "/uptime").text.contains(#""healthy":false"#))
     }
 
     @Test func metricsOfTheStore() async throws {
-        let bench = try Bench()
-        _ = try await bench.register("web", "a")
-        let text = String(decoding: MetricText.render(RegistryMetrics.provider(bench.registry)()), as: UTF8.self)
+        let fixture = try APIFixture()
+        _ = try await fixture.register("web", "a")
+        let text = String(decoding: MetricText.render(RegistryMetrics.provider(fixture.registry)()), as: UTF8.self)
         #expect(text.contains("\nregdns_registry_instances 1\n"))
         #expect(text.contains("\nregdns_registry_puts_total 1\n"))
     }
 
     @Test func metricsAreText() async throws {
-        var providers = OperationsDoor.Providers()
+        var providers = OperationsAPI.Providers()
         providers.metrics = [{ [MetricFamily("a_total", .counter, help: "A.", value: 1)] }]
-        let answer = await (try Bench(operations: providers)).ask(.get, "/metrics")
+        let answer = await (try APIFixture(operations: providers)).ask(.get, "/metrics")
         #expect(answer.headers[.contentType] == "text/plain; version=0.0.4; charset=utf-8")
         #expect(answer.text == "# HELP a_total A.\n# TYPE a_total counter\na_total 1\n")
     }
 
     @Test func statusIsOneScreen() async throws {
-        var providers = OperationsDoor.Providers()
-        providers.degradations = { [OperationsDoor.Degradation(what: "forwarding", why: "no forwarder answers")] }
+        var providers = OperationsAPI.Providers()
+        providers.degradations = { [OperationsAPI.Degradation(what: "forwarding", why: "no forwarder answers")] }
         providers.figures = { [("queries_per_second", 12.5)] }
-        let bench = try Bench(operations: providers)
-        _ = try await bench.register("web", "a")
-        let status = try JSONValue.parse(await bench.ask(.get, "/api/v1/status").bytes)
+        let fixture = try APIFixture(operations: providers)
+        _ = try await fixture.register("web", "a")
+        let status = try JSONValue.parse(await fixture.ask(.get, "/api/v1/status").bytes)
         #expect(status.member("node")?.stringValue == "n1")
         #expect(status.member("ready")?.boolValue == true)
         #expect(status.member("counts")?.member("instances")?.int64Value == 1)
@@ -89,7 +89,7 @@ struct OperationsTests {
 
     @Test(arguments: ["/", "/uptime", "/healthz", "/readyz", "/metrics"])
     func openToEveryone(path: String) async throws {
-        let answer = await (try Bench()).ask(.get, path, headers: [.authorization: "Basic x"])
+        let answer = await (try APIFixture()).ask(.get, path, headers: [.authorization: "Basic x"])
         #expect(answer.status == .ok)
     }
 
@@ -97,8 +97,8 @@ struct OperationsTests {
         "/v1/catalog/services",
         "/dns-query", "/ui/", "/openapi.json", "/v2/keys", "/api/v1/services/", "/api", "/nosuch",
     ])
-    func whatIsNotThereYetSaysSo(path: String) async throws {
-        let answer = await (try Bench()).ask(.get, path)
+    func unregisteredRoutesReturn404(path: String) async throws {
+        let answer = await (try APIFixture()).ask(.get, path)
         #expect(answer.status == .notFound)
         #expect(answer.error == "Resource not found")
     }

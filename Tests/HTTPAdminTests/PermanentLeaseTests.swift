@@ -10,21 +10,21 @@ import Testing
 struct PermanentLeaseTests {
     @Test("An instance with lease never does not expire and is shown without a ttl", arguments: ["", #","ttl":30"#])
     func never(more: String) async throws {
-        let bench = try Bench()
-        let answer = await bench.ask(
-            .post, "/api/v1/instances", Bench.body("web", "a:1", #","lease":"never""# + more))
+        let fixture = try APIFixture()
+        let answer = await fixture.ask(
+            .post, "/api/v1/instances", APIFixture.body("web", "a:1", #","lease":"never""# + more))
         #expect(answer.status == .created)
         #expect(!answer.text.contains("ttl"))
         let id = try #require(JSONValue.parse(answer.bytes).member("id")?.stringValue)
-        bench.clock.advance(milliseconds: 86_400_000)
-        _ = bench.registry.expireDue()
-        #expect(try await bench.ids() == [id])
-        #expect(await bench.ask(.put, "/api/v1/instances/\(id)/heartbeat").status == .ok)
+        fixture.clock.advance(milliseconds: 86_400_000)
+        _ = fixture.registry.expireDue()
+        #expect(try await fixture.ids() == [id])
+        #expect(await fixture.ask(.put, "/api/v1/instances/\(id)/heartbeat").status == .ok)
         // Registering again without `never` restores the lease.
-        _ = try await bench.register("web", "a:1")
-        bench.clock.advance(milliseconds: 31_000)
-        _ = bench.registry.expireDue()
-        #expect(try await bench.ids() == [])
+        _ = try await fixture.register("web", "a:1")
+        fixture.clock.advance(milliseconds: 31_000)
+        _ = fixture.registry.expireDue()
+        #expect(try await fixture.ids() == [])
     }
 
     @Test(
@@ -36,24 +36,24 @@ struct PermanentLeaseTests {
             (#""lease":"1m30s""#, 90), (#""lease":0"#, 30), (#""lease":1"#, 10), (#""lease":4294967295"#, 600),
         ] as [(String, Int64)])
     func numeric(fields: String, seconds: Int64) async throws {
-        let bench = try Bench()
-        let answer = await bench.ask(.post, "/api/v1/instances", Bench.body("web", "a:1", "," + fields))
+        let fixture = try APIFixture()
+        let answer = await fixture.ask(.post, "/api/v1/instances", APIFixture.body("web", "a:1", "," + fields))
         #expect(try JSONValue.parse(answer.bytes).member("ttl")?.int64Value == seconds, "\(answer.text)")
-        bench.clock.advance(milliseconds: seconds * 1_000 - 1_000)
-        _ = bench.registry.expireDue()
-        #expect(try await bench.ids().count == 1)
-        bench.clock.advance(milliseconds: 2_000)
-        _ = bench.registry.expireDue()
-        #expect(try await bench.ids() == [])
+        fixture.clock.advance(milliseconds: seconds * 1_000 - 1_000)
+        _ = fixture.registry.expireDue()
+        #expect(try await fixture.ids().count == 1)
+        fixture.clock.advance(milliseconds: 2_000)
+        _ = fixture.registry.expireDue()
+        #expect(try await fixture.ids() == [])
     }
 
     @Test(
         "A lease that is not a whole number of seconds is rejected",
         arguments: [#""1500ms""#, #""Never""#, "-1", "1.5", "4294967296"])
     func invalid(lease: String) async throws {
-        let bench = try Bench()
-        let answer = await bench.ask(.post, "/api/v1/instances", Bench.body("web", "a:1", #","lease":\#(lease)"#))
+        let fixture = try APIFixture()
+        let answer = await fixture.ask(.post, "/api/v1/instances", APIFixture.body("web", "a:1", #","lease":\#(lease)"#))
         #expect(answer.status == .badRequest && answer.text.contains(#""detail":"lease: "#), "\(answer.text)")
-        #expect(try await bench.ids() == [])
+        #expect(try await fixture.ids() == [])
     }
 }

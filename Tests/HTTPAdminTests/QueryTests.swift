@@ -5,14 +5,14 @@ import Testing
 
 struct QueryTests {
     /// Registers `web` instances a and b (up), c (starting) and d (out of service), and `api` instance e.
-    private func filled() async throws -> Bench {
-        let bench = try Bench()
+    private func filled() async throws -> APIFixture {
+        let fixture = try APIFixture()
         for (id, more) in [
             ("a", #","tags":["DB","NoSQL"]"#), ("b", #","tags":["DB"]"#), ("c", #","tags":["DB"],"status":"STARTING""#),
             ("d", #","tags":["DB","NoSQL"],"status":"OUT_OF_SERVICE""#),
-        ] { _ = try await bench.register("web", id, #","instance_id":"\#(id)"\#(more)"#) }
-        _ = try await bench.register("api", "e", #","instance_id":"e""#)
-        return bench
+        ] { _ = try await fixture.register("web", id, #","instance_id":"\#(id)"\#(more)"#) }
+        _ = try await fixture.register("api", "e", #","instance_id":"e""#)
+        return fixture
     }
 
     @Test(arguments: [
@@ -24,8 +24,8 @@ struct QueryTests {
         ("?service_name=api&service_name=web", "e"), ("?status=UP&status=STARTING", "abe"),
     ])
     func filters(query: String, expected: String) async throws {
-        let bench = try await filled()
-        #expect(try await bench.ids(query).joined() == expected)
+        let fixture = try await filled()
+        #expect(try await fixture.ids(query).joined() == expected)
     }
 
     @Test(arguments: [
@@ -33,14 +33,14 @@ struct QueryTests {
         "?last_heartbeat=1", "?dns=true",
     ])
     func wrongFilters(query: String) async throws {
-        let answer = await (try Bench()).ask(.get, "/api/v1/instances" + query)
+        let answer = await (try APIFixture()).ask(.get, "/api/v1/instances" + query)
         #expect(answer.status == .badRequest)
         #expect(answer.error == "Malformed or invalid instance selection criteria")
     }
 
     @Test(arguments: ["bogus", "ttl,%20tags", "TTL", "ttl,", ",", "ServiceName", "%20"])
     func wrongFields(fields: String) async throws {
-        let answer = await (try Bench()).ask(.get, "/api/v1/instances?fields=" + fields)
+        let answer = await (try APIFixture()).ask(.get, "/api/v1/instances?fields=" + fields)
         #expect(answer.status == .badRequest)
         #expect(answer.error == "Undefined or malformed instance fields in filter")
     }
@@ -52,9 +52,9 @@ struct QueryTests {
         ("key", #","key":"/skydns/local/skydns/web/i""#), ("priority,weight", ""),
     ])
     func fields(names: String, expected: String) async throws {
-        let bench = try Bench()
-        _ = try await bench.register("web", "h:80", #","instance_id":"i","metadata":{"k":1},"tags":["t"]"#)
-        let text = await bench.ask(.get, "/api/v1/instances?fields=" + names).text
+        let fixture = try APIFixture()
+        _ = try await fixture.register("web", "h:80", #","instance_id":"i","metadata":{"k":1},"tags":["t"]"#)
+        let text = await fixture.ask(.get, "/api/v1/instances?fields=" + names).text
         // Fields have a fixed order, regardless of the requested order.
         let object = #""id":"i""# + (names == "service_name" ? expected : "")
         let rest = names == "service_name" ? "" : expected
@@ -69,33 +69,33 @@ struct QueryTests {
         ("h:99999", "UP", "endpoint value: \\\"99999\\\" is not a valid port (0 to 65535)"),
         ("h:80", "STARTING", "status is STARTING, and only UP instances resolve"),
     ])
-    func silenceIsExplained(value: String, status: String, reason: String) async throws {
-        let bench = try Bench()
-        _ = try await bench.register("web", value, #","status":"\#(status)""#)
-        let text = await bench.ask(.get, "/api/v1/instances?service_name=web&fields=dns").text
+    func unresolvableInstancesHaveAReason(value: String, status: String, reason: String) async throws {
+        let fixture = try APIFixture()
+        _ = try await fixture.register("web", value, #","status":"\#(status)""#)
+        let text = await fixture.ask(.get, "/api/v1/instances?service_name=web&fields=dns").text
         #expect(text.contains(#""dns":false,"dns_reason":"\#(reason)"}"#))
     }
 
     @Test func servicesIgnoreTheQueryAndListEveryStatus() async throws {
-        let bench = try await filled()
-        #expect(await bench.ask(.get, "/api/v1/services?x=%zz").text == #"{"services":["api","web"]}"#)
-        let web = await bench.ask(.get, "/api/v1/services/web?status=UP").text
+        let fixture = try await filled()
+        #expect(await fixture.ask(.get, "/api/v1/services?x=%zz").text == #"{"services":["api","web"]}"#)
+        let web = await fixture.ask(.get, "/api/v1/services/web?status=UP").text
         #expect(web.ranges(of: #""id":"#).count == 4)
-        let none = await bench.ask(.get, "/api/v1/services/none")
+        let none = await fixture.ask(.get, "/api/v1/services/none")
         #expect(none.status == .notFound)
         #expect(none.error == "Failed to enumerate service names")
     }
 
     @Test func namesInPathsAreDecoded() async throws {
-        let bench = try Bench()
-        _ = try await bench.register("a/b é%", "x")
-        #expect(await bench.ask(.get, "/api/v1/services/a%2Fb%20%C3%A9%25").status == .ok)
+        let fixture = try APIFixture()
+        _ = try await fixture.register("a/b é%", "x")
+        #expect(await fixture.ask(.get, "/api/v1/services/a%2Fb%20%C3%A9%25").status == .ok)
     }
 
-    @Test func textsAreComparedByOctets() async throws {
-        let bench = try Bench()
-        _ = try await bench.register("\u{e9}", "x")
-        #expect(try await bench.ids("?service_name=%C3%A9").count == 1)
-        #expect(try await bench.ids("?service_name=e%CC%81") == [])
+    @Test func stringsAreComparedByBytes() async throws {
+        let fixture = try APIFixture()
+        _ = try await fixture.register("\u{e9}", "x")
+        #expect(try await fixture.ids("?service_name=%C3%A9").count == 1)
+        #expect(try await fixture.ids("?service_name=e%CC%81") == [])
     }
 }

@@ -16,16 +16,16 @@ struct ReasonTests {
                 .post, "/api/v1/instances", #"{"service_name":"x","endpoint":{"value":"a"}}"#, 400,
                 "endpoint.type: missing or empty"
             ),
-            (.post, "/api/v1/instances", Bench.body("x", ""), 400, "endpoint.value: missing or empty"),
+            (.post, "/api/v1/instances", APIFixture.body("x", ""), 400, "endpoint.value: missing or empty"),
             (
-                .post, "/api/v1/instances", Bench.body("x", "a", #","status":"ALL""#), 400,
+                .post, "/api/v1/instances", APIFixture.body("x", "a", #","status":"ALL""#), 400,
                 #"status: "ALL" is not a valid status"#
             ),
-            (.post, "/api/v1/instances", Bench.body(long, "a"), 400, "service name: 65 bytes, expected at most 64"),
+            (.post, "/api/v1/instances", APIFixture.body(long, "a"), 400, "service name: 65 bytes, expected at most 64"),
             (.get, "/api/v1/instances?colour=red", nil, 400, #"unknown parameter "colour""#),
             (.get, "/api/v1/instances?fields=colour", nil, 400, #"fields: "colour" is not one of"#),
             (.get, "/api/v1/instances/none", nil, 404, "id: no such instance"),
-            (.put, "/api/v1/instances/none", Bench.body("x", "a"), 410, "id: no such instance"),
+            (.put, "/api/v1/instances/none", APIFixture.body("x", "a"), 410, "id: no such instance"),
             (.put, "/api/v1/instances/none/heartbeat", nil, 410, "id: no such instance"),
             (.delete, "/api/v1/instances/none", nil, 410, "id: no such instance"),
             (.get, "/api/v1/services/none", nil, 404, #"service "none" has no instances"#),
@@ -38,7 +38,7 @@ struct ReasonTests {
             (.get, "/api/v1/cluster/members", nil, 409, "gossip is disabled"),
         ] as [(RequestMethod, String, String?, Int, String)])
     func reasons(method: RequestMethod, target: String, body: String?, status: Int, reason: String) async throws {
-        let answer = await (try Bench()).ask(method, target, body)
+        let answer = await (try APIFixture()).ask(method, target, body)
         #expect(answer.status.code == status)
         #expect(answer.error?.isEmpty == false)
         #expect(answer.detail?.hasPrefix(reason) == true, "\(answer.text)")
@@ -49,12 +49,12 @@ struct ReasonTests {
 
     @Test("Errors never echo the token or the content type")
     func heads() async throws {
-        let bench = try Bench()
+        let fixture = try APIFixture()
         let fields: [HTTPFields] = [
             [.authorization: "Bearer secret"], [.authorization: "secret"], [.contentType: "secret/x"],
         ]
         for headers in fields {
-            let answer = await bench.ask(.post, "/api/v1/instances", Bench.body("x", "a"), headers: headers)
+            let answer = await fixture.ask(.post, "/api/v1/instances", APIFixture.body("x", "a"), headers: headers)
             #expect(answer.detail?.isEmpty == false && !answer.text.contains("secret"), "\(answer.text)")
         }
     }

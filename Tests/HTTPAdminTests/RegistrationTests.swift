@@ -7,8 +7,8 @@ import Testing
 
 struct RegistrationTests {
     @Test func createdAnswer() async throws {
-        let bench = try Bench()
-        let answer = await bench.ask(.post, "/api/v1/instances", Bench.body("web", "10.0.0.1:80"))
+        let fixture = try APIFixture()
+        let answer = await fixture.ask(.post, "/api/v1/instances", APIFixture.body("web", "10.0.0.1:80"))
         let id = "0a4d9d9e2ac0ec54"
         let expected =
             #"{"id":"\#(SHA256.hex(Array("web/tcp/10.0.0.1:80".utf8), digits: 16))","ttl":30,"#
@@ -25,8 +25,8 @@ struct RegistrationTests {
         ("X-Forwarded-Proto", "https", "https"), ("X-Forwarded-Proto", "HTTPS", "http"), ("$WSSC", "https", "https"),
     ])
     func linksFollowTheProxy(field: String, value: String, scheme: String) async throws {
-        let answer = await (try Bench()).ask(
-            .post, "/api/v1/instances", Bench.body("web", "a"), headers: [FieldName(field): value])
+        let answer = await (try APIFixture()).ask(
+            .post, "/api/v1/instances", APIFixture.body("web", "a"), headers: [HeaderName(field): value])
         #expect(answer.headers[.location]?.hasPrefix("\(scheme)://") == true)
     }
 
@@ -58,27 +58,27 @@ struct RegistrationTests {
         (#"{"service_name":"x","endpoint":{"type":"tcp","value":""}}"#, "Endpoint type or value are missing"),
         (#"{"service_name":"x","endpoint":{"type":"icmp","value":"a"}}"#, "Endpoint type is invalid"),
         (#"{"service_name":"x","endpoint":{"type":"TCP","value":"a"}}"#, "Endpoint type is invalid"),
-        (Bench.body("x", "a", #","status":"ALL""#), "Valid statuses are: UP, STARTING, OUT_OF_SERVICE"),
+        (APIFixture.body("x", "a", #","status":"ALL""#), "Valid statuses are: UP, STARTING, OUT_OF_SERVICE"),
         // Limits
         (
-            Bench.body(String(repeating: "é", count: 33), "a"),
+            APIFixture.body(String(repeating: "é", count: 33), "a"),
             "Failed to register the instance because service name exceeded 64 bytes"
         ),
         (
-            Bench.body("x", String(repeating: "v", count: 129)),
+            APIFixture.body("x", String(repeating: "v", count: 129)),
             "Failed to register the instance because endpoint value exceeded 128 bytes"
         ),
         (
-            Bench.body("x", "a", #","metadata":"\#(String(repeating: "m", count: 1023))""#),
+            APIFixture.body("x", "a", #","metadata":"\#(String(repeating: "m", count: 1023))""#),
             "Failed to register the instance because metadata exceeded 1024 bytes"
         ),
     ])
     func refusals(body: String, message: String) async throws {
-        let bench = try Bench()
-        let answer = await bench.ask(.post, "/api/v1/instances", body, headers: [.contentType: "application/json"])
+        let fixture = try APIFixture()
+        let answer = await fixture.ask(.post, "/api/v1/instances", body, headers: [.contentType: "application/json"])
         #expect(answer.status == .badRequest)
         #expect(answer.error == message)
-        #expect(bench.registry.counts().entries == 0)
+        #expect(fixture.registry.counts().entries == 0)
     }
 
     @Test(arguments: [
@@ -88,7 +88,7 @@ struct RegistrationTests {
         (#"{"tags":[true]}"#, "tags: expected strings only, got true"),
     ])
     func detailsSayWhatWasWrong(body: String, detail: String) async throws {
-        let answer = await (try Bench()).ask(.post, "/api/v1/instances", body)
+        let answer = await (try APIFixture()).ask(.post, "/api/v1/instances", body)
         #expect(answer.headers[.errorDetail] == detail)
     }
 
@@ -98,34 +98,34 @@ struct RegistrationTests {
         (",\"ttl\":600", 600), (",\"ttl\":601", 600), (",\"ttl\":4294967295", 600),
     ])
     func leaseIsClamped(asked: String, granted: Int) async throws {
-        let bench = try Bench()
-        let answer = await bench.ask(.post, "/api/v1/instances", Bench.body("web", "a", asked))
+        let fixture = try APIFixture()
+        let answer = await fixture.ask(.post, "/api/v1/instances", APIFixture.body("web", "a", asked))
         #expect(answer.text.contains(#""ttl":\#(granted),"#))
-        let list = await bench.ask(.get, "/api/v1/services/web")
+        let list = await fixture.ask(.get, "/api/v1/services/web")
         #expect(list.text.contains(#""ttl":\#(granted),"#))
     }
 
     @Test func defaultOutsideTheLimitsIsUsedAsItIs() {
         let policy = LeasePolicy(defaultMilliseconds: 2_000, minMilliseconds: 10_000, maxMilliseconds: 20_000)
-        #expect(policy.milliseconds(askedSeconds: 0) == 2_000)
-        #expect(policy.milliseconds(askedSeconds: 1) == 10_000)
+        #expect(policy.milliseconds(requestedSeconds: 0) == 2_000)
+        #expect(policy.milliseconds(requestedSeconds: 1) == 10_000)
         #expect(LeasePolicy.shownSeconds(500) == 1)
     }
 
     @Test func everyFieldComesBack() async throws {
-        let bench = try Bench()
+        let fixture = try APIFixture()
         let more =
             #","ttl":45,"status":"starting","metadata":{ "a" : [1, 2.50, null, "<\u0041>"] },"tags":["v1","x y"],"#
             + #""priority":7,"weight":9,"text":"hello","ttl_answer":5"#
-        let id = try await bench.register("web", "10.0.0.1:80", more)
+        let id = try await fixture.register("web", "10.0.0.1:80", more)
         let expected =
             #"{"service_name":"web","instances":[{"id":"ID","service_name":"web","#
             + #""endpoint":{"type":"tcp","value":"10.0.0.1:80"},"ttl":45,"status":"STARTING","#
             + #""metadata":{"a":[1,2.50,null,"\u003c\u0041\u003e"]},"#
             + #""last_heartbeat":"2023-11-14T22:30:00Z","tags":["v1","x y"],"#
             + #""priority":7,"weight":9,"text":"hello","ttl_answer":5}]}"#
-        #expect(await bench.ask(.get, "/api/v1/services/web").text == expected.replacing("ID", with: id))
-        let entry = try #require(bench.registry.entry(namespace: .default, id: id))
+        #expect(await fixture.ask(.get, "/api/v1/services/web").text == expected.replacing("ID", with: id))
+        let entry = try #require(fixture.registry.entry(namespace: .default, id: id))
         let registration = try #require(entry.registration)
         #expect(registration.host == .ipv4(0x0a00_0001))
         #expect(registration.port == 80)
@@ -134,53 +134,53 @@ struct RegistrationTests {
     }
 
     @Test func fieldNamesMatchInAnyCaseAndUnknownOnesAreIgnored() async throws {
-        let bench = try Bench()
+        let fixture = try APIFixture()
         let body =
             #"{"Service_Name":"web","ENDPOINT":{"Type":"tcp","VALUE":"1:1"},"id":"mine","foo":[{}],"ttl":1,"TTL":20}"#
-        let answer = await bench.ask(.post, "/api/v1/instances", body)
+        let answer = await fixture.ask(.post, "/api/v1/instances", body)
         #expect(answer.status == .created)
         #expect(!answer.text.contains("mine"))
         #expect(answer.text.contains(#""ttl":20"#))
     }
 
     @Test func nullMetadataIsKept() async throws {
-        let bench = try Bench()
-        _ = try await bench.register("web", "a", #","metadata":null"#)
-        #expect(await bench.ask(.get, "/api/v1/services/web").text.contains(#""metadata":null"#))
+        let fixture = try APIFixture()
+        _ = try await fixture.register("web", "a", #","metadata":null"#)
+        #expect(await fixture.ask(.get, "/api/v1/services/web").text.contains(#""metadata":null"#))
     }
 
     @Test func registeringAgainReplacesWholly() async throws {
-        let bench = try Bench()
-        let first = try await bench.register("web", "a", #","tags":["t"],"metadata":1,"status":"STARTING""#)
-        bench.clock.advance(milliseconds: 20_000)
-        let second = try await bench.register("web", "a")
+        let fixture = try APIFixture()
+        let first = try await fixture.register("web", "a", #","tags":["t"],"metadata":1,"status":"STARTING""#)
+        fixture.clock.advance(milliseconds: 20_000)
+        let second = try await fixture.register("web", "a")
         #expect(first == second)
-        let text = await bench.ask(.get, "/api/v1/services/web").text
+        let text = await fixture.ask(.get, "/api/v1/services/web").text
         #expect(!text.contains("tags") && !text.contains("metadata") && text.contains(#""status":"UP""#))
-        bench.clock.advance(milliseconds: 20_000)
-        _ = bench.registry.expireDue()
-        #expect(try await bench.ids() == [first])
+        fixture.clock.advance(milliseconds: 20_000)
+        _ = fixture.registry.expireDue()
+        #expect(try await fixture.ids() == [first])
     }
 
     @Test func chosenIDMayMoveBetweenServices() async throws {
-        let bench = try Bench()
-        #expect(try await bench.register("web", "a", #","instance_id":"i/1 é""#) == "i/1 é")
-        _ = try await bench.register("api", "b", #","instance_id":"i/1 é""#)
-        #expect(await bench.ask(.get, "/api/v1/services/web").status == .notFound)
-        #expect(try await bench.ids("?service_name=api") == ["i/1 é"])
-        let link = await bench.ask(.post, "/api/v1/instances", Bench.body("api", "b", #","instance_id":"i/1 é""#))
+        let fixture = try APIFixture()
+        #expect(try await fixture.register("web", "a", #","instance_id":"i/1 é""#) == "i/1 é")
+        _ = try await fixture.register("api", "b", #","instance_id":"i/1 é""#)
+        #expect(await fixture.ask(.get, "/api/v1/services/web").status == .notFound)
+        #expect(try await fixture.ids("?service_name=api") == ["i/1 é"])
+        let link = await fixture.ask(.post, "/api/v1/instances", APIFixture.body("api", "b", #","instance_id":"i/1 é""#))
             .headers[.location]
         #expect(link == "http://regdns:8080/api/v1/instances/i%2F1%20%C3%A9")
-        #expect(await bench.ask(.delete, try #require(link)).status == .ok)
+        #expect(await fixture.ask(.delete, try #require(link)).status == .ok)
     }
 
-    @Test func capacityIsOneRefusalOfTheStore() async throws {
+    @Test func fullNamespaceReturns403() async throws {
         var limits = RegistryLimits()
         limits.namespaceCapacity = 1
-        let bench = try Bench(limits: limits)
-        _ = try await bench.register("web", "a")
-        _ = try await bench.register("web", "a")
-        let answer = await bench.ask(.post, "/api/v1/instances", Bench.body("web", "b"))
+        let fixture = try APIFixture(limits: limits)
+        _ = try await fixture.register("web", "a")
+        _ = try await fixture.register("web", "a")
+        let answer = await fixture.ask(.post, "/api/v1/instances", APIFixture.body("web", "b"))
         #expect(answer.status == .forbidden)
         #expect(answer.error == "Failed to register instance")
     }
@@ -196,37 +196,37 @@ struct RegistrationTests {
         (.futureRevision(current: 3), 400), (.unavailable(reason: "r", retryAfterSeconds: 2), 503),
     ])
     func refusalsOfTheStore(error: RegistryError, status: Int) {
-        let answer = Amalgam8Manners().answer(to: APIError(error, failing: "No"))
+        let answer = Amalgam8Dialect().answer(to: APIError(error, failing: "No"))
         #expect(answer.status.code == status)
         #expect(answer.error == "No")
     }
 
     /// An external store that rejects all writes as unavailable.
-    private static func unreachable(_ registry: Registry) -> StandInStore {
-        StandInStore(registry, refusal: { _ in .unavailable(reason: "no quorum", retryAfterSeconds: 2) })
+    private static func unreachable(_ registry: Registry) -> FakeExternalStore {
+        FakeExternalStore(registry, refusal: { _ in .unavailable(reason: "no quorum", retryAfterSeconds: 2) })
     }
 
     @Test("A write to an unreachable store returns 503 with Retry-After")
     func unreachableStore() async throws {
-        let bench = try Bench(writer: Self.unreachable)
+        let fixture = try APIFixture(writer: Self.unreachable)
         for (method, path, body) in [
-            (RequestMethod.post, "/api/v1/instances", Bench.body("web", "a")),
+            (RequestMethod.post, "/api/v1/instances", APIFixture.body("web", "a")),
             (.put, "/api/v1/instances/x/heartbeat", nil as String?),
         ] {
-            let answer = await bench.ask(method, path, body)
+            let answer = await fixture.ask(method, path, body)
             #expect(answer.status == .serviceUnavailable)
             #expect(answer.headers[.retryAfter] == "2")
             #expect(answer.headers[.errorDetail] == "no quorum")
         }
-        #expect(bench.registry.counts().entries == 0)
+        #expect(fixture.registry.counts().entries == 0)
     }
 
     @Test("Until the external store is loaded, requests return 503 rather than an empty list or 410")
     func unreadStore() async throws {
-        let bench = try Bench(writer: { StandInStore($0, hasContent: false) })
+        let fixture = try APIFixture(writer: { FakeExternalStore($0, hasContent: false) })
         for path in ["/api/v1/instances", "/api/v1/services", "/api/v1/services/web", "/api/v1/instances/a"] {
-            #expect(await bench.ask(.get, path, nil).status == .serviceUnavailable)
+            #expect(await fixture.ask(.get, path, nil).status == .serviceUnavailable)
         }
-        #expect(await bench.ask(.delete, "/api/v1/instances/a", nil).status == .serviceUnavailable)
+        #expect(await fixture.ask(.delete, "/api/v1/instances/a", nil).status == .serviceUnavailable)
     }
 }

@@ -6,9 +6,9 @@ import Testing
 struct ResponseLimitTests {
     @Test("Lists stop at the limit", arguments: ["instances", "services", "services/web"])
     func lists(path: String) async throws {
-        let bench = try Bench()
-        _ = try await bench.register("web", "10.0.0.1:80")
-        let answer = await ResponseLimit.$bytes.withValue(10) { await bench.ask(.get, "/api/v1/\(path)") }
+        let fixture = try APIFixture()
+        _ = try await fixture.register("web", "10.0.0.1:80")
+        let answer = await ResponseLimit.$bytes.withValue(10) { await fixture.ask(.get, "/api/v1/\(path)") }
         #expect(answer.status == .badRequest && answer.text.contains("request less"))
     }
 }

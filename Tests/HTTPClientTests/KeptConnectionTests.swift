@@ -6,7 +6,7 @@ import Testing
 @testable import HTTPClient
 
 @Suite("Connection pool", .timeLimit(.minutes(1)))
-struct KeptConnectionTests {
+struct ConnectionPoolTests {
     private static let reply = "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok"
     private static let answer: [RawServer.Step] = [.request, .send(reply)]
 
@@ -48,7 +48,7 @@ struct KeptConnectionTests {
                 try await agent.settle(kept: 1)
             }
             #expect(agent.counts.repeats == 1 && server.heard.map(count) == [2, 1])
-            await #expect(throws: HTTPFailure.self) { try await agent.send(HTTPRequest(.GET, "/")) }
+            await #expect(throws: HTTPRequestError.self) { try await agent.send(HTTPRequest(.GET, "/")) }
             #expect(agent.counts.repeats == 2 && server.heard.map(count) == [2, 2, 1])
         }
     }
@@ -70,10 +70,10 @@ struct KeptConnectionTests {
     func bounds() async throws {
         let one = Self.answer + [.clientCloses]
         try await RawServer.run([one, one, one]) { server in
-            let brief = HTTPAgent(server.origin, settings: .init(keptFor: .milliseconds(20)))
+            let brief = HTTPAgent(server.origin, settings: .init(idleTimeout: .milliseconds(20)))
             _ = try await brief.send(HTTPRequest(.GET, "/"))
             try await brief.settle(kept: 0)
-            let single = HTTPAgent(server.origin, settings: .init(keptMax: 1))
+            let single = HTTPAgent(server.origin, settings: .init(maxIdleConnections: 1))
             for _ in 0..<2 { _ = try await single.send(HTTPRequest(.POST, "/")) }
             try await single.settle(kept: 1)
             #expect(server.heard.count == 3)
@@ -99,7 +99,7 @@ struct KeptConnectionTests {
         try channel.pipeline.syncOperations.addHandlers([counter, handler])
         try channel.connect(to: SocketAddress(ipAddress: "127.0.0.1", port: 1)).wait()
         let request = HTTPRequestHead(version: .http1_1, method: .GET, uri: "/")
-        handler.begin(request, nil, HTTPWaits(), until: nil, kept: nil)
+        handler.begin(request, nil, HTTPTimeouts(), until: nil, kept: nil)
         let before = counter.reads
         let head = handler.next()
         #expect(counter.reads == before + 1)

@@ -14,9 +14,9 @@ struct RealServerTests {
 
     /// Runs nginx in a temporary folder with plain, TLS (with client certificates) and Unix socket listeners.
     private func withNginx(
-        _ body: (_ plain: HTTPOrigin, _ secure: HTTPOrigin, _ socket: HTTPOrigin, TestAuthority) async throws -> Void
+        _ body: (_ plain: HTTPOrigin, _ secure: HTTPOrigin, _ socket: HTTPOrigin, TestCA) async throws -> Void
     ) async throws {
-        let authority = try await TestAuthority()
+        let authority = try await TestCA()
         let server = try await authority.issue("server", names: "DNS:server.test")
         let ports = try await FreePorts.take(2)
         try Data(repeating: 0x78, count: 3 << 20).write(to: URL(filePath: authority.path("long")))
@@ -53,7 +53,7 @@ struct RealServerTests {
     func nginx() async throws {
         try await withNginx { plain, secure, socket, authority in
             for origin in [plain, socket] {
-                let agent = HTTPAgent(origin, settings: .init(redirectsMax: 1))
+                let agent = HTTPAgent(origin, settings: .init(maxRedirects: 1))
                 #expect(text(try await agent.send(HTTPRequest(.GET, "/moved"))) == "  \(origin.authority)")
                 let long = try await agent.send(HTTPRequest(.GET, "/long"))
                 #expect(long.body == [UInt8](repeating: 0x78, count: 3 << 20))
@@ -61,7 +61,7 @@ struct RealServerTests {
                 #expect(agent.counts.connections == 2 && agent.counts.reuses == 1)
             }
             let client = try await authority.issue("client", names: "DNS:client.test")
-            let parts = TLSParts(
+            let parts = TLSMaterial(
                 authorities: try Self.read(authority.certificate), certificate: try Self.read(client.certificate),
                 key: try Self.read(client.key))
             let tls = try ClientTLS(parts, protocols: ["http/1.1"])
@@ -83,13 +83,13 @@ struct RealServerTests {
         let closed = HTTPOrigin(host: "127.0.0.1", port: try await FreePorts.take(1)[0])
         let cases: [(HTTPAgent, String)] = [
             (HTTPAgent(secure, tls: tls), "its certificate is not valid for 127.0.0.1"),
-            (HTTPAgent(secure, tls: try ClientTLS(TLSParts(), protocols: [])), "not trusted"),
+            (HTTPAgent(secure, tls: try ClientTLS(TLSMaterial(), protocols: [])), "not trusted"),
             (HTTPAgent(secure), "TLS, which is not configured"), (HTTPAgent(wrong, tls: tls), "does not use TLS"),
             (HTTPAgent(closed), "refused the connection"), (HTTPAgent(HTTPOrigin(socket: "/none")), "no such socket"),
             (HTTPAgent(HTTPOrigin(host: "no.such.host.invalid", port: 80)), "cannot be resolved"),
         ]
         for (agent, why) in cases {
-            let error = await #expect(throws: HTTPFailure.self) { try await agent.send(HTTPRequest(.GET, "/")) }
+            let error = await #expect(throws: HTTPRequestError.self) { try await agent.send(HTTPRequest(.GET, "/")) }
             #expect(error?.why.contains(why) == true, "\(String(describing: error))")
         }
     }
@@ -102,9 +102,9 @@ struct RealServerTests {
     private struct Responder: HTTPResponder {
         func plan(_ head: HTTPCall) -> HTTPPlan {
             .read { call in
-                guard call.method == .get else { return .now(HTTPAnswer(status: .created, body: .bytes(call.body))) }
+                guard call.method == .get else { return .now(HTTPResponse(status: .created, body: .bytes(call.body))) }
                 return .now(
-                    HTTPAnswer(
+                    HTTPResponse(
                         status: .ok,
                         body: .stream { send in
                             for number in 0..<100 { try await send(Array("\(number)\n".utf8)) }
@@ -112,7 +112,7 @@ struct RealServerTests {
             }
         }
 
-        func answer(to fault: RequestFault, of call: HTTPCall?) -> HTTPAnswer? { nil }
+        func answer(to fault: RequestRejection, of call: HTTPCall?) -> HTTPResponse? { nil }
     }
 
     @Test("The client exchanges buffered and streamed bodies with the regdns HTTP server")

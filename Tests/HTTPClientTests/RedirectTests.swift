@@ -27,7 +27,7 @@ struct RedirectTests {
         ])
     func sameServer(location: String, target: String) async throws {
         try await RawServer.run([Self.redirect(location), Self.answer]) { server in
-            let agent = HTTPAgent(server.origin, settings: .init(redirectsMax: 1))
+            let agent = HTTPAgent(server.origin, settings: .init(maxRedirects: 1))
             #expect(try await agent.send(request()).status == 200)
             let second = try #require(server.heard.last)
             #expect(second.hasPrefix("GET \(target) HTTP/1.1\r\n"))
@@ -40,12 +40,12 @@ struct RedirectTests {
     func otherServer() async throws {
         try await RawServer.run([Self.answer]) { other in
             try await RawServer.run([Self.redirect("\(other.origin)/new")]) { server in
-                let agent = HTTPAgent(server.origin, settings: .init(redirectsMax: 1))
+                let agent = HTTPAgent(server.origin, settings: .init(maxRedirects: 1))
                 let reply = try await agent.send(request())
                 #expect(reply.status == 200)
                 let head = "GET /new HTTP/1.1\r\nHost: \(other.origin.authority)\r\nConnection: close\r\n"
                 #expect(other.heard == [head + "Accept: x/y\r\n\r\n"])
-                #expect(agent.keptConnections == 0)
+                #expect(agent.idleConnections == 0)
             }
         }
     }
@@ -55,7 +55,7 @@ struct RedirectTests {
         let loop = Self.redirect("/again", 307)
         for (method, max, connections) in [(HTTPMethod.GET, 0, 1), (.GET, 2, 3), (.POST, 2, 1)] {
             try await RawServer.run([loop, loop, loop, loop]) { server in
-                let agent = HTTPAgent(server.origin, settings: .init(redirectsMax: max))
+                let agent = HTTPAgent(server.origin, settings: .init(maxRedirects: max))
                 let reply = try await agent.send(request(method))
                 #expect(reply.status == 307 && reply.headers["Location"] == ["/again"])
                 #expect(server.heard.count == connections)
@@ -66,8 +66,8 @@ struct RedirectTests {
     @Test("A redirect to anything but an HTTP URL fails", arguments: ["ftp://127.0.0.1/", "http://", "file:///etc/hostname"])
     func elsewhere(location: String) async throws {
         try await RawServer.run([Self.redirect(location)]) { server in
-            let agent = HTTPAgent(server.origin, settings: .init(redirectsMax: 1))
-            let error = await #expect(throws: HTTPFailure.self) { try await agent.send(request()) }
+            let agent = HTTPAgent(server.origin, settings: .init(maxRedirects: 1))
+            let error = await #expect(throws: HTTPRequestError.self) { try await agent.send(request()) }
             #expect(error?.why == "redirects to an invalid HTTP URL")
         }
     }

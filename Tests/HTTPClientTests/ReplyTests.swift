@@ -58,7 +58,7 @@ struct ReplyTests {
             try await withThrowingTaskGroup { group in
                 for _ in 0..<500 {
                     group.addTask {
-                        let failure = await #expect(throws: HTTPFailure.self) {
+                        let failure = await #expect(throws: HTTPRequestError.self) {
                             _ = try await agent.send(HTTPRequest(.GET, "/"))
                         }
                         #expect(failure?.why.hasPrefix("closed the connection") == true, "\(failure as Any)")
@@ -108,35 +108,35 @@ struct ReplyTests {
     func broken(reply: Bad) async throws {
         try await RawServer.run([[.request, .send(reply.text), .end, .clientCloses]]) { server in
             let agent = HTTPAgent(server.origin, settings: .init(bodyMax: 1_000))
-            let error = await #expect(throws: HTTPFailure.self) {
+            let error = await #expect(throws: HTTPRequestError.self) {
                 try await agent.send(HTTPRequest(.GET, "/secret?token=1"))
             }
             #expect(error?.why == reply.why)
             #expect(error?.description == "\(server.origin) \(reply.why) (GET /secret)")
-            #expect(server.heard.count == 1 && agent.counts.failures == 1 && agent.keptConnections == 0)
+            #expect(server.heard.count == 1 && agent.counts.failures == 1 && agent.idleConnections == 0)
         }
     }
 
     struct Slow: Sendable, CustomTestStringConvertible {
         let name: String
         let text: String
-        let waits: HTTPWaits
+        let waits: HTTPTimeouts
         let why: String
         var testDescription: String { name }
     }
 
     private static let short = Duration.milliseconds(50)
     static let slow = [
-        Slow(name: "no answer", text: "", waits: HTTPWaits(answer: short), why: "did not respond within \(short)"),
+        Slow(name: "no answer", text: "", waits: HTTPTimeouts(answer: short), why: "did not respond within \(short)"),
         Slow(
-            name: "half a head", text: "HTTP/1.1 200 OK\r\nConte", waits: HTTPWaits(answer: short),
+            name: "half a head", text: "HTTP/1.1 200 OK\r\nConte", waits: HTTPTimeouts(answer: short),
             why: "did not respond within \(short)"),
         Slow(
             name: "silence in the body", text: "HTTP/1.1 200 OK\r\nContent-Length: 10\r\n\r\nabc",
-            waits: HTTPWaits(silence: short), why: "sent nothing for \(short) in the middle of the response"),
+            waits: HTTPTimeouts(silence: short), why: "sent nothing for \(short) in the middle of the response"),
         Slow(
             name: "time for all of it", text: "HTTP/1.1 200 OK\r\nContent-Length: 10\r\n\r\nabc",
-            waits: HTTPWaits(whole: short), why: "did not respond within \(short)"),
+            waits: HTTPTimeouts(whole: short), why: "did not respond within \(short)"),
     ]
 
     @Test("A request to a stalled server times out", arguments: slow)
@@ -144,7 +144,7 @@ struct ReplyTests {
         try await RawServer.run([[.request, .send(reply.text), .clientCloses]]) { server in
             var request = HTTPRequest(.GET, "/")
             request.waits = reply.waits
-            let error = await #expect(throws: HTTPFailure.self) { try await HTTPAgent(server.origin).send(request) }
+            let error = await #expect(throws: HTTPRequestError.self) { try await HTTPAgent(server.origin).send(request) }
             #expect(error?.why == reply.why && error?.kind == .time(limit: Self.short))
         }
     }
@@ -160,7 +160,7 @@ struct ReplyTests {
             }
             #expect(first == "one")
             // The response was abandoned, so its connection is not pooled.
-            #expect(agent.keptConnections == 0)
+            #expect(agent.idleConnections == 0)
         }
     }
 
@@ -172,12 +172,12 @@ struct ReplyTests {
             try await RawServer.run([[.request, .send(head + chunks + "0\r\n\r\n"), .clientCloses]]) { server in
                 var lines: [String] = []
                 func read() async throws {
-                    let agent = HTTPAgent(server.origin, settings: HTTPAgent.Settings(keptMax: 0))
+                    let agent = HTTPAgent(server.origin, settings: HTTPAgent.Settings(maxIdleConnections: 0))
                     try await agent.stream(HTTPRequest(.GET, "/events")) { _, body in
                         try await body.forEachLine(max: max) { lines.append(String(decoding: $0, as: UTF8.self)) }
                     }
                 }
-                if max == 100 { try await read() } else { await #expect(throws: HTTPFailure.self) { try await read() } }
+                if max == 100 { try await read() } else { await #expect(throws: HTTPRequestError.self) { try await read() } }
                 #expect(lines == expected)
             }
         }
@@ -196,7 +196,7 @@ struct ReplyTests {
             let task = Task { try await agent.send(HTTPRequest(.GET, "/")) }
             for await _ in sent {}
             task.cancel()
-            let error = await #expect(throws: HTTPFailure.self) { try await task.value }
+            let error = await #expect(throws: HTTPRequestError.self) { try await task.value }
             #expect(error?.kind == .cancelled)
             for await _ in closed {}
         }
@@ -206,7 +206,7 @@ struct ReplyTests {
 extension HTTPAgent {
     /// Waits until the pool has this many idle connections, which are returned to it asynchronously.
     func settle(kept count: Int) async throws {
-        while keptConnections != count {
+        while idleConnections != count {
             try Task.checkCancellation()
             await Task.yield()
         }

@@ -27,7 +27,7 @@ struct TextTests {
     @Test("A request target that would break the request line is rejected", arguments: ["", "/a b", "/a\r\nX: y", "/ü"])
     func target(text: String) async throws {
         let agent = HTTPAgent(HTTPOrigin(socket: "/nowhere"))
-        let error = await #expect(throws: HTTPFailure.self) { try await agent.send(HTTPRequest(.GET, text)) }
+        let error = await #expect(throws: HTTPRequestError.self) { try await agent.send(HTTPRequest(.GET, text)) }
         #expect(error?.kind == .request)
     }
 
@@ -35,7 +35,7 @@ struct TextTests {
     func method(text: String) async throws {
         let agent = HTTPAgent(HTTPOrigin(socket: "/nowhere"))
         let request = HTTPRequest(HTTPMethod(rawValue: text), "/")
-        let error = await #expect(throws: HTTPFailure.self) { try await agent.send(request) }
+        let error = await #expect(throws: HTTPRequestError.self) { try await agent.send(request) }
         #expect(error?.kind == .request)
     }
 
@@ -43,7 +43,7 @@ struct TextTests {
     func field(name: String, value: String) async throws {
         let request = HTTPRequest(.GET, "/", headers: [name: value])
         let agent = HTTPAgent(HTTPOrigin(socket: "/nowhere"))
-        let error = await #expect(throws: HTTPFailure.self) { try await agent.send(request) }
+        let error = await #expect(throws: HTTPRequestError.self) { try await agent.send(request) }
         #expect(error?.kind == .request)
     }
 

@@ -8,14 +8,14 @@ import Testing
 struct BrowserGuardTests {
     /// Responds like etcd: with a CORS wildcard, also on errors.
     private struct Responder: HTTPResponder {
-        private let headers: HTTPFields = [FieldName("Access-Control-Allow-Origin"): "*"]
+        private let headers: HTTPFields = [HeaderName("Access-Control-Allow-Origin"): "*"]
 
         func plan(_ head: HTTPCall) -> HTTPPlan {
-            .read { _ in .now(HTTPAnswer(status: .accepted, headers: headers)) }
+            .read { _ in .now(HTTPResponse(status: .accepted, headers: headers)) }
         }
 
-        func answer(to fault: RequestFault, of call: HTTPCall?) -> HTTPAnswer? {
-            HTTPAnswer(status: TestManners.status(of: fault), headers: headers)
+        func answer(to fault: RequestRejection, of call: HTTPCall?) -> HTTPResponse? {
+            HTTPResponse(status: TestDialect.status(of: fault), headers: headers)
         }
     }
 
@@ -30,7 +30,7 @@ struct BrowserGuardTests {
                 return .later { password == "good" }
             })
         setup = ConnectionSetup(
-            responder: Responder(), limits: HTTPLimits(), counters: HTTPCounters(), held: HeldBytes(bound: 1),
+            responder: Responder(), limits: HTTPLimits(), counters: HTTPCounters(), held: MemoryBudget(bound: 1),
             hangReport: HangReport(), connections: ConnectionSet(bound: 1), tls: nil, http2: nil,
             browserGuard: browserGuard, submit: { _ in })
     }
@@ -38,7 +38,7 @@ struct BrowserGuardTests {
     /// - Parameter headers: `name: value` lines with lower-case names.
     private func send(
         _ method: String = "GET", host: String = "localhost:8080", _ headers: [String] = [], peer: String = "127.0.0.1"
-    ) async throws -> HTTPAnswer {
+    ) async throws -> HTTPResponse {
         var reader = RequestReader(limits: setup.limits)
         let lines = ["\(method) / HTTP/1.1", "Host: \(host)"] + headers + ["", ""]
         reader.append(ByteBuffer(string: lines.joined(separator: "\r\n")))
@@ -52,14 +52,14 @@ struct BrowserGuardTests {
         return first
     }
 
-    private func response(to head: RequestHead, peer: String) async throws -> HTTPAnswer {
+    private func response(to head: RequestHead, peer: String) async throws -> HTTPResponse {
         switch setup.plan(head, from: HTTPCall.Origin(peer: peer)) {
         case .refused(let fault, let call): return try #require(setup.response(to: fault, of: call))
         case .taken(_, .answer(let response)): return response
         case .taken(let call, .read(let handle)):
             switch handle(call) {
             case .now(let response): return response
-            case .later(let wait), .whileThere(let wait), .unlessGone(let wait): return await wait()
+            case .later(let wait), .longPoll(let wait), .cancelOnDisconnect(let wait): return await wait()
             }
         }
     }
@@ -96,15 +96,15 @@ struct BrowserGuardTests {
 
     @Test func allowedOriginGetsCORSHeaders() async throws {
         let page = ["origin: https://app.example", "sec-fetch-site: cross-site"]
-        let allowOrigin = FieldName("Access-Control-Allow-Origin")
+        let allowOrigin = HeaderName("Access-Control-Allow-Origin")
         let response = try await send("PUT", page)
         #expect(response.status == .accepted && response.headers[allowOrigin] == "https://app.example")
         #expect(response.headers[.vary] == "Origin")
         let preflight = try await send(
             "OPTIONS", page + ["access-control-request-method: PUT", "access-control-request-headers: x-consul-token"])
         #expect(preflight.status == .ok && preflight.headers[allowOrigin] == "https://app.example")
-        #expect(preflight.headers[FieldName("Access-Control-Allow-Headers")] == "x-consul-token")
-        #expect(preflight.headers[FieldName("Access-Control-Allow-Methods")]?.contains("PUT") == true)
+        #expect(preflight.headers[HeaderName("Access-Control-Allow-Headers")] == "x-consul-token")
+        #expect(preflight.headers[HeaderName("Access-Control-Allow-Methods")]?.contains("PUT") == true)
         #expect(try await send("PUT", host: "page.example", page).status == .forbidden)
     }
 

@@ -14,10 +14,10 @@ struct ConnectionTests {
         let loop = EmbeddedEventLoop()
         let channel: EmbeddedChannel
         private let counters = HTTPCounters()
-        let held: HeldBytes
+        let held: MemoryBudget
         private let jobs = JobList()
         /// A fake HTTP/2 handler.
-        let http2 = OtherProtocol()
+        let http2 = FakeHTTP2()
 
         /// - Parameter submit: Handles requests. If nil, they are collected for `takeJobs`.
         init(
@@ -27,7 +27,7 @@ struct ConnectionTests {
             limits.bodyBytes = 1_572_864
             (limits.headTimeout, limits.bodyTimeout, limits.idleTimeout) = (.seconds(30), .seconds(30), .seconds(120))
             change(&limits)
-            held = HeldBytes(bound: limits.heldBytes)
+            held = MemoryBudget(bound: limits.heldBytes)
             channel = EmbeddedChannel(loop: loop)
             let (jobs, http2) = (jobs, http2)
             let setup = ConnectionSetup(
@@ -49,7 +49,7 @@ struct ConnectionTests {
         func takeJobs() -> [HTTPJob] { jobs.take() }
 
         func reply(_ job: HTTPJob, _ body: String, _ status: Int = 200) {
-            job.reply(HTTPAnswer(status: HTTPStatus(status), body: .bytes(Array(body.utf8))))
+            job.reply(HTTPResponse(status: HTTPStatus(status), body: .bytes(Array(body.utf8))))
             loop.run()
         }
 
@@ -65,11 +65,11 @@ struct ConnectionTests {
 
     /// Accepts every request, and encodes a rejection as its status and case name.
     struct PlainResponder: HTTPResponder {
-        func plan(_ head: HTTPCall) -> HTTPPlan { .read { _ in .now(HTTPAnswer(status: .ok)) } }
+        func plan(_ head: HTTPCall) -> HTTPPlan { .read { _ in .now(HTTPResponse(status: .ok)) } }
 
-        func answer(to fault: RequestFault, of call: HTTPCall?) -> HTTPAnswer? {
+        func answer(to fault: RequestRejection, of call: HTTPCall?) -> HTTPResponse? {
             if case .bodyTooSlow = fault { return nil }
-            return HTTPAnswer(status: TestManners.status(of: fault), body: .bytes(Array("\(fault)".utf8)))
+            return HTTPResponse(status: TestDialect.status(of: fault), body: .bytes(Array("\(fault)".utf8)))
         }
     }
 
@@ -97,7 +97,7 @@ struct ConnectionTests {
         #expect(connection.http2.received == ProtocolSniffer.preface + [0, 0, 0, 4, 0, 0, 0, 0, 0])
         #expect(connection.count(.http2) == 1)
         #expect(connection.isOpen)
-        connection.loop.advanceTime(by: OtherProtocol.life - .seconds(1))
+        connection.loop.advanceTime(by: FakeHTTP2.life - .seconds(1))
         #expect(connection.isOpen)
         connection.loop.advanceTime(by: .seconds(3))
         #expect(!connection.isOpen)
@@ -146,7 +146,7 @@ struct ConnectionTests {
 
     // MARK: Timeouts
 
-    @Test func silenceIsCut() throws {
+    @Test func silentConnectionTimesOut() throws {
         let connection = try Connection()
         connection.loop.advanceTime(by: .milliseconds(4999))
         #expect(connection.isOpen)
@@ -157,7 +157,7 @@ struct ConnectionTests {
     }
 
     @Test(arguments: ["GET / HTTP/1.1\r\nHost: x\r\nA: ", "PUT / HTTP/1.1\r\nHost: x\r\nContent-Length: 100\r\n\r\n"])
-    func aDripIsCut(_ start: String) throws {
+    func tricklingRequestTimesOut(_ start: String) throws {
         let connection = try Connection()
         try connection.send(start)
         for _ in 0..<29 {
@@ -330,7 +330,7 @@ struct ConnectionTests {
         #expect(!busy.isOpen)
     }
 
-    @Test func whoHasJustConnectedMayStillAskAtTheEnd() throws {
+    @Test func newConnectionIsServedDuringShutdown() throws {
         let silent = try Connection()
         silent.channel.pipeline.fireUserInboundEventTriggered(ChannelShouldQuiesceEvent())
         #expect(silent.isOpen)

@@ -23,9 +23,9 @@ struct HTTP2HeadTests {
         #expect(head.hosts == 1)
         #expect(head.bodyLength == .known(7))
         #expect(head.wantsContinue)
-        #expect(!head.expectsWonders)
+        #expect(!head.hasUnsupportedExpectation)
         #expect(head.fields[.host] == "h:1")
-        #expect(head.fields[FieldName("X")] == "1, 2")
+        #expect(head.fields[HeaderName("X")] == "1, 2")
     }
 
     @Test("A body without a length is treated as chunked, and a request that ends with its headers has none")

@@ -8,11 +8,11 @@ import Testing
 
 /// Limits on connections before the TLS handshake completes. In the fake TLS, byte 22 starts the handshake, byte 23
 /// completes it, and X fails it.
-struct HandshakeBoundsTests {
+struct HandshakeLimitTests {
     private struct Agreement {}
     private struct Failure: Error {}
 
-    private final class StandIn: ChannelInboundHandler {
+    private final class FakeTLS: ChannelInboundHandler {
         typealias InboundIn = ByteBuffer
         private var isOpen = false
 
@@ -43,11 +43,11 @@ struct HandshakeBoundsTests {
             let failures = failures
             setup = ConnectionSetup(
                 responder: ConnectionTests.PlainResponder(), limits: limits, counters: counters,
-                held: HeldBytes(bound: 1000),
+                held: MemoryBudget(bound: 1000),
                 hangReport: HangReport(), connections: ConnectionSet(bound: 100),
-                tls: TLSFront(
-                    secure: { try $0.pipeline.syncOperations.addHandler(StandIn(), position: .first) },
-                    isAgreement: { $0 is Agreement },
+                tls: TLSHooks(
+                    secure: { try $0.pipeline.syncOperations.addHandler(FakeTLS(), position: .first) },
+                    isHandshakeComplete: { $0 is Agreement },
                     whenFailed: { _, _ in failures.count.withLock { $0 += 1 } }),
                 http2: nil, submit: { _ = $0.run() })
         }
@@ -101,7 +101,7 @@ struct HandshakeBoundsTests {
         #expect(port.handshakes == 0)
     }
 
-    @Test func failuresAreCountedAndTold() throws {
+    @Test func failuresAreCountedAndReported() throws {
         let port = try Port()
         let channel = try port.connect()
         // One failure can produce several errors.
@@ -119,7 +119,7 @@ struct HandshakeBoundsTests {
         #expect(port.failures.count.withLock { $0 } == 0)
     }
 
-    @Test func onlySoManyAreUnderWay() throws {
+    @Test func concurrentHandshakesAreLimited() throws {
         let port = try Port(handshakes: 2)
         let (first, second) = (try port.connect(), try port.connect())
         _ = try port.connect()

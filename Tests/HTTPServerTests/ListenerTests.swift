@@ -78,7 +78,7 @@ struct ListenerTests {
     @Test(arguments: ["HTTP/1.0\r\n\r\n", "HTTP/1.1\r\nHost: h\r\n\r\n"])
     func longAnswersComeWholeToClientsThatHaveClosedTheirSide(end: String) async throws {
         let long = [UInt8](repeating: UInt8(ascii: "x"), count: 16 << 20)
-        let huge = Operation("Huge", access: .open) { _ in HTTPAnswer(status: .ok, body: .bytes(long)) }
+        let huge = Operation("Huge", access: .open) { _ in HTTPResponse(status: .ok, body: .bytes(long)) }
         try await withServer(add: { $0.add(.get, "/huge", huge) }) { server in
             let text = try await RawClient.exchange(
                 port: server.port, ["GET /huge \(end)"], halfClose: true, receiveBuffer: 8192)
@@ -88,11 +88,11 @@ struct ListenerTests {
     }
 
     @Test(arguments: ["GET", "HEAD"])
-    func healthIsToldWhenNobodyElseCan(method: String) async throws {
+    func hangReportIsSentWhenTheHandlerHangs(method: String) async throws {
         let end = Wait()
         let hanging = Operation("Hanging", access: .open) { _ in
             await end.over()
-            return HTTPAnswer(status: .ok)
+            return HTTPResponse(status: .ok)
         }
         let isHanging = Atomic<Bool>(false)
         var limits = HTTPLimits()
@@ -100,7 +100,7 @@ struct ListenerTests {
         let report = HangReport(paths: ["/health"]) {
             // The first check reports a healthy server, and later ones report a hang.
             guard isHanging.exchange(true, ordering: .relaxed) else { return nil }
-            return HTTPAnswer(status: .serviceUnavailable, body: .bytes(Array("hangs".utf8)))
+            return HTTPResponse(status: .serviceUnavailable, body: .bytes(Array("hangs".utf8)))
         }
         try await withServer(
             limits: limits,
@@ -127,7 +127,7 @@ struct ListenerTests {
         }
     }
 
-    @Test func oldClientsAreNotKept() async throws {
+    @Test func http10ClosesUnlessKeepAlive() async throws {
         try await withServer { server in
             let closed = try await RawClient.exchange(port: server.port, ["GET /open HTTP/1.0\r\n\r\n"])
             #expect(closed.hasPrefix("HTTP/1.0 200"))
@@ -243,7 +243,7 @@ struct ListenerTests {
         }
     }
 
-    @Test func slowClientsAreCut() async throws {
+    @Test func slowClientsTimeOut() async throws {
         var limits = HTTPLimits()
         limits.headTimeout = .milliseconds(30)
         limits.bodyTimeout = .milliseconds(30)
@@ -263,12 +263,12 @@ struct ListenerTests {
     }
 
     @Test(.timeLimit(.minutes(1)))
-    func clientsThatDoNotReadAreCut() async throws {
+    func clientsThatDoNotReadTimeOut() async throws {
         var limits = HTTPLimits()
         limits.writeTimeout = .milliseconds(30)
         // Larger than the kernel's socket buffers.
         let huge = Operation("Huge", access: .open) { _ in
-            HTTPAnswer(status: .ok, body: .bytes([UInt8](repeating: 0, count: 32 << 20)))
+            HTTPResponse(status: .ok, body: .bytes([UInt8](repeating: 0, count: 32 << 20)))
         }
         try await withServer(limits: limits, add: { $0.add(.get, "/huge", huge) }) { server in
             let client = try await ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton)
@@ -293,7 +293,7 @@ struct ListenerTests {
     @Test func streamsEndWithTheirClientAndWithTheServer() async throws {
         let (ended, continuation) = AsyncStream<Void>.makeStream()
         let stream = Operation("Stream", access: .open) { _ in
-            HTTPAnswer(
+            HTTPResponse(
                 status: .ok, headers: [.contentType: "text/event-stream"],
                 body: .stream { send in
                     defer { continuation.yield() }
@@ -325,12 +325,12 @@ struct ListenerTests {
     @Test func longPollsEndWithTheirClient() async throws {
         let (ended, continuation) = AsyncStream<Void>.makeStream()
         let poll = Operation("Poll", access: .open, manners: nil) { invocation in
-            .whileThere {
+            .longPoll {
                 if invocation.call.path == "/wait" {
                     await Wait().over()
                     continuation.yield()
                 }
-                return .success(HTTPAnswer(status: .ok, body: .bytes(Array("door".utf8))))
+                return .success(HTTPResponse(status: .ok, body: .bytes(Array("door".utf8))))
             }
         }
         try await withServer(
@@ -351,7 +351,7 @@ struct ListenerTests {
             beginning.yield()
             // Wait until shutdown begins.
             try? await gracefulShutdown()
-            return HTTPAnswer(status: .ok, body: .bytes(Array("done".utf8)))
+            return HTTPResponse(status: .ok, body: .bytes(Array("done".utf8)))
         }
         try await withThrowingTaskGroup(of: String.self) { group in
             try await withServer(add: { $0.add(.get, "/slow", slow) }) { server in

@@ -5,7 +5,7 @@ import Testing
 
 /// The concurrency limit for large lists.
 @Suite(.timeLimit(.minutes(1)))
-struct LongListsTests {
+struct LargeListLimiterTests {
     /// Signals that a list has started, and blocks it until the test opens the gate.
     private final class Gate: Sendable {
         let begun: AsyncStream<Void>
@@ -26,8 +26,8 @@ struct LongListsTests {
 
     @Test("Large lists run one at a time, cancelled waiters are dropped, and small lists do not wait")
     func turns() async throws {
-        let (lists, gate) = (LongLists(1), Gate())
-        let count = LongLists.items
+        let (lists, gate) = (LargeListLimiter(1), Gate())
+        let count = LargeListLimiter.items
         async let first = lists.write(of: count) { () throws(APIError) in
             await gate.pass()
             return "first"

@@ -2,7 +2,7 @@ import NIOCore
 import Synchronization
 
 /// A fake HTTP/2 handler that records its input and closes the connection after `life`.
-final class OtherProtocol: Sendable {
+final class FakeHTTP2: Sendable {
     static let life = TimeAmount.seconds(300)
     private let octets = Mutex<[UInt8]>([])
 
@@ -10,9 +10,9 @@ final class OtherProtocol: Sendable {
 
     private final class Keeper: ChannelInboundHandler {
         typealias InboundIn = ByteBuffer
-        let owner: OtherProtocol
+        let owner: FakeHTTP2
 
-        init(_ owner: OtherProtocol) { self.owner = owner }
+        init(_ owner: FakeHTTP2) { self.owner = owner }
 
         func channelRead(context: ChannelHandlerContext, data: NIOAny) {
             owner.octets.withLock { $0 += Array(unwrapInboundIn(data).readableBytesView) }

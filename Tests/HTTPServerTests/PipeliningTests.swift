@@ -50,7 +50,7 @@ struct PipeliningTests {
         _ change: (inout HTTPLimits) -> Void = { _ in }, answer: @escaping @Sendable (String) -> String
     ) throws -> (Connection, Valve) {
         let connection = try Connection(change) { job in
-            job.reply(HTTPAnswer(status: .ok, body: .bytes(Array(answer(job.call.target).utf8))))
+            job.reply(HTTPResponse(status: .ok, body: .bytes(Array(answer(job.call.target).utf8))))
         }
         let valve = Valve()
         try connection.channel.pipeline.syncOperations.addHandler(valve, position: .first)
@@ -65,7 +65,7 @@ struct PipeliningTests {
         output.matches(of: /<\/(\d+)>/).compactMap { Int($0.1) }
     }
 
-    @Test func whatIsReadTogetherIsAnsweredTogether() throws {
+    @Test func pipelinedResponsesAreBatched() throws {
         let (connection, valve) = try echoing { "<\($0)>" }
         try connection.send(requests(0..<50))
         #expect(valve.flushes == 1)
@@ -87,7 +87,7 @@ struct PipeliningTests {
         #expect(connection.count(.idleTimeout) == 1)
     }
 
-    @Test func whoDoesNotTakeItsAnswersIsAnsweredNoMore() throws {
+    @Test func unreadResponsesPauseTheConnection() throws {
         let (connection, valve) = try echoing { "<\($0)>" }
         valve.shut()
         try connection.send(requests(0..<3))
@@ -130,7 +130,7 @@ struct PipeliningTests {
         let late = ConnectionTests.JobList()
         let connection = try Connection(submit: { job in
             if job.call.target == "/2" { return late.add(job) }
-            job.reply(HTTPAnswer(status: .ok, body: .bytes(Array("<\(job.call.target)>".utf8))))
+            job.reply(HTTPResponse(status: .ok, body: .bytes(Array("<\(job.call.target)>".utf8))))
         })
         let valve = Valve()
         try connection.channel.pipeline.syncOperations.addHandler(valve, position: .first)
@@ -156,7 +156,7 @@ struct PipeliningTests {
     }
 
     @Test("100 Continue is sent after the responses to earlier requests")
-    func goOnComesInOrder() throws {
+    func continueIsSentInOrder() throws {
         let (connection, _) = try echoing { "<\($0)>" }
         try connection.send(
             requests(0..<1) + "POST /1 HTTP/1.1\r\nHost: x\r\nExpect: 100-continue\r\nContent-Length: 1\r\n\r\n")
@@ -186,7 +186,7 @@ struct PipeliningTests {
         case half = "PUT /3 HTTP/1.1\r\nHost: x\r\nContent-Length: 2\r\n\r\na"
     }
 
-    @Test(arguments: Fourth.allCases) func goingDownWaitsForTheAnswersAhead(_ fourth: Fourth) throws {
+    @Test(arguments: Fourth.allCases) func shutdownWaitsForBatchedResponses(_ fourth: Fourth) throws {
         let (connection, valve) = try echoing { "<\($0)>" }
         valve.shut()
         try connection.send(requests(0..<3) + fourth.rawValue)
@@ -203,7 +203,7 @@ struct PipeliningTests {
         #expect(connection.held.count == 0)
     }
 
-    @Test(arguments: Fourth.allCases) func aClientThatHasSentAllGetsTheAnswersAhead(_ fourth: Fourth) throws {
+    @Test(arguments: Fourth.allCases) func halfClosedClientGetsBatchedResponses(_ fourth: Fourth) throws {
         let (connection, valve) = try echoing { "<\($0)>" }
         valve.shut()
         try connection.send(requests(0..<3))

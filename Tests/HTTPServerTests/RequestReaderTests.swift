@@ -134,11 +134,11 @@ struct RequestReaderTests {
         reader.append(ByteBuffer(string: "GET / HTTP/1.1\r\nhOST: h\r\nA: 1\r\nAuthorization:  x \r\na: 2\r\n\r\n"))
         let head = try #require(try reader.nextHead())
         #expect(head.fields[.host] == "h" && head.fields[.authorization] == "x" && head.fields[.vary] == nil)
-        #expect(head.fields[FieldName("a")] == "1, 2")
+        #expect(head.fields[HeaderName("a")] == "1, 2")
         #expect(head.fields.all.map(\.name) == ["hOST", "A", "Authorization", "a"])
         var changed = head.fields
-        changed[FieldName("A")] = "3"
-        #expect(changed[FieldName("a")] == "3" && changed[.host] == "h")
+        changed[HeaderName("A")] = "3"
+        #expect(changed[HeaderName("a")] == "3" && changed[.host] == "h")
     }
 
     /// The parsed requests are the same however the input is split.

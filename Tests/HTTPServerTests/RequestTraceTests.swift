@@ -49,13 +49,13 @@ import Testing
         let seen = Mutex<[UInt128?]>([])
         let look: @Sendable () -> Operation.Outcome = {
             seen.withLock { $0.append(RequestTrace.current?.trace) }
-            return .success(HTTPAnswer(status: .ok))
+            return .success(HTTPResponse(status: .ok))
         }
         var routes = RouteTable<Operation>()
         routes.add(.get, "/now", Operation("Now", access: .open) { _ in .now(look()) })
         routes.add(.get, "/later", Operation("Later", access: .open) { _ in .later { look() } })
         let router = Router(
-            routes: routes, manners: TestManners(), authenticator: OpenAuthenticator(), counters: HTTPCounters(),
+            routes: routes, manners: TestDialect(), authenticator: OpenAuthenticator(), counters: HTTPCounters(),
             warnings: WarningLimiter(now: { 0 }), tracer: recorder,
             logger: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })
         for path in ["/now", "/later", "/nowhere"] {

@@ -40,16 +40,16 @@ struct RouterTests {
     }
 
     /// A custom dialect that takes its token from the path and accepts plain text.
-    private struct PlainManners: DoorManners {
+    private struct PlainDialect: APIDialect {
         func credentials(of call: HTTPCall, _ parameters: PathParameters) -> Credentials {
             parameters[0].isEmpty ? .none : .token(parameters[0])
         }
         func takes(contentType: String?) -> Bool { contentType == "text/plain" }
-        func error(for fault: RequestFault) -> APIError { APIError(.forbidden, "\(fault)", detail: "") }
-        func answer(to error: APIError) -> HTTPAnswer {
-            HTTPAnswer(status: error.status, body: .bytes(Array(error.message.utf8)))
+        func error(for fault: RequestRejection) -> APIError { APIError(.forbidden, "\(fault)", detail: "") }
+        func answer(to error: APIError) -> HTTPResponse {
+            HTTPResponse(status: error.status, body: .bytes(Array(error.message.utf8)))
         }
-        func complete(_ answer: inout HTTPAnswer, to call: HTTPCall) { answer.headers[.server] = "door" }
+        func complete(_ answer: inout HTTPResponse, to call: HTTPCall) { answer.headers[.server] = "door" }
     }
 
     @Test(
@@ -58,10 +58,10 @@ struct RouterTests {
             ("/t/default/a", "application/json", 403, "contentType"),
             ("/t/other/a", "text/plain", 403, "refusedCredentials"),
         ])
-    func aDoorSpeaksInItsOwnManner(target: String, type: String, status: Int, text: String) async {
+    func operationUsesItsOwnDialect(target: String, type: String, status: Int, text: String) async {
         let router = TestRouter.make { routes in
-            let operation = Operation("Plain", access: .tenant, manners: PlainManners()) { invocation in
-                .now(.success(HTTPAnswer(status: .accepted, body: .bytes(Array(invocation.parameters[1].utf8)))))
+            let operation = Operation("Plain", access: .tenant, manners: PlainDialect()) { invocation in
+                .now(.success(HTTPResponse(status: .accepted, body: .bytes(Array(invocation.parameters[1].utf8)))))
             }
             routes.add(nil, "/t/{token}/{rest...}", operation)
         }

@@ -60,7 +60,7 @@ struct JSONTests {
 
     @Test("A byte order mark is skipped on request")
     func byteOrderMark() throws {
-        var reader = JSONReader(Array("\u{feff}[1]".utf8), ignoresMark: true)
+        var reader = JSONReader(Array("\u{feff}[1]".utf8), skipsByteOrderMark: true)
         #expect(try reader.readValue() == .array([.number("1")]))
         #expect(reader.offset == 6)
     }
@@ -71,11 +71,11 @@ struct JSONTests {
         let deep = { (count: Int) in
             Array((String(repeating: opening, count: count) + "1" + String(repeating: closing, count: count)).utf8)
         }
-        #expect(throws: Never.self) { try JSONValue.parse(deep(JSONReader.depthMax)) }
-        #expect(throws: JSONError.self) { try JSONValue.parse(deep(JSONReader.depthMax + 1)) }
-        #expect(throws: JSONError.self) { try JSONText.compact(deep(JSONReader.depthMax + 1)) }
+        #expect(throws: Never.self) { try JSONValue.parse(deep(JSONReader.maxDepth)) }
+        #expect(throws: JSONError.self) { try JSONValue.parse(deep(JSONReader.maxDepth + 1)) }
+        #expect(throws: JSONError.self) { try JSONText.compact(deep(JSONReader.maxDepth + 1)) }
         #expect(throws: JSONError.self) { try JSONValue.parse(Array(String(repeating: opening, count: 100_000).utf8)) }
-        var skipper = JSONReader(deep(JSONReader.depthMax + 1))
+        var skipper = JSONReader(deep(JSONReader.maxDepth + 1))
         #expect(throws: JSONError.self) { try skipper.skipValue() }
     }
 

@@ -26,7 +26,7 @@ enum Cluster {
     }
 
     /// Returns whether these nodes see each other as alive and have no other peers.
-    static func isWell(_ network: GossipNetwork, _ numbers: some Collection<Int>) -> Bool {
+    static func isHealthy(_ network: GossipNetwork, _ numbers: some Collection<Int>) -> Bool {
         isFull(network, numbers)
             && numbers.allSatisfy { viewer in numbers.allSatisfy { sees(network, viewer, $0) == .alive } }
     }

@@ -12,7 +12,7 @@ import Testing
             let place: Comment = "seed \(random.seed), round \(round), network \(seed)"
             let network = Self.storm(seed)
             let count = network.nodes.count
-            #expect(Cluster.isWell(network, 0..<count), place)
+            #expect(Cluster.isHealthy(network, 0..<count), place)
             #expect(network.nodes.allSatisfy { $0.unreadable == 0 && $0.unsendable == 0 }, place)
             #expect(network.nodes.allSatisfy { $0.largestPacket <= 1_400 }, place)
         }
@@ -34,7 +34,7 @@ import Testing
             network.run(for: Int64(random.below(8_000)))
         }
         // Clear all faults and let the cluster recover.
-        network.mend()
+        network.heal()
         network.faults.lossPercent = 0
         for number in 0..<count {
             network.resume(number)
@@ -55,7 +55,7 @@ import Testing
         case 5:
             let border = 1 + random.below(count - 1)
             network.split(0..<border, border..<count)
-        case 6: network.mend()
+        case 6: network.heal()
         default: network.give(.updateMeta(random.octets(upTo: 100)), to: number)
         }
     }
@@ -71,23 +71,23 @@ import Testing
         var random = SeededRandom(test: #function)
         let names: [NodeName] = ["me", "a", "b", "c", "", "d"]
         for round in 0..<8 * SeededRandom.effort {
-            var bench = CoreBench(dialect: random.oneIn(2) ? .plain : .serf, seed: random.next()) {
+            var fixture = CoreFixture(dialect: random.oneIn(2) ? .plain : .serf, seed: random.next()) {
                 $0.limits.members = 5
                 $0.limits.broadcastBytes = 2_000
                 $0.limits.userBroadcastBytes = 2_000
             }
             var lastIncarnation: UInt32 = 0
             for _ in 0..<200 {
-                bench.give(Self.event(names, &random))
-                if random.oneIn(3) { bench.run(for: Int64(random.below(2_000))) }
-                if random.oneIn(30) { bench.standStill(for: Int64(random.below(60_000))) }
+                fixture.give(Self.event(names, &random))
+                if random.oneIn(3) { fixture.run(for: Int64(random.below(2_000))) }
+                if random.oneIn(30) { fixture.stall(for: Int64(random.below(60_000))) }
                 // The incarnation never decreases, and the limits hold.
-                #expect(bench.core.incarnation >= lastIncarnation, "seed \(random.seed), \(round)")
-                lastIncarnation = bench.core.incarnation
-                #expect(bench.core.members.count <= 5, "seed \(random.seed), \(round)")
-                #expect(bench.core.queues.bytes <= 2_000 && bench.core.queues.userBytes <= 2_000)
-                #expect((0...7).contains(bench.core.health))
-                #expect(bench.core.member("me") != nil, "seed \(random.seed), \(round)")
+                #expect(fixture.core.incarnation >= lastIncarnation, "seed \(random.seed), \(round)")
+                lastIncarnation = fixture.core.incarnation
+                #expect(fixture.core.members.count <= 5, "seed \(random.seed), \(round)")
+                #expect(fixture.core.queues.bytes <= 2_000 && fixture.core.queues.userBytes <= 2_000)
+                #expect((0...7).contains(fixture.core.health))
+                #expect(fixture.core.member("me") != nil, "seed \(random.seed), \(round)")
             }
         }
     }
@@ -98,20 +98,20 @@ import Testing
         let incarnation = [0, 1, 2, 3, 1_000, .max - 1, .max][random.below(7)] as UInt32
         let accusation = Accusation(incarnation: incarnation, node: name, from: names[random.below(names.count)])
         switch random.below(12) {
-        case 0: return .packet([.suspect(accusation)], from: CoreBench.sender)
-        case 1: return .packet([.dead(accusation)], from: CoreBench.sender)
+        case 0: return .packet([.suspect(accusation)], from: CoreFixture.sender)
+        case 1: return .packet([.dead(accusation)], from: CoreFixture.sender)
         case 2, 3:
             let meta = random.octets(upTo: 600)
-            return .packet([.alive(CoreBench.alive(name, incarnation, meta: meta))], from: CoreBench.sender)
-        case 4: return .packet([WirePropertyTests.message(&random)], from: CoreBench.sender)
+            return .packet([.alive(CoreFixture.alive(name, incarnation, meta: meta))], from: CoreFixture.sender)
+        case 4: return .packet([WirePropertyTests.message(&random)], from: CoreFixture.sender)
         case 5:
             return .streamRequest(
-                .pushPull(WirePropertyTests.pushPull(&random)), stream: random.next(), from: CoreBench.sender)
-        case 6: return .pushPullAnswer(dial: UInt64(random.below(100)), state: WirePropertyTests.pushPull(&random))
-        case 7: return .pingAnswer(dial: UInt64(random.below(100)), isAcked: random.oneIn(2))
-        case 8: return .packet([.ack(Ack(sequence: UInt32(random.below(300))))], from: CoreBench.sender)
+                .pushPull(WirePropertyTests.pushPull(&random)), stream: random.next(), from: CoreFixture.sender)
+        case 6: return .pushPullResult(dial: UInt64(random.below(100)), state: WirePropertyTests.pushPull(&random))
+        case 7: return .pingResult(dial: UInt64(random.below(100)), isAcked: random.oneIn(2))
+        case 8: return .packet([.ack(Ack(sequence: UInt32(random.below(300))))], from: CoreFixture.sender)
         case 9: return .broadcast(random.octets(upTo: 900))
-        case 10: return .join([CoreBench.address(name)])
+        case 10: return .join([CoreFixture.address(name)])
         default: return random.oneIn(60) ? .leave : .timer
         }
     }

@@ -117,7 +117,7 @@ import Testing
         let times = try (1...seeds).map { try Self.kill(count, timing, seed: $0) }.sorted()
         #expect(median.contains(times[times.count / 2]), "\(times)")
         #expect(
-            times.allSatisfy { (GossipFormulas.suspicionMin(timing, nodes: count)...most).contains($0) }, "\(times)")
+            times.allSatisfy { (GossipFormulas.minSuspicionTimeout(timing, nodes: count)...most).contains($0) }, "\(times)")
     }
 
     /// The limit is two rounds until the node is probed, one for the probe, the minimum suspicion timeout and the
@@ -195,8 +195,8 @@ import Testing
         network.run(for: 40_000)
         #expect(others.allSatisfy { Cluster.sees(network, $0, 4)?.isGone ?? true })
         #expect(others.allSatisfy { viewer in others.allSatisfy { Cluster.sees(network, viewer, $0) == .alive } })
-        network.mend()
-        let time = network.run(atMost: 30_000) { Cluster.isWell($0, 0..<5) }
+        network.heal()
+        let time = network.run(atMost: 30_000) { Cluster.isHealthy($0, 0..<5) }
         #expect(try #require(time) <= 8_000)
     }
 
@@ -208,10 +208,10 @@ import Testing
         network.pause(2)
         network.run(for: 3_000)
         network.resume(2)
-        #expect(network.run(atMost: 5_000) { Cluster.isWell($0, 0..<5) } != nil)
+        #expect(network.run(atMost: 5_000) { Cluster.isHealthy($0, 0..<5) } != nil)
         network.run(for: 30_000)
         #expect(network.records.allSatisfy { Cluster.victim($0) == nil })
-        #expect(Cluster.isWell(network, 0..<5))
+        #expect(Cluster.isHealthy(network, 0..<5))
     }
 
     @Test("A node recovers from a long stall without declaring others dead", arguments: [10_000, 40_000] as [Milliseconds])
@@ -220,7 +220,7 @@ import Testing
         network.pause(2)
         network.run(for: time)
         network.resume(2)
-        #expect(network.run(atMost: 8_000) { Cluster.isWell($0, 0..<5) } != nil)
+        #expect(network.run(atMost: 8_000) { Cluster.isHealthy($0, 0..<5) } != nil)
         network.run(for: 30_000)
         #expect(network.records.allSatisfy { Cluster.victim($0) ?? "n2" == "n2" })
     }
@@ -253,7 +253,7 @@ import Testing
             network.run(for: time)
             network.restart(4)
             network.join(4, through: round)
-            #expect(network.run(atMost: 10_000) { Cluster.isWell($0, 0..<5) } != nil)
+            #expect(network.run(atMost: 10_000) { Cluster.isHealthy($0, 0..<5) } != nil)
         }
     }
 
@@ -283,7 +283,7 @@ import Testing
             if time > 40_000 {
                 #expect((0..<count).allSatisfy { network.core($0).peerCount == half - 1 }, "both sides know their own")
             }
-            network.mend()
+            network.heal()
             let healed = network.run(atMost: 60_000) { Cluster.isFull($0, 0..<count) }
             #expect(try #require(healed) <= 6_000, "seed \(seed)")
         }

@@ -2,7 +2,7 @@ import Memberlist
 import RegdnsTestKit
 
 /// A single `MembershipCore` with a manual clock.
-struct CoreBench {
+struct CoreFixture {
     static let sender = GossipAddress(10, 0, 0, 250, port: 7_946)
 
     var core: MembershipCore
@@ -86,7 +86,7 @@ struct CoreBench {
     mutating func run(for time: Milliseconds) -> [CoreEffect] { run(until: now + time) }
 
     /// Advances the clock without firing timers, like a process stall.
-    mutating func standStill(for time: Milliseconds) { now += time }
+    mutating func stall(for time: Milliseconds) { now += time }
 
     /// Runs until `find` matches an effect, for at most `time`.
     mutating func run<Found>(atMost time: Milliseconds, until find: (CoreEffect) -> Found?) -> Found? {
@@ -119,7 +119,7 @@ extension [CoreEffect] {
         compactMap { if case .send(let packet) = $0 { packet } else { nil } }
     }
 
-    var notices: [CoreNotice] {
+    var notices: [CoreNotification] {
         compactMap { if case .notify(let notice) = $0 { notice } else { nil } }
     }
 
@@ -139,7 +139,7 @@ extension OutgoingPacket {
     var decoded: [Message] { messages.compactMap { try? Message(reading: $0) } }
 }
 
-extension CoreBench {
+extension CoreFixture {
     func state(_ name: NodeName) -> NodeState? { core.member(name)?.state }
     func incarnation(_ name: NodeName) -> UInt32? { core.member(name)?.incarnation }
 

@@ -103,7 +103,7 @@ import Testing
             if table[name] == nil {
                 table.insert(
                     Member(
-                        name: name, address: CoreBench.address(name), meta: [], versions: .plain, incarnation: 1,
+                        name: name, address: CoreFixture.address(name), meta: [], versions: .plain, incarnation: 1,
                         state: .alive, since: 0), &random)
             }
             table.update(name) { $0.incarnation += 1 }
@@ -130,13 +130,13 @@ import Testing
 
     @Test("Packets are filled but never exceed the size limit", arguments: [0, 29, 100])
     func sizes(overhead: Int) throws {
-        var bench = CoreBench { $0.packetOverhead = overhead }
+        var fixture = CoreFixture { $0.packetOverhead = overhead }
         for number in 0..<150 {
-            bench.hear(
-                .alive(CoreBench.alive(NodeName("node-\(number)"), 1, meta: [UInt8](repeating: 1, count: number))))
+            fixture.hear(
+                .alive(CoreFixture.alive(NodeName("node-\(number)"), 1, meta: [UInt8](repeating: 1, count: number))))
         }
-        for number in 0..<20 { bench.give(.broadcast([UInt8](repeating: 2, count: 30 * number))) }
-        let packets = bench.run(for: 10_000).packets
+        for number in 0..<20 { fixture.give(.broadcast([UInt8](repeating: 2, count: 30 * number))) }
+        let packets = fixture.run(for: 10_000).packets
         let sizes = try packets.map { try Self.size($0, overhead: overhead) }
         #expect((sizes.max() ?? 0) <= 1_400 && (sizes.max() ?? 0) > 1_300)
         for (packet, size) in zip(packets, sizes) {
@@ -149,117 +149,117 @@ import Testing
 
     @Test("A packet of many small messages has fewer than 128 parts")
     func parts() {
-        var bench = CoreBench()
-        bench.know("a", "b")
-        for number in 0..<300 { bench.give(.broadcast([UInt8(number & 0xff), UInt8(number >> 8)])) }
-        let packets = bench.run(for: 3_000).packets
+        var fixture = CoreFixture()
+        fixture.know("a", "b")
+        for number in 0..<300 { fixture.give(.broadcast([UInt8(number & 0xff), UInt8(number >> 8)])) }
+        let packets = fixture.run(for: 3_000).packets
         #expect(packets.map(\.messages.count).max() == Compound.maxPartsWritten)
     }
 
     @Test("Protocol messages are sent before application messages")
     func ownFirst() throws {
-        var bench = CoreBench()
-        bench.give(.broadcast([UInt8](repeating: 1, count: 600)))
-        bench.know("a")
-        let packet = try #require(bench.run(atMost: 500) { [$0].packets.first })
+        var fixture = CoreFixture()
+        fixture.give(.broadcast([UInt8](repeating: 1, count: 600)))
+        fixture.know("a")
+        let packet = try #require(fixture.run(atMost: 500) { [$0].packets.first })
         let kinds = packet.decoded.map { if case .user = $0 { "user" } else { "own" } }
         #expect(kinds == ["own", "own", "user"])
     }
 
     @Test("A message one byte too large is rejected, and one that just fits is sent")
     func tooLong() {
-        var bench = CoreBench()
-        bench.know("a", "b")
-        bench.run(for: 5_000)
+        var fixture = CoreFixture()
+        fixture.know("a", "b")
+        fixture.run(for: 5_000)
         let most = 1_400 - Checksum.overhead - Compound.overhead - 3
         for count in [most, most + 1] {
-            bench.give(.broadcast([UInt8](repeating: 1, count: count)))
-            bench.give(.send([UInt8](repeating: 2, count: count), to: "a"))
+            fixture.give(.broadcast([UInt8](repeating: 1, count: count)))
+            fixture.give(.send([UInt8](repeating: 2, count: count), to: "a"))
         }
-        #expect(bench.core.counters.messagesTooLong == 2)
-        #expect(bench.run(for: 5_000).packets.contains { $0.messages.first?.count == most + 1 })
-        #expect(bench.core.queues.userMessages == 0)
+        #expect(fixture.core.counters.messagesTooLong == 2)
+        #expect(fixture.run(for: 5_000).packets.contains { $0.messages.first?.count == most + 1 })
+        #expect(fixture.core.queues.userMessages == 0)
     }
 
     @Test("A checksum is added only for known members that support it")
     func checksums() {
-        var bench = CoreBench()
-        bench.hear(.alive(CoreBench.alive("new", 1)))
-        bench.hear(.alive(CoreBench.alive("old", 1, versions: ProtocolVersions(protocolMax: 4))))
-        let packets = bench.run(for: 1_000).packets
+        var fixture = CoreFixture()
+        fixture.hear(.alive(CoreFixture.alive("new", 1)))
+        fixture.hear(.alive(CoreFixture.alive("old", 1, versions: ProtocolVersions(protocolMax: 4))))
+        let packets = fixture.run(for: 1_000).packets
         #expect(packets.contains { $0.node == "new" } && packets.contains { $0.node == "old" })
         for packet in packets { #expect(packet.hasChecksum == (packet.node == "new")) }
-        let direct = bench.give(.send([1, 2], to: "new")).packets.first
+        let direct = fixture.give(.send([1, 2], to: "new")).packets.first
         #expect(direct?.hasChecksum == true && direct?.decoded.first == .user([1, 2]))
-        #expect(bench.give(.send([1, 2], to: "nobody")).packets.isEmpty)
-        #expect(bench.give(.send([1, 2], to: "me")).packets.isEmpty)
+        #expect(fixture.give(.send([1, 2], to: "nobody")).packets.isEmpty)
+        #expect(fixture.give(.send([1, 2], to: "me")).packets.isEmpty)
     }
 
     @Test("Gossip is piggybacked on acks")
     func piggyback() {
-        var bench = CoreBench()
-        bench.know("a")
-        let packet = bench.hear(.ping(Ping(sequence: 1, node: "me"))).packets.first
+        var fixture = CoreFixture()
+        fixture.know("a")
+        let packet = fixture.hear(.ping(Ping(sequence: 1, node: "me"))).packets.first
         #expect(packet?.decoded.count == 3 && packet?.decoded.first == .ack(Ack(sequence: 1)))
     }
 
     @Test("Gossip goes to alive, suspect and recently dead members, but not to those that left")
     func targets() {
-        var bench = CoreBench()
-        bench.know("alive", "suspect", "dead", "left")
-        bench.hear(
+        var fixture = CoreFixture()
+        fixture.know("alive", "suspect", "dead", "left")
+        fixture.hear(
             MergeTests.suspect("suspect", 1), MergeTests.dead("dead", 1), MergeTests.dead("left", 1, from: "left"))
         func receivers() -> Set<NodeName> {
-            bench.give(.updateMeta([UInt8(bench.core.incarnation & 0xff)]))
-            return Set(bench.run(for: 2_500).packets.compactMap { $0.decoded.isEmpty ? nil : $0.node })
+            fixture.give(.updateMeta([UInt8(fixture.core.incarnation & 0xff)]))
+            return Set(fixture.run(for: 2_500).packets.compactMap { $0.decoded.isEmpty ? nil : $0.node })
         }
         #expect(receivers() == ["alive", "suspect", "dead"])
-        bench.runAnsweringProbes(for: 30_000)
+        fixture.runAnsweringProbes(for: 30_000)
         #expect(!receivers().contains("dead"))
     }
 
     @Test("Dead and left members are forgotten after a pass over the probe list", arguments: ["me", "x"] as [NodeName])
     func reaping(from: NodeName) {
-        var bench = CoreBench()
-        bench.know("a", "b", "c")
-        bench.hear(MergeTests.dead("a", 1, from: from == "me" ? "a" : from))
-        bench.runAnsweringProbes(for: 29_000)
-        #expect(bench.core.member("a") != nil)
-        bench.runAnsweringProbes(for: 6_000)
-        #expect(bench.core.member("a") == nil)
+        var fixture = CoreFixture()
+        fixture.know("a", "b", "c")
+        fixture.hear(MergeTests.dead("a", 1, from: from == "me" ? "a" : from))
+        fixture.runAnsweringProbes(for: 29_000)
+        #expect(fixture.core.member("a") != nil)
+        fixture.runAnsweringProbes(for: 6_000)
+        #expect(fixture.core.member("a") == nil)
         // The member is unknown now, so any incarnation is accepted.
-        bench.hear(.alive(CoreBench.alive("a", 1)))
-        #expect(bench.state("a") == .alive)
+        fixture.hear(.alive(CoreFixture.alive("a", 1)))
+        #expect(fixture.state("a") == .alive)
     }
 
     @Test("The number of members is limited")
     func members() {
-        var bench = CoreBench { $0.limits.members = 4 }
-        bench.know("a", "b", "c", "d", "e")
-        #expect(bench.core.members.count == 4 && bench.core.counters.membersBeyondLimit == 2)
+        var fixture = CoreFixture { $0.limits.members = 4 }
+        fixture.know("a", "b", "c", "d", "e")
+        #expect(fixture.core.members.count == 4 && fixture.core.counters.membersBeyondLimit == 2)
     }
 
     @Test("The numbers of dials and seeds are limited")
     func dials() {
-        var bench = CoreBench {
+        var fixture = CoreFixture {
             $0.limits.dials = 3
             $0.limits.seeds = 5
         }
         let addresses = (0..<8).map { GossipAddress(10, 4, 4, UInt8($0), port: 1) }
-        #expect(bench.give(.join(addresses)).pushPulls.count == 3)
-        #expect(bench.core.counters.dialsBeyondLimit == 5)
-        #expect(bench.core.candidates.seeds.count == 5 && bench.core.counters.seedsBeyondLimit == 3)
+        #expect(fixture.give(.join(addresses)).pushPulls.count == 3)
+        #expect(fixture.core.counters.dialsBeyondLimit == 5)
+        #expect(fixture.core.candidates.seeds.count == 5 && fixture.core.counters.seedsBeyondLimit == 3)
     }
 
     @Test("The candidate list retains the most recently seen peers")
     func candidates() {
-        var bench = CoreBench { $0.limits.candidates = 3 }
-        bench.know("a", "b", "c", "d")
-        #expect(bench.core.candidates.peers.map(\.name) == ["b", "c", "d"])
-        bench.hear(MergeTests.dead("b", 1))
-        #expect(bench.core.candidates.peers.map(\.name) == ["c", "d", "b"])
-        bench.hear(MergeTests.dead("c", 1, from: "c"))
-        #expect(bench.core.candidates.peers.map(\.name) == ["d", "b"])
+        var fixture = CoreFixture { $0.limits.candidates = 3 }
+        fixture.know("a", "b", "c", "d")
+        #expect(fixture.core.candidates.peers.map(\.name) == ["b", "c", "d"])
+        fixture.hear(MergeTests.dead("b", 1))
+        #expect(fixture.core.candidates.peers.map(\.name) == ["c", "d", "b"])
+        fixture.hear(MergeTests.dead("c", 1, from: "c"))
+        #expect(fixture.core.candidates.peers.map(\.name) == ["d", "b"])
     }
 
     @Test("The peer peak covers the last hour")

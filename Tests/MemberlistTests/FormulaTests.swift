@@ -8,7 +8,7 @@ import Testing
         "The suspicion timeout of five LAN nodes shrinks with each confirmation",
         arguments: zip([0, 1, 2, 3] as [Int], [24_000, 11_381, 4_000, 4_000] as [Milliseconds]))
     func suspicion(confirmations: Int, expected: Milliseconds) {
-        #expect(GossipFormulas.suspicionMin(.lan, nodes: 5) == 4_000)
+        #expect(GossipFormulas.minSuspicionTimeout(.lan, nodes: 5) == 4_000)
         #expect(
             GossipFormulas.suspicion(min: 4_000, max: 24_000, confirmations: confirmations, wanted: 2) == expected)
     }
@@ -22,7 +22,7 @@ import Testing
         "The minimum suspicion timeout grows with the cluster size",
         arguments: [(1, 4_000), (10, 4_000), (32, 6_020), (64, 7_224), (1_000, 12_000)] as [(Int, Milliseconds)])
     func shortest(nodes: Int, expected: Milliseconds) {
-        #expect(GossipFormulas.suspicionMin(.lan, nodes: nodes) == expected)
+        #expect(GossipFormulas.minSuspicionTimeout(.lan, nodes: nodes) == expected)
     }
 
     @Test(
@@ -62,21 +62,21 @@ import Testing
         "A suspect is declared dead at the time that the formula gives",
         arguments: [(0, 24_000), (1, 11_381), (2, 4_000)] as [(Int, Milliseconds)])
     func ends(confirmations: Int, expected: Milliseconds) throws {
-        var bench = CoreBench()
-        bench.know("a", "b", "c", "d")
-        bench.hear(.suspect(Accusation(incarnation: 1, node: "a", from: "b")))
-        let start = bench.now
+        var fixture = CoreFixture()
+        fixture.know("a", "b", "c", "d")
+        fixture.hear(.suspect(Accusation(incarnation: 1, node: "a", from: "b")))
+        let start = fixture.now
         let confirming: [NodeName] = ["c", "d"]
         for accuser in confirming.prefix(confirmations) {
-            bench.hear(.suspect(Accusation(incarnation: 1, node: "a", from: accuser)))
+            fixture.hear(.suspect(Accusation(incarnation: 1, node: "a", from: accuser)))
             // A repeated accuser does not count as a confirmation.
-            bench.hear(.suspect(Accusation(incarnation: 1, node: "a", from: accuser)))
-            bench.hear(.suspect(Accusation(incarnation: 1, node: "a", from: "b")))
+            fixture.hear(.suspect(Accusation(incarnation: 1, node: "a", from: accuser)))
+            fixture.hear(.suspect(Accusation(incarnation: 1, node: "a", from: "b")))
         }
         // Ack the probes, or this node would add its own confirmation.
-        bench.runAnsweringProbes(for: expected - 1)
-        #expect(bench.state("a") == .suspect)
-        bench.runAnsweringProbes(for: start + expected - bench.now)
-        #expect(bench.state("a") == .dead)
+        fixture.runAnsweringProbes(for: expected - 1)
+        #expect(fixture.state("a") == .suspect)
+        fixture.runAnsweringProbes(for: start + expected - fixture.now)
+        #expect(fixture.state("a") == .dead)
     }
 }

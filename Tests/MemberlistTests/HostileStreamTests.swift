@@ -184,7 +184,7 @@ import Testing
     @Test("A large push/pull decodes efficiently from many small chunks")
     func manyPieces() throws {
         var random = SeededRandom(seed: 1)
-        let node = CoreBench.node("n", 1)
+        let node = CoreFixture.node("n", 1)
         let view = StreamMessage.pushPull(PushPull(join: false, nodes: [PushPullNode](repeating: node, count: 20_000)))
         let bytes = try StreamEncoder(compresses: false).encode(view, side: .answerer, random: &random)
         var decoder = StreamDecoder(side: .answerer)

@@ -15,96 +15,96 @@ import Testing
 
     @Test("A join sends the local state and merges the peer's")
     func join() throws {
-        var bench = CoreBench()
-        bench.give(.setUserState([1, 2, 3]))
-        let dial = try #require(bench.give(.join([Self.there])).pushPulls.first)
+        var fixture = CoreFixture()
+        fixture.give(.setUserState([1, 2, 3]))
+        let dial = try #require(fixture.give(.join([Self.there])).pushPulls.first)
         #expect(dial.address == Self.there && dial.state.join && dial.state.userState == [1, 2, 3])
         #expect(dial.state.nodes.map(\.name) == ["me"])
         #expect(dial.state.nodes.first?.meta == [7] && dial.state.nodes.first?.versions == .plain)
         let answer = Self.view(
-            CoreBench.node("a", 3), CoreBench.node("b", 1), CoreBench.node("gone", 1, .dead),
-            CoreBench.node("left", 1, .left), join: true, userState: [9])
-        let effects = bench.give(.pushPullAnswer(dial: dial.dial, state: answer))
-        #expect(bench.core.members.map(\.name) == ["a", "b", "me"])
-        #expect(effects.notices.contains(.joinAnswered(Self.there, isMerged: true)))
+            CoreFixture.node("a", 3), CoreFixture.node("b", 1), CoreFixture.node("gone", 1, .dead),
+            CoreFixture.node("left", 1, .left), join: true, userState: [9])
+        let effects = fixture.give(.pushPullResult(dial: dial.dial, state: answer))
+        #expect(fixture.core.members.map(\.name) == ["a", "b", "me"])
+        #expect(effects.notices.contains(.joinCompleted(Self.there, isMerged: true)))
         #expect(effects.notices.contains(.userState([9], isJoin: true)))
         // To close cold-start gaps, two more push/pulls start immediately and the next after two seconds.
         #expect(effects.pushPulls.count == 2 && effects.pushPulls.allSatisfy { !$0.state.join })
-        #expect(bench.give(.pushPullAnswer(dial: dial.dial, state: answer)).notices.isEmpty, "only once")
+        #expect(fixture.give(.pushPullResult(dial: dial.dial, state: answer)).notices.isEmpty, "only once")
     }
 
     @Test("A join without a response reports failure")
     func unanswered() throws {
-        var bench = CoreBench()
-        let dial = try #require(bench.give(.join([Self.there])).pushPulls.first)
-        let effects = bench.give(.pushPullAnswer(dial: dial.dial, state: nil))
-        #expect(effects.notices == [.joinAnswered(Self.there, isMerged: false)])
+        var fixture = CoreFixture()
+        let dial = try #require(fixture.give(.join([Self.there])).pushPulls.first)
+        let effects = fixture.give(.pushPullResult(dial: dial.dial, state: nil))
+        #expect(effects.notices == [.joinCompleted(Self.there, isMerged: false)])
         // A dial also fails if the driver never reports a result.
-        bench.give(.join([Self.there]))
-        let late = bench.run(for: 11_000).notices
-        #expect(late.contains(.joinAnswered(Self.there, isMerged: false)))
+        fixture.give(.join([Self.there]))
+        let late = fixture.run(for: 11_000).notices
+        #expect(late.contains(.joinCompleted(Self.there, isMerged: false)))
     }
 
     @Test("An exchange is a join whose address is not redialled")
     func exchange() throws {
-        var bench = CoreBench()
-        let dial = try #require(bench.give(.exchange([Self.there, CoreBench.address("me")])).pushPulls.first)
+        var fixture = CoreFixture()
+        let dial = try #require(fixture.give(.exchange([Self.there, CoreFixture.address("me")])).pushPulls.first)
         #expect(dial.address == Self.there && dial.state.nodes.map(\.name) == ["me"])
-        let effects = bench.give(.pushPullAnswer(dial: dial.dial, state: nil))
-        #expect(effects.notices == [.joinAnswered(Self.there, isMerged: false)])
-        #expect(bench.run(for: 60_000).pushPulls.isEmpty)
+        let effects = fixture.give(.pushPullResult(dial: dial.dial, state: nil))
+        #expect(effects.notices == [.joinCompleted(Self.there, isMerged: false)])
+        #expect(fixture.run(for: 60_000).pushPulls.isEmpty)
     }
 
     @Test("A state that lists this node's name at another address is a conflict, unless it has left")
     func namesake() throws {
         for state in NodeState.allCases {
-            var bench = CoreBench()
-            var node = CoreBench.node("me", 3, state)
+            var fixture = CoreFixture()
+            var node = CoreFixture.node("me", 3, state)
             node.port = 9
-            let effects = bench.give(.streamRequest(.pushPull(Self.view(node)), stream: 1, from: Self.there))
+            let effects = fixture.give(.streamRequest(.pushPull(Self.view(node)), stream: 1, from: Self.there))
             let others = effects.notices.compactMap { notice -> UInt16? in
                 if case .conflict(let member, let other) = notice, member.name == "me" { other.port } else { nil }
             }
             #expect(others == (state == .left ? [] : [9]), "\(state)")
-            #expect(bench.core.member("me")?.address == CoreBench.address("me"))
+            #expect(fixture.core.member("me")?.address == CoreFixture.address("me"))
         }
     }
 
     @Test("Quick pulls continue while they bring new members")
     func quickPulls() throws {
-        var bench = CoreBench()
-        let dial = try #require(bench.give(.join([Self.there])).pushPulls.first)
-        let nodes = [CoreBench.node("a", 1), CoreBench.node("b", 1)]
-        var pulls = bench.give(.pushPullAnswer(dial: dial.dial, state: PushPull(join: true, nodes: nodes))).pushPulls
+        var fixture = CoreFixture()
+        let dial = try #require(fixture.give(.join([Self.there])).pushPulls.first)
+        let nodes = [CoreFixture.node("a", 1), CoreFixture.node("b", 1)]
+        var pulls = fixture.give(.pushPullResult(dial: dial.dial, state: PushPull(join: true, nodes: nodes))).pushPulls
         let answer = PushPull(join: false, nodes: nodes)
         // Two pulls without new members would end the burst, but the second one here has one.
-        bench.give(.pushPullAnswer(dial: pulls[0].dial, state: answer))
-        bench.give(.pushPullAnswer(dial: pulls[1].dial, state: Self.view(CoreBench.node("c", 1))))
+        fixture.give(.pushPullResult(dial: pulls[0].dial, state: answer))
+        fixture.give(.pushPullResult(dial: pulls[1].dial, state: Self.view(CoreFixture.node("c", 1))))
         var times: [Milliseconds] = []
         for _ in 0..<5 {
-            let pull = bench.run(atMost: 2_500) { effect in
+            let pull = fixture.run(atMost: 2_500) { effect in
                 [effect].pushPulls.first { !$0.state.join }
             }
             guard let pull else { break }
-            times.append(bench.now)
+            times.append(fixture.now)
             pulls.append(pull)
-            bench.give(.pushPullAnswer(dial: pull.dial, state: answer))
+            fixture.give(.pushPullResult(dial: pull.dial, state: answer))
         }
         #expect(times.count == 2 && times[1] - times[0] == QuickPulls.interval)
     }
 
     @Test("A push/pull response has the state before the merge and echoes the join flag")
     func answerBeforeMerge() throws {
-        var bench = CoreBench()
-        bench.know("k")
-        let request = Self.view(CoreBench.node("a", 1), join: true, userState: [5])
-        let effects = bench.give(.streamRequest(.pushPull(request), stream: 4, from: Self.there))
+        var fixture = CoreFixture()
+        fixture.know("k")
+        let request = Self.view(CoreFixture.node("a", 1), join: true, userState: [5])
+        let effects = fixture.give(.streamRequest(.pushPull(request), stream: 4, from: Self.there))
         guard case .answer(4, .pushPull(let state)) = effects.first else {
             Issue.record("no answer")
             return
         }
         #expect(state.join && Set(state.nodes.map(\.name)) == ["me", "k"])
-        #expect(bench.state("a") == .alive)
+        #expect(fixture.state("a") == .alive)
         #expect(effects.notices.contains(.userState([5], isJoin: true)))
     }
 
@@ -112,12 +112,12 @@ import Testing
 
     @Test("A peer's state updates known members, with dead treated as suspect", arguments: NodeState.allCases)
     func states(state: NodeState) {
-        var bench = CoreBench()
-        bench.know("a", "b", "c")
-        let effects = bench.give(
-            .streamRequest(.pushPull(Self.view(CoreBench.node("a", 1, state))), stream: 1, from: Self.there))
+        var fixture = CoreFixture()
+        fixture.know("a", "b", "c")
+        let effects = fixture.give(
+            .streamRequest(.pushPull(Self.view(CoreFixture.node("a", 1, state))), stream: 1, from: Self.there))
         let expected: [NodeState: NodeState] = [.alive: .alive, .suspect: .suspect, .dead: .suspect, .left: .left]
-        #expect(bench.state("a") == expected[state])
+        #expect(fixture.state("a") == expected[state])
         if state == .dead || state == .suspect {
             #expect(effects.notices.contains(.suspected("a", by: "me")), "by this node, not by the accuser")
         }
@@ -125,21 +125,21 @@ import Testing
 
     @Test("A state that lists this node as suspect, dead or left is refuted", arguments: [NodeState.suspect, .dead, .left])
     func aboutMe(state: NodeState) {
-        var bench = CoreBench()
-        let view = Self.view(CoreBench.node("me", 4, state))
-        let effects = bench.give(.streamRequest(.pushPull(view), stream: 1, from: Self.there))
-        #expect(effects.notices.contains(.refuted(incarnation: 5)) && bench.core.incarnation == 5)
+        var fixture = CoreFixture()
+        let view = Self.view(CoreFixture.node("me", 4, state))
+        let effects = fixture.give(.streamRequest(.pushPull(view), stream: 1, from: Self.there))
+        #expect(effects.notices.contains(.refuted(incarnation: 5)) && fixture.core.incarnation == 5)
     }
 
     @Test("Entries without versions or a valid state are dropped, and the others are merged")
     func withoutVersions() {
-        var bench = CoreBench()
-        var odd = CoreBench.node("odd", 1)
+        var fixture = CoreFixture()
+        var odd = CoreFixture.node("odd", 1)
         odd.state = nil
-        let view = Self.view(CoreBench.node("bad", 1, versions: nil), CoreBench.node("good", 1), odd)
-        bench.give(.streamRequest(.pushPull(view), stream: 1, from: Self.there))
-        #expect(bench.core.members.map(\.name) == ["good", "me"])
-        #expect(bench.core.counters.invalidMembers == 2)
+        let view = Self.view(CoreFixture.node("bad", 1, versions: nil), CoreFixture.node("good", 1), odd)
+        fixture.give(.streamRequest(.pushPull(view), stream: 1, from: Self.there))
+        #expect(fixture.core.members.map(\.name) == ["good", "me"])
+        #expect(fixture.core.counters.invalidMembers == 2)
     }
 
     @Test(
@@ -152,43 +152,43 @@ import Testing
         ] as [([UInt8], Bool)])
     func versions(octets: [UInt8], fits: Bool) throws {
         let versions = try #require(ProtocolVersions(octets: octets))
-        var bench = CoreBench()
-        let view = Self.view(CoreBench.node("a", 1, versions: versions), CoreBench.node("b", 1), userState: [1])
-        let effects = bench.give(.streamRequest(.pushPull(view), stream: 1, from: Self.there))
+        var fixture = CoreFixture()
+        let view = Self.view(CoreFixture.node("a", 1, versions: versions), CoreFixture.node("b", 1), userState: [1])
+        let effects = fixture.give(.streamRequest(.pushPull(view), stream: 1, from: Self.there))
         guard case .answer = effects.first else {
             Issue.record("an answer comes in any case")
             return
         }
-        #expect((bench.state("b") == .alive) == fits)
+        #expect((fixture.state("b") == .alive) == fits)
         #expect(effects.notices.contains { if case .mergeRefused = $0 { true } else { false } } == !fits)
         #expect(effects.notices.contains { if case .userState = $0 { true } else { false } } == fits)
-        #expect(bench.core.counters.refusedMerges == (fits ? 0 : 1))
+        #expect(fixture.core.counters.refusedMerges == (fits ? 0 : 1))
         // Dead members are not checked.
-        var tolerant = CoreBench()
-        let dead = Self.view(CoreBench.node("a", 1, .dead, versions: versions), CoreBench.node("b", 1))
+        var tolerant = CoreFixture()
+        let dead = Self.view(CoreFixture.node("a", 1, .dead, versions: versions), CoreFixture.node("b", 1))
         tolerant.give(.streamRequest(.pushPull(dead), stream: 1, from: Self.there))
         #expect(tolerant.state("b") == .alive)
     }
 
     @Test("An incompatible member that is already known also blocks a merge")
     func localVersions() {
-        var bench = CoreBench()
-        bench.hear(.alive(CoreBench.alive("serf", 1, versions: .serf)))
-        bench.give(.streamRequest(.pushPull(Self.view(CoreBench.node("a", 1))), stream: 1, from: Self.there))
-        #expect(bench.state("a") == nil && bench.core.counters.refusedMerges == 1)
-        var serf = CoreBench(dialect: .serf)
+        var fixture = CoreFixture()
+        fixture.hear(.alive(CoreFixture.alive("serf", 1, versions: .serf)))
+        fixture.give(.streamRequest(.pushPull(Self.view(CoreFixture.node("a", 1))), stream: 1, from: Self.there))
+        #expect(fixture.state("a") == nil && fixture.core.counters.refusedMerges == 1)
+        var serf = CoreFixture(dialect: .serf)
         serf.give(
-            .streamRequest(.pushPull(Self.view(CoreBench.node("a", 1, versions: .serf))), stream: 1, from: Self.there))
+            .streamRequest(.pushPull(Self.view(CoreFixture.node("a", 1, versions: .serf))), stream: 1, from: Self.there))
         #expect(serf.state("a") == .alive)
     }
 
     @Test("Other stream messages close the stream")
     func others() {
-        var bench = CoreBench()
-        let user = bench.give(.streamRequest(.user([5, 6]), stream: 2, from: Self.there))
+        var fixture = CoreFixture()
+        let user = fixture.give(.streamRequest(.user([5, 6]), stream: 2, from: Self.there))
         #expect(user.contains(.close(stream: 2)) && user.notices == [.userMessage([5, 6], from: Self.there)])
         for message in [StreamMessage.ack(Ack(sequence: 1)), .error([1]), .own(type: 208, body: [])] {
-            #expect(bench.give(.streamRequest(message, stream: 2, from: Self.there)).contains(.close(stream: 2)))
+            #expect(fixture.give(.streamRequest(message, stream: 2, from: Self.there)).contains(.close(stream: 2)))
         }
     }
 
@@ -196,25 +196,25 @@ import Testing
 
     @Test("Periodic push/pulls run at the configured interval")
     func repair() {
-        var bench = CoreBench()
-        bench.know("a", "b")
-        let before = bench.core.counters.pushPulls
-        bench.runAnsweringProbes(for: 300_000)
-        #expect((9...11).contains(bench.core.counters.pushPulls - before))
+        var fixture = CoreFixture()
+        fixture.know("a", "b")
+        let before = fixture.core.counters.pushPulls
+        fixture.runAnsweringProbes(for: 300_000)
+        #expect((9...11).contains(fixture.core.counters.pushPulls - before))
     }
 
     // MARK: Redialling lost peers
 
     /// Runs for `time` and returns the candidates dialled, none of which responds.
-    static func called(_ bench: inout CoreBench, for time: Milliseconds) -> [GossipAddress] {
-        bench.run(for: time).pushPulls.filter(\.state.join).map(\.address)
+    static func called(_ fixture: inout CoreFixture, for time: Milliseconds) -> [GossipAddress] {
+        fixture.run(for: time).pushPulls.filter(\.state.join).map(\.address)
     }
 
     @Test("A lone node dials its seeds every five seconds")
     func alone() {
-        var bench = CoreBench()
-        bench.give(.join([Self.there, CoreBench.address("me")]))
-        let called = Self.called(&bench, for: 60_000)
+        var fixture = CoreFixture()
+        fixture.give(.join([Self.there, CoreFixture.address("me")]))
+        let called = Self.called(&fixture, for: 60_000)
         #expect((11...13).contains(called.count) && Set(called) == [Self.there])
     }
 
@@ -223,14 +223,14 @@ import Testing
         // Use slow probes, because the test simulates a whole day.
         var timing = GossipTiming.lan
         (timing.probeInterval, timing.gossipInterval) = (60_000, 60_000)
-        var bench = CoreBench(timing: timing)
-        bench.know("a", "b")
-        bench.hear(.dead(Accusation(incarnation: 1, node: "a", from: "x")))
-        bench.runAnsweringProbes(for: 10_000)
+        var fixture = CoreFixture(timing: timing)
+        fixture.know("a", "b")
+        fixture.hear(.dead(Accusation(incarnation: 1, node: "a", from: "x")))
+        fixture.runAnsweringProbes(for: 10_000)
         func calls(_ time: Milliseconds) -> Int {
-            let before = bench.core.counters.pushPulls
-            bench.runAnsweringProbes(for: time)
-            return bench.core.counters.pushPulls - before
+            let before = fixture.core.counters.pushPulls
+            fixture.runAnsweringProbes(for: time)
+            return fixture.core.counters.pushPulls - before
         }
         let quick = calls(60_000)
         // Twelve redials and two periodic push/pulls.
@@ -245,25 +245,25 @@ import Testing
 
     @Test("A peer that left is not redialled unless it is a seed")
     func leftPeers() {
-        var bench = CoreBench()
-        bench.know("a", "b", "keep")
-        bench.give(.join([CoreBench.address("b")]))
-        for name in ["a", "b"] as [NodeName] { bench.hear(.dead(Accusation(incarnation: 1, node: name, from: name))) }
-        bench.runAnsweringProbes(for: 11_000)
-        let called = Self.called(&bench, for: 900)
-        #expect(called.allSatisfy { $0 == CoreBench.address("b") })
+        var fixture = CoreFixture()
+        fixture.know("a", "b", "keep")
+        fixture.give(.join([CoreFixture.address("b")]))
+        for name in ["a", "b"] as [NodeName] { fixture.hear(.dead(Accusation(incarnation: 1, node: name, from: name))) }
+        fixture.runAnsweringProbes(for: 11_000)
+        let called = Self.called(&fixture, for: 900)
+        #expect(called.allSatisfy { $0 == CoreFixture.address("b") })
     }
 
     @Test("A candidate that responds brings its peers back")
     func comesBack() throws {
-        var bench = CoreBench()
-        bench.know("a")
-        bench.hear(.dead(Accusation(incarnation: 1, node: "a", from: "x")))
-        let dial = try #require(bench.run(atMost: 6_000) { [$0].pushPulls.first })
-        #expect(dial.address == CoreBench.address("a"))
-        let effects = bench.give(
-            .pushPullAnswer(dial: dial.dial, state: Self.view(CoreBench.node("a", 2), CoreBench.node("b", 1))))
-        #expect(bench.state("a") == .alive && bench.state("b") == .alive)
+        var fixture = CoreFixture()
+        fixture.know("a")
+        fixture.hear(.dead(Accusation(incarnation: 1, node: "a", from: "x")))
+        let dial = try #require(fixture.run(atMost: 6_000) { [$0].pushPulls.first })
+        #expect(dial.address == CoreFixture.address("a"))
+        let effects = fixture.give(
+            .pushPullResult(dial: dial.dial, state: Self.view(CoreFixture.node("a", 2), CoreFixture.node("b", 1))))
+        #expect(fixture.state("a") == .alive && fixture.state("b") == .alive)
         #expect(effects.pushPulls.count == 2, "and the rest of the gaps is closed quickly")
     }
 }

@@ -30,13 +30,13 @@ struct BusyLogTests {
         kept.keeper.syncLog()
         await #expect(throws: RegistryError.self) { try await kept.keeper.settle() }
         #expect(kept.keeper.failure?.contains("another program") == true)
-        #expect(kept.keeper.disk.withLock { $0.isDoubtful })
+        #expect(kept.keeper.disk.withLock { $0.needsFullRewrite })
         #expect(throws: RegistryError.self) { try kept.registry.apply([put("c")]) }
 
         try reader.execute("COMMIT")
         try await kept.keeper.settle()
         #expect(kept.keeper.failure == nil)
-        #expect(kept.keeper.disk.withLock { !$0.isDoubtful })
+        #expect(kept.keeper.disk.withLock { !$0.needsFullRewrite })
         try await kept.writer.apply([put("c")])
         #expect(try Kept(try directory.copy()).content == kept.content)
     }

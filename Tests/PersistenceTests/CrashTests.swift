@@ -11,7 +11,7 @@ struct CrashTests {
     /// Applies random writes of all kinds and records the registry's state after each.
     private struct History {
         var random: SeededRandom
-        var states: [KeptContent] = [KeptContent()]
+        var states: [DurableContent] = [DurableContent()]
         /// The index of the latest state that was acknowledged to a client.
         var acknowledged = 0
 
@@ -92,7 +92,7 @@ struct CrashTests {
         var history = History(random: SeededRandom(test: "crash round \(round)"))
         let seed = history.random.seed
         let directory = try TemporaryDirectory()
-        let kept = try Kept(directory, sync: round % 2 == 0 ? .interval : .always) { $0.logBytesMax = 100_000 }
+        let kept = try Kept(directory, sync: round % 2 == 0 ? .interval : .always) { $0.checkpointThreshold = 100_000 }
         for _ in 0..<60 {
             for _ in 0..<Int.random(in: 1..<6, using: &history.random) { try await history.run(kept) }
             let acknowledged = history.acknowledged
@@ -141,7 +141,7 @@ struct CrashTests {
         let directory = try TemporaryDirectory()
         let kept = try Kept(directory)
         let writer = kept.writer
-        let answered = Answered()
+        let answered = AcknowledgedKeys()
         try await withThrowingTaskGroup(of: Void.self) { group in
             for task in 0..<8 {
                 group.addTask {
@@ -167,7 +167,7 @@ struct CrashTests {
     }
 
     /// Reads a directory's content, normalized for comparison with the registry's.
-    private func read(_ directory: TemporaryDirectory) throws -> KeptContent {
+    private func read(_ directory: TemporaryDirectory) throws -> DurableContent {
         let opened = try DataDirectory(path: directory.path).open()
         #expect(opened.damage == nil)
         var content = opened.reading.content
@@ -180,7 +180,7 @@ struct CrashTests {
 }
 
 /// The keys whose writes have been acknowledged.
-private final class Answered: Sendable {
+private final class AcknowledgedKeys: Sendable {
     let keys = Mutex<Set<[UInt8]>>([])
 }
 

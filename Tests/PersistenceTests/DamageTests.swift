@@ -51,11 +51,11 @@ struct DamageTests {
     }
 
     /// Opens a damaged directory, checks the salvage and returns the startup summary.
-    private func salvaged(_ directory: TemporaryDirectory) throws -> RegistryKeeper.Start {
+    private func salvaged(_ directory: TemporaryDirectory) throws -> RegistryPersister.Start {
         let kept = try Kept(directory)
         let damage = try #require(kept.start.damage)
         #expect(FileManager.default.fileExists(atPath: damage.movedTo))
-        #expect(!damage.problems.isEmpty && damage.entriesKept == kept.start.entries)
+        #expect(!damage.problems.isEmpty && damage.entriesRecovered == kept.start.entries)
         #expect("\(damage)".contains(damage.movedTo))
         #expect(kept.registry.counts().entries == kept.start.entries)
         #expect(kept.registry.inconsistency == nil)
@@ -244,30 +244,30 @@ struct DamageTests {
         let directory = try TemporaryDirectory()
         let path = directory.path + "/data"
         let first = try DataDirectory(path: path)
-        try first.takeAgain(nil)
+        try first.relock(nil)
         try FileManager.default.removeItem(atPath: path)
-        #expect(throws: DataDirectoryError.self) { try first.takeAgain(nil) }
-        #expect(FileTrace(path) == nil, "its place may be that of a disk which is away")
+        #expect(throws: DataDirectoryError.self) { try first.relock(nil) }
+        #expect(FileStatus(path) == nil, "its place may be that of a disk which is away")
         var second: DataDirectory? = try DataDirectory(path: path)
-        #expect(throws: DataDirectoryError.self) { try first.takeAgain(nil) }
+        #expect(throws: DataDirectoryError.self) { try first.relock(nil) }
         withExtendedLifetime(second) {}
         _ = try second?.open()
         second = nil
-        let refusal = #expect(throws: DataDirectoryError.self) { try first.takeAgain(nil) }
+        let refusal = #expect(throws: DataDirectoryError.self) { try first.relock(nil) }
         #expect(refusal?.reason.contains("with data from another process") == true)
         try FileManager.default.removeItem(atPath: path + "/registry.db")
-        try first.takeAgain(nil)
+        try first.relock(nil)
         #expect(throws: DataDirectoryError.self) { try DataDirectory(path: path) }
         // Only the lock file is missing, and the database is still there.
         try FileManager.default.removeItem(atPath: path + "/lock")
         try Data().write(to: URL(fileURLWithPath: path + "/registry.db"))
-        #expect(throws: DataDirectoryError.self) { try first.takeAgain(nil) }
-        try first.takeAgain(first.currentFile)
+        #expect(throws: DataDirectoryError.self) { try first.relock(nil) }
+        try first.relock(first.currentFile)
         // The process's own directory comes back as a copy with new inodes.
         try FileManager.default.moveItem(atPath: path, toPath: path + ".away")
         try FileManager.default.copyItem(atPath: path + ".away", toPath: path)
         try Data().write(to: URL(fileURLWithPath: path + "/registry.db"))
-        try first.takeAgain(nil)
+        try first.relock(nil)
     }
 
     @Test("A directory is created with its parents and mode 0700, and a file in the way is an error")

@@ -5,7 +5,7 @@ import Testing
 @testable import Persistence
 
 /// Pins the row encoding, so that files stay compatible across versions.
-struct FormTests {
+struct RowFormatTests {
     private static let full = Registration(
         host: .ipv6(0x2001_0db8 << 32, 1), port: 8080, priority: -1, weight: 300, text: "t\u{e9}", mail: true, ttl: 60,
         targetStrip: 1, group: "g",
@@ -69,23 +69,23 @@ struct FormTests {
         (
             714_123_952_667_997_215,
             Row(
-                KeptEntry(
+                DurableEntry(
                     namespace: .default, key: [0x61], value: .bytes([0, 0xff]), version: version, registeredAt: 9,
                     lease: nil, ownLease: nil))
         ),
         (
             -8_214_764_827_375_181_924,
             Row(
-                KeptEntry(
+                DurableEntry(
                     namespace: Namespace("tenant"), key: [0x62], value: .registration(full), version: version,
                     registeredAt: -1, lease: LeaseID(5),
-                    ownLease: KeptLease(
-                        id: LeaseID(5), milliseconds: 30_000, isShared: false, isSuspended: true, home: "n")))
+                    ownLease: DurableLease(
+                        id: LeaseID(5), milliseconds: 30_000, isShared: false, isSuspended: true, ownerNode: "n")))
         ),
         (
             -6_296_783_354_228_386_194,
             Row(
-                KeptTombstone(
+                DurableTombstone(
                     namespace: .default, key: [0x63],
                     version: Version(hlc: .max, kind: .delete, origin: 7, sequence: 6), removedAt: 10, wasLeased: true))
         ),

@@ -7,7 +7,7 @@ import Testing
 @testable import RegistryStore
 
 @Suite("Group commits and disk failures")
-struct KeeperTests {
+struct RegistryPersisterTests {
     private func put(_ name: String, _ value: [UInt8] = [1]) -> Intent {
         .put(namespace: .default, key: key(name), value: .bytes(value), lease: .permanent)
     }
@@ -101,7 +101,7 @@ struct KeeperTests {
         try await kept.writer.apply([put("c")])
         let again = try Kept(try directory.copy())
         #expect(again.content == kept.content)
-        #expect(again.keeper.keptNotes == [[1]: [7]])
+        #expect(again.keeper.persistedNotes == [[1]: [7]])
         #expect(try directory.names("damaged").isEmpty != isReplaced)
     }
 
@@ -129,8 +129,8 @@ struct KeeperTests {
     func room() async throws {
         let directory = try TemporaryDirectory()
         let kept = try Kept(directory) {
-            $0.waitingMax = 10
-            $0.notedMax = 50
+            $0.maxPendingEntries = 10
+            $0.maxJournalEntries = 50
         }
         for count in 0..<10 { _ = try kept.registry.apply([put("n\(count)")]) }
         #expect(!kept.keeper.hasRoom)
@@ -148,8 +148,8 @@ struct KeeperTests {
     func removals() async throws {
         let directory = try TemporaryDirectory()
         let kept = try Kept(directory) {
-            $0.waitingMax = 10
-            $0.notedMax = 50
+            $0.maxPendingEntries = 10
+            $0.maxJournalEntries = 50
         }
         func removals(_ numbers: Range<Int>) -> [RemoteOperation] {
             numbers.map { number in
@@ -189,7 +189,7 @@ struct KeeperTests {
         #expect(throws: RegistryError.self) { try kept.registry.apply([put("d")]) }
         try await kept.keeper.settle()
         #expect(kept.keeper.failure == nil)
-        #expect(kept.keeper.disk.withLock { !$0.isDoubtful })
+        #expect(kept.keeper.disk.withLock { !$0.needsFullRewrite })
         let again = try Kept(try directory.copy())
         #expect(again.content == kept.content)
         #expect(again.content.entries.count == 3 && again.registry.lease(lease.id) != nil)
@@ -246,7 +246,7 @@ struct KeeperTests {
     @Test("An external reader makes the WAL grow, with a warning, until it finishes")
     func longLog() async throws {
         let directory = try TemporaryDirectory()
-        let kept = try Kept(directory) { $0.logBytesMax = 50_000 }
+        let kept = try Kept(directory) { $0.checkpointThreshold = 50_000 }
         try await kept.writer.apply([put("a")])
         let reader = try SQLiteDatabase(path: directory.file, creating: false)
         try reader.execute("BEGIN")
@@ -284,7 +284,7 @@ struct KeeperTests {
     @Test("Changes that no caller waits for are written in the background", .timeLimit(.minutes(1)))
     func background() async throws {
         let directory = try TemporaryDirectory()
-        let kept = try Kept(directory) { $0.syncPause = .milliseconds(200) }
+        let kept = try Kept(directory) { $0.syncInterval = .milliseconds(200) }
         let task = Task { await kept.keeper.run() }
         let before = kept.keeper.counts
         _ = try kept.registry.apply([put("a")])

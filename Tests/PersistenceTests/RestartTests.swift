@@ -11,7 +11,7 @@ struct RestartTests {
     @Test("Entries of every kind and namespace survive a restart")
     func everything() async throws {
         let directory = try TemporaryDirectory()
-        let before: KeptContent
+        let before: DurableContent
         do {
             let kept = try Kept(directory)
             let writer = kept.writer
@@ -52,7 +52,7 @@ struct RestartTests {
     @Test("A large table is read from both ends", arguments: [0, 1])
     func many(turned: Int) throws {
         let directory = try TemporaryDirectory()
-        let before: KeptContent
+        let before: DurableContent
         do {
             let kept = try Kept(directory)
             let all = 0..<(Int(SQLiteDatabase.longCount) + 501)
@@ -110,7 +110,7 @@ struct RestartTests {
         let older = try directory.copy()
         do {
             let database = try SQLiteDatabase(path: older.file, creating: false)
-            var lease = KeptLease(id: LeaseID(5), milliseconds: 9_000, isShared: true, isSuspended: false, home: nil)
+            var lease = DurableLease(id: LeaseID(5), milliseconds: 9_000, isShared: true, isSuspended: false, ownerNode: nil)
             lease.namespace = .default
             try database.execute(
                 "UPDATE leases SET length = 9000, checksum = \(RegistryFile.checksum(of: lease)) WHERE id = 5")
@@ -207,7 +207,7 @@ struct RestartTests {
         let again = try Kept(second, node: "b")
         let entry = try #require(again.registry.entry(namespace: .default, key: key("l")))
         #expect(entry.version > old)
-        #expect(again.registry.leaseInfo(of: entry)?.home == "b")
+        #expect(again.registry.leaseInfo(of: entry)?.ownerNode == "b")
         try await again.keeper.settle()
         #expect(try Kept(try second.copy(), node: "b").content == again.content)
     }
@@ -224,18 +224,18 @@ struct RestartTests {
         kept.registry.merge([
             RemoteOperation(
                 namespace: .default, key: key("r1"), version: version(1), value: .bytes([1]),
-                lease: .init(id: LeaseID(500), milliseconds: 9_000, isShared: false, isSuspended: false, home: "z")),
+                lease: .init(id: LeaseID(500), milliseconds: 9_000, isShared: false, isSuspended: false, ownerNode: "z")),
             RemoteOperation(
                 namespace: .default, key: key("r2"), version: version(4), value: .bytes([1]),
-                lease: .init(id: LeaseID(501), milliseconds: 8_000, isShared: true, isSuspended: false, home: "z")),
+                lease: .init(id: LeaseID(501), milliseconds: 8_000, isShared: true, isSuspended: false, ownerNode: "z")),
             RemoteOperation(namespace: .default, key: key("gone"), version: version(6, .delete), value: nil),
         ])
         try await kept.keeper.settle()
         let again = try Kept(try directory.copy(), clock: clock)
         #expect(again.content == kept.content)
         #expect(again.registry.context().origins[9] == kept.registry.context().origins[9])
-        #expect(again.registry.lease(LeaseID(500))?.home == "z")
-        #expect(again.registry.lease(LeaseID(501))?.home == "z")
+        #expect(again.registry.lease(LeaseID(500))?.ownerNode == "z")
+        #expect(again.registry.lease(LeaseID(501))?.ownerNode == "z")
         #expect(again.content.tombstones.map(\.key) == [key("gone")])
     }
 
@@ -276,7 +276,7 @@ struct RestartTests {
                 namespace: .default, key: key(name), version: version, value: .bytes([1]),
                 lease: .init(
                     id: LeaseID(500 + Int64(sequence)), milliseconds: 9_000, isShared: false, isSuspended: false,
-                    home: "z"))
+                    ownerNode: "z"))
         }
         kept.registry.merge([operation("a", 1), operation("b", 2)])
         try await kept.keeper.settle()

@@ -18,7 +18,7 @@ struct RevisionTests {
             return "\(registry.value(of: entry))@\(EntryRevisions(entry)) \(entry.lease?.rawValue ?? 0)"
         }
         return try registry.changes(after: revision).flatMap { batch in
-            batch.changes.filter { !$0.isReshown }.map { change in
+            batch.changes.filter { !$0.isIDReassignment }.map { change in
                 "\(batch.revision) \(change.kind) \(change.isRenewal) \(String(decoding: change.key, as: UTF8.self)) "
                     + "\(text(change.previous)) \(text(change.current))"
             }
@@ -171,7 +171,7 @@ struct RevisionTests {
         }
         let again = try Kept(isCrash ? crashed : directory, clock: clock).registry
         for value in 1...100 as ClosedRange<UInt8> {
-            #expect(CommonRevisions.mark(of: try again.apply([Self.put("a", value)]).revision) == 9)
+            #expect(ClusterRevisions.mark(of: try again.apply([Self.put("a", value)]).revision) == 9)
         }
     }
 
@@ -210,7 +210,7 @@ struct RevisionTests {
         kept.keeper.keep(note: nil, of: [1, 0])
         kept.keeper.keep(note: [9], of: [2, 0])
         try await kept.keeper.settle()
-        #expect(try Kept(try directory.copy()).keeper.keptNotes == [[0, 0]: [0], [2, 0]: [9]])
+        #expect(try Kept(try directory.copy()).keeper.persistedNotes == [[0, 0]: [0], [2, 0]: [9]])
     }
 
     @Test("A format 1 file is upgraded, and revisions continue above its reservation")
@@ -218,7 +218,7 @@ struct RevisionTests {
         let directory = try TemporaryDirectory()
         let version = Version(hlc: 1 << 40, kind: .write, origin: 7, sequence: 1)
         let row = Row(
-            KeptEntry(
+            DurableEntry(
                 namespace: .default, key: key("a"), value: .bytes([1]), version: version, registeredAt: 5, lease: nil,
                 ownLease: nil))
         var sum = Checksum()

@@ -39,49 +39,49 @@ final class TemporaryDirectory: Sendable {
 /// A registry with its persister, opened on a temporary directory.
 struct Kept {
     let registry: Registry
-    let keeper: RegistryKeeper
-    let start: RegistryKeeper.Start
+    let keeper: RegistryPersister
+    let start: RegistryPersister.Start
     let clock: VirtualClock
 
     static let layout = "/skydns/local/skydns"
 
     init(
         _ directory: TemporaryDirectory, node: String = "a", origin: UInt64 = .random(in: 1 ... .max),
-        clock: VirtualClock = VirtualClock(), sync: RegistryKeeper.Sync = .interval,
-        limits: RegistryLimits = RegistryLimits(), change: (inout RegistryKeeper.Settings) -> Void = { _ in }
+        clock: VirtualClock = VirtualClock(), sync: RegistryPersister.Sync = .interval,
+        limits: RegistryLimits = RegistryLimits(), change: (inout RegistryPersister.Settings) -> Void = { _ in }
     ) throws {
         let layout = KeyLayout(prefix: "skydns", domain: try OwnerName("skydns.local"))
         let registry = Registry(
             layout: layout, node: node, origin: origin, limits: limits, clock: clock.registryClock)
-        var settings = RegistryKeeper.Settings(sync: sync)
+        var settings = RegistryPersister.Settings(sync: sync)
         change(&settings)
         var logger = Logger(label: "test")
         logger.logLevel = .critical
-        let (keeper, start) = try RegistryKeeper.open(
+        let (keeper, start) = try RegistryPersister.open(
             try DataDirectory(path: directory.path), registry: registry, layout: Self.layout, settings: settings,
             logger: logger)
         try keeper.reserve()
         (self.registry, self.keeper, self.start, self.clock) = (registry, keeper, start, clock)
     }
 
-    var writer: KeptWriter { KeptWriter(registry: registry, durability: keeper) }
+    var writer: DurableWriter { DurableWriter(registry: registry, durability: keeper) }
 
     /// The registry's current content, in the form in which it is persisted.
-    var content: KeptContent { registry.keptContent() }
+    var content: DurableContent { registry.keptContent() }
 }
 
 extension Registry {
-    func keptContent() -> KeptContent {
+    func keptContent() -> DurableContent {
         state.withLock { state in
             var group = state.core.emptyGroup(now: clock.now)
             state.core.content().fill(&group)
-            var content = KeptContent()
+            var content = DurableContent()
             content.entries = group.notes.compactMap { note in
                 guard case .put(let entry, let lease) = note else { return nil }
-                return KeptEntry(entry, ownLease: lease)
+                return DurableEntry(entry, ownLease: lease)
             }
             content.tombstones = group.tombstones.map {
-                KeptTombstone(
+                DurableTombstone(
                     namespace: $0.namespace, key: $0.key, version: $0.version,
                     removedAt: group.now.unix &- (group.now.monotonic &- $0.removedAt), wasLeased: $0.wasLeased)
             }

@@ -25,7 +25,7 @@ struct DeviceTargetTests {
 
     @Test("Each device is a node, and the agent has one instance of each service while any remains")
     func devices() async throws {
-        try await NotingServer.run { server, origin in
+        try await RecordingServer.run { server, origin in
             let target = DeviceTarget(ConsulTarget(TargetServer(origin)), datacenter: "dc1")
             let (a, b) = (Self.service("a", "10.7.0.1"), Self.service("b", "10.7.0.2"))
             _ = try await target.register(a)

@@ -5,7 +5,7 @@ import NIOPosix
 import Synchronization
 
 /// An HTTP server that records requests and returns scripted responses.
-final class NotingServer: Sendable {
+final class RecordingServer: Sendable {
     typealias Answer = (status: Int, body: String)
 
     private let noted = Mutex<[String]>([])
@@ -20,9 +20,9 @@ final class NotingServer: Sendable {
 
     /// - Parameter answers: The responses by `METHOD TARGET`. Other requests get 200 and an empty object.
     static func run(
-        _ answers: [String: Answer] = [:], _ body: (NotingServer, HTTPOrigin) async throws -> Void
+        _ answers: [String: Answer] = [:], _ body: (RecordingServer, HTTPOrigin) async throws -> Void
     ) async throws {
-        let server = NotingServer(answers)
+        let server = RecordingServer(answers)
         let listener = try await ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton)
             .childChannelInitializer { channel in
                 channel.eventLoop.makeCompletedFuture {
@@ -45,11 +45,11 @@ final class NotingServer: Sendable {
         typealias InboundIn = HTTPServerRequestPart
         typealias OutboundOut = HTTPServerResponsePart
 
-        private let server: NotingServer
+        private let server: RecordingServer
         private var head = HTTPRequestHead(version: .http1_1, method: .GET, uri: "")
         private var body = ""
 
-        init(_ server: NotingServer) { self.server = server }
+        init(_ server: RecordingServer) { self.server = server }
 
         func channelRead(context: ChannelHandlerContext, data: NIOAny) {
             switch unwrapInboundIn(data) {

@@ -26,8 +26,8 @@ struct PublisherCoreTests {
     }
 
     @Test("A service is registered once, again when it changes, and deregistered when it is gone", arguments: [true, false])
-    func differences(_ knowsByIDAlone: Bool) {
-        var core = PublisherCore(knowsByIDAlone: knowsByIDAlone)
+    func differences(_ hasGlobalIDs: Bool) {
+        var core = PublisherCore(hasGlobalIDs: hasGlobalIDs)
         #expect(settle(&core).isEmpty)
         core.want([service("a", "1"), service("b", "2")])
         #expect(settle(&core) == ["+a/1:80", "+b/2:80"])
@@ -35,19 +35,19 @@ struct PublisherCoreTests {
         #expect(settle(&core) == ["+a/1:81", "+c/3:80", "-b/2"])
         // If IDs are global, the new service replaces the old one.
         core.want([service("d", "1", port: 81), service("c", "3")])
-        #expect(settle(&core) == (knowsByIDAlone ? ["+d/1:81"] : ["+d/1:81", "-a/1"]))
-        core.doubt()
+        #expect(settle(&core) == (hasGlobalIDs ? ["+d/1:81"] : ["+d/1:81", "-a/1"]))
+        core.markAllPossiblyLost()
         #expect(settle(&core).sorted() == ["+c/3:80", "+d/1:81"])
         #expect(settle(&core).isEmpty)
         core.see([PublishedService.Key(service: "d", id: "1")])
         #expect(settle(&core) == ["+c/3:80"])
         core.want([service("a", "1"), service("b", "1")])
-        #expect(settle(&core).count { $0.hasPrefix("+") } == (knowsByIDAlone ? 1 : 2))
+        #expect(settle(&core).count { $0.hasPrefix("+") } == (hasGlobalIDs ? 1 : 2))
     }
 
     @Test("A service whose check changes is deregistered and registered again")
     func checks() {
-        var core = PublisherCore(knowsByIDAlone: true)
+        var core = PublisherCore(hasGlobalIDs: true)
         var web = service("a", "1")
         core.want([web])
         #expect(settle(&core) == ["+a/1:80"])
@@ -64,7 +64,7 @@ struct PublisherCoreTests {
             (nil, 9, nil, 3_000),
         ] as [(Int?, Int?, Int64?, Int64?)])
     func refreshes(_ asked: Int?, _ given: Int?, _ renewal: Int64?, _ due: Int64?) {
-        var core = PublisherCore(knowsByIDAlone: true, renewal: renewal)
+        var core = PublisherCore(hasGlobalIDs: true, renewal: renewal)
         core.want([service("a", "1", lease: asked)])
         #expect(settle(&core, lease: given, now: 100) == ["+a/1:80"])
         guard let due else { return #expect(settle(&core, now: .max).isEmpty) }
@@ -76,7 +76,7 @@ struct PublisherCoreTests {
 
     @Test("A rejected service does not block others and is retried when it changes or after ten minutes")
     func refusals() {
-        var core = PublisherCore(knowsByIDAlone: true)
+        var core = PublisherCore(hasGlobalIDs: true)
         core.want([service("a", "1"), service("b", "2")])
         core.refused(.register(service("a", "1")), now: 0)
         #expect(settle(&core) == ["+b/2:80"])
@@ -101,9 +101,9 @@ struct PublisherTests {
 
         func list(_ ids: String...) { tell.yield(ids) }
 
-        func follow(_ tell: @escaping @Sendable (CatalogNews<String>) -> Void) async throws(CatalogFault) {
+        func follow(_ tell: @escaping @Sendable (CatalogEvent<String>) -> Void) async throws(CatalogError) {
             for await ids in lists { tell(.all(Dictionary(uniqueKeysWithValues: ids.map { ($0, $0) }))) }
-            throw CatalogFault("over")
+            throw CatalogError("over")
         }
 
         func read(_ id: String) -> CatalogReading {
@@ -116,9 +116,9 @@ struct PublisherTests {
     }
 
     private func run(
-        _ rules: Publisher.Rules = Publisher.Rules(), _ body: (Source, NotingServer) async throws -> Void
+        _ rules: Publisher.Rules = Publisher.Rules(), _ body: (Source, RecordingServer) async throws -> Void
     ) async throws {
-        try await NotingServer.run { server, origin in
+        try await RecordingServer.run { server, origin in
             let source = Source()
             let target = EtcdTarget(TargetServer(origin), path: "p")
             let logger = Logger(label: "test") { _ in SwiftLogNoOpLogHandler() }

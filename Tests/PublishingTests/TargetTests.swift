@@ -65,7 +65,7 @@ struct TargetTests {
 
     @Test("Each target sends the requests that its registry expects", arguments: cases)
     func requests(_ known: Case) async throws {
-        try await NotingServer.run([known.list: (200, known.content)]) { server, origin in
+        try await RecordingServer.run([known.list: (200, known.content)]) { server, origin in
             let target = try TargetAddress(known.address).at(origin).target()
             try await target.greet()
             _ = try await target.register(Self.web)
@@ -81,15 +81,15 @@ struct TargetTests {
     @Test("A 404 on deregistration is ignored, a 400 is permanent, and a 503 is temporary", arguments: cases)
     func faults(_ known: Case) async throws {
         let (request, deletion) = (Self.head(known.registration), Self.head(known.deregistration))
-        try await NotingServer.run([deletion: (404, ""), known.list: (404, "")]) { server, origin in
+        try await RecordingServer.run([deletion: (404, ""), known.list: (404, "")]) { server, origin in
             let target = try TargetAddress(known.address).at(origin).target()
             try await target.deregister(Self.web.key, on: nil)
             server.answer(request, (400, #"{"message":"no room"}"#))
             let refusal = await Self.fault { _ = try await target.register(Self.web) }
-            #expect(refusal == TargetFault(.refused, "\(origin) responded with status 400: no room"))
+            #expect(refusal == TargetError(.refused, "\(origin) responded with status 400: no room"))
             server.answer(request, (503, ""))
             let pause = await Self.fault { _ = try await target.register(Self.web) }
-            #expect(pause == TargetFault(.away, "\(origin) responded with status 503"))
+            #expect(pause == TargetError(.away, "\(origin) responded with status 503"))
         }
     }
 
@@ -97,12 +97,12 @@ struct TargetTests {
         requests.first?.split(separator: " ").prefix(2).joined(separator: " ") ?? ""
     }
 
-    private static func fault(_ body: () async throws -> Void) async -> TargetFault? {
+    private static func fault(_ body: () async throws -> Void) async -> TargetError? {
         do {
             try await body()
             return nil
         } catch {
-            return error as? TargetFault
+            return error as? TargetError
         }
     }
 
@@ -110,7 +110,7 @@ struct TargetTests {
     func node() async throws {
         let list = "GET /v1/catalog/node/d1"
         let content = #"{"Node":{},"Services":{"api":{"Service":"api"}}}"#
-        try await NotingServer.run([list: (200, content)]) { server, origin in
+        try await RecordingServer.run([list: (200, content)]) { server, origin in
             let consul = ConsulTarget(TargetServer(origin))
             let node = PublishedService.Node(name: "d1", address: "10.7.0.1", datacenter: "dc1")
             var api = PublishedService(service: "api", id: "api", address: "10.7.0.1", port: 9090)
@@ -132,7 +132,7 @@ struct TargetTests {
     @Test("The regdns target reports the granted lease and registers a lost instance again")
     func lost() async throws {
         let heartbeat = "PUT /api/v1/instances/box%3Aweb%3A80/heartbeat"
-        try await NotingServer.run([heartbeat: (410, ""), "POST /api/v1/instances": (201, #"{"ttl":20}"#)]) {
+        try await RecordingServer.run([heartbeat: (410, ""), "POST /api/v1/instances": (201, #"{"ttl":20}"#)]) {
             server, origin in
             let target = RegdnsTarget(TargetServer(origin))
             #expect(try await target.register(Self.web) == 20)
@@ -145,10 +145,10 @@ struct TargetTests {
     @Test("The regdns target batches heartbeats and falls back for older servers", arguments: [200, 404])
     func together(status: Int) async throws {
         let list = "POST /api/v1/heartbeats"
-        try await NotingServer.run([list: (status, status == 200 ? #"{"renewed":1,"gone":["b"]}"# : "")]) {
+        try await RecordingServer.run([list: (status, status == 200 ? #"{"renewed":1,"gone":["b"]}"# : "")]) {
             server, origin in
             let services = ["a", "b"].map { PublishedService(service: "web", id: $0, address: "10.0.0.5", port: 80) }
-            let left = try await RegdnsTarget(TargetServer(origin)).refreshTogether(services)
+            let left = try await RegdnsTarget(TargetServer(origin)).refreshBatch(services)
             #expect(left.map(\.key.id) == (status == 200 ? ["b"] : ["a", "b"]))
             #expect(server.heard == [list + #" {"ids":["a","b"]}"#])
         }

@@ -27,7 +27,7 @@ import Testing
         }
     }
 
-    @Test func answersComeToWhoAsked() async throws {
+    @Test func repliesReachTheirCallers() async throws {
         let server = try await ScriptedServer { $0[0] == "HELLO" ? Self.master : "+\($0[1])\r\n" }
         let connection = try await open(server)
         try await withThrowingTaskGroup(of: Void.self) { group in
@@ -50,7 +50,7 @@ import Testing
         (.init(password: "p"), ["HELLO 3 AUTH default p", "AUTH p", "SELECT 4"]),
         (nil, ["HELLO 3", "SELECT 4"]),
     ])
-    func anOldServerIsSpokenToInRESP2(credentials: RESPConfiguration.Credentials?, wanted: [String]) async throws {
+    func anOldServerFallsBackToRESP2(credentials: RESPConfiguration.Credentials?, wanted: [String]) async throws {
         let commands = Mutex<[String]>([])
         let server = try await ScriptedServer { command in
             commands.withLock { $0.append(command.joined(separator: " ")) }
@@ -71,7 +71,7 @@ import Testing
         ("%2\r\n+role\r\n+master\r\n+mode\r\n+cluster\r\n", "Redis Cluster"),
         ("HTTP/1.1 400 Bad Request\r\n", "invalid RESP"),
     ])
-    func aServerOfNoUseIsNamedWithTheReason(greeting: String, reason: String) async throws {
+    func anUnusableServerIsReportedWithTheReason(greeting: String, reason: String) async throws {
         let server = try await ScriptedServer { _ in greeting }
         await #expect {
             _ = try await open(server)
@@ -80,9 +80,9 @@ import Testing
         }
     }
 
-    @Test func aSilentServerIsGivenUp() async throws {
+    @Test func aSilentServerTimesOut() async throws {
         let server = try await ScriptedServer { $0[0] == "HELLO" ? Self.master : nil }
-        let connection = try await open(server) { $0.silenceMax = .milliseconds(500) }
+        let connection = try await open(server) { $0.responseTimeout = .milliseconds(500) }
         await #expect {
             try await connection.call(RESPCommand("GET k"))
         } throws: {
@@ -93,7 +93,7 @@ import Testing
 
     @Test func moreThanTheBoundIsRefused() async throws {
         let server = try await ScriptedServer { $0[0] == "HELLO" ? Self.master : "+OK\r\n" }
-        let connection = try await open(server) { $0.commandsMax = 3 }
+        let connection = try await open(server) { $0.maxPendingCommands = 3 }
         await #expect {
             _ = try await connection.send(Array(repeating: RESPCommand("PING"), count: 4))
         } throws: {
@@ -125,13 +125,13 @@ import Testing
         await task.value
     }
 
-    @Test func pausesGrowAndEnd() {
+    @Test func backoffGrowsAndResets() {
         var random = SeededRandom(seed: 1)
-        var pauses = RetryPauses()
+        var pauses = RetryBackoff()
         let growing = (0..<200).map { _ in pauses.next(afterUse: 0, random: &random) }
         #expect(growing[0] <= pauses.first)
         #expect(
             growing.allSatisfy { (0...pauses.longest).contains($0) } && growing.contains { $0 > pauses.longest / 2 })
-        #expect(pauses.next(afterUse: pauses.goodUse, random: &random) <= pauses.first)
+        #expect(pauses.next(afterUse: pauses.resetThreshold, random: &random) <= pauses.first)
     }
 }

@@ -11,8 +11,8 @@ import Testing
     static let replies: [(wire: String, value: RESPValue)] = [
         ("+OK\r\n", text("OK")),
         ("+\r\n", text("")),
-        ("-ERR no such thing\r\n", .refusal(RESPRefusal("ERR no such thing"))),
-        ("!9\r\nNOPERM no\r\n", .refusal(RESPRefusal("NOPERM no"))),
+        ("-ERR no such thing\r\n", .refusal(RESPErrorReply("ERR no such thing"))),
+        ("!9\r\nNOPERM no\r\n", .refusal(RESPErrorReply("NOPERM no"))),
         (":-7\r\n", .integer(-7)),
         (":+7\r\n", .integer(7)),
         ("$5\r\na\r\nb\0\r\n", text("a\r\nb\0")),
@@ -33,7 +33,7 @@ import Testing
     /// Parses bytes that arrive in pieces of the given size.
     private func read(
         _ octets: [UInt8], pieces: Int = .max, _ limits: RESPLimits = RESPLimits()
-    ) throws(RESPFault) -> [RESPValue] {
+    ) throws(RESPParseError) -> [RESPValue] {
         var reader = RESPReader(limits: limits)
         var buffer = ByteBuffer()
         var values: [RESPValue] = []
@@ -59,15 +59,15 @@ import Testing
     @Test(arguments: [
         "", "+OK", "+OK\r", "$5\r\nabcde", "$5\r\nabcde\r", "*2\r\n:1\r\n", "%1\r\n+a\r\n", "|1\r\n+a\r\n+b\r\n",
     ])
-    func thePartOfAReplyIsNone(wire: String) throws { #expect(try read(Array(wire.utf8)) == []) }
+    func anIncompleteReplyYieldsNothing(wire: String) throws { #expect(try read(Array(wire.utf8)) == []) }
 
     @Test(arguments: [
         "HTTP/1.1 400 Bad Request\r\n", "\r\n", "+OK\n", ":\r\n", ":1.5\r\n", ":99999999999999999999\r\n", "$-2\r\n",
         "$3\r\nabcde\r\n", "$x\r\n", "#x\r\n", ",x\r\n", "*-5\r\n", "$?\r\n", "*?\r\n",
     ])
-    func otherOctetsAreRefused(wire: String) {
+    func malformedInputIsRejected(wire: String) {
         #expect { try read(Array(wire.utf8)) } throws: {
-            if case .malformed = $0 as? RESPFault { true } else { false }
+            if case .malformed = $0 as? RESPParseError { true } else { false }
         }
     }
 
@@ -79,21 +79,21 @@ import Testing
     ])
     func aReplyHasBounds(wire: String, name: String) {
         var limits = RESPLimits()
-        (limits.depth, limits.values, limits.octets, limits.lineOctets) = (2, 8, 20, 30)
+        (limits.depth, limits.values, limits.octets, limits.lineBytes) = (2, 8, 20, 30)
         #expect { try read(Array(wire.utf8), limits) } throws: {
-            if case .beyondLimit(name, _) = $0 as? RESPFault { true } else { false }
+            if case .beyondLimit(name, _) = $0 as? RESPParseError { true } else { false }
         }
     }
 
     @Test(arguments: [1, 31, .max])
     func aLineMayBeAsLongAsItsBound(pieces: Int) throws {
         var limits = RESPLimits()
-        limits.lineOctets = 30
+        limits.lineBytes = 30
         let text = String(repeating: "a", count: 29)
         #expect(try read(Array("+\(text)\r\n".utf8), pieces: pieces, limits) == [Self.text(text)])
     }
 
-    @Test func whatIsReadIsLetGoAlthoughThereIsAlwaysMore() throws {
+    @Test func theBufferIsCompactedUnderContinuousInput() throws {
         var reader = RESPReader()
         var buffer = ByteBuffer(string: "+")
         for _ in 0..<10_000 {
@@ -105,12 +105,12 @@ import Testing
     }
 
     /// Any input yields values or an error, regardless of how it is split, and never traps.
-    @Test func anyOctetsAreReadOrRefused() throws {
+    @Test func anyInputIsParsedOrRejected() throws {
         var random = SeededRandom(test: #function)
         var limits = RESPLimits()
-        (limits.depth, limits.values, limits.octets, limits.lineOctets) = (4, 50, 200, 40)
-        func outcome(_ octets: [UInt8], pieces: Int) -> Result<[RESPValue], RESPFault> {
-            Result { () throws(RESPFault) in try read(octets, pieces: pieces, limits) }
+        (limits.depth, limits.values, limits.octets, limits.lineBytes) = (4, 50, 200, 40)
+        func outcome(_ octets: [UInt8], pieces: Int) -> Result<[RESPValue], RESPParseError> {
+            Result { () throws(RESPParseError) in try read(octets, pieces: pieces, limits) }
         }
         for _ in 0..<5_000 * SeededRandom.effort {
             var octets: [UInt8] = []

@@ -23,7 +23,7 @@ import Testing
     @Test(arguments: [
         ("reg:ns:default:def:web", "default", "web"), ("reg:ns:a:def:b:def:%3Ainst%3A", "a:def:b", "%3Ainst%3A"),
     ])
-    func aKeyOfADefinitionIsNoneOfAmalgam8(text: String, tenant: String, id: String) throws {
+    func aDefinitionKeyIsNotAnInstanceKey(text: String, tenant: String, id: String) throws {
         let namespace = Namespace(tenant, .definitions)
         let key = try #require(RedisKey(Array(text.utf8)))
         #expect(key.namespace == namespace && key.id == id && !text.contains(":inst:"))
@@ -33,7 +33,7 @@ import Testing
     @Test(arguments: [
         "", "reg:ns:", "reg:ns:default", "reg:ns:default:inst:", "reg:ns:default:def:", "other:ns:default:inst:a",
     ])
-    func otherKeysAreNone(text: String) { #expect(RedisKey(Array(text.utf8)) == nil) }
+    func otherKeysAreRejected(text: String) { #expect(RedisKey(Array(text.utf8)) == nil) }
 
     @Test func aKeyIsText() { #expect(RedisKey(Array("reg:ns:a:inst:".utf8) + [0xff]) == nil) }
 
@@ -115,7 +115,7 @@ import Testing
         #expect(found.member("vipAddress")?.stringValue == "v" && found.member("regdns") == nil)
     }
 
-    @Test func aRenewalChangesItsTimeAlone() throws {
+    @Test func aRenewalChangesOnlyItsTime() throws {
         let value = GoWriter.value("i", "cart")
         let renewed = try #require(StoredInstance.renewed(Array(value.utf8), at: 1_767_319_445_000))
         let wanted = GoWriter.value("i", "cart", lastRenewal: "2026-01-02T02:04:05Z")
@@ -137,13 +137,13 @@ import Testing
         (#"{"ServiceName":"s","Tags":[1]}"#, "Tags is not an array of strings"),
         (#"{"ServiceName":"s","Metadata":"%"}"#, "Metadata"), (#"{"ServiceName":"s","Extension":1}"#, "Extension"),
     ])
-    func whatIsNoInstanceSaysWhy(text: String, reason: String) {
+    func anInvalidInstanceReportsTheReason(text: String, reason: String) {
         #expect { try read(text) } throws: { "\($0)".contains(reason) }
     }
 
     // MARK: Deadlines
 
-    @Test func keysComeWhenTheirTimeIsOver() {
+    @Test func keysAreReturnedAfterTheirDeadline() {
         var deadlines = DeadlineBuckets()
         let (a, b, c): ([UInt8], [UInt8], [UInt8]) = ([1], [2], [3])
         deadlines.add(a, at: 1_000)

@@ -9,7 +9,7 @@ import Testing
 
 /// Tests Redis outages, authentication, TLS and failover.
 @Suite struct OutageTests {
-    @Test func theCopyGoesOnWithoutRedis() async throws {
+    @Test func theMirrorSurvivesAnOutage() async throws {
         let redis = try await RedisProcess(["appendonly yes", "appendfsync always"])
         let fixture = try await RedisFixture(redis)
         try await fixture.store.apply([
@@ -17,7 +17,7 @@ import Testing
         ])
         try await redis.kill()
         try await fixture.until("a loss") { fixture.store.status.staleSeconds != nil }
-        #expect(fixture.registry.deadlines.answerSecondsMax == 30)
+        #expect(fixture.registry.deadlines.maxAnswerSeconds == 30)
         #expect(fixture.store.status.problem != nil && fixture.store.status.hasContent)
         await #expect {
             try await fixture.store.apply([fixture.registration("s", "c")])
@@ -32,16 +32,16 @@ import Testing
         #expect(fixture.entry("a") != nil && fixture.entry("b") != nil)
         try await redis.start()
         try await fixture.untilLive()
-        #expect(fixture.registry.deadlines.answerSecondsMax == .max)
+        #expect(fixture.registry.deadlines.maxAnswerSeconds == .max)
         try await fixture.until("the end of a lease") { fixture.entry("a") == nil }
         #expect(fixture.entry("b") != nil)
         try await fixture.store.apply([fixture.registration("s", "c")])
     }
 
-    @Test func aRedisThatHangsIsAwayToo() async throws {
+    @Test func aHungRedisCountsAsAnOutage() async throws {
         let redis = try await RedisProcess()
         let fixture = try await RedisFixture(redis) {
-            $0.server.silenceMax = .milliseconds(300)
+            $0.server.responseTimeout = .milliseconds(300)
             $0.server.connectTimeout = .milliseconds(300)
         }
         try await fixture.store.apply([fixture.registration("s", "a")])
@@ -74,21 +74,21 @@ import Testing
     }
 
     @Test func redisIsFollowedOverTLS() async throws {
-        let authority = try await TestAuthority()
+        let authority = try await TestCA()
         let identity = try await authority.issue("redis", names: "IP:127.0.0.1")
         let redis = try await RedisProcess(
             [
                 "tls-cert-file \(identity.certificate)", "tls-key-file \(identity.key)",
                 "tls-ca-cert-file \(authority.certificate)", "tls-auth-clients no",
             ], isSecure: true)
-        func client(_ authority: TestAuthority) throws -> ClientTLS {
+        func client(_ authority: TestCA) throws -> ClientTLS {
             let authorities = Array(try Data(contentsOf: URL(filePath: authority.certificate)))
-            return try ClientTLS(TLSParts(authorities: authorities, certificate: nil, key: nil), protocols: [])
+            return try ClientTLS(TLSMaterial(authorities: authorities, certificate: nil, key: nil), protocols: [])
         }
         let tls = try client(authority)
         let fixture = try await RedisFixture(redis) { $0.server.secure = { try tls.secure($0, host: $1) } }
         try await fixture.store.apply([fixture.registration("s", "a")])
-        let other = try client(try await TestAuthority("Other"))
+        let other = try client(try await TestCA("Other"))
         let wrong = try RedisFixture(.servers([redis.server])) {
             $0.server.secure = { try other.secure($0, host: $1) }
         }

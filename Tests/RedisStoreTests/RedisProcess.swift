@@ -61,7 +61,7 @@ final class RedisProcess: Sendable {
         configuration.secure = secure
         // Allow for a heavily loaded machine.
         configuration.connectTimeout = .seconds(20)
-        configuration.silenceMax = .seconds(20)
+        configuration.responseTimeout = .seconds(20)
         let until = ContinuousClock.now + .seconds(60)
         while true {
             do {

@@ -12,7 +12,7 @@ import Testing
 
     // MARK: Writing
 
-    @Test func aWriteIsInRedisAndInTheCopyWhenItReturns() async throws {
+    @Test func aWriteIsInRedisAndTheMirrorWhenItReturns() async throws {
         let redis = try await RedisProcess()
         let (fixture, probe) = (try await RedisFixture(redis), try await redis.probe())
         let receipt = try await fixture.store.apply([fixture.registration("s", "a", metadata: #"{"k":1}"#)])
@@ -103,7 +103,7 @@ import Testing
         #expect(try await redis.probe().call("DBSIZE") == .integer(20))
     }
 
-    @Test func whatRedisCannotHoldIsRefusedInWords() async throws {
+    @Test func unsupportedWritesAreRejectedWithAReason() async throws {
         let redis = try await RedisProcess()
         let fixture = try await RedisFixture(redis)
         let key = fixture.layout.primaryKey(service: "s", id: "a")
@@ -133,7 +133,7 @@ import Testing
         #expect(try await redis.probe().call("DBSIZE") == .integer(0))
     }
 
-    @Test func theCapacityOfANamespaceCountsWhatLives() async throws {
+    @Test func namespaceCapacityCountsLiveInstances() async throws {
         let redis = try await RedisProcess()
         var limits = RegistryLimits()
         limits.namespaceCapacity = 1
@@ -148,7 +148,7 @@ import Testing
 
     // MARK: Renewals
 
-    @Test func aRenewalIsWrittenAndBringsNobodyBack() async throws {
+    @Test func aRenewalDoesNotReviveADeletedInstance() async throws {
         let redis = try await RedisProcess()
         let (fixture, probe) = (try await RedisFixture(redis), try await redis.probe())
         let go = GoWriter(probe: probe)
@@ -275,7 +275,7 @@ import Testing
         try await fixture.until("an empty copy") { fixture.registry.counts().entries == 0 }
     }
 
-    @Test func instancesEndInTime() async throws {
+    @Test func instancesExpireOnTime() async throws {
         let redis = try await RedisProcess()
         let fixture = try await RedisFixture(redis) { $0.timings.scan = 600_000 }
         let start = ContinuousClock.now

@@ -27,7 +27,7 @@ import Testing
 
     private func status(_ id: String) -> String? { registry.entry(namespace: .default, id: id)?.instance?.status }
 
-    @Test func theLastWordCounts() {
+    @Test func theLatestReplyWins() {
         take("a", GoWriter.value("a", "s", status: "STARTING"), serial: 5)
         take("a", GoWriter.value("a", "s", status: "UP"), serial: 4)
         #expect(status("a") == "STARTING")
@@ -38,7 +38,7 @@ import Testing
         #expect(status("a") == "UP")
     }
 
-    @Test func moreRemovalsThanAreRememberedHideNobody() {
+    @Test func overflowingRemovalsDoNotHideInstances() {
         let removals = (0...100_000).map { number in
             InstanceTable.Reading(key: Array("\(number)".utf8), value: nil, remaining: nil)
         }
@@ -70,7 +70,7 @@ import Testing
         #expect(registry.serviceNames(namespace: .default) == ["t"])
     }
 
-    @Test func anInstanceOutOfServiceHasALeaseThatStandsStill() throws {
+    @Test func anOutOfServiceInstanceHasASuspendedLease() throws {
         take("a", GoWriter.value("a", "s", status: "OUT_OF_SERVICE", seconds: 25), remaining: nil, serial: 1)
         let entry = try #require(registry.entry(namespace: .default, id: "a"))
         let lease = try #require(registry.leaseInfo(of: entry))
@@ -81,7 +81,7 @@ import Testing
         #expect(registry.leaseInfo(of: entry)?.isSuspended == false)
     }
 
-    @Test func whatHasNoExpiryYetIsLookedAtInTime() {
+    @Test func aKeyWithoutAnExpiryIsReadAgainOnTime() {
         take("a", GoWriter.value("a", "s", seconds: 10), remaining: nil, serial: 1)
         clock.advance(milliseconds: 9_000)
         #expect(table.due() == [])
@@ -89,7 +89,7 @@ import Testing
         #expect(table.due() == [RedisKey(.default, id: "a").bytes])
     }
 
-    @Test func whatIsNoInstanceIsShownAsSkipped() {
+    @Test func anInvalidValueIsReportedAsSkipped() {
         take("a", GoWriter.value("a", "s"), serial: 1)
         take("a", "{", serial: 2)
         #expect(status("a") == nil)
@@ -101,7 +101,7 @@ import Testing
         #expect(registry.skippedValues().isEmpty)
     }
 
-    @Test func whatAListDidNotHaveIsAskedFor() {
+    @Test func keysMissingFromAScanAreReadIndividually() {
         take("a", GoWriter.value("a", "s"), serial: 1)
         take("b", GoWriter.value("b", "s"), serial: 3)
         #expect(table.keys(olderThan: 2) == [RedisKey(.default, id: "a").bytes])

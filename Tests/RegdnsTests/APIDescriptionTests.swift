@@ -18,11 +18,11 @@ struct APIDescriptionTests {
             layout: KeyLayout(prefix: "skydns", domain: try OwnerName("skydns.local")), node: "n", origin: 1)
         table = try AllRoutes.table(registry, .system)
         router = Router(
-            routes: table, manners: Amalgam8Manners(), authenticator: OpenAuthenticator(), counters: HTTPCounters(),
+            routes: table, manners: Amalgam8Dialect(), authenticator: OpenAuthenticator(), counters: HTTPCounters(),
             warnings: WarningLimiter(now: { 0 }), logger: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })
     }
 
-    private func ask(_ headers: HTTPFields = [:]) async -> HTTPAnswer {
+    private func ask(_ headers: HTTPFields = [:]) async -> HTTPResponse {
         await router.respond(to: HTTPCall(method: .get, target: "/openapi.json", headers: headers))
     }
 
@@ -52,9 +52,9 @@ struct APIDescriptionTests {
 
     @Test("A request with a matching ETag returns 304")
     func copies() async throws {
-        let tag = try #require(await ask().headers[FieldName("ETag")])
+        let tag = try #require(await ask().headers[HeaderName("ETag")])
         for (known, status) in [(tag, 304), ("\"x\", \(tag)", 304), ("*", 304), ("\"x\"", 200), ("", 200)] {
-            #expect(await ask([FieldName("If-None-Match"): known]).status.code == status, "\(known)")
+            #expect(await ask([HeaderName("If-None-Match"): known]).status.code == status, "\(known)")
         }
     }
 }

@@ -88,7 +88,7 @@ struct AccessControlTests {
         for (credentials, expected) in cases {
             switch control.verifiesSecret(credentials) {
             case .now(let isVerified): #expect(isVerified == expected)
-            case .later(let wait), .whileThere(let wait), .unlessGone(let wait): #expect(await wait() == expected)
+            case .later(let wait), .longPoll(let wait), .cancelOnDisconnect(let wait): #expect(await wait() == expected)
             }
         }
     }
@@ -156,7 +156,7 @@ struct AccessControlTests {
             let verdict: AuthenticationVerdict
             switch control.authenticator.authenticate(credentials) {
             case .now(let now): verdict = now
-            case .later(let wait), .whileThere(let wait), .unlessGone(let wait): verdict = await wait()
+            case .later(let wait), .longPoll(let wait), .cancelOnDisconnect(let wait): verdict = await wait()
             }
             if case .namespace(let namespace) = verdict { return namespace }
             return nil
@@ -193,7 +193,7 @@ struct AccessControlTests {
         func believes(_ peer: String) -> Bool {
             control.rules.proxies.isSecure(
                 HTTPCall(
-                    method: .get, target: "/", headers: [FieldName("X-Forwarded-Proto"): "https"],
+                    method: .get, target: "/", headers: [HeaderName("X-Forwarded-Proto"): "https"],
                     origin: .init(peer: peer)))
         }
         #expect(believes("10.0.0.1") == isSet && believes("::ffff:10.0.0.1") == isSet)
@@ -207,7 +207,7 @@ struct AccessControlTests {
             (["none", "jwt"], "anyone on the network could change registrations"),
             (["trusted"], "accepts any token"), (["jwt"], nil),
         ] as [([String], String?)])
-    func openDoors(modes: [String], expected: String?) throws {
+    func openListenerWarnings(modes: [String], expected: String?) throws {
         let secret = try folder.write("secret", vectors.secret)
         let flags = [
             "auth": modes, "http": ["0.0.0.0:80"], "etcd": ["off"], "jwt-secret-file": [secret],

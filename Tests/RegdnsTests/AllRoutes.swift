@@ -15,37 +15,37 @@ enum AllRoutes {
     static func table(_ registry: Registry, _ clock: RegistryClock) throws -> RouteTable<HTTPServer.Operation> {
         let counters = HTTPCounters()
         var table = RouteTable<HTTPServer.Operation>()
-        Amalgam8Door(
+        Amalgam8API(
             registry: registry, writer: registry, leases: LeasePolicy(),
             feed: EventFeed(registry: registry, counters: counters)
         ).addRoutes(to: &table)
-        DefinitionsDoor(registry: registry, writer: registry).addRoutes(to: &table)
-        OperationsDoor(registry: registry, build: .init(version: "1"), providers: .init()).addRoutes(to: &table)
+        DefinitionsAPI(registry: registry, writer: registry).addRoutes(to: &table)
+        OperationsAPI(registry: registry, build: .init(version: "1"), providers: .init()).addRoutes(to: &table)
         // The explanations themselves are covered by the DNS server's `ExplanationTests`.
-        LookupDoor { name, _, namespace, _ in
+        LookupAPI { name, _, namespace, _ in
             .object([("name", .string(name)), ("of", .string(namespace.tenant))])
         }.addRoutes(to: &table)
-        DescriptionDoor().addRoutes(to: &table)
-        ClusterDoor(control: NoCluster(), counters: counters).addRoutes(to: &table)
-        EurekaDoor(
-            registry: registry, writer: registry, leases: LeasePolicy(), manners: Amalgam8Manners(clock: clock),
+        OpenAPIHandler().addRoutes(to: &table)
+        ClusterAPI(control: NoCluster(), counters: counters).addRoutes(to: &table)
+        EurekaAPI(
+            registry: registry, writer: registry, leases: LeasePolicy(), manners: Amalgam8Dialect(clock: clock),
             clock: clock
         ).addRoutes(to: &table)
-        let consul = ConsulDoor(
+        let consul = ConsulAPI(
             registry: registry, writer: registry,
             agent: ConsulAgent(node: "n", address: "10.2.2.2", version: "1"),
-            manners: Amalgam8Manners(clock: clock), looksAtTokens: true)
+            manners: Amalgam8Dialect(clock: clock), requiresTokens: true)
         consul.addRoutes(to: &table)
         let transfer = TransferAPI(
             registry: registry, writer: registry, wide: nil, consul: consul, leases: LeasePolicy(), clock: clock)
         transfer.addRoutes(to: &table)
         BackupAPI(transfer: transfer, isOpen: false).addRoutes(to: &table)
-        SSDPDoor(list: try SSDPList(file: nil, registry: registry), registry: registry, writer: registry)
+        SSDPAPI(list: try SSDPURNList(file: nil, registry: registry), registry: registry, writer: registry)
             .addRoutes(to: &table)
-        DashboardDoor(registry: registry, api: InnerCalls(table), manners: DashboardManners(looksAtTokens: true))
+        DashboardAPI(registry: registry, api: InternalDispatcher(table), manners: DashboardDialect(requiresTokens: true))
             .addRoutes(to: &table)
         EtcdTenants(EtcdHTTPHandler(keyspace: Keyspace(registry: registry, clock: clock)))
-            .addRoutes(to: &table, looksAtTokens: true)
+            .addRoutes(to: &table, requiresTokens: true)
         return table
     }
 

@@ -19,8 +19,8 @@ struct Amalgam8ProgramTests {
             (["--jwt_secret=a=b"], .serve(["A8_JWT_SECRET": "a=b"])),
             (["--store", "redis", "-h"], .help),
             (["--version"], .version),
-        ] as [([String], Amalgam8Program.Wish)])
-    func reading(_ arguments: [String], _ wish: Amalgam8Program.Wish) throws {
+        ] as [([String], Amalgam8Program.ParsedArguments)])
+    func reading(_ arguments: [String], _ wish: Amalgam8Program.ParsedArguments) throws {
         #expect(try Amalgam8Program.read(arguments) == wish)
     }
 
@@ -32,7 +32,7 @@ struct Amalgam8ProgramTests {
 
     @Test("Every flag has a variable that the server knows")
     func variables() throws {
-        let known = Set(SettingTable.all.flatMap { $0.variables.map(\.name) } + IdleVariable.all.map(\.name))
+        let known = Set(SettingTable.all.flatMap { $0.variables.map(\.name) } + UnsupportedVariable.all.map(\.name))
         let names = Amalgam8Program.help.matches(of: #/--([a-z0-9]+(?:_[a-z0-9]+)*)  /#).map {
             "A8_" + $0.1.uppercased()
         }

@@ -18,7 +18,7 @@ struct CheckProbeTests {
         check.definition = [
             ("TCP", .string("127.0.0.1:\(try #require(service.localAddress?.port))")), ("Interval", .string("10s")),
         ]
-        let probe = try #require(CheckQuestion(check))
+        let probe = try #require(ActiveCheck(check))
         // Which side closes first is a race, so the probe is repeated.
         for _ in 0..<200 {
             let outcome = await CheckProbe().ask(probe)

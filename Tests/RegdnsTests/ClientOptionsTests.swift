@@ -32,10 +32,10 @@ struct ClientOptionsTests {
     private struct OldServer: HTTPResponder {
         func plan(_ head: HTTPCall) -> HTTPPlan {
             let body = Array(#"{"instances":[]}"#.utf8)
-            return .answer(HTTPAnswer(status: .ok, headers: [.contentType: HTTPAnswer.jsonType], body: .bytes(body)))
+            return .answer(HTTPResponse(status: .ok, headers: [.contentType: HTTPResponse.jsonType], body: .bytes(body)))
         }
 
-        func answer(to fault: RequestFault, of call: HTTPCall?) -> HTTPAnswer? { nil }
+        func answer(to fault: RequestRejection, of call: HTTPCall?) -> HTTPResponse? { nil }
     }
 
     @Test("A server that ignores the namespace header is an error")
@@ -51,7 +51,7 @@ struct ClientOptionsTests {
 
     @Test("Each kind of TLS mismatch gets its own advice")
     func tlsMismatches() async throws {
-        let authority = try await TestAuthority()
+        let authority = try await TestCA()
         let identity = try await authority.issue("server", names: "IP:127.0.0.1")
         let secure = try await RunningServer([
             "--tls-cert", identity.certificate, "--tls-key", identity.key, "--tls-client-ca", authority.certificate,

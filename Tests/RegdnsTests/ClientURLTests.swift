@@ -20,6 +20,6 @@ struct ClientURLTests {
         "ftp://a:1", "http://a:0", "http://a:65536", "http://u:p@a:1", "http://a:1/v2", "http://a:1?x", "http://a b:1",
     ])
     func noURLs(text: String) {
-        #expect(ValueForm.clientURL.read(text) == nil)
+        #expect(ValueParser.clientURL.read(text) == nil)
     }
 }

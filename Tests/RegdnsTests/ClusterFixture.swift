@@ -9,7 +9,7 @@ import Testing
 @testable import regdns
 
 /// The error thrown when a condition is not met before its timeout.
-struct NotInTime: Error, CustomStringConvertible {
+struct ConditionTimeoutError: Error, CustomStringConvertible {
     let description: String
 }
 
@@ -22,7 +22,7 @@ func eventually<Value>(
         if let value = try await look() { return value }
         try await Task.sleep(for: .milliseconds(100))
     } while ContinuousClock.now < deadline
-    throw NotInTime(description: "\(what): not within \(patience)")
+    throw ConditionTimeoutError(description: "\(what): not within \(patience)")
 }
 
 /// One node of a cluster of real processes.
@@ -52,7 +52,7 @@ struct ClusterNode: Sendable {
             nodes.append(
                 try await ClusterNode("n\(number)", join: Array(nodes.prefix(1)), flags, environment: environment))
         }
-        for node in nodes { try await node.sees(nodes.map { ($0.name, "alive") }) }
+        for node in nodes { try await node.waitForMembers(nodes.map { ($0.name, "alive") }) }
         return nodes
     }
 
@@ -72,7 +72,7 @@ struct ClusterNode: Sendable {
     }
 
     /// Waits until exactly these members are known, in these states.
-    func sees(_ expected: [(name: String, state: String)], within patience: Duration = .seconds(30)) async throws {
+    func waitForMembers(_ expected: [(name: String, state: String)], within patience: Duration = .seconds(30)) async throws {
         let wanted = expected.map { "\($0.name) \($0.state)" }.sorted()
         var last: [String] = []
         do {
@@ -82,13 +82,13 @@ struct ClusterNode: Sendable {
                 }.sorted()
                 return last == wanted ? true : nil
             }
-        } catch let error as NotInTime {
-            throw NotInTime(description: "\(error); it saw \(last)")
+        } catch let error as ConditionTimeoutError {
+            throw ConditionTimeoutError(description: "\(error); it saw \(last)")
         }
     }
 
     /// Retries a POST until it succeeds, because members learn each other's keys by gossip.
-    func insist(_ path: String, _ body: String) async throws {
+    func postUntilAccepted(_ path: String, _ body: String) async throws {
         _ = try await eventually("\(name): \(path)") { () -> Bool? in
             try await ask(.POST, path, body).status == 200 ? true : nil
         }

@@ -33,7 +33,7 @@ struct ClusterKeyTests {
             return status.contains("cannot decrypt gossip") ? status : nil
         }
         #expect(status.contains(#/gossip_encryption +on/#), "\(status)")
-        for node in [first, stranger, plain] { try await node.sees([(node.name, "alive")], within: .seconds(1)) }
+        for node in [first, stranger, plain] { try await node.waitForMembers([(node.name, "alive")], within: .seconds(1)) }
         let body = #"{"addresses":["\#(first.gossip)"]}"#
         #expect(try await stranger.ask(.POST, "join", body).status == 502)
     }
@@ -50,19 +50,19 @@ struct ClusterKeyTests {
         let reason = hasty.headers.first(name: "Error-Detail") ?? ""
         #expect(reason.contains("has not yet reported that it installed the key"), "\(reason)")
         for node in nodes.dropFirst() { #expect(try await node.ask(.POST, "keys/install", body).status == 200) }
-        try await nodes[0].insist("keys/use", body)
+        try await nodes[0].postUntilAccepted("keys/use", body)
         #expect(try await nodes[0].ask(.POST, "keys/remove", body).status == 409)
         let tooEarly = try await nodes[0].ask(.POST, "keys/remove", #"{"key":"\#(Self.old)"}"#)
         #expect(tooEarly.headers.first(name: "Error-Detail")?.contains("as its primary key") == true)
-        for node in nodes.dropFirst() { try await node.insist("keys/use", body) }
-        for node in nodes { try await node.insist("keys/remove", #"{"key":"\#(Self.old)"}"#) }
+        for node in nodes.dropFirst() { try await node.postUntilAccepted("keys/use", body) }
+        for node in nodes { try await node.postUntilAccepted("keys/remove", #"{"key":"\#(Self.old)"}"#) }
         for node in nodes {
             let after = try await fingerprints(node)
             #expect(after.count == 1 && after != before)
         }
         // A node with the new key can join, and the existing nodes still communicate.
         let fourth = try await ClusterNode("n4", join: [nodes[1]], ["--gossip-key", Self.new])
-        for node in nodes + [fourth] { try await node.sees((1...4).map { ("n\($0)", "alive") }) }
+        for node in nodes + [fourth] { try await node.waitForMembers((1...4).map { ("n\($0)", "alive") }) }
     }
 
     @Test("SIGHUP reloads a changed key file and ignores an invalid one")
@@ -96,14 +96,14 @@ struct ClusterKeyTests {
         let first = try await ClusterNode("n1", ["--gossip-key-file", files[0]])
         let second = try await ClusterNode("n2", join: [first], ["--gossip-key-file", files[1]])
         let nodes = [first, second]
-        for node in nodes { try await node.sees([("n1", "alive"), ("n2", "alive")]) }
+        for node in nodes { try await node.waitForMembers([("n1", "alive"), ("n2", "alive")]) }
         let (new, old) = (#"{"key":"\#(Self.new)"}"#, #"{"key":"\#(Self.old)"}"#)
         for (step, body, text) in [
             ("install", new, "# ours\n\(Self.old)\n\(Self.new)\n"), ("use", new, "# ours\n\(Self.new)\n\(Self.old)\n"),
             ("remove", old, "# ours\n\(Self.new)\n"),
         ] {
             for (node, file) in zip(nodes, files) {
-                try await node.insist("keys/\(step)", body)
+                try await node.postUntilAccepted("keys/\(step)", body)
                 #expect(try String(contentsOfFile: file, encoding: .utf8) == text)
                 #expect(try await node.json(.GET, "keys").member("kept")?.boolValue == true)
             }
@@ -119,7 +119,7 @@ struct ClusterKeyTests {
         #expect(try await second.server.process.end().status == 0)
         let again = try await ClusterNode("n2", join: [first], ["--gossip-key-file", files[1]])
         #expect(try await fingerprints(again) == keys)
-        for node in [first, again] { try await node.sees([("n1", "alive"), ("n2", "alive")]) }
+        for node in [first, again] { try await node.waitForMembers([("n1", "alive"), ("n2", "alive")]) }
 
         // An edit to the file that has not been reloaded yet must not be overwritten.
         let edited = "\(Self.new)\n\(Self.old)\n"
@@ -161,7 +161,7 @@ struct ClusterKeyTests {
             #expect(answer.member("kept")?.boolValue == false)
             let warning = answer.member("warning")?.stringValue ?? ""
             #expect(warning.hasPrefix("a restart will revert to the keys in \(place);"), "\(warning)")
-            try await node.insist("keys/remove", #"{"key":"\#(Self.new)"}"#)
+            try await node.postUntilAccepted("keys/remove", #"{"key":"\#(Self.new)"}"#)
             #expect(try await node.json(.GET, "keys").member("warning") == nil)
         }
     }
@@ -192,8 +192,8 @@ struct ClusterKeyTests {
         let second = try await ClusterNode("n2", join: [first], ["--data-dir", data], environment: variable)
         let other = try await ClusterNode(
             "n3", join: [first], ["--passphrase-file", try folder.write("other", "another one")])
-        for node in [first, second] { try await node.sees([("n1", "alive"), ("n2", "alive")]) }
-        try await other.sees([("n3", "alive")])
+        for node in [first, second] { try await node.waitForMembers([("n1", "alive"), ("n2", "alive")]) }
+        try await other.waitForMembers([("n3", "alive")])
         #expect(try await fingerprints(first) == fingerprints(second))
 
         let begin = try #require(try await first.json(.GET, "keys").member("epoch")?.int64Value)
@@ -209,10 +209,10 @@ struct ClusterKeyTests {
         second.server.process.signal(SIGTERM)
         #expect(try await second.server.process.end().status == 0)
         let again = try await ClusterNode("n2", join: [first], ["--data-dir", data], environment: variable)
-        try await again.sees([("n1", "alive"), ("n2", "alive")])
+        try await again.waitForMembers([("n1", "alive"), ("n2", "alive")])
         #expect(try await again.json(.GET, "keys").member("epoch")?.int64Value == begin + 2)
         let fresh = try await ClusterNode(
             "n5", join: [first], ["--passphrase-file", file, "--gossip-epoch", "\(begin + 2)"])
-        try await fresh.sees([("n1", "alive"), ("n2", "alive"), ("n5", "alive")])
+        try await fresh.waitForMembers([("n1", "alive"), ("n2", "alive"), ("n5", "alive")])
     }
 }

@@ -11,7 +11,7 @@ import Testing
 struct ClusterTLSTests {
     @Test("The server registers, resolves, and reloads its certificates on SIGHUP")
     func wholeServer() async throws {
-        let authority = try await TestAuthority()
+        let authority = try await TestCA()
         let identity = try await authority.issue("server", names: "IP:127.0.0.1")
         let folder = try TemporaryFolder()
         let ports = try await FreePorts.take(2)
@@ -49,7 +49,7 @@ struct ClusterTLSTests {
 
     @Test("The server is not ready and reports why when the store's certificate is untrusted")
     func notTrusted() async throws {
-        let (authority, stranger) = (try await TestAuthority(), try await TestAuthority("Stranger"))
+        let (authority, stranger) = (try await TestCA(), try await TestCA("Stranger"))
         let identity = try await authority.issue("server", names: "IP:127.0.0.1")
         let folder = try TemporaryFolder()
         // Choose the HTTP port in advance, because the ready line that reports it is printed only after the store

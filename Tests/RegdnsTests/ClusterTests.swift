@@ -78,7 +78,7 @@ struct ClusterTests {
         let ended = try await last.server.process.end()
         #expect(ended.status == 0, "\(ended.errors)")
         for node in nodes.prefix(2) {
-            try await node.sees([("n1", "alive"), ("n2", "alive"), ("n3", "left")], within: .seconds(5))
+            try await node.waitForMembers([("n1", "alive"), ("n2", "alive"), ("n3", "left")], within: .seconds(5))
         }
     }
 
@@ -91,21 +91,21 @@ struct ClusterTests {
         #expect(early.headers.first(name: "Error-Detail")?.hasPrefix("n3 is alive") == true)
         #expect(try await first.ask(.POST, "force-leave/n9").status == 404)
         nodes[2].server.process.signal(SIGKILL)
-        try await first.sees([("n1", "alive"), ("n2", "alive"), ("n3", "dead")])
+        try await first.waitForMembers([("n1", "alive"), ("n2", "alive"), ("n3", "dead")])
         let status = try await eventually("a degradation") { () -> String? in
             let status = try await first.status()
             return status.contains("is dead") ? status : nil
         }
         #expect(status.contains("n3 at \(nodes[2].gossip) is dead"), "\(status)")
         #expect(try await first.ask(.POST, "force-leave/n3").status == 200)
-        try await first.sees([("n1", "alive"), ("n2", "alive"), ("n3", "left")])
+        try await first.waitForMembers([("n1", "alive"), ("n2", "alive"), ("n3", "left")])
     }
 
     @Test("A node keeps serving standalone after it leaves")
     func leave() async throws {
         let nodes = try await ClusterNode.cluster(2)
         #expect(try await nodes[1].ask(.POST, "leave").status == 200)
-        try await nodes[0].sees([("n1", "alive"), ("n2", "left")], within: .seconds(5))
+        try await nodes[0].waitForMembers([("n1", "alive"), ("n2", "left")], within: .seconds(5))
         #expect(try await nodes[1].ask(.POST, "leave").status == 409)
         let refused = try await nodes[1].ask(.POST, "force-leave/n1")
         #expect(refused.status == 409)
@@ -119,10 +119,10 @@ struct ClusterTests {
         let nodes = try await ClusterNode.cluster(3)
         let (first, second, last) = (nodes[0], nodes[1], nodes[2])
         #expect(try await last.server.run("add", "old", "10.0.0.7:80", "--id", "a").status == 0)
-        _ = try await first.eventuallyFinds("old", "10.0.0.7")
+        _ = try await first.waitUntilResolves("old", "10.0.0.7")
         let incarnation = try #require(try await first.incarnation(of: "n3"))
         #expect(try await last.ask(.POST, "leave").status == 200)
-        for node in [first, second] { try await node.sees([("n1", "alive"), ("n2", "alive"), ("n3", "left")]) }
+        for node in [first, second] { try await node.waitForMembers([("n1", "alive"), ("n2", "alive"), ("n3", "left")]) }
         #expect(try await last.server.get("/readyz") == 200)
         #expect(try await last.server.run("add", "alone", "10.0.0.8:80", "--id", "b").status == 0)
         #expect(try await first.server.run("add", "meanwhile", "10.0.0.9:80", "--id", "c").status == 0)
@@ -146,10 +146,10 @@ struct ClusterTests {
         _ = try await eventually("ready again") { try await last.server.get("/readyz") == 200 ? true : nil }
         #expect(try await last.server.run("get", "meanwhile").status == 0)
         #expect(try await last.server.run("get", "old").status == 1)
-        _ = try await last.eventuallyFinds("meanwhile", "10.0.0.9")
+        _ = try await last.waitUntilResolves("meanwhile", "10.0.0.9")
         for node in nodes {
-            try await node.sees([("n1", "alive"), ("n2", "alive"), ("n3", "alive")])
-            _ = try await node.eventuallyFinds("alone", "10.0.0.8")
+            try await node.waitForMembers([("n1", "alive"), ("n2", "alive"), ("n3", "alive")])
+            _ = try await node.waitUntilResolves("alone", "10.0.0.8")
             #expect(try #require(try await node.incarnation(of: "n3")) > incarnation)
         }
         _ = try await eventually("told as ready") { () -> Bool? in
@@ -160,9 +160,9 @@ struct ClusterTests {
         }
         // Leaving and rejoining can be repeated.
         #expect(try await last.ask(.POST, "leave").status == 200)
-        try await first.sees([("n1", "alive"), ("n2", "alive"), ("n3", "left")])
+        try await first.waitForMembers([("n1", "alive"), ("n2", "alive"), ("n3", "left")])
         #expect(try await last.ask(.POST, "join", #"{"addresses":["\#(first.gossip)"]}"#).status == 200)
-        for node in nodes { try await node.sees([("n1", "alive"), ("n2", "alive"), ("n3", "alive")]) }
+        for node in nodes { try await node.waitForMembers([("n1", "alive"), ("n2", "alive"), ("n3", "alive")]) }
     }
 
     @Test("Nodes that start concurrently choose different revision markers even if they prefer the same one")
@@ -177,7 +177,7 @@ struct ClusterTests {
             return try await group.reduce(into: [first]) { $0.append($1) }
         }
         for node in others {
-            try await node.sees(others.map { ($0.name, "alive") })
+            try await node.waitForMembers(others.map { ($0.name, "alive") })
             let marks = try await eventually("\(node.name) knows all marks") { () -> [String]? in
                 let marks = try await node.members().compactMap {
                     $0.member("metadata")?.member("m")?.stringValue
@@ -205,7 +205,7 @@ struct ClusterTests {
             #expect(last.hasPrefix(expected), "\(ended.errors)")
             #expect(!ended.output.contains("regdns ready"))
         }
-        for node in nodes { try await node.sees([("n1", "alive"), ("n2", "alive")], within: .seconds(5)) }
+        for node in nodes { try await node.waitForMembers([("n1", "alive"), ("n2", "alive")], within: .seconds(5)) }
         #expect(try await nodes[0].address(of: "n2") == nodes[1].gossip)
     }
 
@@ -217,7 +217,7 @@ struct ClusterTests {
         let again = try await ClusterNode("n2", join: [nodes[0]])
         #expect(again.gossip != nodes[1].gossip)
         #expect(try await again.server.get("/readyz") == 200)
-        _ = try await again.eventuallyFinds("web", "10.0.0.7")
+        _ = try await again.waitUntilResolves("web", "10.0.0.7")
         let status = try await eventually("it says that it is known elsewhere") { () -> String? in
             let status = try await again.status()
             return status.contains("which is not responding") ? status : nil
@@ -248,12 +248,12 @@ struct ClusterTests {
         let reason = back.headers.first(name: "Error-Detail") ?? ""
         #expect(reason.contains("\(twin.gossip) now uses this node's name, n2"), "\(reason)")
         #expect(try await second.server.get("/readyz") == 200)
-        try await first.sees([("n1", "alive"), ("n2", "alive")])
+        try await first.waitForMembers([("n1", "alive"), ("n2", "alive")])
         #expect(try await first.address(of: "n2") == twin.gossip)
         #expect(try await first.incarnation(of: "n2") == incarnation, "nobody had to object")
         second.server.process.signal(SIGTERM)
         #expect(try await second.server.process.end().status == 0)
-        try await first.sees([("n1", "alive"), ("n2", "alive")])
+        try await first.waitForMembers([("n1", "alive"), ("n2", "alive")])
     }
 
     @Test("A node joins over HTTP, and unreachable or invalid addresses are reported")
@@ -262,7 +262,7 @@ struct ClusterTests {
         let second = try await ClusterNode("n2")
         let joined = try await second.json(.POST, "join", #"{"addresses":["\#(first.gossip)"]}"#)
         #expect(joined.member("joined")?.arrayValue?.first?.stringValue == first.gossip)
-        try await first.sees([("n1", "alive"), ("n2", "alive")])
+        try await first.waitForMembers([("n1", "alive"), ("n2", "alive")])
         let silent = try await second.ask(.POST, "join", #"{"addresses":["127.0.0.1:1"]}"#)
         #expect(silent.status == 502)
         for (body, detail) in [
@@ -283,7 +283,7 @@ struct ClusterTests {
         let folder = try TemporaryFolder()
         let first = try await ClusterNode("n1", ["--join-dir", folder.path])
         let second = try await ClusterNode("n2", ["--join-dir", folder.path])
-        try await first.sees([("n1", "alive"), ("n2", "alive")])
+        try await first.waitForMembers([("n1", "alive"), ("n2", "alive")])
         #expect(
             try FileManager.default.contentsOfDirectory(atPath: folder.path).sorted()
                 == [first.gossip, second.gossip].sorted())
@@ -297,7 +297,7 @@ struct ClusterTests {
         let folder = try TemporaryFolder()
         let first = try await ClusterNode("n1")
         let second = try await ClusterNode("n2", join: [first], ["--data-dir", folder.path])
-        try await first.sees([("n1", "alive"), ("n2", "alive")])
+        try await first.waitForMembers([("n1", "alive"), ("n2", "alive")])
         _ = try await eventually("known peers are kept") { () -> Bool? in
             let file = FileManager.default.contents(atPath: folder.path + "/gossip-peers.json") ?? Data()
             return String(decoding: file, as: UTF8.self).contains(first.gossip) ? true : nil
@@ -305,7 +305,7 @@ struct ClusterTests {
         second.server.process.signal(SIGTERM)
         #expect(try await second.server.process.end().status == 0)
         let again = try await ClusterNode("n2", ["--data-dir", folder.path])
-        try await again.sees([("n1", "alive"), ("n2", "alive")])
+        try await again.waitForMembers([("n1", "alive"), ("n2", "alive")])
     }
 
     @Test("A node with --min-peers is not ready until the peers have joined")
@@ -325,7 +325,7 @@ struct ClusterTests {
         let line = try await process.line(beginning: "regdns ready ")
         #expect(line.contains("gossip=\(own) node=n1"), "\(line)")
         #expect(try await http.send(.GET, "/readyz").status == 200)
-        try await second.sees([("n1", "alive"), ("n2", "alive")])
+        try await second.waitForMembers([("n1", "alive"), ("n2", "alive")])
     }
 
     @Test("A gossip port in use exits with status 2 and a line that names the flag")
@@ -356,7 +356,7 @@ struct ClusterTests {
     @Test("Membership events are streamed as they happen")
     func events() async throws {
         let first = try await ClusterNode("n1")
-        let seen = GrowingText()
+        let seen = OutputBuffer()
         let http = ServerClient(server: try ServerURL(first.server.http), token: nil)
         let reader = Task {
             var (_, body) = try await http.link.open(
@@ -380,7 +380,7 @@ struct ClusterTests {
 
 extension ClusterNode {
     /// Waits until `service` resolves to `address`.
-    fileprivate func eventuallyFinds(_ service: String, _ address: String) async throws -> Bool {
+    fileprivate func waitUntilResolves(_ service: String, _ address: String) async throws -> Bool {
         try await eventually("\(name) answers \(service)") { () -> Bool? in
             try await server.run("lookup", "\(service).skydns.local").output == "\(address)\n" ? true : nil
         }

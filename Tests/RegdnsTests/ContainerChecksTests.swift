@@ -9,18 +9,18 @@ import Testing
 struct ContainerChecksTests {
     /// A fake service and clock that the test controls.
     private final class Bench: Sendable {
-        let isWell = Mutex(true)
+        let isHealthy = Mutex(true)
         let passed = Mutex(Duration.zero)
         let asked = Mutex<[String]>([])
         let told = Mutex<Set<String>>([])
 
-        func checks(wasWell: Bool = false) -> ContainerChecks {
+        func checks(wasHealthy: Bool = false) -> ContainerChecks {
             let start = ContinuousClock.now
             return ContainerChecks(
-                wasWell: { _ in wasWell },
+                wasHealthy: { _ in wasHealthy },
                 ask: { question in
                     self.asked.withLock { $0.append("\(question.kind)") }
-                    return self.isWell.withLock { $0 } ? .passing("") : .critical("")
+                    return self.isHealthy.withLock { $0 } ? .passing("") : .critical("")
                 }, now: { start + self.passed.withLock { $0 } })
         }
 
@@ -54,7 +54,7 @@ struct ContainerChecksTests {
             try await until { checks.findings(of: "c1").ill.isEmpty }
             try await until { bench.told.withLock { $0 } == ["c1"] }
             #expect(bench.asked.withLock { $0 }.first?.contains("http://10.0.0.1:80/h") == true)
-            bench.isWell.withLock { $0 = false }
+            bench.isHealthy.withLock { $0 = false }
             bench.pass(10)
             try await until { checks.findings(of: "c1").ill == ["h:web:80"] }
             #expect(checks.findings(of: "c1").over.isEmpty)
@@ -71,24 +71,24 @@ struct ContainerChecksTests {
         let checks = bench.checks()
         let words = #""check_ttl":"30s""#
         checks.take([item(words)], of: "c1")
-        #expect(!checks.beat("service:other", isWell: true) && !checks.beat("h:web:80", isWell: true))
-        #expect(checks.beat("service:h:web:80", isWell: true))
+        #expect(!checks.beat("service:other", isHealthy: true) && !checks.beat("h:web:80", isHealthy: true))
+        #expect(checks.beat("service:h:web:80", isHealthy: true))
         #expect(checks.findings(of: "c1").ill.isEmpty)
         // Submitting the same container again, as happens after each event, keeps its state.
         checks.take([item(words)], of: "c1")
         #expect(checks.findings(of: "c1").ill.isEmpty)
         try await bench.run(checks) {
             bench.pass(29)
-            #expect(checks.beat("service:h:web:80", isWell: true))
+            #expect(checks.beat("service:h:web:80", isHealthy: true))
             bench.pass(29)
             #expect(checks.findings(of: "c1").ill.isEmpty)
             bench.pass(1)
             try await until { checks.findings(of: "c1").ill == ["h:web:80"] }
         }
-        #expect(checks.beat("service:h:web:80", isWell: true) && checks.beat("service:h:web:80", isWell: false))
+        #expect(checks.beat("service:h:web:80", isHealthy: true) && checks.beat("service:h:web:80", isHealthy: false))
         #expect(checks.findings(of: "c1").ill == ["h:web:80"])
         checks.forget("c1")
-        #expect(!checks.beat("service:h:web:80", isWell: true))
+        #expect(!checks.beat("service:h:web:80", isHealthy: true))
     }
 
     @Test(
@@ -100,9 +100,9 @@ struct ContainerChecksTests {
             // Script checks are never run, so they do not affect health.
             (#""check_script":"true""#, false, false),
         ])
-    func start(_ words: String, _ wasWell: Bool, _ isIll: Bool) {
-        let checks = Bench().checks(wasWell: wasWell)
-        checks.take([item(words)], of: "c1", wasThere: true)
+    func start(_ words: String, _ wasHealthy: Bool, _ isIll: Bool) {
+        let checks = Bench().checks(wasHealthy: wasHealthy)
+        checks.take([item(words)], of: "c1", predatesStartup: true)
         #expect(checks.findings(of: "c1").ill.isEmpty == !isIll)
         // A newly started container does not inherit the health stored in the registry.
         checks.take([item(words)], of: "c2")

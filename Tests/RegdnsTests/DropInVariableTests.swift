@@ -31,7 +31,7 @@ struct DropInVariableTests {
         for spec in SettingTable.all {
             for variable in spec.variables { used.append((variable.name, spec.name)) }
         }
-        let idle = IdleVariable.all.map(\.name)
+        let idle = UnsupportedVariable.all.map(\.name)
         let known = Set(used.map(\.variable)).union(idle).sorted()
         #expect(rows.flatMap(\.variables).sorted() == known)
         #expect(Set(used.map(\.variable)).isDisjoint(with: idle))
@@ -57,7 +57,7 @@ struct DropInVariableTests {
             ETCD_TLSKEY ETCD_TLSPEM ETCD_CACERT ETCD_USERNAME ETCD_PASSWORD PROMETHEUS_PORT PROMETHEUS_PATH
             PROMETHEUS_NAMESPACE PROMETHEUS_SUBSYSTEM
             """.split { $0 == " " || $0 == "\n" }.map(String.init)
-        let known = Set(SettingTable.all.flatMap(\.variables).map(\.name)).union(IdleVariable.all.map(\.name))
+        let known = Set(SettingTable.all.flatMap(\.variables).map(\.name)).union(UnsupportedVariable.all.map(\.name))
         let unknown = (amalgam8 + skydns).filter { !known.contains($0) }
         #expect(unknown.isEmpty)
     }
@@ -164,7 +164,7 @@ struct DropInVariableTests {
 
     @Test("SkyDNS's certificate variables are used for an etcd store with TLS")
     func certificates() async throws {
-        let authority = try await TestAuthority()
+        let authority = try await TestCA()
         let client = try await authority.issue("client", names: "DNS:client")
         let environment = [
             "ETCD_CACERT": authority.certificate, "ETCD_TLSPEM": client.certificate, "ETCD_TLSKEY": client.key,
@@ -211,13 +211,13 @@ struct DropInVariableTests {
 
     @Test("A member shortfall is reported only when the count changes")
     func size() {
-        var watch = SizeWatch(wanted: 3)
-        let steps: [(present: Int, news: SizeWatch.News?)] = [
+        var watch = ClusterSizeMonitor(wanted: 3)
+        let steps: [(present: Int, news: ClusterSizeMonitor.News?)] = [
             (3, nil), (2, .missing(present: 2)), (2, nil), (1, .missing(present: 1)), (2, .missing(present: 2)),
             (3, .whole), (4, nil), (2, .missing(present: 2)),
         ]
         for step in steps { #expect(watch.look(step.present) == step.news) }
-        var any = SizeWatch(wanted: 0)
+        var any = ClusterSizeMonitor(wanted: 0)
         #expect(any.look(1) == nil)
     }
 }

@@ -6,7 +6,7 @@ import Testing
 @testable import regdns
 
 @Suite("Client commands against an older server")
-struct EarlierServerTests {
+struct OlderServerTests {
     /// Responds like a server that does not support the `dns_names` field.
     private final class Handler: ChannelInboundHandler {
         typealias InboundIn = HTTPServerRequestPart

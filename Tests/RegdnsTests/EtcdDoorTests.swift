@@ -6,7 +6,7 @@ import Testing
 @testable import regdns
 
 @Suite("etcd port, end to end")
-struct EtcdDoorTests {
+struct EtcdPortTests {
     private func ask(
         _ server: RunningServer, _ method: HTTPMethod, _ path: String, _ json: String? = nil
     ) async throws -> (status: Int, text: String) {

@@ -26,7 +26,7 @@ struct ExpiryLoopTests {
                 EtcdHTTPHandler(keyspace: Keyspace(registry: registry, clock: clock.registryClock))),
             writer: nil, clock: clock.registryClock)
         try registry.apply((0..<5000).map { Self.instance($0) })
-        var watch = StandstillWatch()
+        var watch = PauseMonitor()
         func step(after milliseconds: Int) -> Bool {
             clock.advance(milliseconds: Int64(milliseconds))
             return loop.step(&watch)

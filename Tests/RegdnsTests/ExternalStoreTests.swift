@@ -12,14 +12,14 @@ import Testing
 @Suite("External store service")
 struct ExternalStoreTests {
     private static let figures = [
-        ExternalStoreFigure("questions", 2, isTotal: false, help: "Questions that wait."),
-        ExternalStoreFigure("lists", 3, isTotal: true, help: "Lists read."),
+        ExternalStoreMetric("questions", 2, isTotal: false, help: "Questions that wait."),
+        ExternalStoreMetric("lists", 3, isTotal: true, help: "Lists read."),
     ]
 
-    private func service(_ status: ExternalStoreStatus) throws -> (ExternalStoreService, StandInStore) {
+    private func service(_ status: ExternalStoreStatus) throws -> (ExternalStoreService, FakeExternalStore) {
         let domain = try OwnerName("skydns.local")
         let registry = Registry(layout: KeyLayout(prefix: "skydns", domain: domain), node: "n1", origin: 1)
-        let store = StandInStore(registry, status, figures: Self.figures)
+        let store = FakeExternalStore(registry, status, figures: Self.figures)
         let view = DNSView(configuration: ViewConfiguration(Tenant(.default, domain: domain)), layout: registry.layout)
         let service = ExternalStoreService(
             StoreConnection(store: store), noun: "the test's store", view: view,

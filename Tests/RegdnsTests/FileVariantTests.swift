@@ -83,7 +83,7 @@ struct FileVariantTests {
     @Test("Secrets, gossip keys, passphrases and certificates load in every encoding")
     func secrets() async throws {
         let folder = try TemporaryFolder()
-        let authority = try await TestAuthority()
+        let authority = try await TestCA()
         let identity = try await authority.issue("server", names: "DNS:server")
         let texts = [
             "jwt-secret-file": "secret \n", "gossip-key-file": "# keys\n\(GossipSettingsTests.key)\n",

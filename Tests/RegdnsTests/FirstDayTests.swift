@@ -7,7 +7,7 @@ import Testing
 @testable import regdns
 
 @Suite("First steps of an operator, end to end")
-struct FirstDayTests {
+struct GettingStartedTests {
     @Test("add prints only the ID and reports the expiry on standard error; --lease never is permanent")
     func add() async throws {
         let server = try await RunningServer(["--lease-min", "1s"])

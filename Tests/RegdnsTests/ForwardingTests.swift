@@ -22,11 +22,11 @@ struct ForwardingTests {
         func write(_ text: String) throws { try Data(text.utf8).write(to: file, options: .atomic) }
     }
 
-    private static func source(_ flags: [String: [String]]) throws -> (ForwardingSource, Forwarder) {
+    private static func source(_ flags: [String: [String]]) throws -> (UpstreamProvider, Forwarder) {
         let values = try SettingValues(flags: flags, environment: [:], file: nil)
         let forwarder = Forwarder(
             configuration: ForwarderConfiguration(upstreams: []), group: MultiThreadedEventLoopGroup.singleton)
-        let source = ForwardingSource(
+        let source = UpstreamProvider(
             try ServeSettings(values, hostName: "host"), forwarder: forwarder,
             logger: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })
         return (source, forwarder)
@@ -42,26 +42,26 @@ struct ForwardingTests {
         try source.load()
         #expect(servers == ["127.0.0.1:53"], "as for every resolver")
         try scratch.write("nameserver 192.0.2.1\nnameserver 127.0.0.2\nnameserver 192.0.2.2\noptions rotate\n")
-        source.reload(isSure: false)
+        source.reload(acceptsEmptyFile: false)
         #expect(servers == ["192.0.2.1:53", "192.0.2.2:53"])
         #expect(forwarder.upstreams.policy == .rotate)
 
         try scratch.write("")
-        source.reload(isSure: false)
+        source.reload(acceptsEmptyFile: false)
         #expect(servers == ["192.0.2.1:53", "192.0.2.2:53"], "it may be about to be written")
-        source.reload(isSure: false)
+        source.reload(acceptsEmptyFile: false)
         #expect(servers == ["127.0.0.1:53"])
         try scratch.write("nameserver 192.0.2.3\n")
-        source.reload(isSure: false)
+        source.reload(acceptsEmptyFile: false)
         try scratch.write("nameserver 127.0.0.2\n")
-        source.reload(isSure: true)
+        source.reload(acceptsEmptyFile: true)
         #expect(servers == [])
 
         try scratch.write("nameserver 192.0.2.4\n")
-        source.reload(isSure: true)
+        source.reload(acceptsEmptyFile: true)
         try FileManager.default.removeItem(at: scratch.file)
         try FileManager.default.createDirectory(at: scratch.file, withIntermediateDirectories: false)
-        source.reload(isSure: true)
+        source.reload(acceptsEmptyFile: true)
         #expect(servers == ["192.0.2.4:53"], "what cannot be read changes nothing")
         #expect(throws: UserError.self) { try source.load() }
     }
@@ -78,7 +78,7 @@ struct ForwardingTests {
             try? FileManager.default.removeItem(at: scratch.file)
             try FileManager.default.createSymbolicLink(
                 atPath: scratch.file.path(), withDestinationPath: scratch.folder.appending(path: "\(number)").path())
-            source.reload(isSure: false)
+            source.reload(acceptsEmptyFile: false)
             #expect(forwarder.upstreams.servers.map(SocketEndpoint.text) == ["192.0.2.\(number):53"])
         }
     }

@@ -18,7 +18,7 @@ struct GossipSettingsTests {
         try ServeSettings(try SettingValues(flags: flags, environment: environment), hostName: "host")
     }
 
-    private func choice(_ flags: [String: [String]], environment: [String: String] = [:]) throws -> GossipChoice {
+    private func choice(_ flags: [String: [String]], environment: [String: String] = [:]) throws -> ClusterConfiguration {
         let all = flags.merging(["gossip": ["127.0.0.1:7946"]]) { own, _ in own }
         return try #require(try settings(all, environment: environment).gossip)
     }
@@ -255,7 +255,7 @@ struct GossipSettingsTests {
         var many = tags
         many.keys = (0..<KeyRing.maxKeys).map { "\(10_000_000 + $0)" }
         for number in 0..<100 { many.sources[GossipTags.short(source: "\(number)")] = number % 2 == 0 }
-        #expect(many.meta.count <= CoreSettings.maxMetaOctets)
+        #expect(many.meta.count <= CoreSettings.maxMetaBytes)
         for broken in [[], [0xff], [0xff, 0x81], [0xff, 0x81, 0xa1, 0x61, 0x01], Array("text".utf8), meta + [0]] {
             #expect(MemberTags.decode(broken as [UInt8]) == nil)
         }

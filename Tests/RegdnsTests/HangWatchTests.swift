@@ -38,7 +38,7 @@ struct HangWatchTests {
 
     @Test(arguments: rows)
     func silence(row: Row) {
-        var silence = SilenceCount(parts: 2)
+        var silence = StallCounter(parts: 2)
         var other: UInt64 = 0
         var hanging: [Int] = []
         for look in row.looks {

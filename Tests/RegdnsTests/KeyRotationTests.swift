@@ -35,7 +35,7 @@ struct KeyRotationTests {
             let flags = ["--gossip-key-file", file]
             nodes.append(try await ClusterNode("n\(place + 1)", join: Array(nodes.prefix(1)), flags))
         }
-        for node in nodes { try await node.sees(nodes.map { ($0.name, "alive") }) }
+        for node in nodes { try await node.waitForMembers(nodes.map { ($0.name, "alive") }) }
         return nodes
     }
 
@@ -56,11 +56,11 @@ struct KeyRotationTests {
                 #expect(try String(contentsOfFile: file, encoding: .utf8) == Self.new + "\n")
             }
         }
-        for node in nodes { try await node.sees([("n1", "alive"), ("n2", "alive"), ("n3", "alive")]) }
+        for node in nodes { try await node.waitForMembers([("n1", "alive"), ("n2", "alive"), ("n3", "alive")]) }
     }
 
     @Test("A refusing member stops each step, the error reports the progress, and the next run resumes")
-    func goesOn() async throws {
+    func didResume() async throws {
         let folder = try TemporaryFolder()
         // The temporary file's name would be too long, so the last node can change its keys only by SIGHUP.
         let stubborn = String(repeating: "k", count: 254)

@@ -10,9 +10,9 @@ import Testing
 struct KubernetesSettingsTests {
     private func choice(
         _ flags: [String: [String]] = [:], _ environment: [String: String] = [:], account: ServiceAccount? = nil
-    ) throws -> KubernetesChoice? {
+    ) throws -> KubernetesConfiguration? {
         let values = try SettingValues(flags: flags, environment: environment)
-        return try KubernetesChoice(values, account: account ?? ServiceAccount(folder: "/nowhere") { [:] })
+        return try KubernetesConfiguration(values, account: account ?? ServiceAccount(folder: "/nowhere") { [:] })
     }
 
     private func folder(_ files: [String: String]) throws -> String {
@@ -29,7 +29,7 @@ struct KubernetesSettingsTests {
     func dnsTTL() throws {
         var flags = ["catalog-kubernetes": ["http://127.0.0.1:8001"], "catalog-docker": ["unix:///d"]]
         func ttls() throws -> [UInt32?] {
-            let docker = try DockerChoice(try SettingValues(flags: flags, environment: [:]), hostName: "h")
+            let docker = try DockerSourceConfiguration(try SettingValues(flags: flags, environment: [:]), hostName: "h")
             return [try choice(flags)?.rules.dnsTTL, docker?.containers.dnsTTL]
         }
         #expect(try ttls() == [5, 5])
@@ -66,7 +66,7 @@ struct KubernetesSettingsTests {
 
     @Test("A pod discovers its API server and rereads its token on every use")
     func inCluster() async throws {
-        let authority = try await TestAuthority()
+        let authority = try await TestCA()
         let certificate = try Data(contentsOf: URL(filePath: authority.certificate))
         let folder = try folder(["token": "one\n"])
         defer { try? FileManager.default.removeItem(atPath: folder) }

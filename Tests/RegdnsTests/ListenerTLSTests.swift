@@ -7,23 +7,23 @@ import Testing
 @Suite("TLS on the HTTP and etcd ports with real clients", .timeLimit(.minutes(5)))
 struct ListenerTLSTests {
     /// A server with TLS, and the files that its clients need.
-    struct Secured {
-        let authority: TestAuthority
+    struct TLSServerFixture {
+        let authority: TestCA
         let folder: TemporaryFolder
         let server: RunningServer
         let certificate: String
         let key: String
 
-        /// - Parameter asksClients: Whether the server requires client certificates.
-        init(days: Int = 30, asksClients: Bool = false) async throws {
-            authority = try await TestAuthority()
+        /// - Parameter requiresClientCertificate: Whether the server requires client certificates.
+        init(days: Int = 30, requiresClientCertificate: Bool = false) async throws {
+            authority = try await TestCA()
             folder = try TemporaryFolder()
             let identity = try await authority.issue("first", names: "DNS:localhost,IP:127.0.0.1", days: days)
             certificate = try folder.write("server.pem", try Self.text(identity.certificate))
             key = try folder.write("server.key", try Self.text(identity.key))
             server = try await RunningServer(
                 ["--tls-cert", certificate, "--tls-key", key]
-                    + (asksClients ? ["--tls-client-ca", authority.certificate] : []))
+                    + (requiresClientCertificate ? ["--tls-client-ca", authority.certificate] : []))
         }
 
         static func text(_ path: String) throws -> String { try String(contentsOfFile: path, encoding: .utf8) }
@@ -57,7 +57,7 @@ struct ListenerTLSTests {
 
     @Test("curl reaches both ports over HTTP/1.1 and HTTP/2")
     func curl() async throws {
-        let secured = try await Secured()
+        let secured = try await TLSServerFixture()
         let server = secured.server
         #expect(server.http.hasPrefix("https://"))
         #expect(server.etcd.hasPrefix("https://"))
@@ -93,7 +93,7 @@ struct ListenerTLSTests {
 
     @Test("A plaintext request gets an error that says HTTPS is required")
     func plainText() async throws {
-        let secured = try await Secured()
+        let secured = try await TLSServerFixture()
         for url in [secured.server.http, secured.server.etcd] {
             let plain = url.replacing("https://", with: "http://")
             for flag in ["--http1.1", "--http2"] {
@@ -109,11 +109,11 @@ struct ListenerTLSTests {
 
     @Test("etcdctl v2 and v3 work with a client certificate")
     func etcdctl() async throws {
-        let secured = try await Secured(asksClients: true)
+        let secured = try await TLSServerFixture(requiresClientCertificate: true)
         let (authority, etcd) = (secured.authority, secured.server.etcd)
         let client = try await authority.issue("client", names: "DNS:client")
         func run(_ version: String, _ arguments: [String]) async throws -> ChildProcess.Ended {
-            try await Secured.run("/usr/bin/etcdctl", ["--endpoints", etcd] + arguments, ["ETCDCTL_API": version])
+            try await TLSServerFixture.run("/usr/bin/etcdctl", ["--endpoints", etcd] + arguments, ["ETCDCTL_API": version])
         }
         let v3 = ["--cacert", authority.certificate, "--cert", client.certificate, "--key", client.key]
         #expect(try await run("3", v3 + ["put", "a", "1"]).output == "OK\n")
@@ -134,11 +134,11 @@ struct ListenerTLSTests {
 
     @Test("Client commands present a certificate and trust the system's CAs or a CA file")
     func verbsWithCertificate() async throws {
-        let secured = try await Secured(asksClients: true)
+        let secured = try await TLSServerFixture(requiresClientCertificate: true)
         let (url, authority) = (secured.server.http, secured.authority.certificate)
         let client = try await secured.authority.issue("client", names: "DNS:client")
         let both = try secured.folder.write(
-            "both.pem", try Secured.text(client.certificate) + Secured.text(client.key))
+            "both.pem", try TLSServerFixture.text(client.certificate) + TLSServerFixture.text(client.key))
         let trust = ["--cacert", authority]
         for (flags, environment) in [
             (trust + ["--cert", client.certificate, "--key", client.key], [:]), (trust + ["--cert", both], [:]),
@@ -169,7 +169,7 @@ struct ListenerTLSTests {
 
     @Test("Client commands trust the system's CAs by default")
     func verbs() async throws {
-        let secured = try await Secured()
+        let secured = try await TLSServerFixture()
         let url = secured.server.http
         let trusting = ["SSL_CERT_FILE": secured.authority.certificate]
         let added = try await RegdnsProcess.run(["add", "web", "10.0.0.7:80", "--server", url], environment: trusting)
@@ -184,7 +184,7 @@ struct ListenerTLSTests {
 
     @Test("Certificates are reloaded without closing connections, and invalid ones are ignored")
     func renewal() async throws {
-        let secured = try await Secured()
+        let secured = try await TLSServerFixture()
         let watcher = try await ChildProcess(
             "/usr/bin/curl",
             ["-sSN", "--http2", "--cacert", secured.authority.certificate, "\(secured.server.http)/api/v1/events"],
@@ -192,7 +192,7 @@ struct ListenerTLSTests {
         #expect(try await secured.subject().contains("first"))
 
         let second = try await secured.authority.issue("second", names: "DNS:localhost,IP:127.0.0.1")
-        _ = try secured.folder.write("server.pem", try Secured.text(second.certificate))
+        _ = try secured.folder.write("server.pem", try TLSServerFixture.text(second.certificate))
         secured.server.process.signal(SIGHUP)
         let line = try await secured.server.process.error(containing: "keeping the current certificates")
         #expect(line.contains("--tls-key \(secured.key): does not match the certificate"), "\(line)")
@@ -201,7 +201,7 @@ struct ListenerTLSTests {
         #expect(status.output.contains("does not match the certificate"))
 
         // No SIGHUP is sent, so the server must detect this change itself.
-        _ = try secured.folder.write("server.key", try Secured.text(second.key))
+        _ = try secured.folder.write("server.key", try TLSServerFixture.text(second.key))
         _ = try await secured.server.process.error(containing: "reloaded TLS certificates for the listeners")
         #expect(try await secured.subject().contains("second"))
         let registration = #"{"service_name":"late","endpoint":{"type":"tcp","value":"10.0.0.7:80"}}"#
@@ -214,7 +214,7 @@ struct ListenerTLSTests {
 
     @Test("Certificate expiry is a metric, and a degradation from two weeks before")
     func ends() async throws {
-        let secured = try await Secured(days: 10)
+        let secured = try await TLSServerFixture(days: 10)
         let metrics = try await secured.curl("\(secured.server.http)/metrics").output
         let end = metrics.firstMatch(of: /\nregdns_tls_certificate_end_timestamp_seconds (\d+)/).flatMap { Int($0.1) }
         let left = Double(end ?? 0) - Date().timeIntervalSince1970
@@ -226,7 +226,7 @@ struct ListenerTLSTests {
 
     @Test("The server handles 64 concurrent clients", arguments: ["--http1.1", "--http2"])
     func many(flag: String) async throws {
-        let secured = try await Secured()
+        let secured = try await TLSServerFixture()
         for url in ["\(secured.server.http)/healthz", "\(secured.server.etcd)/version"] {
             let ended = try await secured.curl(
                 flag, "--parallel", "--parallel-max", "64", "--parallel-immediate", "-w", "\n%{http_code}\n",
@@ -238,10 +238,10 @@ struct ListenerTLSTests {
 
     @Test("openssl negotiates ALPN and TLS 1.2, and TLS 1.1 is rejected")
     func openssl() async throws {
-        let secured = try await Secured()
+        let secured = try await TLSServerFixture()
         let address = secured.server.http.replacing("https://", with: "")
         func connect(_ arguments: String...) async throws -> String {
-            let ended = try await Secured.run(
+            let ended = try await TLSServerFixture.run(
                 "/usr/bin/openssl",
                 ["s_client", "-connect", address, "-CAfile", secured.authority.certificate] + arguments)
             return ended.output + ended.errors

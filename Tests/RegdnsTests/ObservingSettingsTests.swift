@@ -3,7 +3,7 @@ import Testing
 @testable import regdns
 
 /// Tests the dnstap and tracing settings.
-@Suite struct ObservingSettingsTests {
+@Suite struct ObservabilitySettingsTests {
     @Test(
         "--dnstap names a socket, a server or a file",
         arguments: [
@@ -14,12 +14,12 @@ import Testing
             ("/var/log/dns.fstrm", .file(path: "/var/log/dns.fstrm")),
             ("dns.fstrm", .file(path: "dns.fstrm")), ("./a:1", .file(path: "./a:1")), ("", nil), ("unix:", nil),
             ("collector:", nil), (":6000", nil), ("collector:0", nil), ("collector:70000", nil), ("::1:6000", nil),
-        ] as [(String, DnstapPlace?)])
-    func dnstap(text: String, place: DnstapPlace?) {
-        #expect(DnstapPlace.parse(text) == place)
+        ] as [(String, DnstapDestination?)])
+    func dnstap(text: String, place: DnstapDestination?) {
+        #expect(DnstapDestination.parse(text) == place)
     }
 
-    private func choice(_ environment: [String: String], _ flags: [String: [String]] = [:]) throws -> TraceChoice? {
+    private func choice(_ environment: [String: String], _ flags: [String: [String]] = [:]) throws -> TraceConfiguration? {
         try ServeSettings(SettingValues(flags: flags, environment: environment), hostName: "host").traces
     }
 
@@ -45,8 +45,8 @@ import Testing
     @Test("Trace settings without an endpoint cause a warning for flags but not for variables")
     func warnings() throws {
         let flags = try SettingValues(flags: ["traces-sample": ["0.5"]], environment: [:])
-        #expect(TraceChoice.warnings(flags).count == 1)
+        #expect(TraceConfiguration.warnings(flags).count == 1)
         let variables = try SettingValues(flags: [:], environment: ["OTEL_SERVICE_NAME": "names"])
-        #expect(TraceChoice.warnings(variables).isEmpty)
+        #expect(TraceConfiguration.warnings(variables).isEmpty)
     }
 }

@@ -8,19 +8,19 @@ import Testing
 @testable import regdns
 
 @Suite("Query log and process metrics", .timeLimit(.minutes(2)))
-struct OperatorFiguresTests {
+struct OperatorMetricsTests {
     @Test("A rotating log file uses at most twice its limit and is recreated after removal")
     func boundedFile() throws {
         let folder = try TemporaryFolder()
         let path = folder.path + "/questions.log"
-        let file = BoundedFile(path: path, octetsMax: 100)
+        let file = RotatingFile(path: path, octetsMax: 100)
         func size(_ path: String) -> Int { (try? Data(contentsOf: URL(filePath: path)).count) ?? 0 }
         for _ in 0..<7 { try file.append([UInt8](repeating: 0x61, count: 40)) }
         #expect(size(path) == 40 && size(path + ".1") == 80)
         try FileManager.default.removeItem(atPath: path)
         try file.append([0x62])
         #expect(size(path) == 1)
-        #expect(throws: (any Error).self) { try BoundedFile(path: folder.path + "/no/such/file").append([]) }
+        #expect(throws: (any Error).self) { try RotatingFile(path: folder.path + "/no/such/file").append([]) }
     }
 
     @Test("A path under /dev is never rotated")
@@ -29,7 +29,7 @@ struct OperatorFiguresTests {
         let path = try folder.write("output", "")
         let output = try FileHandle(forWritingTo: URL(filePath: path))
         defer { try? output.close() }
-        let file = BoundedFile(path: "/dev/fd/\(output.fileDescriptor)", octetsMax: 10)
+        let file = RotatingFile(path: "/dev/fd/\(output.fileDescriptor)", octetsMax: 10)
         for _ in 0..<3 { try file.append([UInt8](repeating: 0x61, count: 8)) }
         #expect(try Data(contentsOf: URL(filePath: path)).count == 24)
     }
@@ -42,7 +42,7 @@ struct OperatorFiguresTests {
         #expect(usage.processorSeconds == 3 && usage.startSeconds == 10)
         #expect(usage.virtualBytes == 8_192_000 && usage.residentBytes == 1_228_800)
         #expect(ProcessUsage("7 (a) S 1", ticksPerSecond: 100, pageSize: 4096) == nil)
-        #expect(ProcessUsage.machineStart("cpu 1 2\nbtime 1700000000\nprocesses 5\n") == 1_700_000_000)
+        #expect(ProcessUsage.bootTime("cpu 1 2\nbtime 1700000000\nprocesses 5\n") == 1_700_000_000)
     }
 
     @Test("Queries are logged to a file, and metrics have the conventional names")

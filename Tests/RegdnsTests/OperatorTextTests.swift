@@ -8,7 +8,7 @@ import Testing
 @testable import regdns
 
 @Suite("Messages for operators")
-struct OperatorTextTests {
+struct OperatorMessageTests {
     // MARK: After `add`
 
     private static let now = Date(timeIntervalSince1970: 1_700_000_000)
@@ -20,7 +20,7 @@ struct OperatorTextTests {
         RegistrationNotes(
             service: "web", id: "one", endpoint: endpoint, names: names, silence: silence, hasText: text,
             isOutOfService: out, isKept: kept,
-            askedSeconds: asked, leaseSeconds: lease
+            requestedSeconds: asked, leaseSeconds: lease
         ).lines(now: Self.now)
     }
 
@@ -111,7 +111,7 @@ struct OperatorTextTests {
             ),
             ([:], []), (["etcd": ["127.0.0.2:1", "[::1]:1", "localhost:1"]], []), (["etcd": ["off"]], []),
         ] as [([String: [String]], [String])])
-    func openDoors(flags: [String: [String]], places: [String]) throws {
+    func openListenerWarnings(flags: [String: [String]], places: [String]) throws {
         let settings = try ServeSettings(SettingValues(flags: flags, environment: [:]), hostName: "host")
         #expect(settings.warnings.count == places.count)
         for (warning, place) in zip(settings.warnings, places) {
@@ -146,7 +146,7 @@ struct OperatorTextTests {
         let registry = Registry(
             layout: KeyLayout(prefix: "skydns", domain: try OwnerName("skydns.local")), node: "a", origin: 1,
             clock: clock.registryClock)
-        let ends = LeaseEnds()
+        let ends = LeaseExpiryLogger()
         registry.addObserver(ends)
         func put(_ key: String, _ value: String, _ lease: LeaseRequest) -> Intent {
             .put(namespace: .default, key: Array(key.utf8), value: .bytes(Array(value.utf8)), lease: lease)
@@ -160,9 +160,9 @@ struct OperatorTextTests {
             ])
         try registry.apply([.delete(namespace: .default, key: Array("/skydns/local/skydns/db/deleted".utf8))])
 
-        let text = GrowingText()
+        let text = OutputBuffer()
         let logger = Logger(label: "store") {
-            ServerLogHandler(module: $0, LogRules(format: .text, level: .info), write: { text.add(Data($0)) })
+            ServerLogHandler(module: $0, LogConfiguration(format: .text, level: .info), write: { text.add(Data($0)) })
         }
         ends.tell(logger)
         #expect(text.text == "")
@@ -171,7 +171,7 @@ struct OperatorTextTests {
         ends.tell(logger)
         ends.tell(logger)
         let lines = text.text.split(separator: "\n")
-        if count <= LeaseEnds.linesMax {
+        if count <= LeaseExpiryLogger.maxLines {
             #expect(lines.count == count)
             #expect(lines.allSatisfy { $0.contains("endpoint=10.0.0.1:80") && $0.contains("service=web") })
         } else {

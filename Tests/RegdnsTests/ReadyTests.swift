@@ -18,17 +18,17 @@ struct ReadyTests {
                 ["regdns", "serve", "--http", "10.0.0.1:1", "--tls-cert", "/c", "--tls-key", "/k"],
                 .at(url: "https://10.0.0.1:1")
             ),
-            (["regdns", "consul://10.0.0.1:8500"], OwnServer.none), (["registrator", "consul:"], OwnServer.none),
-            (["regdns", "add", "web", "10.0.0.1:80", "--keep"], OwnServer.none), (["/sbin/init"], nil), ([], nil),
-        ] as [([String], OwnServer?)])
-    func found(_ line: [String], _ server: OwnServer?) throws {
-        #expect(try OwnServer.read(line) == server)
+            (["regdns", "consul://10.0.0.1:8500"], ContainerServer.none), (["registrator", "consul:"], ContainerServer.none),
+            (["regdns", "add", "web", "10.0.0.1:80", "--keep"], ContainerServer.none), (["/sbin/init"], nil), ([], nil),
+        ] as [([String], ContainerServer?)])
+    func found(_ line: [String], _ server: ContainerServer?) throws {
+        #expect(try ContainerServer.read(line) == server)
     }
 
     @Test("A server without a fixed HTTP port is an error")
     func withoutPort() {
         for http in ["off", "127.0.0.1:0"] {
-            let error = #expect(throws: UserError.self) { try OwnServer.read(["regdns", "serve", "--http", http]) }
+            let error = #expect(throws: UserError.self) { try ContainerServer.read(["regdns", "serve", "--http", http]) }
             #expect(error?.description.hasPrefix("regdns: --http: has no fixed port") == true)
         }
     }

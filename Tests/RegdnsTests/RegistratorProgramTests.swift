@@ -17,9 +17,9 @@ struct RegistratorProgramTests {
     func flags() throws {
         let plain = try read("consul:")
         #expect("\(plain.docker.origin) \(plain.address.origin)" == "unix:///d http://127.0.0.1:8500")
-        #expect(plain.docker.containers.hostName == ProcessFacts.hostName)
+        #expect(plain.docker.containers.hostName == ProcessEnvironment.hostName)
         #expect(plain.rules.lease == nil && plain.rules.resync == nil && plain.rules.leftovers == nil)
-        #expect(plain.attempts == nil && plain.interval == .seconds(2) && !plain.docker.keepsFailed)
+        #expect(plain.attempts == nil && plain.interval == .seconds(2) && !plain.docker.retainsFailed)
 
         let full = try read(
             "-ip 10.0.0.1 -internal -explicit=true --useIpFromLabel l -tags a,{{.Name}} -ttl 30 -ttl-refresh 10 "
@@ -28,7 +28,7 @@ struct RegistratorProgramTests {
         let rules = full.docker.containers
         #expect("\(full.docker.origin) \(full.address.origin)" == "http://d:2375 http://h:4001")
         #expect(rules.address == "10.0.0.1" && rules.isInternal && rules.isExplicit && rules.addressLabel == "l")
-        #expect(rules.hostName == "box" && full.docker.keepsFailed && full.docker.failedTime == 30_000)
+        #expect(rules.hostName == "box" && full.docker.retainsFailed && full.docker.failedRetention == 30_000)
         #expect(full.rules.lease == 30 && full.rules.renewal == .seconds(10) && full.rules.resync == .seconds(5))
         #expect(full.rules.leftovers != nil && full.attempts == 3 && full.interval == .milliseconds(100))
     }

@@ -23,7 +23,7 @@ struct RegistryCLIProgramTests {
         """
 
     /// A directory with a service configuration and a fake `docker` that only records its arguments.
-    private struct Workplace {
+    private struct FakeDockerWorkspace {
         let folder: TemporaryFolder
         let config: String
 
@@ -133,7 +133,7 @@ struct RegistryCLIProgramTests {
     @Test("add builds, pushes and defines an image, preserving other fields of the definition")
     func adding() async throws {
         let server = try await RunningServer()
-        let place = try Workplace()
+        let place = try FakeDockerWorkspace()
         let path = "/api/v1/definitions/web"
         let old = #"{"owner":"team","docker_hash":"old","requirements":{"disk":9}}"#
         #expect(try await client(server).send(.PUT, path, json: Array(old.utf8)).status == 201)
@@ -173,7 +173,7 @@ struct RegistryCLIProgramTests {
         ] as [([String], [String], String?)])
     func flags(_ flags: [String], _ calls: [String], _ content: String?) async throws {
         let server = try await RunningServer()
-        let place = try Workplace()
+        let place = try FakeDockerWorkspace()
         let image = "127.0.0.1:5000/team/web:1"
         let ended = try await place.run(["add"] + flags + [place.config, image, "web"], server)
         #expect(ended.status == 0, "\(ended.errors)")
@@ -188,7 +188,7 @@ struct RegistryCLIProgramTests {
     @Test("A failing docker command aborts add without storing a definition", arguments: ["build", "push", "image"])
     func failure(_ verb: String) async throws {
         let server = try await RunningServer()
-        let place = try Workplace(failsAt: verb)
+        let place = try FakeDockerWorkspace(failsAt: verb)
         let ended = try await place.run(["add", place.config, "127.0.0.1:5000/team/web:1", "web"], server)
         #expect(ended.status == 1 && ended.errors.contains("regdns: docker \(verb) "), "\(ended)")
         #expect(ended.errors.contains("exited with status 7"))
@@ -198,7 +198,7 @@ struct RegistryCLIProgramTests {
     @Test("regdns define --build accepts the same configuration")
     func defining() async throws {
         let server = try await RunningServer()
-        let place = try Workplace()
+        let place = try FakeDockerWorkspace()
         func define(_ arguments: String...) async throws -> ChildProcess.Ended {
             try await RegdnsProcess.run(
                 ["define", "web", "--build", place.config, "--server", server.http] + arguments,
@@ -215,7 +215,7 @@ struct RegistryCLIProgramTests {
     @Test("A missing Docker CLI is reported")
     func noDocker() async throws {
         let server = try await RunningServer()
-        let place = try Workplace()
+        let place = try FakeDockerWorkspace()
         let ended = try await place.run(["add", place.config, "web", "web"], server, ["PATH": "/nonexistent"])
         #expect(ended.status == 1 && ended.errors.contains("regdns: docker: is not installed"), "\(ended.errors)")
     }
@@ -240,17 +240,17 @@ struct RegistryCLIProgramTests {
 
         private static func respond(_ status: HTTPStatus, _ body: String) -> HTTPPlan {
             .answer(
-                HTTPAnswer(status: status, headers: [.contentType: HTTPAnswer.jsonType], body: .bytes(Array(body.utf8)))
+                HTTPResponse(status: status, headers: [.contentType: HTTPResponse.jsonType], body: .bytes(Array(body.utf8)))
             )
         }
 
-        func answer(to fault: RequestFault, of call: HTTPCall?) -> HTTPAnswer? { nil }
+        func answer(to fault: RequestRejection, of call: HTTPCall?) -> HTTPResponse? { nil }
     }
 
     @Test("With -content-id, an image is pulled only if it is missing, with or without the Docker CLI")
     func existing() async throws {
         let server = try await RunningServer()
-        let place = try Workplace()
+        let place = try FakeDockerWorkspace()
         let responder = Engine()
         let engine = try await HTTPListener.bind(
             [ListenAddress(host: "127.0.0.1", port: 0)], responder: responder, counters: HTTPCounters())

@@ -44,8 +44,8 @@ struct RegistryProgramTests {
 
 @Suite("SSDP settings")
 struct SSDPSettingsTests {
-    private func read(_ flags: [String: [String]]) throws(UserError) -> SSDPChoice? {
-        try SSDPChoice(SettingValues(flags: flags, environment: [:]))
+    private func read(_ flags: [String: [String]]) throws(UserError) -> SSDPConfiguration? {
+        try SSDPConfiguration(SettingValues(flags: flags, environment: [:]))
     }
 
     @Test("Interfaces are a list or 'all', and the source is off without one")
@@ -68,6 +68,6 @@ struct SSDPSettingsTests {
     @Test("A setting without effect causes a warning")
     func warnings() throws {
         let values = try SettingValues(flags: ["catalog-ssdp-search": ["1m"]], environment: [:])
-        #expect(SSDPChoice.warnings(values).count == 1)
+        #expect(SSDPConfiguration.warnings(values).count == 1)
     }
 }

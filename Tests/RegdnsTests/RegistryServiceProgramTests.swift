@@ -9,7 +9,7 @@ import Testing
 
 @Suite("registry-service emulation")
 struct RegistryServiceProgramTests {
-    private typealias Wish = RegistryServiceProgram.Wish
+    private typealias ParsedArguments = RegistryServiceProgram.ParsedArguments
 
     /// Builds an expected result.
     ///
@@ -19,8 +19,8 @@ struct RegistryServiceProgramTests {
     private static func wish(
         _ typed: [String: String] = [:], _ defaults: [String: String] = ["REGDNS_GOSSIP": "0.0.0.0:7946"],
         warning: String? = nil
-    ) -> Wish {
-        Wish(
+    ) -> ParsedArguments {
+        ParsedArguments(
             typed: typed.merging(["P2P_BOOTSTRAPS": ""]) { $1 },
             defaults: defaults.merging(["REGDNS_METRICS": "0.0.0.0:9102"]) { $1 }, warning: warning)
     }
@@ -50,8 +50,8 @@ struct RegistryServiceProgramTests {
                     warning: "-keyfile, -ephemeral have no effect: regdns needs neither a libp2p identity "
                         + "nor a separate etcd")
             ),
-        ] as [([String], RegistryServiceProgram.Wish)])
-    func reading(_ arguments: [String], _ wish: RegistryServiceProgram.Wish) throws {
+        ] as [([String], RegistryServiceProgram.ParsedArguments)])
+    func reading(_ arguments: [String], _ wish: RegistryServiceProgram.ParsedArguments) throws {
         #expect(try RegistryServiceProgram.read(arguments) == wish)
     }
 

@@ -101,7 +101,7 @@ struct RegistrySourceTests {
 
     @Test("The source fails over to the next server and rejects an untrusted certificate")
     func failover() async throws {
-        let authority = try await TestAuthority()
+        let authority = try await TestCA()
         let identity = try await authority.issue("there", names: "IP:127.0.0.1")
         let there = try await RunningServer([
             "--tls-cert", identity.certificate, "--tls-key", identity.key,
@@ -131,10 +131,10 @@ struct RegistrySourceTests {
             try await here.has(["10.0.0.1:80"])
             consul.set(101, ["web": [80, 81]])
             try await here.has(["10.0.0.1:80", "10.0.0.1:81"])
-            #expect(consul.beginnings == 1)
+            #expect(consul.fullListCount == 1)
             consul.set(5, ["web": [82], "db": [83]])
             try await here.has(["10.0.0.1:82", "10.0.0.1:83"])
-            _ = try await eventually("the new beginning") { consul.beginnings == 2 ? true : nil }
+            _ = try await eventually("the new beginning") { consul.fullListCount == 2 ? true : nil }
             consul.set(6, ["db": [83]])
             try await here.has(["10.0.0.1:83"])
         }
@@ -153,7 +153,7 @@ struct RegistrySourceTests {
                 try await here.endpoints().allSatisfy { $0.hasPrefix("10.0.0.1:1") && $0.utf8.count == 13 } ? true : nil
             }
             // The margin covers queries for newly found services and the query for the service list.
-            #expect(consul.heldMax <= ConsulCatalog.questionsMax + 17)
+            #expect(consul.maxConcurrentQueries <= ConsulCatalog.maxConcurrentRequests + 17)
         }
     }
 
@@ -225,8 +225,8 @@ extension RunningServer {
                 last = try await endpoints()
                 return last == wanted ? true : nil
             }
-        } catch let error as NotInTime {
-            throw NotInTime(description: "\(error); there are \(last)")
+        } catch let error as ConditionTimeoutError {
+            throw ConditionTimeoutError(description: "\(error); there are \(last)")
         }
     }
 

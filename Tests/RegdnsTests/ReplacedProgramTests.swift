@@ -47,8 +47,8 @@ struct ReplacedProgramTests {
         ] as [([String], [String: [String]], [String])])
     func flags(_ arguments: [String], _ given: [String: [String]], _ rest: [String]) throws {
         let line = try GoFlags(arguments, of: "program", flags: Self.flags)
-        #expect(line.given == given && line.rest == rest && !line.asksForHelp)
-        #expect(try GoFlags(["-on", "-h", "-what"], of: "program", flags: Self.flags).asksForHelp)
+        #expect(line.given == given && line.rest == rest && !line.isHelpRequested)
+        #expect(try GoFlags(["-on", "-h", "-what"], of: "program", flags: Self.flags).isHelpRequested)
         #expect(throws: UserError.self) { try GoFlags(["-what"], of: "program", flags: Self.flags) }
     }
 }

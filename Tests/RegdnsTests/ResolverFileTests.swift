@@ -17,6 +17,6 @@ struct ResolverFileTests {
         let folder = try TemporaryFolder()
         let path = folder.path + "/resolv.conf"
         if let target { try FileManager.default.createSymbolicLink(atPath: path, withDestinationPath: target) }
-        #expect(ProcessFacts.resolverFile(path) == expected ?? path)
+        #expect(ProcessEnvironment.resolverFile(path) == expected ?? path)
     }
 }

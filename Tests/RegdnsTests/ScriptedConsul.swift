@@ -10,16 +10,16 @@ final class ScriptedConsul: Sendable {
         /// The ports of each service. Each port is one instance at 10.0.0.1.
         var services: [String: [Int]] = [:]
         var held = 0
-        var heldMax = 0
-        var beginnings = 0
+        var maxConcurrentQueries = 0
+        var fullListCount = 0
     }
 
     private let state = Mutex(State())
 
     /// The highest number of concurrent blocking queries.
-    var heldMax: Int { state.withLock { $0.heldMax } }
+    var maxConcurrentQueries: Int { state.withLock { $0.maxConcurrentQueries } }
     /// How many times a client requested the service list without an index.
-    var beginnings: Int { state.withLock { $0.beginnings } }
+    var fullListCount: Int { state.withLock { $0.fullListCount } }
 
     func set(_ index: UInt64, _ services: [String: [Int]]) {
         state.withLock { ($0.index, $0.services) = (index, services) }
@@ -46,7 +46,7 @@ final class ScriptedConsul: Sendable {
 
     /// Records an incoming query.
     private func hear(_ path: String, after index: UInt64?) {
-        state.withLock { state in if path == Self.names, index == nil { state.beginnings += 1 } }
+        state.withLock { state in if path == Self.names, index == nil { state.fullListCount += 1 } }
         hold(1)
     }
 
@@ -55,7 +55,7 @@ final class ScriptedConsul: Sendable {
     private func hold(_ difference: Int) {
         state.withLock { state in
             state.held += difference
-            state.heldMax = max(state.heldMax, state.held)
+            state.maxConcurrentQueries = max(state.maxConcurrentQueries, state.held)
         }
     }
 

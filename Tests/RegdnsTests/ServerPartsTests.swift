@@ -13,7 +13,7 @@ import Testing
 @Suite("Server component lifecycle", .timeLimit(.minutes(1)))
 struct ServerPartsTests {
     /// Records the components' events in order.
-    private final class Diary: Sendable {
+    private final class EventLog: Sendable {
         private let state = Mutex<[String]>([])
         let lines: AsyncStream<String>
         private let added: AsyncStream<String>.Continuation
@@ -39,12 +39,12 @@ struct ServerPartsTests {
     /// A fake component with configurable readiness that runs until shutdown or until `fail` fires.
     private final class Part: Service, ServerPart {
         let name: String
-        let diary: Diary
+        let diary: EventLog
         private let reason: Mutex<String?>
         private let failing: AsyncStream<Void>
         let fail: AsyncStream<Void>.Continuation
 
-        init(_ name: String, _ diary: Diary = Diary(), notReady: String? = nil) {
+        init(_ name: String, _ diary: EventLog = EventLog(), notReady: String? = nil) {
             self.name = name
             self.diary = diary
             reason = Mutex(notReady)
@@ -79,7 +79,7 @@ struct ServerPartsTests {
 
     @Test("Components shut down one at a time in reverse order")
     func end() async throws {
-        let (parts, diary) = (ServerParts(), Diary())
+        let (parts, diary) = (ServerParts(), EventLog())
         for name in ["a", "b", "c"] { parts.add(Part(name, diary)) }
         let group = ServiceGroup(services: [Server(parts: parts, logger: logger)], logger: logger)
         async let running: Void = group.run()
@@ -92,7 +92,7 @@ struct ServerPartsTests {
 
     /// A component that ignores graceful shutdown and runs until it is cancelled.
     private struct Stubborn: Service, ServerPart {
-        let diary: Diary
+        let diary: EventLog
         var endTime: Duration { .milliseconds(50) }
 
         func run() async throws {
@@ -103,7 +103,7 @@ struct ServerPartsTests {
 
     @Test("A component that misses its shutdown deadline is cancelled, and the server still exits cleanly")
     func lateEnd() async throws {
-        let (parts, diary) = (ServerParts(), Diary())
+        let (parts, diary) = (ServerParts(), EventLog())
         parts.add(Stubborn(diary: diary))
         struct Hurried: Service {
             let parts: ServerParts
@@ -119,7 +119,7 @@ struct ServerPartsTests {
 
     @Test("A failing component stops the others, and its error is rethrown")
     func failure() async throws {
-        let (parts, diary) = (ServerParts(), Diary())
+        let (parts, diary) = (ServerParts(), EventLog())
         let broken = Part("broken", diary)
         for part in [Part("a", diary), broken, Part("c", diary)] { parts.add(part) }
         let running = Task { [logger] in try await parts.run(until: [], drainTime: .seconds(10), logger: logger) }
@@ -153,7 +153,7 @@ struct ServerPartsTests {
         parts.add(Part("first"))
         parts.add(nil)
         parts.add(Part("second"))
-        parts.add(LoneNode())
+        parts.add(StandaloneNode())
         #expect(parts.facts.map(\.name) == ["gossip", "first", "second"])
         #expect(parts.metrics().map(\.name).suffix(2) == ["regdns_first", "regdns_second"])
         #expect(parts.providers(warnings: { [] }).figures().map(\.name) == ["first", "second"])
@@ -161,7 +161,7 @@ struct ServerPartsTests {
 
     @Test("A reload reaches every component")
     func reload() async {
-        let (parts, diary) = (ServerParts(), Diary())
+        let (parts, diary) = (ServerParts(), EventLog())
         for name in ["a", "b"] { parts.add(Part(name, diary)) }
         await parts.reload()
         #expect(diary.all.sorted() == ["a reads", "b reads"])

@@ -20,25 +20,25 @@ struct ServiceManagerTests {
 
     @Test("Startup, reload and shutdown are notified over a path or an abstract socket", arguments: [false, true])
     func messages(isAbstract: Bool) async throws {
-        let manager = try StandInManager(isAbstract: isAbstract)
+        let manager = try FakeServiceManager(isAbstract: isAbstract)
         let server = try manager.start(Self.listeners + Self.ports + ["--lame-duck", "100ms"])
         let places = try await server.isReady()
-        _ = try await manager.hears("READY=1")
-        #expect(try await manager.hears("STATUS=Ready: ").contains("dns=\(places["dns"] ?? "")"))
+        _ = try await manager.waitForNotification("READY=1")
+        #expect(try await manager.waitForNotification("STATUS=Ready: ").contains("dns=\(places["dns"] ?? "")"))
 
         let before = NIODeadline.now().uptimeNanoseconds / 1_000
         server.signal(SIGHUP)
-        _ = try await manager.hears("RELOADING=1")
-        let time = try await manager.hears("MONOTONIC_USEC=").dropFirst("MONOTONIC_USEC=".count)
+        _ = try await manager.waitForNotification("RELOADING=1")
+        let time = try await manager.waitForNotification("MONOTONIC_USEC=").dropFirst("MONOTONIC_USEC=".count)
         #expect(try #require(UInt64(time)) >= before)
         _ = try await eventually("it is ready again") { () -> Bool? in
             manager.heard.text.split(separator: "\n").count { $0 == "READY=1" } == 2 ? true : nil
         }
 
         server.signal(SIGTERM)
-        _ = try await manager.hears("STOPPING=1")
+        _ = try await manager.waitForNotification("STOPPING=1")
         // The lame duck period plus the request drain time plus a margin.
-        #expect(try await manager.hears("EXTEND_TIMEOUT_USEC=") == "EXTEND_TIMEOUT_USEC=20100000")
+        #expect(try await manager.waitForNotification("EXTEND_TIMEOUT_USEC=") == "EXTEND_TIMEOUT_USEC=20100000")
         #expect(try await server.end() == 0)
         let phases = manager.heard.text.split(separator: "\n").filter { $0.hasSuffix("=1") }
         #expect(phases == ["READY=1", "RELOADING=1", "READY=1", "STOPPING=1"])
@@ -46,23 +46,23 @@ struct ServiceManagerTests {
 
     @Test("The status says what startup is waiting for")
     func status() async throws {
-        let manager = try StandInManager(StandInManager.pair("gossip"))
+        let manager = try FakeServiceManager(FakeServiceManager.pair("gossip"))
         let server = try manager.start(Self.listeners + Self.ports + ["--min-peers", "1"])
-        #expect(try await manager.hears("STATUS=Starting: ").contains("--min-peers"))
+        #expect(try await manager.waitForNotification("STATUS=Starting: ").contains("--min-peers"))
         #expect(!manager.heard.text.contains("READY=1"))
 
         let gossip = "127.0.0.1:\(manager.sockets[0].port)"
         let other = try await RunningServer(["--gossip", "127.0.0.1:0", "--join", gossip, "--node", "other"])
         #expect(try await server.isReady()["gossip"] == gossip)
-        _ = try await manager.hears("STATUS=Ready: ")
+        _ = try await manager.waitForNotification("STATUS=Ready: ")
         other.process.signal(SIGTERM)
     }
 
     @Test("The status reports a degradation and the recovery")
     func faults() async throws {
-        let (manager, folder) = (try StandInManager(), try TemporaryFolder())
+        let (manager, folder) = (try FakeServiceManager(), try TemporaryFolder())
         let server = try manager.start(Self.listeners + Self.ports + ["--zones", folder.path])
-        #expect(try await manager.hears("STATUS=Degraded: zones: ").contains("contains no zone files"))
+        #expect(try await manager.waitForNotification("STATUS=Degraded: zones: ").contains("contains no zone files"))
         _ = try folder.write("one.test.zone", "$ORIGIN one.test.\n$TTL 5\n@ SOA ns me 1 2 3 4 5\n@ NS ns\n")
         _ = try await eventually("it is ready without a fault again") { () -> Bool? in
             manager.heard.text.split(separator: "\n").last?.hasPrefix("STATUS=Ready: ") == true ? true : nil
@@ -72,17 +72,17 @@ struct ServiceManagerTests {
 
     @Test("Watchdog notifications are sent regularly")
     func watchdog() async throws {
-        let manager = try StandInManager()
+        let manager = try FakeServiceManager()
         let server = try manager.start(Self.listeners + Self.ports, environment: ["WATCHDOG_USEC": "100000"])
         _ = try await server.isReady()
         func signs() -> Int { manager.heard.text.split(separator: "\n").count { $0 == "WATCHDOG=1" } }
         _ = try await eventually("it hears ten signs of life") { () -> Bool? in signs() >= 10 ? true : nil }
         // A process that is not `WATCHDOG_PID` must not send watchdog notifications.
-        let others = try StandInManager()
+        let others = try FakeServiceManager()
         let other = try others.start(
             Self.listeners + Self.ports, environment: ["WATCHDOG_USEC": "100000", "WATCHDOG_PID": "1"])
         _ = try await other.isReady()
-        _ = try await others.hears("STATUS=Ready: ")
+        _ = try await others.waitForNotification("STATUS=Ready: ")
         #expect(!others.heard.text.contains("WATCHDOG"))
     }
 
@@ -90,7 +90,7 @@ struct ServiceManagerTests {
 
     @Test("Passed sockets replace the configured listen addresses")
     func sockets() async throws {
-        let manager = try StandInManager([
+        let manager = try FakeServiceManager([
             .init("dns", .datagram), .init("http", .stream), .init("etcd", .stream), .init("metrics", .stream),
         ])
         let server = try manager.start(Self.listeners)
@@ -107,8 +107,8 @@ struct ServiceManagerTests {
 
     @Test("Invalid socket activation prevents startup with a one-line error")
     func refusals() async throws {
-        let free = { (name: String, kind: StandInManager.Kind) in try StandInManager.Socket(name, kind) }
-        let cases: [([StandInManager.Socket], [String: String], String)] = [
+        let free = { (name: String, kind: FakeServiceManager.Kind) in try FakeServiceManager.Socket(name, kind) }
+        let cases: [([FakeServiceManager.Socket], [String: String], String)] = [
             ([try free("http", .datagram)], [:], "--http needs a stream socket"),
             ([try free("web", .stream)], [:], "cannot determine which listener it is for"),
             ([try free("gossip", .stream), try free("gossip", .stream)], [:], "--gossip needs one stream"),
@@ -117,7 +117,7 @@ struct ServiceManagerTests {
             ([try free("dns", .datagram)], ["LISTEN_FDS": "2", "LISTEN_FDNAMES": "dns:http"], "socket 4 'http'"),
         ]
         for (sockets, variables, expected) in cases {
-            let server = try StandInManager(sockets).start(Self.listeners + Self.ports, environment: variables)
+            let server = try FakeServiceManager(sockets).start(Self.listeners + Self.ports, environment: variables)
             #expect(try await server.end() == 2)
             let lines = try await server.errors.whole(within: .seconds(30)).split(separator: "\n")
             #expect(lines.count == 1 && lines[0].contains(expected), "\(server.errors.text)")
@@ -127,8 +127,8 @@ struct ServiceManagerTests {
     /// Uses the server's default settings.
     @Test("A restart with socket activation loses no query or request")
     func restart() async throws {
-        let manager = try StandInManager(
-            StandInManager.pair("dns") + [.init("http", .stream), .init("etcd", .stream)])
+        let manager = try FakeServiceManager(
+            FakeServiceManager.pair("dns") + [.init("http", .stream), .init("etcd", .stream)])
         let dns = manager.sockets[0].port
         let http = manager.sockets[2].port
         var server = try manager.start(Self.listeners)
@@ -144,7 +144,7 @@ struct ServiceManagerTests {
         async let requests: Void = clients.repeatedly("http") {
             let client = ServerClient(server: try ServerURL("http://127.0.0.1:\(http)"), token: nil)
             let status = try await client.send(.GET, "/uptime").status
-            guard status == 200 else { throw NotInTime(description: "status \(status)") }
+            guard status == 200 else { throw ConditionTimeoutError(description: "status \(status)") }
         }
         for _ in 1...3 {
             try await clients.waitForMore()
@@ -193,7 +193,7 @@ struct ServiceManagerTests {
     private static func ask(_ port: Int, over transport: DNSTransport) async throws -> NameServer.Reply {
         var server = NameServer(try SocketAddress(ipAddress: "127.0.0.1", port: port))
         server.attempts = 1
-        server.attemptTime = .seconds(10)
+        server.attemptTimeout = .seconds(10)
         return try await server.ask(
             Question(name: try DomainName("skydns.local"), type: .soa, rrClass: .in), over: transport)
     }

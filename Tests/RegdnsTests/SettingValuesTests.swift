@@ -82,7 +82,7 @@ struct SettingValuesTests {
 
     @Test("An empty variable counts as absent")
     func emptyVariable() throws {
-        #expect(try resolve(environment: ["REGDNS_TTL": ""]).value(AnswerSettings.ttl) == 3_600)
+        #expect(try resolve(environment: ["REGDNS_TTL": ""]).value(DNSSettings.ttl) == 3_600)
     }
 
     @Test("Lists can be repeated flags, comma-separated values or YAML lists")
@@ -410,7 +410,7 @@ struct SettingValuesTests {
 
     @Test("TLS is chosen per store address, and certificates enable it for addresses without a scheme")
     func storeTLS() async throws {
-        let authority = try await TestAuthority()
+        let authority = try await TestCA()
         let identity = try await authority.issue("client", names: "DNS:client")
         let addresses = ["http://a,HTTPS://b:1,c"]
         for (files, expected) in [

@@ -5,20 +5,20 @@ import Testing
 @testable import regdns
 
 @Suite("Warnings about an isolated node", .serialized)
-struct SolitudeTests {
+struct IsolatedNodeTests {
     @Test(
         "The warning depends on whether the node has seeds, persists its peers, or had peers before",
         arguments: [
-            (true, false, false, .nobodyAnswers, nil), (true, true, true, .nobodyAnswers, nil),
-            (false, true, true, .nobodyIsNamed, nil), (false, true, false, nil, nil),
-            (false, false, false, nil, .willForget),
-        ] as [(Bool, Bool, Bool, SolitudeWatch.Trouble?, SolitudeWatch.Trouble?)])
+            (true, false, false, .noPeerResponds, nil), (true, true, true, .noPeerResponds, nil),
+            (false, true, true, .noSeedsConfigured, nil), (false, true, false, nil, nil),
+            (false, false, false, nil, .peersNotPersisted),
+        ] as [(Bool, Bool, Bool, IsolationMonitor.Trouble?, IsolationMonitor.Trouble?)])
     func cases(
-        isTold: Bool, remembers: Bool, knewPeers: Bool, alone: SolitudeWatch.Trouble?, together: SolitudeWatch.Trouble?
+        isTold: Bool, remembers: Bool, knewPeers: Bool, alone: IsolationMonitor.Trouble?, together: IsolationMonitor.Trouble?
     ) {
-        var watch = SolitudeWatch(isTold: isTold, remembers: remembers, knewPeers: knewPeers)
+        var watch = IsolationMonitor(isTold: isTold, remembers: remembers, knewPeers: knewPeers)
         // Each problem is logged once and shown while it lasts. A member that dies later is reported separately.
-        var (told, shown): ([SolitudeWatch.Trouble?], [SolitudeWatch.Trouble?]) = ([], [])
+        var (told, shown): ([IsolationMonitor.Trouble?], [IsolationMonitor.Trouble?]) = ([], [])
         for present in [1, 1, 3, 1] {
             told.append(watch.look(present))
             shown.append(watch.trouble)
@@ -35,7 +35,7 @@ struct SolitudeTests {
         _ = try await first.server.process.error(containing: "list all nodes in --join")
         #expect(try await first.status().contains("after a restart, names registered on other nodes get NXDOMAIN"))
         #expect(try await first.server.get("/readyz") == 200)
-        try await second.sees([("n1", "alive"), ("n2", "alive")])
+        try await second.waitForMembers([("n1", "alive"), ("n2", "alive")])
         #expect(try await !second.status().contains("--join"))
     }
 

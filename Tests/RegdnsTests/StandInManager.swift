@@ -7,7 +7,7 @@ import RegdnsTestKit
 
 /// A fake systemd that owns listening sockets, passes them to the server, and records its notifications.
 /// SAFETY: every pointer refers to a live local or to a string that outlives the call.
-final class StandInManager: Sendable {
+final class FakeServiceManager: Sendable {
     enum Kind: Sendable { case stream, datagram }
 
     /// A listening socket and its name in `LISTEN_FDNAMES`.
@@ -33,7 +33,7 @@ final class StandInManager: Sendable {
             descriptor = open
             self.name = name
             self.kind = kind
-            self.port = SocketFacts(open)?.address?.port ?? 0
+            self.port = SocketInfo(open)?.address?.port ?? 0
         }
     }
 
@@ -50,7 +50,7 @@ final class StandInManager: Sendable {
 
     let sockets: [Socket]
     /// The lines of all notifications received so far.
-    let heard = GrowingText()
+    let heard = OutputBuffer()
     /// The value of `NOTIFY_SOCKET`.
     let place: String
     private let listener: Int32
@@ -94,7 +94,7 @@ final class StandInManager: Sendable {
     }
 
     /// Waits for the first notification line that begins with `start`.
-    func hears(_ start: String) async throws -> String {
+    func waitForNotification(_ start: String) async throws -> String {
         try await heard.line(beginning: start, within: .seconds(30))
     }
 
@@ -115,9 +115,9 @@ final class StandInManager: Sendable {
 /// SAFETY: every pointer refers to a live local or to a string that outlives the call.
 final class ManagedProcess: Sendable {
     let pid: Int32
-    let output = GrowingText()
-    let errors = GrowingText()
-    private let status = GrowingText()
+    let output = OutputBuffer()
+    let errors = OutputBuffer()
+    private let status = OutputBuffer()
 
     init(_ arguments: [String], environment: [String: String], sockets: [Int32]) throws {
         var actions = unsafe posix_spawn_file_actions_t()

@@ -9,7 +9,7 @@ import Testing
 @Suite("Signals during startup")
 struct StartSignalTests {
     /// Starts a server and returns once it handles signals but is not ready yet.
-    private func heldUp(_ folder: TemporaryFolder) async throws -> RegdnsProcess {
+    private func startDelayedServer(_ folder: TemporaryFolder) async throws -> RegdnsProcess {
         var zone = "$ORIGIN example.test.\n$TTL 60\n@ IN SOA ns1 host 1 2 3 4 5\n@ IN NS ns1\n"
         for number in 0..<100_000 { zone += "h\(number) IN A 192.0.2.1\n" }
         try Data(zone.utf8).write(to: URL(filePath: "\(folder.path)/example.zone"))
@@ -31,7 +31,7 @@ struct StartSignalTests {
     @Test("SIGHUP is deferred until the server has started")
     func hangup() async throws {
         let folder = try TemporaryFolder()
-        let process = try await heldUp(folder)
+        let process = try await startDelayedServer(folder)
         process.signal(SIGHUP)
         _ = try await process.line(beginning: "regdns ready ")
         _ = try await process.error(containing: "SIGHUP: reloading")
@@ -42,7 +42,7 @@ struct StartSignalTests {
     @Test("SIGTERM and SIGINT abort startup immediately with status 0", arguments: [SIGTERM, SIGINT])
     func stop(signal: Int32) async throws {
         let folder = try TemporaryFolder()
-        let process = try await heldUp(folder)
+        let process = try await startDelayedServer(folder)
         process.signal(signal)
         #expect(try await process.end().status == 0)
         #expect(!process.isReady)

@@ -44,6 +44,6 @@ struct StatusPageTests {
             (0, "0"), (0.0001, "<0.001"), (0.05, "0.05"), (0.9999, "1"), (1.234, "1.23"), (99.99, "100"), (-1, nil),
         ] as [(Double, String?)])
     func rounding(number: Double, expected: String?) {
-        #expect(FigureText.rounded(number) == expected)
+        #expect(NumberFormat.rounded(number) == expected)
     }
 }

@@ -22,98 +22,98 @@ import Testing
 @Suite("Tenant isolation on all routes")
 struct TenantRoutesTests {
     /// A request to a route. `ID` is a placeholder for the ID of another tenant's instance.
-    private struct Question {
+    private struct RouteRequest {
         var path: String
         var body: String?
         var type = "application/json"
     }
 
     /// The requests for every tenant route. A new route must be added here.
-    private static let questions: [String: [Question]] = [
-        "POST /api/v1/instances": [Question(path: "/api/v1/instances", body: registration)],
+    private static let requests: [String: [RouteRequest]] = [
+        "POST /api/v1/instances": [RouteRequest(path: "/api/v1/instances", body: registration)],
         "GET /api/v1/instances": [
-            Question(path: "/api/v1/instances"), Question(path: "/api/v1/instances?id=ID"),
-            Question(path: "/api/v1/instances?service_name=web&status=ALL&tags=blue"),
+            RouteRequest(path: "/api/v1/instances"), RouteRequest(path: "/api/v1/instances?id=ID"),
+            RouteRequest(path: "/api/v1/instances?service_name=web&status=ALL&tags=blue"),
         ],
-        "GET /api/v1/instances/{id}": [Question(path: "/api/v1/instances/ID")],
-        "PUT /api/v1/instances/{id}": [Question(path: "/api/v1/instances/ID", body: registration)],
-        "DELETE /api/v1/instances/{id}": [Question(path: "/api/v1/instances/ID")],
-        "PUT /api/v1/instances/{id}/heartbeat": [Question(path: "/api/v1/instances/ID/heartbeat")],
-        "POST /api/v1/heartbeats": [Question(path: "/api/v1/heartbeats", body: #"{"ids":["ID"]}"#)],
-        "GET /api/v1/services": [Question(path: "/api/v1/services")],
-        "GET /api/v1/services/{name}": [Question(path: "/api/v1/services/web")],
-        "GET /api/v1/events": [Question(path: "/api/v1/events")],
-        "GET /api/v1/skipped": [Question(path: "/api/v1/skipped")],
-        "GET /api/v1/lookup": [Question(path: "/api/v1/lookup?name=web.skydns.local")],
-        "GET /api/v1/export": [Question(path: "/api/v1/export?sources=true")],
+        "GET /api/v1/instances/{id}": [RouteRequest(path: "/api/v1/instances/ID")],
+        "PUT /api/v1/instances/{id}": [RouteRequest(path: "/api/v1/instances/ID", body: registration)],
+        "DELETE /api/v1/instances/{id}": [RouteRequest(path: "/api/v1/instances/ID")],
+        "PUT /api/v1/instances/{id}/heartbeat": [RouteRequest(path: "/api/v1/instances/ID/heartbeat")],
+        "POST /api/v1/heartbeats": [RouteRequest(path: "/api/v1/heartbeats", body: #"{"ids":["ID"]}"#)],
+        "GET /api/v1/services": [RouteRequest(path: "/api/v1/services")],
+        "GET /api/v1/services/{name}": [RouteRequest(path: "/api/v1/services/web")],
+        "GET /api/v1/events": [RouteRequest(path: "/api/v1/events")],
+        "GET /api/v1/skipped": [RouteRequest(path: "/api/v1/skipped")],
+        "GET /api/v1/lookup": [RouteRequest(path: "/api/v1/lookup?name=web.skydns.local")],
+        "GET /api/v1/export": [RouteRequest(path: "/api/v1/export?sources=true")],
         "POST /api/v1/import": [
-            Question(path: "/api/v1/import", body: #"{"instance":\#(registration)}"#),
-            Question(path: "/api/v1/import", body: #"{"key":"/skydns/local/skydns/web/x","value":"x"}"#),
+            RouteRequest(path: "/api/v1/import", body: #"{"instance":\#(registration)}"#),
+            RouteRequest(path: "/api/v1/import", body: #"{"key":"/skydns/local/skydns/web/x","value":"x"}"#),
         ],
-        "GET /api/v1/backup": [Question(path: "/api/v1/backup?ns=theirs")],
+        "GET /api/v1/backup": [RouteRequest(path: "/api/v1/backup?ns=theirs")],
         "POST /api/v1/restore": [
-            Question(path: "/api/v1/restore", body: pruneDefinition),
-            Question(path: "/api/v1/restore?ns=theirs", body: pruneDefinition),
+            RouteRequest(path: "/api/v1/restore", body: pruneDefinition),
+            RouteRequest(path: "/api/v1/restore?ns=theirs", body: pruneDefinition),
         ],
-        "GET /api/v1/definitions": [Question(path: "/api/v1/definitions")],
-        "GET /api/v1/definitions/{service}": [Question(path: "/api/v1/definitions/web")],
-        "PUT /api/v1/definitions/{service}": [Question(path: "/api/v1/definitions/web", body: "{}")],
-        "DELETE /api/v1/definitions/{service}": [Question(path: "/api/v1/definitions/web")],
-        "* /v2": [Question(path: "/v2")],
+        "GET /api/v1/definitions": [RouteRequest(path: "/api/v1/definitions")],
+        "GET /api/v1/definitions/{service}": [RouteRequest(path: "/api/v1/definitions/web")],
+        "PUT /api/v1/definitions/{service}": [RouteRequest(path: "/api/v1/definitions/web", body: "{}")],
+        "DELETE /api/v1/definitions/{service}": [RouteRequest(path: "/api/v1/definitions/web")],
+        "* /v2": [RouteRequest(path: "/v2")],
         "* /v2/{path...}": [
-            Question(path: "/v2/keys/?recursive=true"), Question(path: "/v2/keys/skydns/local/skydns/web/ID"),
-            Question(path: "/v2/stats/store"), Question(path: "/v2/members"),
+            RouteRequest(path: "/v2/keys/?recursive=true"), RouteRequest(path: "/v2/keys/skydns/local/skydns/web/ID"),
+            RouteRequest(path: "/v2/stats/store"), RouteRequest(path: "/v2/members"),
         ],
-        "* /version": [Question(path: "/version")],
-        "* /health": [Question(path: "/health")],
-    ].merging(eurekaQuestions) { $1 }.merging(consulQuestions) { $1 }.merging(dashboardQuestions) { $1 }
+        "* /version": [RouteRequest(path: "/version")],
+        "* /health": [RouteRequest(path: "/health")],
+    ].merging(eurekaRequests) { $1 }.merging(consulRequests) { $1 }.merging(dashboardRequests) { $1 }
 
     private static let pruneDefinition = #"{"operations":[{"delete":{"kind":"definition","name":"d2Vi"}}]}"#
 
     /// The dashboard authenticates with a cookie and takes changes as forms.
-    private static let dashboardQuestions: [String: [Question]] = {
-        func form(_ path: String, _ fields: String) -> Question {
-            Question(path: path, body: "form=mark&" + fields, type: "application/x-www-form-urlencoded")
+    private static let dashboardRequests: [String: [RouteRequest]] = {
+        func form(_ path: String, _ fields: String) -> RouteRequest {
+            RouteRequest(path: path, body: "form=mark&" + fields, type: "application/x-www-form-urlencoded")
         }
         return [
-            "GET /ui/": [Question(path: "/ui/"), Question(path: "/ui/?ns=theirs&q=10.0.0")],
-            "GET /ui/service": [Question(path: "/ui/service?name=web&ns=theirs")],
-            "GET /ui/instance": [Question(path: "/ui/instance?id=ID&ns=theirs")],
-            "GET /ui/keys": [Question(path: "/ui/keys?ns=theirs&prefix=/skydns/local/skydns/web/")],
-            "GET /ui/key": [Question(path: "/ui/key?ns=theirs&key=/skydns/local/skydns/web/ID")],
-            "GET /ui/changes": [Question(path: "/ui/changes")],
-            "GET /ui/cluster": [Question(path: "/ui/cluster")], "GET /ui/sources": [Question(path: "/ui/sources")],
-            "GET /ui/resolve": [Question(path: "/ui/resolve?name=web.skydns.local&ns=theirs")],
-            "GET /ui/events": [Question(path: "/ui/events")],
-            "GET /ui/register": [Question(path: "/ui/register")],
+            "GET /ui/": [RouteRequest(path: "/ui/"), RouteRequest(path: "/ui/?ns=theirs&q=10.0.0")],
+            "GET /ui/service": [RouteRequest(path: "/ui/service?name=web&ns=theirs")],
+            "GET /ui/instance": [RouteRequest(path: "/ui/instance?id=ID&ns=theirs")],
+            "GET /ui/keys": [RouteRequest(path: "/ui/keys?ns=theirs&prefix=/skydns/local/skydns/web/")],
+            "GET /ui/key": [RouteRequest(path: "/ui/key?ns=theirs&key=/skydns/local/skydns/web/ID")],
+            "GET /ui/changes": [RouteRequest(path: "/ui/changes")],
+            "GET /ui/cluster": [RouteRequest(path: "/ui/cluster")], "GET /ui/sources": [RouteRequest(path: "/ui/sources")],
+            "GET /ui/resolve": [RouteRequest(path: "/ui/resolve?name=web.skydns.local&ns=theirs")],
+            "GET /ui/events": [RouteRequest(path: "/ui/events")],
+            "GET /ui/register": [RouteRequest(path: "/ui/register")],
             "POST /ui/register": [form("/ui/register?ns=theirs", "service=web&type=tcp&endpoint=10.9.9.9:80&id=ID")],
-            "GET /ui/change": [Question(path: "/ui/change?id=ID&to=gone&ns=theirs")],
+            "GET /ui/change": [RouteRequest(path: "/ui/change?id=ID&to=gone&ns=theirs")],
             "POST /ui/change": [form("/ui/change?ns=theirs", "id=ID&to=gone")],
         ]
     }()
 
-    private static let consulQuestions: [String: [Question]] = {
+    private static let consulRequests: [String: [RouteRequest]] = {
         let service = #"{"Name":"web","Address":"10.9.9.9","Check":{"TTL":"10s"}}"#
         let node = #"{"Node":"10.0.0.1","Address":"10.9.9.9"}"#
-        var questions: [String: [Question]] = [
-            "PUT /v1/agent/service/register": [Question(path: "/v1/agent/service/register", body: service)],
+        var requests: [String: [RouteRequest]] = [
+            "PUT /v1/agent/service/register": [RouteRequest(path: "/v1/agent/service/register", body: service)],
             "PUT /v1/agent/check/register": [
-                Question(path: "/v1/agent/check/register", body: #"{"Name":"c","TTL":"10s","ServiceID":"ID"}"#)
+                RouteRequest(path: "/v1/agent/check/register", body: #"{"Name":"c","TTL":"10s","ServiceID":"ID"}"#)
             ],
             "PUT /v1/agent/service/maintenance/{id...}": [
-                Question(path: "/v1/agent/service/maintenance/ID?enable=true")
+                RouteRequest(path: "/v1/agent/service/maintenance/ID?enable=true")
             ],
-            "PUT /v1/agent/maintenance": [Question(path: "/v1/agent/maintenance?enable=true")],
+            "PUT /v1/agent/maintenance": [RouteRequest(path: "/v1/agent/maintenance?enable=true")],
             "PUT /v1/agent/check/update/{id...}": [
-                Question(path: "/v1/agent/check/update/service:ID", body: #"{"Status":"passing"}"#)
+                RouteRequest(path: "/v1/agent/check/update/service:ID", body: #"{"Status":"passing"}"#)
             ],
-            "PUT /v1/catalog/register": [Question(path: "/v1/catalog/register", body: node)],
-            "PUT /v1/catalog/deregister": [Question(path: "/v1/catalog/deregister", body: node)],
-            "GET /v1/kv/{key...}": [Question(path: "/v1/kv/?recurse"), Question(path: "/v1/kv/a")],
-            "PUT /v1/kv/{key...}": [Question(path: "/v1/kv/a", body: "1")],
-            "DELETE /v1/kv/{key...}": [Question(path: "/v1/kv/?recurse"), Question(path: "/v1/kv/a")],
+            "PUT /v1/catalog/register": [RouteRequest(path: "/v1/catalog/register", body: node)],
+            "PUT /v1/catalog/deregister": [RouteRequest(path: "/v1/catalog/deregister", body: node)],
+            "GET /v1/kv/{key...}": [RouteRequest(path: "/v1/kv/?recurse"), RouteRequest(path: "/v1/kv/a")],
+            "PUT /v1/kv/{key...}": [RouteRequest(path: "/v1/kv/a", body: "1")],
+            "DELETE /v1/kv/{key...}": [RouteRequest(path: "/v1/kv/?recurse"), RouteRequest(path: "/v1/kv/a")],
             // Use a rejected TTL, because a created session would have a random ID and the responses would differ.
-            "PUT /v1/session/create": [Question(path: "/v1/session/create", body: #"{"TTL":"1s"}"#)],
+            "PUT /v1/session/create": [RouteRequest(path: "/v1/session/create", body: #"{"TTL":"1s"}"#)],
         ]
         let plain = [
             "GET /v1/agent/services", "GET /v1/agent/checks", "GET /v1/agent/self", "GET /v1/agent/members",
@@ -131,16 +131,16 @@ struct TenantRoutesTests {
             "PUT /v1/session/renew/{id...}", "PUT /v1/session/destroy/{id...}", "GET /v1/session/info/{id...}",
             "GET /v1/session/node/{node...}",
         ]
-        for route in plain { questions[route] = [Question(path: String(route.dropFirst(4)))] }
+        for route in plain { requests[route] = [RouteRequest(path: String(route.dropFirst(4)))] }
         for route in named {
             let start = route.dropFirst(4).prefix { $0 != "{" }
-            questions[route] = ["ID", "web", "10.0.0.1", "any"].map { Question(path: start + $0) }
+            requests[route] = ["ID", "web", "10.0.0.1", "any"].map { RouteRequest(path: start + $0) }
         }
-        return questions
+        return requests
     }()
 
     /// Eureka's routes exist under several prefixes, for its two dialects.
-    private static var eurekaQuestions: [String: [Question]] {
+    private static var eurekaRequests: [String: [RouteRequest]] {
         let common: [(route: String, path: String, body: String?)] = [
             ("POST /apps/{app}", "/apps/web", eurekaInstance), ("GET /apps", "/apps", nil),
             ("GET /apps/{app}", "/apps/web", nil), ("GET /apps/{app}/{id}", "/apps/web/ID", nil),
@@ -153,18 +153,18 @@ struct TenantRoutesTests {
             ("DELETE /apps/{app}/{id}/status", "/apps/web/ID/status", nil),
             ("PUT /apps/{app}/{id}/metadata", "/apps/web/ID/metadata?a=b", nil),
         ]
-        var questions: [String: [Question]] = [:]
+        var requests: [String: [RouteRequest]] = [:]
         for prefix in ["/eureka", "/eureka/v2", "/api/eureka/{token}/v2", "/api/eureka//v2"] {
             for (route, path, body) in prefix.hasPrefix("/api") ? common : common + netflix {
                 let place = prefix.replacing("{token}", with: "mine")
                 let pattern = route.replacing(" ", with: " \(prefix)")
-                questions[pattern] = [Question(path: place + path, body: body)]
+                requests[pattern] = [RouteRequest(path: place + path, body: body)]
                 guard !prefix.hasPrefix("/api") || path == "/apps" else { continue }
                 let slashed = path.contains("?") ? path.replacing("?", with: "/?") : path + "/"
-                questions[pattern + "/"] = [Question(path: place + slashed, body: body)]
+                requests[pattern + "/"] = [RouteRequest(path: place + slashed, body: body)]
             }
         }
-        return questions
+        return requests
     }
 
     private static let eurekaInstance: String? = #"""
@@ -176,7 +176,7 @@ struct TenantRoutesTests {
         #"{"service_name":"web","endpoint":{"type":"tcp","value":"10.9.9.9:80"},"ttl":60}"#
 
     /// A router and registry in which a tenant other than `mine` has registrations.
-    private struct World {
+    private struct TenantFixture {
         let registry: Registry
         let router: Router
         let routes: [(method: RequestMethod?, pattern: String, target: HTTPServer.Operation)]
@@ -192,7 +192,7 @@ struct TenantRoutesTests {
             let table = try AllRoutes.table(registry, clock.registryClock)
             routes = table.routes
             router = Router(
-                routes: table, manners: Amalgam8Manners(clock: clock.registryClock),
+                routes: table, manners: Amalgam8Dialect(clock: clock.registryClock),
                 authenticator: TrustingAuthenticator(), rules: RequestRules(operators: Operators { $0 == "operator" }),
                 counters: HTTPCounters(), warnings: WarningLimiter(now: { 0 }),
                 logger: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })
@@ -217,19 +217,19 @@ struct TenantRoutesTests {
         static func ask(
             _ router: Router, _ method: RequestMethod, _ path: String, _ body: String?, token: String,
             type: String = "application/json", after revision: Int64 = 0
-        ) async -> HTTPAnswer {
+        ) async -> HTTPResponse {
             await router.respond(
                 to: HTTPCall(
                     method: method, target: path,
                     headers: [
                         .authorization: "Bearer \(token)", .cookie: "regdns_token=\(token); regdns_form=mark",
                         .contentType: type, .host: "h",
-                        FieldName("Last-Event-ID"): "\(revision)",
+                        HeaderName("Last-Event-ID"): "\(revision)",
                     ], body: Array((body ?? "").utf8)))
         }
 
         /// Returns a response's status and body. A stream is read until it delivers a new registration of `mine`.
-        func answer(to question: Question, _ method: RequestMethod) async throws -> String {
+        func answer(to question: RouteRequest, _ method: RequestMethod) async throws -> String {
             let path = question.path.replacing("ID", with: id)
             let body = question.body?.replacing("id=ID", with: "id=\(id)").replacing("\"ID\"", with: "\"\(id)\"")
             let answer = await Self.ask(
@@ -268,18 +268,18 @@ struct TenantRoutesTests {
     @Test("Nothing of another tenant is read, counted or changed")
     func isolation() async throws {
         let clock = VirtualClock()
-        let probe = try await World(others: "theirs", clock: clock)
+        let probe = try await TenantFixture(others: "theirs", clock: clock)
         var asked: Set<String> = []
         for (method, pattern, operation) in probe.routes
         where operation.access == .tenant && !operation.isForOperators {
             let route = "\(method?.text ?? "*") \(pattern)"
             asked.insert(route)
-            let questions = try #require(Self.questions[route], "\(route) acts for a tenant and has no row here")
+            let requests = try #require(Self.requests[route], "\(route) acts for a tenant and has no row here")
             let methods = method.map { [$0] } ?? [.get, .put, .post, .delete]
-            for question in questions {
+            for question in requests {
                 for method in methods {
-                    let theirs = try await World(others: "theirs", clock: clock)
-                    let third = try await World(others: "third", clock: clock)
+                    let theirs = try await TenantFixture(others: "theirs", clock: clock)
+                    let third = try await TenantFixture(others: "third", clock: clock)
                     clock.advance(milliseconds: 5_000)
                     let before = theirs.content(of: "theirs")
                     #expect(before.count == 3)
@@ -292,15 +292,15 @@ struct TenantRoutesTests {
                 }
             }
         }
-        #expect(Set(Self.questions.keys) == asked, "rows without a route")
+        #expect(Set(Self.requests.keys) == asked, "rows without a route")
     }
 
     @Test("Operator routes reject tenants and anonymous clients")
     func operators() async throws {
-        let world = try await World(others: "theirs", clock: VirtualClock())
+        let world = try await TenantFixture(others: "theirs", clock: VirtualClock())
         for (method, pattern, operation) in world.routes where operation.isForOperators {
             let path = pattern.replacing("{node}", with: "n")
-            let answer = await World.ask(world.router, method ?? .get, path, "{}", token: "mine")
+            let answer = await TenantFixture.ask(world.router, method ?? .get, path, "{}", token: "mine")
             #expect(answer.status == .forbidden, "\(path)")
             let missing = await world.router.respond(to: HTTPCall(method: method ?? .get, target: path))
             #expect(missing.status == .unauthorized, "\(path)")
@@ -327,14 +327,14 @@ struct TenantRoutesTests {
             "/v2/%61uth/users", "http://h/v2/%73tats/self",
         ])
     func operatorPathSpellings(path: String) async throws {
-        let world = try await World(others: "theirs", clock: VirtualClock())
-        #expect(await World.ask(world.router, .get, path, nil, token: "mine").status == .forbidden)
-        #expect(await World.ask(world.router, .get, path, nil, token: "operator").status.code < 400)
+        let world = try await TenantFixture(others: "theirs", clock: VirtualClock())
+        #expect(await TenantFixture.ask(world.router, .get, path, nil, token: "mine").status == .forbidden)
+        #expect(await TenantFixture.ask(world.router, .get, path, nil, token: "operator").status.code < 400)
     }
 
     @Test("Only operational routes skip the router's check of the initial load")
     func operationalRoutes() async throws {
-        let world = try await World(others: "theirs", clock: VirtualClock())
+        let world = try await TenantFixture(others: "theirs", clock: VirtualClock())
         let exempt = world.routes.filter { $0.target.access == .tenant && !$0.target.needsState }.map(\.pattern)
         #expect(
             Set(exempt.filter { !$0.hasPrefix("/api/v1/cluster/") }) == [

@@ -97,28 +97,28 @@ struct TextFormTests {
 
     @Test("Booleans accept the common spellings")
     func booleans() {
-        for word in ["true", "TRUE", "t", "yes", "on", "1"] { #expect(ValueForm<Bool>.boolean.read(word) == true) }
-        for word in ["false", "F", "no", "Off", "0"] { #expect(ValueForm<Bool>.boolean.read(word) == false) }
-        for word in ["", "2", "ja", "truee"] { #expect(ValueForm<Bool>.boolean.read(word) == nil) }
+        for word in ["true", "TRUE", "t", "yes", "on", "1"] { #expect(ValueParser<Bool>.boolean.read(word) == true) }
+        for word in ["false", "F", "no", "Off", "0"] { #expect(ValueParser<Bool>.boolean.read(word) == false) }
+        for word in ["", "2", "ja", "truee"] { #expect(ValueParser<Bool>.boolean.read(word) == nil) }
     }
 
     @Test(
         "Seconds can be a number or a duration in whole seconds",
         arguments: [("0", 0), ("3600", 3_600), ("1h", 3_600), ("2147483647", 2_147_483_647)])
     func seconds(text: String, expected: Int) {
-        #expect(ValueForm<Int>.seconds.read(text) == expected)
+        #expect(ValueParser<Int>.seconds.read(text) == expected)
     }
 
     @Test("Invalid numbers of seconds are rejected", arguments: ["", "-1", "1.5s", "500ms", "2147483648", "1e3", "abc"])
     func noSeconds(text: String) {
-        #expect(ValueForm<Int>.seconds.read(text) == nil)
+        #expect(ValueParser<Int>.seconds.read(text) == nil)
     }
 
     @Test(
         "A misspelled setting suggests the closest known one",
         arguments: [("dsn", "dns"), ("lease-defalt", "lease-default"), ("htttp", "http"), ("zonnes", "zones")])
     func nearest(word: String, expected: String) {
-        #expect(SettingTable.meant(word) == "did you mean '\(expected)'? ")
+        #expect(SettingTable.suggestionText(word) == "did you mean '\(expected)'? ")
     }
 
     @Test("Errors escape newlines and terminal control sequences")

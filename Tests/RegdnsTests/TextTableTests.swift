@@ -78,8 +78,8 @@ struct TextTableTests {
             ("wbe", "did you mean 'web'? "), ("databse", "did you mean 'database'? "), ("web", ""), ("zzz", ""),
             ("", ""),
         ])
-    func meant(word: String, expected: String) {
-        #expect(EditDistance.meant(word, among: ["web", "database"]) == expected)
-        #expect(EditDistance.meant(word, among: [String]()) == "")
+    func suggestionText(word: String, expected: String) {
+        #expect(EditDistance.suggestionText(word, among: ["web", "database"]) == expected)
+        #expect(EditDistance.suggestionText(word, among: [String]()) == "")
     }
 }

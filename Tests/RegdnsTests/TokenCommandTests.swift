@@ -66,7 +66,7 @@ struct TokenCommandTests {
             ["RSA", "-pkeyopt", "rsa_keygen_bits:2048"],
         ])
     func privateKey(algorithm: [String]) async throws {
-        let tools = try await TestAuthority()
+        let tools = try await TestCA()
         let (key, publicKey) = (tools.path("jwt.key"), tools.path("jwt.pub"))
         try await tools.openssl(["genpkey", "-out", key, "-algorithm"] + algorithm)
         try await tools.openssl(["pkey", "-in", key, "-pubout", "-out", publicKey])

@@ -18,9 +18,9 @@ struct UserDirectoryTests {
         users = try UserFile(UserFile.line(name: "a", password: hash, namespace: "team", prefixes: []))
     }
 
-    private func directory(waitingMax: Int = 64) -> UserDirectory {
+    private func directory(maxPendingChecks: Int = 64) -> UserDirectory {
         UserDirectory(
-            users, operatorToken: OperatorToken(SecretOctets("operators".utf8)), waitingMax: waitingMax,
+            users, operatorToken: OperatorToken(SecretBytes("operators".utf8)), maxPendingChecks: maxPendingChecks,
             now: { [clock] in Double(clock.now) / 1_000 })
     }
 
@@ -83,7 +83,7 @@ struct UserDirectoryTests {
 
     @Test("Excess concurrent password checks are refused without hashing")
     func bound() async {
-        guard case .busy = await directory(waitingMax: 0).check("a", "good") else {
+        guard case .busy = await directory(maxPendingChecks: 0).check("a", "good") else {
             Issue.record("there was no room")
             return
         }

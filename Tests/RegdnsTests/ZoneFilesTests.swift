@@ -214,7 +214,7 @@ struct ZoneFilesTests {
         try "wide TXT a\r\n".write(toFile: place.path + "/wide", atomically: false, encoding: .utf16)
         try Data(Array("raw TXT caf".utf8) + [0xe9]).write(to: URL(filePath: place.path + "/raw"))
         let source = ZoneSource(file: file, zone: try OwnerName("example.test"))
-        var files = FollowedFiles()
+        var files = WatchedFiles()
         let text = try source.read(&files)
         let records = try source.parse(text, &files).rrsets.filter { $0.type == .txt }.flatMap(\.rdata)
         #expect(records == [[1, 0x61], [4, 0x63, 0x61, 0x66, 0xe9]])

@@ -167,7 +167,7 @@ struct ServerTests {
 
     @Test("An HTTPS server is trusted only with its CA bundle")
     func tls() async throws {
-        let authority = try await TestAuthority()
+        let authority = try await TestCA()
         let own = try await authority.issue("server", names: "IP:127.0.0.1")
         let server = try await RegistryProcess(["--tls-cert", own.certificate, "--tls-key", own.key])
         var settings = RegdnsClient.Settings()

@@ -173,7 +173,7 @@ struct BatchTests {
     }
 
     @Test("Two puts of a key in one batch are two changes in one revision")
-    func samKeyTwice() throws {
+    func sameKeyTwice() throws {
         let fixture = try Fixture()
         let key = fixture.key("a")
         let puts = ["1", "2"].map { value in

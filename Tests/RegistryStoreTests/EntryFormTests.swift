@@ -82,20 +82,20 @@ struct EntryFormTests {
             }
         }
         let (version, lease) = (Version(hlc: 1, kind: .write, origin: 2, sequence: 3), LeaseID(7))
-        let own = KeptLease(id: lease, milliseconds: 9, isShared: false, isSuspended: true, home: "n")
+        let own = DurableLease(id: lease, milliseconds: 9, isShared: false, isSuspended: true, ownerNode: "n")
         let revisions = EntryRevisions(created: 4, modified: 5, puts: 1 << 20)
         let whole = given.map {
-            KeptEntry(
+            DurableEntry(
                 namespace: .default, key: [1], value: .registration($0), version: version, registeredAt: 6,
                 lease: lease, ownLease: own, revisions: revisions, reader: reader)
         }
         var count = 0
-        for previous in whole where previous.entry.hasTwins {
+        for previous in whole where previous.entry.canBeTemplate {
             for (registration, whole) in zip(given, whole) {
                 var writer = ByteWriter()
                 writer.registration(registration, as: .row)
                 guard
-                    let twin = KeptEntry(
+                    let twin = DurableEntry(
                         like: previous, key: [1], value: ByteReader(writer.bytes), version: version, registeredAt: 6,
                         lease: lease, ownLease: own, revisions: revisions)
                 else { continue }
@@ -133,10 +133,10 @@ struct EntryFormTests {
         for number in [0, 3, 4, 19] { try first.delete(first.layout.primaryKey(service: "web", id: "i\(number)")) }
         first.registry.startJournal(countMax: 100, isWhole: true)
         let group = try #require(first.registry.takeGroup())
-        var content = KeptContent()
+        var content = DurableContent()
         content.entries = group.notes.compactMap { note in
             guard case .put(let entry, let lease) = note else { return nil }
-            return KeptEntry(entry, ownLease: lease)
+            return DurableEntry(entry, ownLease: lease)
         }
         #expect(content.entries.count == 16)
 

@@ -68,8 +68,8 @@ struct IdentityPropertyTests {
             #expect(shown == expected ?? shown)
             expected = shown
 
-            var content = KeptContent()
-            content.entries = core.snapshot().changes.compactMap(\.current).map { KeptEntry($0, ownLease: nil) }
+            var content = DurableContent()
+            content.entries = core.snapshot().changes.compactMap(\.current).map { DurableEntry($0, ownLease: nil) }
             // Cover both sorted input, as read from a file, and unsorted input.
             if random.below(2) == 0 { content.entries.shuffle(using: &random) }
             var next = try MergeTests.store(origin: 7)

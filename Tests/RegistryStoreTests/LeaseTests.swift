@@ -213,7 +213,7 @@ struct LeaseTests {
         #expect(try fixture.registry.grantLease(id: id, milliseconds: 2000).lengthMilliseconds == 2000)
         try fixture.put(fixture.key("a"), "v", lease: .shared(id))
         #expect(fixture.registry.keys(of: id).count == 1)
-        #expect(fixture.registry.leaseInfo(of: try #require(fixture.entry(fixture.key("a"))))?.home == "node-1")
+        #expect(fixture.registry.leaseInfo(of: try #require(fixture.entry(fixture.key("a"))))?.ownerNode == "node-1")
     }
 
     @Test("A put moves a key between leases or detaches it")
@@ -319,7 +319,7 @@ struct LeaseTests {
         }
         for now in [round - 64, round + 64, 2 * round, hour - 1] {
             var calls = 0
-            while calls < 1000, !wheel.advance(to: now, limit: 10, looksMax: 1000, deadline: { _ in hour }).isDone {
+            while calls < 1000, !wheel.advance(to: now, limit: 10, maxChecks: 1000, deadline: { _ in hour }).isDone {
                 calls += 1
             }
             #expect(calls < 1000, "at \(now)")

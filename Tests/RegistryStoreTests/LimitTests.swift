@@ -186,7 +186,7 @@ struct LimitTests {
     func skippedValues() throws {
         let told = Mutex<[SkippedValue]>([])
         var limits = RegistryLimits()
-        limits.skippedValuesKept = 3
+        limits.maxSkippedValuesPerTenant = 3
         let fixture = try Fixture(limits: limits) { value in told.withLock { $0.append(value) } }
         for index in 0..<5 { try fixture.put(fixture.key("k\(index)"), #"{"host":5}"#) }
         try fixture.put(fixture.key("k0"), #"{"host":5}"#)

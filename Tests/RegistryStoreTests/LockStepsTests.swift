@@ -71,7 +71,7 @@ struct LockStepsTests {
             #expect(fixture.registry.instances(namespace: .default, service: "big").count == keys / 2)
             #expect(fixture.registry.serviceNames(namespace: .default).count == keys / 2 + 1)
             #expect(fixture.registry.leases(includingOwn: true).count == keys)
-            #expect(fixture.registry.homes() == ["node-1"])
+            #expect(fixture.registry.ownerNodes() == ["node-1"])
         },
         Case("the history: resumed from, compacted") { fixture in
             #expect(try fixture.registry.changes(after: 0, limit: 1000).count == 1)

@@ -62,7 +62,7 @@ struct MergeTests {
         var limits = RegistryLimits()
         limits.maxLeases = 100
         limits.feedEvents = 10
-        limits.togetherMin = 2
+        limits.minBulkInsertCount = 2
         let layout = KeyLayout(prefix: "skydns", domain: try OwnerName("skydns.local"))
         return StoreCore(layout: layout, node: node, origin: origin, limits: limits, isMirror: isMirror)
     }
@@ -171,11 +171,11 @@ struct MergeTests {
     }
 
     private static func leased(
-        _ name: String, _ version: Version, home: String, lease: Int64 = 5, milliseconds: Int64 = 10_000
+        _ name: String, _ version: Version, ownerNode: String, lease: Int64 = 5, milliseconds: Int64 = 10_000
     ) -> RemoteOperation {
         var operation = operation(name, version)
         operation.lease = RemoteOperation.RemoteLease(
-            id: LeaseID(lease), milliseconds: milliseconds, isShared: false, isSuspended: false, home: home)
+            id: LeaseID(lease), milliseconds: milliseconds, isShared: false, isSuspended: false, ownerNode: ownerNode)
         return operation
     }
 
@@ -183,10 +183,10 @@ struct MergeTests {
     func foreignLease() throws {
         var core = try Self.store()
         let version = Version(hlc: 5 << 16, kind: .write, origin: 1, sequence: 1)
-        _ = core.merge([Self.leased("a", version, home: "there")], now: Self.now)
+        _ = core.merge([Self.leased("a", version, ownerNode: "there")], now: Self.now)
         let content = core.snapshot()
         let entry = try #require(content.changes.first?.current)
-        #expect(core.leases.info(entry.deadlineSlot, now: 1000).home == "there")
+        #expect(core.leases.info(entry.deadlineSlot, now: 1000).ownerNode == "there")
         #expect(core.leases.deadlines.answerMilliseconds(entry.deadlineSlot, now: 1_000_000) == 5000)
         let later = Moment(monotonic: 1_000_000, unix: Self.now.unix + 999_000)
         let early = core.takeDue(now: later, limit: 10).slots
@@ -197,7 +197,7 @@ struct MergeTests {
         let outcome = try #require(renewal)
         #expect(outcome.receipt.changes.count == 1)
         #expect(outcome.receipt.changes[0].version > version)
-        #expect(core.leases.info(entry.deadlineSlot, now: later.monotonic).home == "here")
+        #expect(core.leases.info(entry.deadlineSlot, now: later.monotonic).ownerNode == "here")
         let due = core.takeDue(now: Moment(monotonic: 1_010_000, unix: later.unix + 10_000), limit: 10).slots
         #expect(due == [entry.deadlineSlot])
         let problem = core.checkInvariants()
@@ -208,7 +208,7 @@ struct MergeTests {
     func ownLeaseComesBack() throws {
         var core = try Self.store()
         let version = Version(hlc: 5 << 16, kind: .write, origin: 1, sequence: 1)
-        _ = core.merge([Self.leased("a", version, home: "here")], now: Self.now)
+        _ = core.merge([Self.leased("a", version, ownerNode: "here")], now: Self.now)
         let end = Moment(monotonic: 11_000, unix: Self.now.unix + 10_000)
         let due = core.takeDue(now: end, limit: 10).slots
         let outcome = core.expire(try #require(due.first), now: end)
@@ -223,8 +223,8 @@ struct MergeTests {
         let first = Version(hlc: 5 << 16, kind: .write, origin: 1, sequence: 1)
         let expiry = Version(hlc: 5 << 16, kind: .expiry, origin: 2, sequence: 1)
         let answer = Version(hlc: 5 << 16 | 1, kind: .write, origin: 1, sequence: 2)
-        _ = core.merge([Self.leased("a", first, home: "there")], now: Self.now)
-        _ = core.merge([Self.operation("a", expiry), Self.leased("a", answer, home: "there")], now: Self.now)
+        _ = core.merge([Self.leased("a", first, ownerNode: "there")], now: Self.now)
+        _ = core.merge([Self.operation("a", expiry), Self.leased("a", answer, ownerNode: "there")], now: Self.now)
         let content = core.snapshot()
         let entry = try #require(content.changes.first?.current)
         #expect(entry.version == answer)
@@ -284,9 +284,9 @@ struct MergeTests {
     func reassertForwarded() throws {
         for (kind, pause) in [(OperationKind.expiry, 4000), (.expiry, 10_000), (.delete, 4000)] {
             var core = try Self.store()
-            core.forwarding = HeartbeatQueue(heartbeatsMax: 10)
+            core.forwarding = HeartbeatQueue(maxHeartbeats: 10)
             let version = Version(hlc: 5 << 16, kind: .write, origin: 1, sequence: 1)
-            _ = core.merge([Self.leased("a", version, home: "there")], now: Self.now)
+            _ = core.merge([Self.leased("a", version, ownerNode: "there")], now: Self.now)
             let heartbeat = Moment(monotonic: Self.now.monotonic + 7000, unix: Self.now.unix + 7000)
             _ = try core.keepAlive(LeaseID(5), in: .default, now: heartbeat)
             #expect(core.forwarding?.waiting.count == 1)
@@ -300,7 +300,7 @@ struct MergeTests {
             }
             #expect(change.kind == .write && change.version > end)
             let slot = try #require(core.leases.slot(of: LeaseID(5)))
-            #expect(core.leases.isHome(slot))
+            #expect(core.leases.isOwnedLocally(slot))
             #expect(core.leases.deadlines.deadline(slot) == heartbeat.monotonic + 10_000)
         }
     }
@@ -412,7 +412,7 @@ struct MergeTests {
         valueInDelete.value = .bytes([1])
         var longKey = Self.operation("a", version)
         longKey.key = [UInt8](repeating: 1, count: 513)
-        let badLease = Self.leased("a", version, home: "there", milliseconds: -1)
+        let badLease = Self.leased("a", version, ownerNode: "there", milliseconds: -1)
         let plain = RemoteOperation(
             namespace: .default, key: [1], version: version, value: .registration(Registration(host: .none)))
         let outcome = core.merge([noValue, valueInDelete, longKey, badLease, plain], now: Self.now)

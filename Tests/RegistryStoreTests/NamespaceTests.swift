@@ -142,9 +142,9 @@ struct NamespaceTests {
         b.registry.merge([
             RemoteOperation(
                 namespace: entry.namespace, key: entry.key, version: entry.version, value: entry.putValue,
-                lease: .init(id: lease, milliseconds: 60_000, isShared: true, isSuspended: false, home: "a"))
+                lease: .init(id: lease, milliseconds: 60_000, isShared: true, isSuspended: false, ownerNode: "a"))
         ])
-        #expect(b.registry.lease(lease, in: Self.team)?.home == "a")
+        #expect(b.registry.lease(lease, in: Self.team)?.ownerNode == "a")
         #expect(b.registry.lease(lease, in: .default) == nil)
     }
 

@@ -4,7 +4,7 @@ import Testing
 @testable import RegistryStore
 
 /// The fast parser for simple values must agree with the full parser.
-struct PlainValueTests {
+struct SimpleValueParserTests {
     static let plain = [
         #"{"host":"10.0.0.1"}"#,
         #"{"host":"10.0.0.1","port":8080}"#,
@@ -18,7 +18,7 @@ struct PlainValueTests {
     @Test("Simple values are parsed by the fast parser", arguments: plain)
     func isRead(text: String) throws {
         let bytes = Array(text.utf8)
-        let read = PlainValue.read(bytes)
+        let read = SimpleValueParser.read(bytes)
         #expect(try read == SkyDNSMessage.decode(bytes))
     }
 
@@ -30,7 +30,7 @@ struct PlainValueTests {
             #"{"port":01}"#, #"{"port":1.0}"#, #"{"port":-1}"#, #"{"port":1234567890}"#, #"{"mail":true}"#,
             #"{"service":"web"}"#, #"{"priority0":1}"#, #"{"":1}"#, "{\"host\":\"a\nb\"}",
         ])
-    func isLeft(text: String) { #expect(PlainValue.read(Array(text.utf8)) == nil) }
+    func isLeft(text: String) { #expect(SimpleValueParser.read(Array(text.utf8)) == nil) }
 
     @Test("The fast parser agrees with the full parser on mutated values", arguments: 0..<200 * SeededRandom.effort)
     func changed(round: Int) throws {
@@ -43,7 +43,7 @@ struct PlainValueTests {
                 bytes.remove(at: place)
                 if random.below(2) == 0 { bytes.insert(octets[random.below(octets.count)], at: place) }
             }
-            guard let read = PlainValue.read(bytes) else { continue }
+            guard let read = SimpleValueParser.read(bytes) else { continue }
             #expect(try read == SkyDNSMessage.decode(bytes), "\(String(decoding: bytes, as: UTF8.self))")
         }
     }

@@ -4,7 +4,7 @@ import Testing
 @testable import RegistryStore
 
 @Suite("Revision sequence")
-struct RevisionRowTests {
+struct RevisionSequenceTests {
     private static let exact: Int64 = 1 << 53
 
     private func node(_ clock: VirtualClock, mark: UInt8) throws -> Fixture {
@@ -111,8 +111,8 @@ struct RevisionRowTests {
     @Test("A badly wrong clock does not exhaust the revision space", arguments: [Int64.min, -1, 0, 1 << 50, .max])
     func clocks(unixMilliseconds: Int64) throws {
         for mark in [0, 1, 255] as [UInt8] {
-            let revision = CommonRevisions.next(after: 0, mark: mark, unixMilliseconds: unixMilliseconds)
-            #expect(revision > 0 && revision < Self.exact && CommonRevisions.mark(of: revision) == mark)
+            let revision = ClusterRevisions.next(after: 0, mark: mark, unixMilliseconds: unixMilliseconds)
+            #expect(revision > 0 && revision < Self.exact && ClusterRevisions.mark(of: revision) == mark)
             let fixture = try Fixture()
             fixture.registry.beginRevisions(at: unixMilliseconds, mark: 0)
             #expect(fixture.registry.revision > 0 && fixture.registry.revision <= 1 << 44)

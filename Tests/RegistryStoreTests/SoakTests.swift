@@ -58,7 +58,7 @@ struct SoakTests {
         let fixture = try Fixture(limits: limits)
         if round % 2 == 0 {
             fixture.registry.startReplicating()
-            fixture.registry.startForwarding(heartbeatsMax: 3)
+            fixture.registry.startForwarding(maxHeartbeats: 3)
         }
         let follower = Follower()
         fixture.registry.addObserver(follower)
@@ -148,7 +148,7 @@ struct SoakTests {
         if random.below(3) > 0 {
             operation.lease = RemoteOperation.RemoteLease(
                 id: LeaseID(Int64(1 + random.below(6))), milliseconds: 1000, isShared: random.below(2) == 0,
-                isSuspended: random.below(4) == 0, home: ["node-1", "node-2"][random.below(2)])
+                isSuspended: random.below(4) == 0, ownerNode: ["node-1", "node-2"][random.below(2)])
         }
         return operation
     }

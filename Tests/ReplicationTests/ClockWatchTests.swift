@@ -6,13 +6,13 @@ import Testing
 @testable import Replication
 
 /// A node with a skewed clock stops writing while the others continue.
-struct ClockWatchTests {
+struct ClockSkewMonitorTests {
     private static func moment(_ milliseconds: Int64) -> Moment {
         Moment(monotonic: milliseconds, unix: 1_700_000_000_000 + milliseconds)
     }
 
-    private static func watch(_ offsets: [Int64], allowsSkew: Bool = false, at time: Int64 = 0) -> ClockWatch {
-        var watch = ClockWatch(allowsSkew: allowsSkew)
+    private static func watch(_ offsets: [Int64], allowsSkew: Bool = false, at time: Int64 = 0) -> ClockSkewMonitor {
+        var watch = ClockSkewMonitor(allowsSkew: allowsSkew)
         for (peer, offset) in offsets.enumerated() {
             watch.heard(from: "p\(peer)", sentUnix: moment(time).unix + offset, now: moment(time))
         }
@@ -22,15 +22,15 @@ struct ClockWatchTests {
     @Test(
         "The median of the peers' offsets decides the verdict",
         arguments: [
-            ([], ClockWatch.Verdict.fine), ([500], .fine), ([-500], .fine), ([501], .warn(offset: 501)),
+            ([], ClockSkewMonitor.Verdict.fine), ([500], .fine), ([-500], .fine), ([501], .warn(offset: 501)),
             ([5000], .warn(offset: 5000)), ([5001], .fence(WriteFence(offsetMilliseconds: 5001))),
             ([-90_000], .fence(WriteFence(offsetMilliseconds: -90_000))), ([0, 90_000], .fine),
             ([90_000, 90_001, 0], .fence(WriteFence(offsetMilliseconds: 90_000))), ([90_000, 10, -10], .fine),
             ([.max], .fence(WriteFence(offsetMilliseconds: .max - 1_700_000_000_000))),
-        ] as [([Int64], ClockWatch.Verdict)])
-    func median(offsets: [Int64], verdict: ClockWatch.Verdict) {
+        ] as [([Int64], ClockSkewMonitor.Verdict)])
+    func median(offsets: [Int64], verdict: ClockSkewMonitor.Verdict) {
         guard offsets != [.max] else {
-            var watch = ClockWatch(allowsSkew: false)
+            var watch = ClockSkewMonitor(allowsSkew: false)
             watch.heard(from: "p", sentUnix: .max, now: Self.moment(0))
             #expect(watch.verdict(now: Self.moment(0)) == verdict)
             watch.heard(from: "q", sentUnix: .min, now: Self.moment(0))
@@ -87,7 +87,7 @@ struct ClockWatchTests {
 
     @Test("Transit delay does not count as clock skew")
     func delay() {
-        var watch = ClockWatch(allowsSkew: false)
+        var watch = ClockSkewMonitor(allowsSkew: false)
         for delay in [9000, 40, 7000] as [Int64] {
             watch.heard(from: "p", sentUnix: Self.moment(0).unix - delay, now: Self.moment(0))
         }
@@ -125,7 +125,7 @@ struct ClockWatchTests {
             namespace: .default, key: [1], version: Version(hlc: 1, kind: .write, origin: 1, sequence: 1),
             value: .bytes([1]),
             lease: RemoteOperation.RemoteLease(
-                id: LeaseID(5), milliseconds: 1000, isShared: false, isSuspended: false, home: "b"))
+                id: LeaseID(5), milliseconds: 1000, isShared: false, isSuspended: false, ownerNode: "b"))
         #expect(registry.merge([foreign]).changes.count == 1)
         #expect(throws: expected) { try registry.keepAlive(LeaseID(5)) }
         clock.advance(milliseconds: 1001)

@@ -84,7 +84,7 @@ extension SeededRandom {
             body = .renew(RenewFrame(batch: next(), hlc: next(), renewals: renewals))
         case 4:
             body = .renewAnswer(
-                RenewAnswerFrame(batch: next() >> UInt64(below(64)), refused: (0..<below(4)).map { _ in leaseID() }))
+                RenewResponseFrame(batch: next() >> UInt64(below(64)), refused: (0..<below(4)).map { _ in leaseID() }))
         case 5:
             body = .handover(
                 (0..<below(4)).map { _ in Handover(id: leaseID(), remainingMilliseconds: Int64(next() >> 20)) })
@@ -173,7 +173,7 @@ extension SeededRandom {
             if oneIn(2) {
                 operation.lease = RemoteOperation.RemoteLease(
                     id: leaseID(), milliseconds: Int64(next() >> UInt64(1 + below(63))), isShared: oneIn(2),
-                    isSuspended: oneIn(2), home: text())
+                    isSuspended: oneIn(2), ownerNode: text())
             }
             return operation
         }

@@ -66,7 +66,7 @@ struct FrameRegistryTests {
         let context = try #require(CausalContext(checking: asked.context, limits: a.limits))
         var source = a.openSync(to: context)
         var state: SyncProgress.State?
-        while let page = a.nextPage(of: &source, operationsMax: 2) {
+        while let page = a.nextPage(of: &source, maxOperations: 2) {
             let bytes = Frame(.page(session: asked.session, page)).encoded()
             guard case .page(5, let read) = try Frame(decoding: bytes).body else {
                 Issue.record("not a page")
@@ -86,7 +86,7 @@ struct FrameRegistryTests {
         }
         let entry = try #require(b.entry(namespace: Namespace("tenant é"), id: "i"))
         #expect(Array((entry.instance?.service ?? "").utf8) == Array("e\u{301}".utf8))
-        #expect(b.leaseInfo(of: entry)?.home == "node-a")
+        #expect(b.leaseInfo(of: entry)?.ownerNode == "node-a")
         #expect(b.counts().tombstones == 2)
         #expect(b.inconsistency == nil)
     }

@@ -26,7 +26,7 @@ struct FrameTests {
                                     metadata: Array("{}".utf8)))),
                         lease: RemoteOperation.RemoteLease(
                             id: LeaseID(0x4000_0000_0000_0001), milliseconds: 30_000, isShared: false,
-                            isSuspended: false, home: "n"))
+                            isSuspended: false, ownerNode: "n"))
                 ]))
         ),
         (
@@ -69,7 +69,7 @@ struct FrameTests {
                         batch: 1, hlc: 0xab_0000_0000,
                         renewals: [RenewFrame.Renewal(id: LeaseID(5), ageMilliseconds: 250)])))
         ),
-        ("d01005 01 01 ffffffffffffffff", Frame(.renewAnswer(RenewAnswerFrame(batch: 1, refused: [LeaseID(-1)])))),
+        ("d01005 01 01 ffffffffffffffff", Frame(.renewAnswer(RenewResponseFrame(batch: 1, refused: [LeaseID(-1)])))),
         ("d01006 01 0500000000000000 e807", Frame(.handover([Handover(id: LeaseID(5), remainingMilliseconds: 1000)]))),
         (
             "d01007 01 02 01 61 0800000000000000 000102030405060708090a0b0c0d0e0f 00"

@@ -5,7 +5,7 @@ import Synchronization
 import Testing
 
 /// Thrown when a test times out waiting for something.
-struct Waited: Error, CustomStringConvertible {
+struct TimeoutError: Error, CustomStringConvertible {
     let description: String
 }
 
@@ -21,7 +21,7 @@ func within<Value: Sendable>(
         }
         defer { group.cancelAll() }
         guard let value = try await group.next() ?? nil else {
-            throw Waited(description: "\(what): not in \(patience)")
+            throw TimeoutError(description: "\(what): not in \(patience)")
         }
         return value
     }
@@ -114,7 +114,7 @@ struct TestNode: Sendable {
             }
         } catch {
             let members = try await node.members().map { "\($0.name) \($0.state)" }
-            throw Waited(description: "\(error); members: \(members)")
+            throw TimeoutError(description: "\(error); members: \(members)")
         }
     }
 

@@ -104,7 +104,7 @@ struct GossipNodeTests {
             _ = try await twin.node.join([nodes[0].node.address])
             let other = try await within(.seconds(5), "conflict") {
                 for await case .conflict(let member, let other) in events where member.name == "n2" { return other }
-                throw Waited(description: "the events ended")
+                throw TimeoutError(description: "the events ended")
             }
             #expect(other == twin.node.address)
             let address = nodes[1].node.address

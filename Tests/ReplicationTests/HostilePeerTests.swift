@@ -180,7 +180,7 @@ struct HostilePeerTests {
         let network = AddressBlock(ip: [10, 0, 0, 0], bits: 8)
         let node = try await TestNode.start("target") { $0.admitted = [network].compactMap { $0 } }
         #expect(try await RawPeer.ask(node.node.bound, [try Self.ping(1)]).isEmpty)
-        #expect(try await node.node.counters().transport.strangersStreams == 1)
+        #expect(try await node.node.counters().transport.disallowedStreams == 1)
         await node.node.shutdown()
     }
 }

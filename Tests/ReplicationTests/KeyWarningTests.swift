@@ -72,6 +72,6 @@ struct KeyWarningTests {
         let told = [0, KeyWarnings.pause - 1, KeyWarnings.pause, KeyWarnings.pause + 1].map { now in
             addresses.count { warnings.isDue($0, now: now) }
         }
-        #expect(told == [KeyWarnings.addressesMax, 0, KeyWarnings.addressesMax, 0])
+        #expect(told == [KeyWarnings.maxAddresses, 0, KeyWarnings.maxAddresses, 0])
     }
 }

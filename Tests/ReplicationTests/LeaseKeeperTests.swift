@@ -3,28 +3,28 @@ import Testing
 
 @testable import Replication
 
-/// Tests `LeaseKeeper` one event at a time.
-struct LeaseKeeperTests {
+/// Tests `LeaseManager` one event at a time.
+struct LeaseManagerTests {
     static func moment(_ milliseconds: Int64) -> Moment {
         Moment(monotonic: milliseconds, unix: 1_700_000_000_000 + milliseconds)
     }
 
     static func keeper(
         _ members: [String] = ["a", "b", "c"], node: String = "a", preservation: Preservation? = nil
-    ) -> LeaseKeeper {
-        var keeper = LeaseKeeper(LeaseKeeperSettings(node: node, preservation: preservation))
+    ) -> LeaseManager {
+        var keeper = LeaseManager(LeaseManagerSettings(node: node, preservation: preservation))
         _ = keeper.step(.members(members), now: moment(0))
         return keeper
     }
 
-    static func heartbeat(_ id: Int64, home: String, at: Int64 = 0) -> LeaseEvent {
-        .heartbeats([ForwardedHeartbeat(id: LeaseID(id), home: home, at: at)])
+    static func heartbeat(_ id: Int64, ownerNode: String, at: Int64 = 0) -> LeaseEvent {
+        .heartbeats([ForwardedHeartbeat(id: LeaseID(id), ownerNode: ownerNode, at: at)])
     }
 
-    static func lease(_ id: Int64, home: String, length: Int64 = 30_000, isSuspended: Bool = false) -> LeaseInfo {
+    static func lease(_ id: Int64, ownerNode: String, length: Int64 = 30_000, isSuspended: Bool = false) -> LeaseInfo {
         LeaseInfo(
             id: LeaseID(id), lengthMilliseconds: length, remainingMilliseconds: isSuspended ? nil : length,
-            renewedAt: 0, home: home, isSuspended: isSuspended)
+            renewedAt: 0, ownerNode: ownerNode, isSuspended: isSuspended)
     }
 
     static func due(_ ids: ClosedRange<Int64>, service: String? = nil, of count: Int = 0) -> [DueLease] {
@@ -44,9 +44,9 @@ struct LeaseKeeperTests {
     func repeats() {
         var keeper = Self.keeper()
         _ = keeper.step(.tick, now: Self.moment(0))
-        #expect(keeper.step(Self.heartbeat(1, home: "b", at: 100), now: Self.moment(100)).isEmpty)
-        _ = keeper.step(Self.heartbeat(1, home: "b", at: 150), now: Self.moment(150))
-        _ = keeper.step(Self.heartbeat(2, home: "c", at: 160), now: Self.moment(160))
+        #expect(keeper.step(Self.heartbeat(1, ownerNode: "b", at: 100), now: Self.moment(100)).isEmpty)
+        _ = keeper.step(Self.heartbeat(1, ownerNode: "b", at: 150), now: Self.moment(150))
+        _ = keeper.step(Self.heartbeat(2, ownerNode: "c", at: 160), now: Self.moment(160))
         var sent: [String: [Int64]] = [:]
         var adopted: [(Int64, [LeaseID])] = []
         for time in stride(from: Int64(200), to: 4000, by: 50) {
@@ -79,17 +79,17 @@ struct LeaseKeeperTests {
         Place.allCases)
     func heartbeatsBeforeStandstill(_ times: (length: Int64, standstill: Int64, isAdopted: Bool), place: Place) throws {
         var keeper = Self.keeper(["a", "b"])
-        let leases = [Self.lease(1, home: "b", length: times.length)]
+        let leases = [Self.lease(1, ownerNode: "b", length: times.length)]
         let later = Self.moment(times.standstill)
         let effects: [LeaseEffect]
         if place == .unsent {
             // There is no other node to forward it to.
             _ = keeper.step(.members(["a"]), now: Self.moment(0), leases)
-            effects = keeper.step(Self.heartbeat(1, home: "b"), now: later, leases)
+            effects = keeper.step(Self.heartbeat(1, ownerNode: "b"), now: later, leases)
         } else {
-            _ = keeper.step(Self.heartbeat(1, home: "b"), now: Self.moment(0), leases)
+            _ = keeper.step(Self.heartbeat(1, ownerNode: "b"), now: Self.moment(0), leases)
             let (batch, _) = try #require(Self.batches(keeper.step(.tick, now: Self.moment(0), leases)).first)
-            let refusal = LeaseEvent.answered(RenewAnswerFrame(batch: batch.batch, refused: [LeaseID(1)]), from: "b")
+            let refusal = LeaseEvent.answered(RenewResponseFrame(batch: batch.batch, refused: [LeaseID(1)]), from: "b")
             effects = keeper.step(place == .refused ? refusal : .tick, now: later, leases)
         }
         let adoption = LeaseEffect.adopt([LeaseID(1)], syncWith: place == .refused ? "b" : nil)
@@ -99,11 +99,11 @@ struct LeaseKeeperTests {
     @Test("A response stops the retries, and refused leases are adopted after a sync with the responder")
     func answers() throws {
         var keeper = Self.keeper()
-        _ = keeper.step(Self.heartbeat(1, home: "b"), now: Self.moment(0))
-        _ = keeper.step(Self.heartbeat(2, home: "b"), now: Self.moment(0))
+        _ = keeper.step(Self.heartbeat(1, ownerNode: "b"), now: Self.moment(0))
+        _ = keeper.step(Self.heartbeat(2, ownerNode: "b"), now: Self.moment(0))
         let (batch, _) = try #require(Self.batches(keeper.step(.tick, now: Self.moment(0))).first)
         #expect(batch.renewals.map(\.id) == [LeaseID(1), LeaseID(2)])
-        let answer = RenewAnswerFrame(batch: batch.batch, refused: [LeaseID(2), LeaseID(99)])
+        let answer = RenewResponseFrame(batch: batch.batch, refused: [LeaseID(2), LeaseID(99)])
         // A response counts only from the batch's target, only once, and only for leases in the batch.
         #expect(keeper.step(.answered(answer, from: "c"), now: Self.moment(10)).isEmpty)
         #expect(
@@ -115,11 +115,11 @@ struct LeaseKeeperTests {
 
     @Test("A heartbeat for an absent owner goes to its successor, which adopts the lease")
     func stewardOfHeartbeat() throws {
-        let steward = try #require(Rendezvous.steward(of: "gone", among: ["a", "b", "c"]))
+        let successor = try #require(Rendezvous.successor(of: "gone", among: ["a", "b", "c"]))
         for node in ["a", "b", "c"] {
             var keeper = Self.keeper(node: node)
-            let effects = keeper.step(Self.heartbeat(1, home: "gone"), now: Self.moment(0))
-            if node == steward {
+            let effects = keeper.step(Self.heartbeat(1, ownerNode: "gone"), now: Self.moment(0))
+            if node == successor {
                 #expect(effects == [.adopt([LeaseID(1)], syncWith: nil)])
                 let refused = LeaseEvent.renewed(
                     batch: 7, from: "x",
@@ -127,9 +127,9 @@ struct LeaseKeeperTests {
                         RenewFrame.Renewal(id: LeaseID($0), ageMilliseconds: $1)
                     })
                 let known = [
-                    Self.lease(1, home: "gone"), Self.lease(2, home: "b"), Self.lease(4, home: "gone"),
+                    Self.lease(1, ownerNode: "gone"), Self.lease(2, ownerNode: "b"), Self.lease(4, ownerNode: "gone"),
                 ]
-                let answer = RenewAnswerFrame(batch: 7, refused: [LeaseID(2), LeaseID(3)])
+                let answer = RenewResponseFrame(batch: 7, refused: [LeaseID(2), LeaseID(3)])
                 #expect(
                     keeper.step(refused, now: Self.moment(0), known) == [
                         .adopt([LeaseID(1)], syncWith: nil),
@@ -138,33 +138,33 @@ struct LeaseKeeperTests {
                     ])
             } else {
                 let targets = Self.batches(keeper.step(.tick, now: Self.moment(0))).map(\.1)
-                #expect(targets == [steward])
+                #expect(targets == [successor])
             }
         }
     }
 
     @Test("A lease is adopted when too many batches are in flight")
     func bound() {
-        var settings = LeaseKeeperSettings(node: "a")
-        settings.batchesMax = 1
-        settings.batchMax = 2
-        var keeper = LeaseKeeper(settings)
+        var settings = LeaseManagerSettings(node: "a")
+        settings.maxBatchesInFlight = 1
+        settings.maxBatchSize = 2
+        var keeper = LeaseManager(settings)
         _ = keeper.step(.members(["a", "b"]), now: Self.moment(0))
-        for id in 1...3 { _ = keeper.step(Self.heartbeat(Int64(id), home: "b"), now: Self.moment(0)) }
+        for id in 1...3 { _ = keeper.step(Self.heartbeat(Int64(id), ownerNode: "b"), now: Self.moment(0)) }
         #expect(Self.batches(keeper.step(.tick, now: Self.moment(0))).map(\.0.renewals.count) == [2, 1])
         #expect(
-            keeper.step(Self.heartbeat(4, home: "b"), now: Self.moment(1)) == [.adopt([LeaseID(4)], syncWith: nil)])
+            keeper.step(Self.heartbeat(4, ownerNode: "b"), now: Self.moment(1)) == [.adopt([LeaseID(4)], syncWith: nil)])
     }
 
     // MARK: Successors
 
     @Test("A successor expires each lease after its full duration plus the grace period")
     func takeover() throws {
-        let steward = try #require(Rendezvous.steward(of: "d", among: ["a", "b", "c"]))
-        var keeper = Self.keeper(["a", "b", "c", "d"], node: steward)
+        let successor = try #require(Rendezvous.successor(of: "d", among: ["a", "b", "c"]))
+        var keeper = Self.keeper(["a", "b", "c", "d"], node: successor)
         var leases = [
-            Self.lease(1, home: "d"), Self.lease(2, home: "d", length: 4000),
-            Self.lease(3, home: "d", isSuspended: true), Self.lease(4, home: "a", length: 1000),
+            Self.lease(1, ownerNode: "d"), Self.lease(2, ownerNode: "d", length: 4000),
+            Self.lease(3, ownerNode: "d", isSuspended: true), Self.lease(4, ownerNode: "a", length: 1000),
         ]
         #expect(keeper.step(.members(["a", "b", "c"]), now: Self.moment(1000), leases).isEmpty)
         var ended: [(Int64, [LeaseID])] = []
@@ -181,14 +181,14 @@ struct LeaseKeeperTests {
         // 4 s plus a 10 s grace period, and 30 s plus a 15 s grace period.
         #expect(ended.map(\.0) == [15_000, 46_000])
         #expect(ended.map(\.1) == [[LeaseID(2)], [LeaseID(1)]])
-        #expect(keeper.counts.endedAsSteward == 2)
+        #expect(keeper.counts.expiredAsSuccessor == 2)
     }
 
     @Test("A successor expires nothing once the owner returns")
     func homeBack() throws {
-        let steward = try #require(Rendezvous.steward(of: "d", among: ["a", "b", "c"]))
-        var keeper = Self.keeper(["a", "b", "c", "d"], node: steward)
-        let leases = [Self.lease(1, home: "d")]
+        let successor = try #require(Rendezvous.successor(of: "d", among: ["a", "b", "c"]))
+        var keeper = Self.keeper(["a", "b", "c", "d"], node: successor)
+        let leases = [Self.lease(1, ownerNode: "d")]
         _ = keeper.step(.members(["a", "b", "c"]), now: Self.moment(0), leases)
         _ = keeper.step(.members(["a", "b", "c", "d"]), now: Self.moment(10), leases)
         for time in stride(from: Int64(0), to: 60_000, by: 500) {
@@ -199,16 +199,16 @@ struct LeaseKeeperTests {
     @Test("A leaving owner hands over the remaining lease times, and its successor uses them")
     func handover() throws {
         let others = ["a", "b", "c"]
-        let steward = try #require(Rendezvous.steward(of: "d", among: others))
+        let successor = try #require(Rendezvous.successor(of: "d", among: others))
         var leaving = Self.keeper(others + ["d"], node: "d")
         let leases =
-            (1...150).map { Self.lease(Int64($0), home: "d", length: 1000) }
-            + [Self.lease(200, home: "d", isSuspended: true)]
+            (1...150).map { Self.lease(Int64($0), ownerNode: "d", length: 1000) }
+            + [Self.lease(200, ownerNode: "d", isSuspended: true)]
         let effects = leaving.step(.leaving, now: Self.moment(0), leases)
-        var keeper = Self.keeper(others + ["d"], node: steward)
+        var keeper = Self.keeper(others + ["d"], node: successor)
         var told = 0
         for effect in effects {
-            guard case .send(let frame, to: steward) = effect, case .handover(let handed) = frame.body else {
+            guard case .send(let frame, to: successor) = effect, case .handover(let handed) = frame.body else {
                 Issue.record("unexpected \(effect)")
                 continue
             }
@@ -218,7 +218,7 @@ struct LeaseKeeperTests {
         #expect(effects.count == 2)
         #expect(told == 150)
         // Use a duration that differs from the handover, to show which one applies.
-        let longer = [Self.lease(1, home: "d", length: 8000)]
+        let longer = [Self.lease(1, ownerNode: "d", length: 8000)]
         _ = keeper.step(.members(others), now: Self.moment(500), longer)
         #expect(keeper.step(.tick, now: Self.moment(10_999), longer).isEmpty)
         #expect(keeper.step(.tick, now: Self.moment(11_000), longer) == [.expire([LeaseID(1)], of: "d")])
@@ -227,11 +227,11 @@ struct LeaseKeeperTests {
     @Test("A handover is ignored if the owner's departure is noticed much later", arguments: [10_000, 10_001])
     func handoverOfFormerLife(goneAt: Int64) throws {
         let others = ["a", "b", "c"]
-        let steward = try #require(Rendezvous.steward(of: "d", among: others))
-        var keeper = Self.keeper(others + ["d"], node: steward)
+        let successor = try #require(Rendezvous.successor(of: "d", among: others))
+        var keeper = Self.keeper(others + ["d"], node: successor)
         let handed = [Handover(id: LeaseID(1), remainingMilliseconds: 1000)]
         _ = keeper.step(.handover(handed, from: "d"), now: Self.moment(0))
-        let leases = [Self.lease(1, home: "d", length: 8000)]
+        let leases = [Self.lease(1, ownerNode: "d", length: 8000)]
         _ = keeper.step(.members(others), now: Self.moment(goneAt), leases)
         let end = goneAt <= 10_000 ? 11_000 : goneAt + 18_000
         #expect(keeper.step(.tick, now: Self.moment(end - 1), leases).isEmpty)
@@ -241,14 +241,14 @@ struct LeaseKeeperTests {
     @Test("Handover entries are limited, and a lease beyond the limit gets its full duration")
     func handoverBound() throws {
         let others = ["a", "b", "c"]
-        let steward = try #require(Rendezvous.steward(of: "d", among: others))
-        var settings = LeaseKeeperSettings(node: steward)
-        settings.handedOverMax = 5
-        var keeper = LeaseKeeper(settings)
+        let successor = try #require(Rendezvous.successor(of: "d", among: others))
+        var settings = LeaseManagerSettings(node: successor)
+        settings.maxHandoverLeases = 5
+        var keeper = LeaseManager(settings)
         _ = keeper.step(.members(others + ["d", "e"]), now: Self.moment(0))
-        func hand(_ ids: ClosedRange<Int64>, from home: String) {
+        func hand(_ ids: ClosedRange<Int64>, from ownerNode: String) {
             let handed = ids.map { Handover(id: LeaseID($0), remainingMilliseconds: 1000) }
-            _ = keeper.step(.handover(handed, from: home), now: Self.moment(0))
+            _ = keeper.step(.handover(handed, from: ownerNode), now: Self.moment(0))
         }
         hand(100...102, from: "e")
         hand(1...4, from: "d")
@@ -256,7 +256,7 @@ struct LeaseKeeperTests {
         hand(1...2, from: "d")
         #expect(keeper.counts.handedOverBeyondLimit == 2)
         #expect(keeper.handedOver.reduce(0) { $0 + $1.deadlines.count } == 5)
-        let leases = (1...3).map { Self.lease(Int64($0), home: "d", length: 8000) }
+        let leases = (1...3).map { Self.lease(Int64($0), ownerNode: "d", length: 8000) }
         _ = keeper.step(.members(others + ["e"]), now: Self.moment(0), leases)
         var later = keeper
         #expect(
@@ -268,14 +268,14 @@ struct LeaseKeeperTests {
     @Test("A lone node sends no handover")
     func leavesAlone() {
         var keeper = Self.keeper(["a"])
-        #expect(keeper.step(.leaving, now: Self.moment(0), [Self.lease(1, home: "a")]).isEmpty)
+        #expect(keeper.step(.leaving, now: Self.moment(0), [Self.lease(1, ownerNode: "a")]).isEmpty)
     }
 
     @Test("After a stall, owned leases are extended first and a successor restarts its deadlines")
     func pause() throws {
-        let steward = try #require(Rendezvous.steward(of: "d", among: ["a", "b", "c"]))
-        var keeper = Self.keeper(["a", "b", "c", "d"], node: steward)
-        let leases = [Self.lease(1, home: "d", length: 1000)]
+        let successor = try #require(Rendezvous.successor(of: "d", among: ["a", "b", "c"]))
+        var keeper = Self.keeper(["a", "b", "c", "d"], node: successor)
+        let leases = [Self.lease(1, ownerNode: "d", length: 1000)]
         _ = keeper.step(.members(["a", "b", "c"]), now: Self.moment(0), leases)
         _ = keeper.step(.tick, now: Self.moment(0), leases)
         #expect(keeper.step(.tick, now: Self.moment(60_000), leases) == [.extendOwn(afterPause: 60_000)])
@@ -288,17 +288,17 @@ struct LeaseKeeperTests {
     func rendezvous() throws {
         let members = (0..<7).map { "node-\($0)" }
         var counts: [String: Int] = [:]
-        for home in (0..<700).map({ "home-\($0)" }) {
-            let steward = try #require(Rendezvous.steward(of: home, among: members))
-            #expect(Rendezvous.steward(of: home, among: members.reversed()) == steward)
+        for ownerNode in (0..<700).map({ "home-\($0)" }) {
+            let successor = try #require(Rendezvous.successor(of: ownerNode, among: members))
+            #expect(Rendezvous.successor(of: ownerNode, among: members.reversed()) == successor)
             let fewer = members.filter { $0 != "node-3" }
-            if steward != "node-3" { #expect(Rendezvous.steward(of: home, among: fewer) == steward) }
-            counts[steward, default: 0] += 1
+            if successor != "node-3" { #expect(Rendezvous.successor(of: ownerNode, among: fewer) == successor) }
+            counts[successor, default: 0] += 1
         }
         #expect(counts.count == 7)
         #expect(counts.values.allSatisfy { (60...140).contains($0) }, "\(counts)")
-        #expect(Rendezvous.steward(of: "a", among: ["a"]) == nil)
+        #expect(Rendezvous.successor(of: "a", among: ["a"]) == nil)
         // This must never change, because nodes of different releases must agree.
-        #expect(Rendezvous.steward(of: "home-0", among: members) == "node-4")
+        #expect(Rendezvous.successor(of: "home-0", among: members) == "node-4")
     }
 }

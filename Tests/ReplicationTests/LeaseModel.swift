@@ -5,7 +5,7 @@ import RegistryStore
 @testable import Replication
 
 /// A bug deliberately planted in the lease model.
-enum LeaseModelFault: String, CaseIterable, Sendable {
+enum LeaseModelBug: String, CaseIterable, Sendable {
     /// Heartbeat batches are accepted at any age, and recorded ones are replayed.
     case oldBatchesCount
 }
@@ -17,7 +17,7 @@ final class LeaseModel {
         let name: String
         let clock = VirtualClock()
         var registry: Registry
-        var keeper: LeaseKeeper
+        var keeper: LeaseManager
         /// Which nodes this one considers alive.
         var view: [Bool]
         var isUp = true
@@ -47,7 +47,7 @@ final class LeaseModel {
     /// The number of final steps without new faults.
     static let calmSteps = 700
 
-    let fault: LeaseModelFault?
+    let fault: LeaseModelBug?
     /// Whether recorded heartbeat batches are replayed indefinitely.
     let hasReplays: Bool
     var recorded: [(to: Int, bytes: [UInt8])] = []
@@ -76,7 +76,7 @@ final class LeaseModel {
     /// The largest difference between two nodes' clocks, in seconds.
     private(set) var clockSpread = 0.0
 
-    init(seed: UInt64, fault: LeaseModelFault? = nil, hasReplays: Bool = false) throws {
+    init(seed: UInt64, fault: LeaseModelBug? = nil, hasReplays: Bool = false) throws {
         self.fault = fault
         self.hasReplays = hasReplays
         random = SeededRandom(seed: seed)
@@ -95,7 +95,7 @@ final class LeaseModel {
             var node = Node(
                 name: "node-\(number)",
                 registry: Registry(layout: layout, node: "", origin: 1, limits: limits, clock: clock.registryClock),
-                keeper: LeaseKeeper(LeaseKeeperSettings(node: "")),
+                keeper: LeaseManager(LeaseManagerSettings(node: "")),
                 view: [Bool](repeating: true, count: count))
             node.clock.shiftWallClock(milliseconds: Int64(random.below(41) - 20) * 1000)
             boot(&node)
@@ -112,7 +112,7 @@ final class LeaseModel {
             layout: layout, node: node.name, origin: random.next(), limits: limits, clock: node.clock.registryClock)
         node.registry.startReplicating()
         node.registry.startForwarding()
-        node.keeper = LeaseKeeper(LeaseKeeperSettings(node: node.name))
+        node.keeper = LeaseManager(LeaseManagerSettings(node: node.name))
     }
 
     // MARK: Running
@@ -329,10 +329,10 @@ final class LeaseModel {
         case .adopt(let ids, let peer):
             if let peer, let from = nodes.firstIndex(where: { $0.name == peer }) { try sync(from: from, to: index) }
             for id in ids where registry.lease(id) != nil { pass(try registry.adopt(id).changes, from: index) }
-        case .expire(let ids, let home):
-            pass(registry.expire(ids, countedBy: home).changes, from: index)
-        case .preserve(let ids, let home): registry.preserve(ids, countedBy: home)
-        case .endPreserving(let home): registry.endPreserving(countedBy: home)
+        case .expire(let ids, let ownerNode):
+            pass(registry.expire(ids, countedBy: ownerNode).changes, from: index)
+        case .preserve(let ids, let ownerNode): registry.preserve(ids, countedBy: ownerNode)
+        case .endPreserving(let ownerNode): registry.endPreserving(countedBy: ownerNode)
         case .extendOwn(let pause): registry.extendLeases(afterPause: pause)
         }
     }

@@ -5,21 +5,21 @@ import Testing
 @Suite(.serialized)
 struct LeaseModelPropertyTests {
     /// How many seconds a renewing instance may be absent from a node while there are no faults.
-    static let absenceMax = 2.0
+    static let maxAbsence = 2.0
     /// How many seconds a stopped instance may remain while there are no faults: the lease, the grace period and
     /// replication.
-    static let stalenessMax = 50.0
+    static let maxStaleness = 50.0
     /// The same limit with replayed heartbeats. They are accepted for twice the lease duration plus the clock skew, and
     /// the last one renews the lease in full.
-    private static func replayedStalenessMax(clockSpread: Double) -> Double {
+    private static func maxReplayedStaleness(clockSpread: Double) -> Double {
         let passingOn = 3.0
         return 3 * Double(LeaseModel.lease) / 1000 + clockSpread + passingOn
     }
 
     private static func failure(of model: LeaseModel) -> String? {
-        let stalenessMax = model.hasReplays ? replayedStalenessMax(clockSpread: model.clockSpread) : stalenessMax
-        if model.worstAbsence > absenceMax { return "renewing and absent for \(model.worstAbsence) s" }
-        if model.worstStaleness > stalenessMax { return "stopped and present for \(model.worstStaleness) s" }
+        let maxStaleness = model.hasReplays ? maxReplayedStaleness(clockSpread: model.clockSpread) : maxStaleness
+        if model.worstAbsence > maxAbsence { return "renewing and absent for \(model.worstAbsence) s" }
+        if model.worstStaleness > maxStaleness { return "stopped and present for \(model.worstStaleness) s" }
         return model.isEqual() ? nil : "nodes differ in the end"
     }
 
@@ -50,8 +50,8 @@ struct LeaseModelPropertyTests {
         #expect(Self.failure(of: model) == nil)
     }
 
-    @Test("Every planted bug is detected", arguments: LeaseModelFault.allCases)
-    func plantedFaults(fault: LeaseModelFault) throws {
+    @Test("Every planted bug is detected", arguments: LeaseModelBug.allCases)
+    func plantedFaults(fault: LeaseModelBug) throws {
         for seed in 0..<UInt64(30) {
             let broken = try LeaseModel(seed: seed, fault: fault, hasReplays: fault == .oldBatchesCount)
             try broken.run()

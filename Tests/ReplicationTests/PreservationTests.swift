@@ -5,14 +5,14 @@ import Testing
 
 /// Tests when overdue leases are preserved, for how long, and how they finally expire.
 struct PreservationTests {
-    private static func keeper(_ members: [String] = ["a", "b", "c"], node: String? = nil) -> LeaseKeeper {
-        LeaseKeeperTests.keeper(members, node: node ?? members[0], preservation: Preservation())
+    private static func keeper(_ members: [String] = ["a", "b", "c"], node: String? = nil) -> LeaseManager {
+        LeaseManagerTests.keeper(members, node: node ?? members[0], preservation: Preservation())
     }
 
-    private static func moment(_ milliseconds: Int64) -> Moment { LeaseKeeperTests.moment(milliseconds) }
+    private static func moment(_ milliseconds: Int64) -> Moment { LeaseManagerTests.moment(milliseconds) }
 
     private static func due(_ ids: ClosedRange<Int64>, service: String? = nil, of count: Int = 0) -> [DueLease] {
-        LeaseKeeperTests.due(ids, service: service, of: count)
+        LeaseManagerTests.due(ids, service: service, of: count)
     }
 
     /// Returns the leases that the effects expire.
@@ -141,7 +141,7 @@ struct PreservationTests {
         _ = keeper.step(.members(Array(members[..<6])), now: Self.moment(0))
         #expect(keeper.preserves)
         let due = Self.due(1...3)
-        func end(_ keeper: inout LeaseKeeper, _ time: Int64) -> [LeaseID] {
+        func end(_ keeper: inout LeaseManager, _ time: Int64) -> [LeaseID] {
             Self.ended(keeper.end([("n9", due)], own: nil, now: time))
         }
         let ids = (1...3).map { LeaseID($0) }
@@ -179,9 +179,9 @@ struct PreservationTests {
 
     @Test("A successor stops preserving an owner's leases when the owner returns")
     func homeBack() throws {
-        let steward = try #require(Rendezvous.steward(of: "d", among: ["a", "b"]))
-        var keeper = Self.keeper(["a", "b", "d"], node: steward)
-        let leases = [LeaseKeeperTests.lease(1, home: "d", length: 1_000)]
+        let successor = try #require(Rendezvous.successor(of: "d", among: ["a", "b"]))
+        var keeper = Self.keeper(["a", "b", "d"], node: successor)
+        let leases = [LeaseManagerTests.lease(1, ownerNode: "d", length: 1_000)]
         _ = keeper.step(.members(["a", "b"]), now: Self.moment(0), leases)
         #expect(keeper.step(.tick, now: Self.moment(11_000), leases).contains(.preserve([LeaseID(1)], of: "d")))
         var anotherTime = keeper
@@ -193,7 +193,7 @@ struct PreservationTests {
 
     @Test("Preserved leases are marked in the registry, and renewal clears the mark")
     func marks() throws {
-        let net = try ReplicatorNet(count: 1) { $0.preservation = Preservation() }
+        let net = try ReplicatorCluster(count: 1) { $0.preservation = Preservation() }
         let registry = net.registry(0)
         for index in 0..<7 { try net.put("i\(index)", at: 0, lease: .own(milliseconds: 10_000)) }
         try net.run(milliseconds: 11_000)

@@ -8,7 +8,7 @@ import Testing
 /// Nodes that meet after a long time without a sync.
 struct RejoinTests {
     /// Isolates every node for some days, then reconnects them.
-    private func isolate(_ net: ReplicatorNet, days: Int, meanwhile: () throws -> Void = {}) throws {
+    private func isolate(_ net: ReplicatorCluster, days: Int, meanwhile: () throws -> Void = {}) throws {
         #expect(try net.run(atMost: 5_000) { net.areEqual } != nil)
         try net.run(milliseconds: 3_000)
         for number in net.nodes.indices { net.set(number, isUp: false) }
@@ -22,12 +22,12 @@ struct RejoinTests {
 
     @Test("No entries are lost when long-isolated nodes meet each other or an empty node", arguments: [2, 31, 400])
     func keepsEverything(days: Int) throws {
-        let net = try ReplicatorNet(count: 2)
+        let net = try ReplicatorCluster(count: 2)
         try net.put("permanent", at: 0, lease: .permanent)
         try net.put("suspended", at: 0, lease: .suspended(milliseconds: 30_000))
         try isolate(net, days: days)
         net[net.add(expectsPeers: true)].clock.advance(milliseconds: Int64(days) * 86_400_000)
-        net.tellPeers()
+        net.updatePeers()
         try net.run(milliseconds: 5_000)
         #expect(net.areEqual)
         #expect(net.shows("permanent", at: 2) && net.shows("suspended", at: 2))
@@ -38,10 +38,10 @@ struct RejoinTests {
 
     @Test("A granted lease is removed when its last key is discarded, so that its client registers again")
     func endsGrantedLease() throws {
-        let net = try ReplicatorNet(count: 2)
+        let net = try ReplicatorCluster(count: 2)
         let lease = try net.registry(0).grantLease(id: nil, milliseconds: 30_000).id
         try net.put("a", at: 0, lease: .shared(lease))
-        try isolate(net, days: 2) { net.registry(1).expire([lease], countedBy: ReplicatorNet.name(0)) }
+        try isolate(net, days: 2) { net.registry(1).expire([lease], countedBy: ReplicatorCluster.name(0)) }
         #expect(net.shows("a", at: 0) && !net.shows("a", at: 1))
         try net.run(milliseconds: 2_000)
         #expect(!net.shows("a", at: 0) && net.registry(0).lease(lease) == nil)
@@ -49,7 +49,7 @@ struct RejoinTests {
 
     @Test("A long-isolated node discards entries that a peer deleted, once a copy is saved", arguments: [0, 1], [31, 40])
     func discardsDeleted(old: Int, days: Int) throws {
-        let net = try ReplicatorNet(count: 2)
+        let net = try ReplicatorCluster(count: 2)
         let canSave = Atomic(false)
         let saved = Mutex<[String]>([])
         net.registry(old).setDiscardHandler { entries in

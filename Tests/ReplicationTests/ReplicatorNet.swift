@@ -6,7 +6,7 @@ import RegistryStore
 
 /// A cluster of replicators in virtual time. Messages take one or two steps and may be lost. Pulls take a few steps and
 /// are atomic.
-final class ReplicatorNet {
+final class ReplicatorCluster {
     static let step: Int64 = 50
 
     struct Node {
@@ -37,7 +37,7 @@ final class ReplicatorNet {
         random = SeededRandom(seed: seed)
         layout = KeyLayout(prefix: "skydns", domain: try OwnerName("skydns.local"))
         for _ in 0..<count { add(expectsPeers: false, configure) }
-        tellPeers()
+        updatePeers()
     }
 
     static func name(_ number: Int) -> String { "n\(number)" }
@@ -62,10 +62,10 @@ final class ReplicatorNet {
     /// Connects or isolates a node, and updates every node's peers.
     func set(_ number: Int, isUp: Bool) {
         nodes[number].isUp = isUp
-        tellPeers()
+        updatePeers()
     }
 
-    func tellPeers() {
+    func updatePeers() {
         let up = nodes.indices.filter { nodes[$0].isUp }
         let ready = up.filter { nodes[$0].replicator.phase == .ready }
         for index in nodes.indices {

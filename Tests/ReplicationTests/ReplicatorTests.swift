@@ -8,7 +8,7 @@ import Testing
 struct ReplicatorTests {
     @Test("A write, an update and a delete reach all nodes within a second", arguments: [2, 3, 5, 16, 64])
     func spreads(count: Int) throws {
-        let net = try ReplicatorNet(count: count)
+        let net = try ReplicatorCluster(count: count)
         try net.run(milliseconds: 500)
         try net.put("a", at: 0)
         let all = 0..<count
@@ -27,14 +27,14 @@ struct ReplicatorTests {
     @Test("After a stall, a node does not serve until it has synced with a peer or no peer responds")
     func standstill() throws {
         for isCut in [false, true] {
-            let net = try ReplicatorNet(count: 3)
+            let net = try ReplicatorCluster(count: 3)
             try net.run(milliseconds: 500)
             try net.put("a", at: 1)
             try net.run(milliseconds: 2_000)
             #expect(net[0].replicator.vouchedUntil != nil && net.shows("a", at: 0))
             try net.run(milliseconds: 9_000, without: 0) { try net.delete("a", at: 1) }
             if isCut { for other in 1...2 { net.hide(other) } }
-            try net.run(milliseconds: ReplicatorNet.step)
+            try net.run(milliseconds: ReplicatorCluster.step)
             #expect(net[0].replicator.vouchedUntil == nil && net[0].replicator.counters.standstills == 1)
             let told = try net.run(atMost: 10_000) { net[0].replicator.vouchedUntil != nil }
             #expect(net.shows("a", at: 0) == isCut)
@@ -44,7 +44,7 @@ struct ReplicatorTests {
 
     @Test("Anti-entropy recovers operations from lost packets", arguments: [10, 30, 60])
     func loss(percent: Int) throws {
-        let net = try ReplicatorNet(count: 16, seed: 5)
+        let net = try ReplicatorCluster(count: 16, seed: 5)
         net.lossPercent = percent
         try net.run(milliseconds: 500)
         for number in 0..<40 { try net.put("i\(number)", at: number % 16) }
@@ -55,7 +55,7 @@ struct ReplicatorTests {
 
     @Test("A burst above the announcement rate limit is replicated by pulls")
     func burst() throws {
-        let net = try ReplicatorNet(count: 5)
+        let net = try ReplicatorCluster(count: 5)
         try net.run(milliseconds: 500)
         for number in 0..<3_000 { try net.put("i\(number)", at: 0) }
         let before = net.messageBytes
@@ -69,7 +69,7 @@ struct ReplicatorTests {
 
     @Test("A value too large for a packet is still replicated")
     func long() throws {
-        let net = try ReplicatorNet(count: 3)
+        let net = try ReplicatorCluster(count: 3)
         try net.run(milliseconds: 500)
         try net.put("long", at: 0, text: String(repeating: "x", count: 5_000))
         let seen = try net.run(atMost: 3_000) { (0..<3).allSatisfy { net.shows("long", at: $0) } }
@@ -79,7 +79,7 @@ struct ReplicatorTests {
 
     @Test("An idle cluster sends little traffic")
     func idle() throws {
-        let net = try ReplicatorNet(count: 8)
+        let net = try ReplicatorCluster(count: 8)
         for number in 0..<8 { try net.put("i\(number)", at: number, lease: .permanent) }
         try net.run(milliseconds: 70_000)
         let before = net.messageBytes
@@ -92,7 +92,7 @@ struct ReplicatorTests {
 
     @Test("A lone node is ready immediately, after 10 s if it expects peers, and never if it requires some")
     func solo() throws {
-        let net = try ReplicatorNet(count: 1)
+        let net = try ReplicatorCluster(count: 1)
         #expect(net[0].replicator.phase == .ready)
         let waiting = net.add(expectsPeers: true)
         let bound = net.add(expectsPeers: true) { $0.minPeers = 1 }
@@ -106,12 +106,12 @@ struct ReplicatorTests {
 
     @Test("A new node becomes ready after syncing with two peers")
     func bootstrap() throws {
-        let net = try ReplicatorNet(count: 2)
+        let net = try ReplicatorCluster(count: 2)
         for number in 0..<2_000 { try net.put("i\(number)", at: number % 2) }
         try net.run(milliseconds: 3_000)
         let new = net.add(expectsPeers: true)
         #expect(net[new].replicator.phase == .joining)
-        net.tellPeers()
+        net.updatePeers()
         let ready = try net.run(atMost: 5_000) { net[new].replicator.phase == .ready }
         #expect(ready != nil)
         #expect(net.shows("i0", at: new) && net.shows("i1999", at: new))
@@ -120,11 +120,11 @@ struct ReplicatorTests {
 
     @Test("An empty node starts pulling immediately and ignores announcements until the pull completes")
     func filling() throws {
-        let net = try ReplicatorNet(count: 1)
+        let net = try ReplicatorCluster(count: 1)
         let new = net.add(expectsPeers: true)
         net.give(.tick, to: new)
         #expect(net[new].replicator.phase == .joining)
-        net.tellPeers()
+        net.updatePeers()
         #expect(net[new].replicator.phase == .syncing && net[new].replicator.counters.pulls == 1)
         try net.put("a", at: 0)
         let key = try #require(net.registry(0).entry(namespace: .default, id: "a")).key
@@ -142,14 +142,14 @@ struct ReplicatorTests {
         "New nodes that join together do not become ready by syncing only with each other",
         arguments: 1...8 as ClosedRange<UInt64>)
     func together(seed: UInt64) throws {
-        let net = try ReplicatorNet(count: 1, seed: seed)
+        let net = try ReplicatorCluster(count: 1, seed: seed)
         for number in 0..<300 { try net.put("i\(number)", at: 0) }
         try net.run(milliseconds: 1_000)
         let new = (0..<5).map { _ in net.add(expectsPeers: true) }
-        net.tellPeers()
+        net.updatePeers()
         for _ in 0..<200 {
             try net.run(milliseconds: 50)
-            net.tellPeers()
+            net.updatePeers()
             for node in new where net[node].replicator.phase == .ready {
                 #expect(net.shows("i0", at: node) && net.shows("i299", at: node), "n\(node) is ready with nothing")
             }
@@ -159,7 +159,7 @@ struct ReplicatorTests {
 
     @Test("Heartbeats at another node renew a lease, and without them it expires on all nodes")
     func leases() throws {
-        let net = try ReplicatorNet(count: 3)
+        let net = try ReplicatorCluster(count: 3)
         try net.run(milliseconds: 500)
         try net.put("a", at: 0)
         try net.run(milliseconds: 2_000)
@@ -174,8 +174,8 @@ struct ReplicatorTests {
     }
 
     @Test("Another node takes over the leases of a failed node")
-    func steward() throws {
-        let net = try ReplicatorNet(count: 3)
+    func successor() throws {
+        let net = try ReplicatorCluster(count: 3)
         try net.run(milliseconds: 500)
         try net.put("kept", at: 0)
         try net.put("lost", at: 0)
@@ -194,7 +194,7 @@ struct ReplicatorTests {
 
     @Test("A node with more than five seconds of clock skew rejects writes until its clock is corrected")
     func fence() throws {
-        let net = try ReplicatorNet(count: 3)
+        let net = try ReplicatorCluster(count: 3)
         try net.run(milliseconds: 5_000)
         net[1].clock.shiftWallClock(milliseconds: 90_000)
         let fenced = try net.run(atMost: 70_000) {
@@ -213,7 +213,7 @@ struct ReplicatorTests {
 
     @Test("Both sides converge after a network partition")
     func split() throws {
-        let net = try ReplicatorNet(count: 2)
+        let net = try ReplicatorCluster(count: 2)
         try net.run(milliseconds: 500)
         net.set(1, isUp: false)
         try net.put("left", at: 0)
@@ -230,7 +230,7 @@ struct ReplicatorTests {
 
     @Test("A node that left does not expire other nodes' leases, and syncs before becoming ready again")
     func comesBack() throws {
-        let net = try ReplicatorNet(count: 3)
+        let net = try ReplicatorCluster(count: 3)
         try net.run(milliseconds: 500)
         try net.put("mine", at: 0)
         try net.put("renewed", at: 1)
@@ -274,7 +274,7 @@ struct ReplicatorTests {
 
     @Test("A node that left stays ready while alone, and waits for the minimum number of peers on rejoining")
     func comesBackTooFew() throws {
-        let net = try ReplicatorNet(count: 3) { $0.minPeers = 2 }
+        let net = try ReplicatorCluster(count: 3) { $0.minPeers = 2 }
         #expect(try net.run(atMost: 3_000) { (0..<3).allSatisfy { net[$0].replicator.phase == .ready } } != nil)
         net.give(.leaving, to: 0)
         net.set(0, isUp: false)
@@ -290,7 +290,7 @@ struct ReplicatorTests {
 
     @Test("Malformed frames, unknown senders and unknown kinds are counted and ignored")
     func strangers() throws {
-        let net = try ReplicatorNet(count: 2)
+        let net = try ReplicatorCluster(count: 2)
         let digest = DigestFrame(clock: 0, summary: ReplicaSummary(context: 1, entries: 1))
         net.give(.message([]), to: 0)
         net.give(.message([0xd0, 0x70, 1]), to: 0)

@@ -44,7 +44,7 @@ struct RoundTripTests {
     @Test("Lost pings are evicted at the limit, and former members are forgotten")
     func bounds() {
         var trips = RoundTrips()
-        for sequence in 1...UInt32(RoundTrips.pingsMax + 1) { trips.send(packet(sequence, at: peer), now: start) }
+        for sequence in 1...UInt32(RoundTrips.maxPings + 1) { trips.send(packet(sequence, at: peer), now: start) }
         trips.receive([.ack(Ack(sequence: 1))], from: peer, now: start + .milliseconds(1))
         #expect(trips.last.isEmpty)
         trips.receive([.ack(Ack(sequence: 2))], from: peer, now: start + .milliseconds(1))

@@ -62,7 +62,7 @@ final class SerfAgent: Sendable {
             }
         } catch {
             let seen = try await members().map { "\($0.name) \($0.status) \($0.tags)" }
-            throw Waited(description: "\(error); members: \(seen)")
+            throw TimeoutError(description: "\(error); members: \(seen)")
         }
     }
 

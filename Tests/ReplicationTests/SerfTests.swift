@@ -81,7 +81,7 @@ private struct Scenario: Sendable {
         } catch {
             for node in nodes { await node.node.shutdown() }
             try await thread.shutdownGracefully()
-            throw Waited(description: "\(key == nil ? "plain" : "sealed"): \(error)")
+            throw TimeoutError(description: "\(key == nil ? "plain" : "sealed"): \(error)")
         }
         for node in nodes { await node.node.shutdown() }
         try await thread.shutdownGracefully()

@@ -32,7 +32,7 @@ struct StallMonitorTests {
 
     @Test("A busy process keeps serving until the limit")
     func busy() {
-        runTimer(milliseconds: StallMonitor.busyMax)
+        runTimer(milliseconds: StallMonitor.maxBusyTime)
         #expect(isServing && monitor.runningUntil == clock.now)
         runTimer(milliseconds: 2_200)
         #expect(!isServing)

@@ -7,9 +7,9 @@ import Testing
 
 @Suite("SyncCipher")
 struct SyncCipherTests {
-    private static func greeting(_ number: UInt8, isSealed: Bool = true) throws -> SyncGreeting {
-        let key = try X25519PrivateKey(SecretOctets([UInt8](repeating: number, count: 32)))
-        return SyncGreeting(
+    private static func greeting(_ number: UInt8, isSealed: Bool = true) throws -> SyncHandshake {
+        let key = try X25519PrivateKey(SecretBytes([UInt8](repeating: number, count: 32)))
+        return SyncHandshake(
             node: number == 1 ? "a" : "b", origin: UInt64(number),
             digest: DigestFrame(clock: 0, summary: ReplicaSummary(context: 1, entries: 2)),
             nonce: (0..<16).map { 16 * (number - 1) + $0 }, privateKey: isSealed ? key : nil)
@@ -53,7 +53,7 @@ struct SyncCipherTests {
         let (first, second) = (try sends.seal([1, 2, 3]), try sends.seal([1, 2, 3]))
         func refused(_ record: [UInt8]) -> Bool {
             var receives = receives
-            do throws(SyncFailure) {
+            do throws(SyncStreamError) {
                 _ = try receives.open(record)
                 return false
             } catch {
@@ -69,10 +69,10 @@ struct SyncCipherTests {
         for count in 0..<first.count { #expect(refused(Array(first[..<count]))) }
         var again = receives
         _ = try again.open(first)
-        #expect(throws: SyncFailure.notAuthentic(record: 1)) { try again.open(first) }
+        #expect(throws: SyncStreamError.notAuthentic(record: 1)) { try again.open(first) }
         // The two directions are protected differently.
         var own = try dialler.agree(with: answerer.bytes, isDialler: true, label: []).receives
-        #expect(throws: SyncFailure.notAuthentic(record: 0)) { try own.open(first) }
+        #expect(throws: SyncStreamError.notAuthentic(record: 0)) { try own.open(first) }
     }
 
     @Test("A modified hello or a different label yields different keys")
@@ -86,25 +86,25 @@ struct SyncCipherTests {
         changed.digest.summary.entries = 3
         for (bytes, label) in [(Frame(.hello(changed)).encoded(), []), (dialler.bytes, [UInt8(1)])] {
             var receives = try answerer.agree(with: bytes, isDialler: false, label: label).receives
-            #expect(throws: SyncFailure.notAuthentic(record: 0)) { try receives.open(record) }
+            #expect(throws: SyncStreamError.notAuthentic(record: 0)) { try receives.open(record) }
         }
     }
 
     @Test("Incompatible hellos are rejected")
     func pairs() throws {
         let (sealed, plain) = (try Self.greeting(1), try Self.greeting(2, isSealed: false))
-        #expect(throws: SyncFailure.plainRefused) {
+        #expect(throws: SyncStreamError.plainRefused) {
             try sealed.agree(with: plain.bytes, isDialler: true, label: [])
         }
-        #expect(throws: SyncFailure.badKey) { try plain.agree(with: sealed.bytes, isDialler: true, label: []) }
+        #expect(throws: SyncStreamError.badKey) { try plain.agree(with: sealed.bytes, isDialler: true, label: []) }
         // A low-order point, which makes every shared secret zero.
         var hello = sealed.hello
         hello.publicKey = [1] + [UInt8](repeating: 0, count: 31)
-        #expect(throws: SyncFailure.badKey) {
+        #expect(throws: SyncStreamError.badKey) {
             try sealed.agree(with: Frame(.hello(hello)).encoded(), isDialler: true, label: [])
         }
         let fresh = (0..<2).map { _ in
-            SyncGreeting.fresh(node: "a", origin: 1, digest: sealed.hello.digest, isSealed: true).hello
+            SyncHandshake.fresh(node: "a", origin: 1, digest: sealed.hello.digest, isSealed: true).hello
         }
         #expect(fresh[0].nonce != fresh[1].nonce && fresh[0].publicKey != fresh[1].publicKey)
     }

@@ -64,11 +64,11 @@ struct SyncNode: Sendable {
     }
 
     /// Pulls and returns the error, or nil on success.
-    func failure(from other: SyncNode) async throws -> SyncFailure? {
+    func failure(from other: SyncNode) async throws -> SyncStreamError? {
         do {
             try await pull(from: other)
             return nil
-        } catch let failure as SyncFailure {
+        } catch let failure as SyncStreamError {
             return failure
         }
     }
@@ -139,7 +139,7 @@ struct SyncEnd {
 
     /// Responds to a peer's hello.
     static func answering(_ stream: GossipStream, _ sync: SyncStreams) async throws -> SyncEnd {
-        let isSealed = try !SyncGreeting.read(stream.first).publicKey.isEmpty
+        let isSealed = try !SyncHandshake.read(stream.first).publicKey.isEmpty
         let greeting = sync.greeting(isSealed: isSealed)
         let ciphers = try greeting.agree(with: stream.first, isDialler: false, label: [])
         try await stream.answer(greeting.bytes)
@@ -185,7 +185,7 @@ struct SyncEnd {
     mutating func want(of sync: SyncStreams) async throws -> (session: UInt64, source: SyncSource) {
         guard case .want(let want) = try await receive()?.body,
             let context = CausalContext(checking: want.context, limits: sync.registry.limits)
-        else { throw Waited(description: "no want") }
+        else { throw TimeoutError(description: "no want") }
         return (want.session, sync.registry.openSync(to: context))
     }
 }

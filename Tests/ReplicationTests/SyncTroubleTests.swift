@@ -21,7 +21,7 @@ struct SyncTroubleTests {
                 let (session, start) = try await end.want(of: sync)
                 var source = start
                 for _ in 0..<2 {
-                    guard let page = sync.registry.nextPage(of: &source, operationsMax: 100) else { return }
+                    guard let page = sync.registry.nextPage(of: &source, maxOperations: 100) else { return }
                     try await end.send(Frame(.page(session: session, page)))
                 }
                 // The pages must be delivered before this side closes.
@@ -42,7 +42,7 @@ struct SyncTroubleTests {
         try await withSyncNodes(2) {
             // Encrypt, because checksums are slow in debug builds.
             Wrapping.sealed.apply(&$0)
-            $0.sync.servedMax = 1
+            $0.sync.maxServedSessions = 1
         } _: { nodes in
             let (a, b) = (nodes[0], nodes[1])
             // More data than the socket buffers hold.
@@ -54,7 +54,7 @@ struct SyncTroubleTests {
             }
             try await SyncEnd.dialling(a, from: b, isSealed: true) { end in
                 try await end.send(Frame(.want(WantFrame(session: 1, context: []))))
-                guard case .page(1, _) = try await end.receive()?.body else { throw Waited(description: "no page") }
+                guard case .page(1, _) = try await end.receive()?.body else { throw TimeoutError(description: "no page") }
                 // While this session is served, a second puller is told to retry later.
                 #expect(try await b.failure(from: a) == .busy(retryMilliseconds: 1_000))
             }
@@ -68,13 +68,13 @@ struct SyncTroubleTests {
     @Test("The limits of both sides are enforced and counted")
     func bounds() async throws {
         try await withSyncNodes(2) {
-            $0.sync.pulledMax = 1
-            $0.sync.streamsMax = 1
+            $0.sync.maxPulls = 1
+            $0.sync.maxStreams = 1
         } _: { nodes in
             let (a, b) = (nodes[0], nodes[1])
             try await SyncEnd.dialling(a, from: b) { _ in
                 guard case .unreachable = try await b.failure(from: a) else {
-                    throw Waited(description: "a second stream was taken")
+                    throw TimeoutError(description: "a second stream was taken")
                 }
             }
             #expect(a.sync.counters.streamsBeyondLimit == 1)
@@ -134,7 +134,7 @@ struct SyncTroubleTests {
                 let (session, start) = try await end.want(of: sync)
                 var source = start
                 var records: [[UInt8]] = []
-                while let page = sync.registry.nextPage(of: &source, operationsMax: 16) {
+                while let page = sync.registry.nextPage(of: &source, maxOperations: 16) {
                     records.append(try end.record(Frame(.page(session: session, page))))
                 }
                 for record in records[..<1] + damage.apply(records[0], records[1], records[2]) {
@@ -172,7 +172,7 @@ struct SyncTroubleTests {
                 var end = try await SyncEnd.answering(stream, sync)
                 let (session, start) = try await end.want(of: sync)
                 var source = start
-                guard let page = sync.registry.nextPage(of: &source, operationsMax: 16) else { return }
+                guard let page = sync.registry.nextPage(of: &source, maxOperations: 16) else { return }
                 try await end.send(Frame(.page(session: session, page)))
                 while b.sync.counters.pulled.operations < 16 { try await Task.sleep(for: .milliseconds(5)) }
                 clock.advance(milliseconds: 10_000)
@@ -214,7 +214,7 @@ struct SyncTroubleTests {
     @Test("A cancelled pull ends immediately and releases its slot")
     func cancelled() async throws {
         try await withSyncNodes(2) {
-            $0.sync.pulledMax = 1
+            $0.sync.maxPulls = 1
         } _: { nodes in
             let (a, b) = (nodes[0], nodes[1])
             let (wanted, told) = AsyncStream<Void>.makeStream()
@@ -228,7 +228,7 @@ struct SyncTroubleTests {
             try await within(.seconds(10), "a want") { for await _ in wanted {} }
             pull.cancel()
             try await within(.seconds(5), "the end") {
-                _ = await #expect(throws: SyncFailure.cancelled) { try await pull.value }
+                _ = await #expect(throws: SyncStreamError.cancelled) { try await pull.value }
             }
             a.application.set(nil)
             #expect(try await b.pull(from: a).isComplete)
@@ -239,7 +239,7 @@ struct SyncTroubleTests {
     func tooLong() async throws {
         try await withSyncNodes(2) {
             $0.sync.wantBytes = 1_000
-            $0.sync.answerBytes = 2_000
+            $0.sync.maxResponseBytes = 2_000
         } _: { nodes in
             let (a, b) = (nodes[0], nodes[1])
             try await SyncEnd.dialling(a, from: b) { end in
@@ -307,7 +307,7 @@ struct SyncTroubleTests {
             }
             try await a.wait("refusals") { $0.badHellos == 3 && $0.malformed == 3 }
             // A puller rejects them as responses too.
-            for (first, failure) in zip(firsts, [SyncFailure.plainRefused, .badKey, .versions(9...12)]) {
+            for (first, failure) in zip(firsts, [SyncStreamError.plainRefused, .badKey, .versions(9...12)]) {
                 a.application.set { _, stream in
                     try await stream.answer(first)
                     for try await _ in stream.frames {}
@@ -326,7 +326,7 @@ struct SyncTroubleTests {
                 page.opening = opening
                 return page
             }
-            let answers: [(@Sendable (UInt64) -> Frame, SyncFailure)] = [
+            let answers: [(@Sendable (UInt64) -> Frame, SyncStreamError)] = [
                 ({ session in Frame(.page(session: session &+ 1, page(1))) }, .otherSession),
                 ({ session in Frame(.page(session: session, page(0, .repair([])))) }, .page(.malformed)),
                 ({ session in Frame(.page(session: session, page(65))) }, .page(.pageTooFarAhead)),

@@ -9,7 +9,7 @@ package struct GossipNetwork {
     package struct Record {
         package let time: Milliseconds
         package let node: Int
-        package let notice: CoreNotice
+        package let notice: CoreNotification
     }
 
     package private(set) var now: Milliseconds = 0
@@ -24,13 +24,13 @@ package struct GossipNetwork {
     private var delivered = FNV1a()
 
     private var random: SeededRandom
-    private var heap = EventHeap<Happening>()
+    private var heap = EventHeap<ScheduledEvent>()
     private var numbers: [GossipAddress: Int] = [:]
     private var cuts: Set<Direction> = []
     private var openStreams: [UInt64: Stream] = [:]
     private var lastStream: UInt64 = 0
 
-    private enum Happening {
+    private enum ScheduledEvent {
         case wake(node: Int, at: Milliseconds)
         case packet(Delivery)
         case request(stream: UInt64, bytes: [UInt8])
@@ -137,7 +137,7 @@ package struct GossipNetwork {
         cut(from: right, to: left)
     }
 
-    package mutating func mend() { cuts = [] }
+    package mutating func heal() { cuts = [] }
 
     private mutating func latency() -> Milliseconds { Milliseconds.random(in: faults.latency, using: &random) }
     private mutating func happens(_ percent: Int) -> Bool { percent > 0 && random.below(100) < percent }
@@ -235,7 +235,7 @@ package struct GossipNetwork {
         return nil
     }
 
-    private mutating func happen(_ event: Happening) {
+    private mutating func happen(_ event: ScheduledEvent) {
         switch event {
         case .wake(let number, let time):
             guard nodes[number].wake == time else { return }
@@ -299,11 +299,11 @@ package struct GossipNetwork {
         guard let stream = openStreams.removeValue(forKey: id) else { return }
         if let ping = stream.ping {
             let isAcked = if case .ack(let ack) = answer { ack.sequence == ping.sequence } else { false }
-            give(.pingAnswer(dial: stream.dial, isAcked: isAcked), to: stream.from)
+            give(.pingResult(dial: stream.dial, isAcked: isAcked), to: stream.from)
         } else if case .pushPull(let state) = answer {
-            give(.pushPullAnswer(dial: stream.dial, state: state), to: stream.from)
+            give(.pushPullResult(dial: stream.dial, state: state), to: stream.from)
         } else {
-            give(.pushPullAnswer(dial: stream.dial, state: nil), to: stream.from)
+            give(.pushPullResult(dial: stream.dial, state: nil), to: stream.from)
         }
     }
 }

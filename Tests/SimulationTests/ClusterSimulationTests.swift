@@ -45,7 +45,7 @@ struct ClusterSimulationTests {
         guard let violation = result.violation else { return }
         print("REGDNS_SEED=\(result.scenario.seed): \(violation)\n  REGDNS_SCENARIO='\(result.scenario.text)'")
         let runs = Self.variable("REGDNS_SHRINK").flatMap { Int($0) } ?? 0
-        var shrinker = ClusterShrinker(result.scenario, violation, runsMax: runs) {
+        var shrinker = ClusterShrinker(result.scenario, violation, maxRuns: runs) {
             try await ClusterRunner.run($0).violation
         }
         try await shrinker.shrink()
@@ -96,11 +96,11 @@ struct ClusterSimulationTests {
 
     // MARK: Planted bugs
 
-    private static let seedsMax: UInt64 = 40
+    private static let maxSeeds: UInt64 = 40
 
     /// Returns the first seed whose run violates an invariant with the bug and none without it.
     private static func find(_ bug: ClusterBug) async throws -> (seeds: UInt64, result: ClusterResult)? {
-        for seed in 1...seedsMax {
+        for seed in 1...maxSeeds {
             var scenario = ClusterScenario.drawWithoutAPIs(seed: seed)
             bug.prepare(&scenario)
             let broken = try await ClusterRunner.run(scenario, bug: bug, hooks: hooks)
@@ -127,7 +127,7 @@ struct ClusterSimulationTests {
                         let found = try await Self.find(bug)
                         let name = bug.rawValue.padding(toLength: 20, withPad: " ", startingAt: 0)
                         let text = found.map { "\($0.seeds)  \($0.result.violation?.description ?? "")" }
-                        rows.append((place, "\(name) \(text ?? "not found in \(Self.seedsMax) seeds")", found != nil))
+                        rows.append((place, "\(name) \(text ?? "not found in \(Self.maxSeeds) seeds")", found != nil))
                     }
                     return rows
                 }
@@ -149,7 +149,7 @@ struct ClusterSimulationTests {
             try await ClusterRunner.run(scenario, bug: .operationLeftOut).violation
         }
         let violation = try #require(try await fails(scenario))
-        var shrinker = ClusterShrinker(scenario, violation, runsMax: 60, fails: fails)
+        var shrinker = ClusterShrinker(scenario, violation, maxRuns: 60, fails: fails)
         try await shrinker.shrink()
         #expect(shrinker.scenario.faults.count < scenario.faults.count)
         let read = try #require(ClusterScenario(text: shrinker.scenario.text))

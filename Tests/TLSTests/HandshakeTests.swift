@@ -23,7 +23,7 @@ struct HandshakeTests {
             #expect(side.end.agreements.count == 1 && side.end.faults.isEmpty)
             #expect(agreement.version == "TLSv1.3" && agreement.applicationProtocol == "h2" && !agreement.isResumed)
             #expect(agreement.serverName == TestCertificates.host)
-            #expect(TLSAgreement.of(side.channel) == agreement)
+            #expect(TLSHandshakeResult.of(side.channel) == agreement)
         }
         #expect(pair.server.end.agreements[0].peer == nil)
         #expect(pair.client.end.agreements[0].peer?.commonName == "server")
@@ -77,7 +77,7 @@ struct HandshakeTests {
         arguments: ["", ".", ".test", "a\u{0}b", String(repeating: "a", count: 300)])
     func impossibleHosts(host: String) async throws {
         let files = try await TestCertificates.shared
-        let error = #expect(throws: TLSFault.self) { try TLSPair(files.clientTLS(), host: host, nil) }
+        let error = #expect(throws: TLSError.self) { try TLSPair(files.clientTLS(), host: host, nil) }
         #expect(error?.description == "\(host) is not a valid name for a certificate")
     }
 
@@ -99,11 +99,11 @@ struct HandshakeTests {
     @Test("An intermediate CA is a trust anchor on both sides, and its siblings are not")
     func intermediateAuthority() async throws {
         let files = try await TestCertificates.shared
-        let own = try await TestAuthority("Cluster", issuer: files.authority)
-        let sibling = try await TestAuthority("Sibling", issuer: files.authority)
+        let own = try await TestCA("Cluster", issuer: files.authority)
+        let sibling = try await TestCA("Sibling", issuer: files.authority)
         let good = try files.parts(try await own.issue("good", names: "DNS:server.test"), trusting: own)
         let other = try files.parts(try await sibling.issue("other", names: "DNS:server.test"), trusting: own)
-        func failures(client: TLSParts, server: TLSParts) throws -> [String] {
+        func failures(client: TLSMaterial, server: TLSMaterial) throws -> [String] {
             let pair = try TLSPair(
                 ClientTLS(client, protocols: []), ServerTLS(server, protocols: [], clients: .required))
             try pair.move()
@@ -122,7 +122,7 @@ struct HandshakeTests {
     func clientCertificates(wanted: ServerTLS.ClientCertificates) async throws {
         let files = try await TestCertificates.shared
         for shown in Shown.allCases {
-            let identity: TestAuthority.Identity? =
+            let identity: TestCA.Identity? =
                 switch shown {
                 case .none: nil
                 case .good: files.client
@@ -208,7 +208,7 @@ struct HandshakeTests {
                 pair.server.end.faults == [
                     "the client closed the connection during the TLS handshake; does it use TLS?"
                 ])
-            #expect(early.error is TLSFault)
+            #expect(early.error is TLSError)
         }
     }
 
@@ -220,10 +220,10 @@ struct HandshakeTests {
         #expect(pair.server.end.faults.isEmpty && pair.server.channel.isActive)
         pair.advance(.milliseconds(1))
         #expect(pair.server.end.faults == ["no TLS handshake within 10000 ms"] && !pair.server.channel.isActive)
-        let half = ByteBuffer(repeating: 0, count: TLSHandler.waitingOctetsMax / 2)
+        let half = ByteBuffer(repeating: 0, count: TLSHandler.maxPendingBytes / 2)
         for _ in 0..<2 { pair.client.channel.write(half, promise: nil) }
         #expect(pair.client.end.faults.isEmpty)
-        #expect(pair.client.write(half).error is TLSFault)
+        #expect(pair.client.write(half).error is TLSError)
         #expect(pair.client.end.faults == ["more than 1048576 bytes were queued before the TLS handshake completed"])
         // After a completed handshake, the timeout no longer applies.
         let other = try TLSPair(files.clientTLS(), files.serverTLS())
@@ -237,8 +237,8 @@ struct HandshakeTests {
         let files = try await TestCertificates.shared
         let (client, server) = (try files.clientTLS(), try files.serverTLS())
         let old = try TLSPair(client, server)
-        #expect(throws: TLSPartError.self) { try server.renew(TLSParts(certificate: [1])) }
-        #expect(throws: TLSPartError.self) { try client.renew(TLSParts(authorities: [1])) }
+        #expect(throws: TLSMaterialError.self) { try server.renew(TLSMaterial(certificate: [1])) }
+        #expect(throws: TLSMaterialError.self) { try client.renew(TLSMaterial(authorities: [1])) }
         try server.renew(files.parts(files.expiredServer))
         let new = try TLSPair(client, server)
         for pair in [old, new] { try pair.move() }
@@ -248,8 +248,8 @@ struct HandshakeTests {
     @Test("A server requires a certificate, and a CA bundle to verify clients")
     func parts() async throws {
         let files = try await TestCertificates.shared
-        func failure(_ parts: TLSParts, _ clients: ServerTLS.ClientCertificates) -> TLSPartError.Part? {
-            do throws(TLSPartError) {
+        func failure(_ parts: TLSMaterial, _ clients: ServerTLS.ClientCertificates) -> TLSMaterialError.Part? {
+            do throws(TLSMaterialError) {
                 _ = try ServerTLS(parts, protocols: [], clients: clients)
                 return nil
             } catch {
@@ -260,6 +260,6 @@ struct HandshakeTests {
         #expect(failure(parts, .required) == nil)
         parts.authorities = nil
         #expect(failure(parts, .none) == nil && failure(parts, .optional) == .authorities)
-        #expect(failure(TLSParts(), .none) == .certificate)
+        #expect(failure(TLSMaterial(), .none) == .certificate)
     }
 }

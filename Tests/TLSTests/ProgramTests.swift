@@ -15,7 +15,7 @@ struct ProgramTests {
         typealias OutboundOut = ByteBuffer
 
         func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-            let agreement = TLSAgreement.of(context.channel)
+            let agreement = TLSHandshakeResult.of(context.channel)
             let text = """
                 \(agreement?.version ?? "-") \(agreement?.applicationProtocol ?? "-") \(agreement?.serverName ?? "-") \
                 \(agreement?.peer?.commonName ?? "-") \(agreement?.isResumed == true ? "resumed" : "fresh")\n

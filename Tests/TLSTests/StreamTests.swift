@@ -93,7 +93,7 @@ struct StreamTests {
         let text = MultiThreadedEventLoopGroup.singleton.any().makePromise(of: ByteBuffer.self)
         let client = try await files.clientTLS().connect(to: listener.port) { Collector(text) }
         client.writeAndFlush(ByteBuffer(string: "cut"), promise: nil)
-        let fault = await #expect(throws: TLSFault.self) { try await text.futureResult.get() }
+        let fault = await #expect(throws: TLSError.self) { try await text.futureResult.get() }
         #expect(fault?.description == "the server closed the connection without a TLS close_notify")
         try await client.closeFuture.get()
         try await listener.channel.close()

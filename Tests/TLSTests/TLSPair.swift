@@ -8,7 +8,7 @@ final class Recorder: ChannelInboundHandler {
     typealias InboundIn = ByteBuffer
 
     var text = ByteBuffer()
-    var agreements: [TLSAgreement] = []
+    var agreements: [TLSHandshakeResult] = []
     var faults: [String] = []
     var isInputClosed = false
 
@@ -18,7 +18,7 @@ final class Recorder: ChannelInboundHandler {
     }
 
     func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
-        if let agreement = event as? TLSAgreement { agreements.append(agreement) }
+        if let agreement = event as? TLSHandshakeResult { agreements.append(agreement) }
         if event as? ChannelEvent == .inputClosed { isInputClosed = true }
     }
 

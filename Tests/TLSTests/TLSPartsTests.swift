@@ -6,11 +6,11 @@ import Testing
 
 /// Validation of certificate and key files.
 @Suite("Certificates and keys")
-struct TLSPartsTests {
+struct TLSMaterialTests {
     private func read(_ path: String) throws -> [UInt8] { Array(try Data(contentsOf: URL(filePath: path))) }
 
-    private func failure(_ parts: TLSParts) -> TLSPartError? {
-        do throws(TLSPartError) {
+    private func failure(_ parts: TLSMaterial) -> TLSMaterialError? {
+        do throws(TLSMaterialError) {
             _ = try ClientTLS(parts, protocols: ["h2"])
             return nil
         } catch {
@@ -20,19 +20,19 @@ struct TLSPartsTests {
 
     @Test("Valid CA bundles, chains and key formats are accepted, as is an empty configuration")
     func good() async throws {
-        let authority = try await TestAuthority()
-        let other = try await TestAuthority("Other")
+        let authority = try await TestCA()
+        let other = try await TestCA("Other")
         let identity = try await authority.issue("client", names: "DNS:client")
         let (root, otherRoot) = (try read(authority.certificate), try read(other.certificate))
         let (certificate, key) = (try read(identity.certificate), try read(identity.key))
         let old = authority.path("old-form.key")
         try await authority.openssl(["ec", "-in", identity.key, "-out", old])
         for parts in [
-            TLSParts(), TLSParts(authorities: root),
-            TLSParts(authorities: Array("a comment\n".utf8) + root + otherRoot),
-            TLSParts(certificate: certificate, key: key), TLSParts(certificate: certificate + root, key: try read(old)),
+            TLSMaterial(), TLSMaterial(authorities: root),
+            TLSMaterial(authorities: Array("a comment\n".utf8) + root + otherRoot),
+            TLSMaterial(certificate: certificate, key: key), TLSMaterial(certificate: certificate + root, key: try read(old)),
             // The certificate and key in one file, used for both settings.
-            TLSParts(certificate: certificate + key, key: certificate + key),
+            TLSMaterial(certificate: certificate + key, key: certificate + key),
         ] {
             #expect(failure(parts) == nil)
         }
@@ -40,7 +40,7 @@ struct TLSPartsTests {
 
     @Test("An invalid file is rejected with an error that names the part")
     func bad() async throws {
-        let authority = try await TestAuthority()
+        let authority = try await TestCA()
         let identity = try await authority.issue("client", names: "DNS:client")
         let stranger = try await authority.issue("stranger", names: "DNS:stranger")
         let (certificate, key) = (try read(identity.certificate), try read(identity.key))
@@ -50,20 +50,20 @@ struct TLSPartsTests {
         let noKey = "does not contain a readable private key"
         let cut = Array(certificate.prefix(certificate.count / 2))
         let spoilt = String(decoding: certificate, as: UTF8.self).replacing("MII", with: "MIJ")
-        let cases: [(TLSParts, TLSPartError.Part, String)] = [
-            (TLSParts(authorities: []), .authorities, noCertificate),
-            (TLSParts(authorities: Array("hello".utf8)), .authorities, noCertificate),
-            (TLSParts(authorities: key), .authorities, noCertificate),
-            (TLSParts(authorities: cut), .authorities, noCertificate),
-            (TLSParts(authorities: certificate + cut), .authorities, noCertificate),
-            (TLSParts(certificate: Array(spoilt.utf8), key: key), .certificate, noCertificate),
-            (TLSParts(certificate: key, key: key), .certificate, noCertificate),
-            (TLSParts(certificate: certificate, key: certificate), .key, noKey),
-            (TLSParts(certificate: certificate, key: []), .key, noKey),
-            (TLSParts(certificate: certificate), .key, noKey),
-            (TLSParts(certificate: certificate, key: try read(encrypted)), .key, noKey),
+        let cases: [(TLSMaterial, TLSMaterialError.Part, String)] = [
+            (TLSMaterial(authorities: []), .authorities, noCertificate),
+            (TLSMaterial(authorities: Array("hello".utf8)), .authorities, noCertificate),
+            (TLSMaterial(authorities: key), .authorities, noCertificate),
+            (TLSMaterial(authorities: cut), .authorities, noCertificate),
+            (TLSMaterial(authorities: certificate + cut), .authorities, noCertificate),
+            (TLSMaterial(certificate: Array(spoilt.utf8), key: key), .certificate, noCertificate),
+            (TLSMaterial(certificate: key, key: key), .certificate, noCertificate),
+            (TLSMaterial(certificate: certificate, key: certificate), .key, noKey),
+            (TLSMaterial(certificate: certificate, key: []), .key, noKey),
+            (TLSMaterial(certificate: certificate), .key, noKey),
+            (TLSMaterial(certificate: certificate, key: try read(encrypted)), .key, noKey),
             (
-                TLSParts(certificate: certificate, key: try read(stranger.key)), .key,
+                TLSMaterial(certificate: certificate, key: try read(stranger.key)), .key,
                 "does not match the certificate"
             ),
         ]

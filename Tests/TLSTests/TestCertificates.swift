@@ -11,17 +11,17 @@ struct TestCertificates: Sendable {
 
     static let host = "server.test"
 
-    let authority: TestAuthority
-    let stranger: TestAuthority
-    let server: TestAuthority.Identity
-    let expiredServer: TestAuthority.Identity
-    let client: TestAuthority.Identity
-    let expiredClient: TestAuthority.Identity
-    let strangeClient: TestAuthority.Identity
+    let authority: TestCA
+    let stranger: TestCA
+    let server: TestCA.Identity
+    let expiredServer: TestCA.Identity
+    let client: TestCA.Identity
+    let expiredClient: TestCA.Identity
+    let strangeClient: TestCA.Identity
 
     private init() async throws {
-        authority = try await TestAuthority()
-        stranger = try await TestAuthority("Stranger")
+        authority = try await TestCA()
+        stranger = try await TestCA("Stranger")
         server = try await authority.issue("server", names: "DNS:server.test,DNS:*.wild.test,IP:127.0.0.1,IP:::1")
         expiredServer = try await authority.issue("expired-server", names: "DNS:server.test", days: -1)
         client = try await authority.issue("client", names: "DNS:client.test,IP:10.0.0.1")
@@ -32,14 +32,14 @@ struct TestCertificates: Sendable {
     static func read(_ path: String) throws -> [UInt8] { Array(try Data(contentsOf: URL(filePath: path))) }
 
     /// Returns the PEM files for one side.
-    func parts(_ identity: TestAuthority.Identity?, trusting authority: TestAuthority? = nil) throws -> TLSParts {
-        TLSParts(
+    func parts(_ identity: TestCA.Identity?, trusting authority: TestCA? = nil) throws -> TLSMaterial {
+        TLSMaterial(
             authorities: try Self.read((authority ?? self.authority).certificate),
             certificate: try identity.map { try Self.read($0.certificate) },
             key: try identity.map { try Self.read($0.key) })
     }
 
-    func clientTLS(_ identity: TestAuthority.Identity? = nil, protocols: [String] = []) throws -> ClientTLS {
+    func clientTLS(_ identity: TestCA.Identity? = nil, protocols: [String] = []) throws -> ClientTLS {
         try ClientTLS(parts(identity), protocols: protocols)
     }
 

@@ -15,12 +15,12 @@ package final class ChildProcess: Sendable {
     /// The process ID.
     package let pid: Int32
     /// Standard output so far.
-    package let output = GrowingText()
+    package let output = OutputBuffer()
     /// Standard error so far.
-    package let errors = GrowingText()
+    package let errors = OutputBuffer()
     /// The timeout of each wait. Exceeding it indicates a bug.
     package let patience: Duration
-    private let status: GrowingText
+    private let status: OutputBuffer
 
     /// Starts the program at `path` with exactly this environment and an empty standard input.
     ///
@@ -28,7 +28,7 @@ package final class ChildProcess: Sendable {
     package init(
         _ path: String, _ arguments: [String], environment: [String: String], patience: Duration = .seconds(30)
     ) async throws {
-        let (output, errors, status) = (output, errors, GrowingText())
+        let (output, errors, status) = (output, errors, OutputBuffer())
         self.patience = patience
         self.status = status
         let variables = environment.reduce(into: [:]) { $0[Environment.Key(stringLiteral: $1.key)] = $1.value }

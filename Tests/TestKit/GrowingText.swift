@@ -2,7 +2,7 @@ package import Foundation
 import Synchronization
 
 /// An append-only text buffer that can be awaited, for the output of a running program.
-package final class GrowingText: Sendable {
+package final class OutputBuffer: Sendable {
     /// The expected text did not appear before the stream ended or the timeout passed.
     package struct Missing: Error, CustomStringConvertible {
         package let description: String

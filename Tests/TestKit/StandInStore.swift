@@ -3,7 +3,7 @@ import Synchronization
 
 /// A fake external store whose status the test controls. It applies writes to a local registry unless the test rejects
 /// them.
-package final class StandInStore: ExternalStore {
+package final class FakeExternalStore: ExternalStore {
     /// Returns the error with which to reject a write, or nil to accept it.
     package typealias Refusal = @Sendable ([Intent]) -> RegistryError?
     /// Simulates fetching an instance that the local mirror does not have yet.
@@ -13,11 +13,11 @@ package final class StandInStore: ExternalStore {
     private let state: Mutex<ExternalStoreStatus>
     private let refusal: Refusal
     private let seeking: Seek
-    package let figures: [ExternalStoreFigure]
+    package let figures: [ExternalStoreMetric]
     package let takesSingleWrites: Bool
 
     package init(
-        _ registry: Registry, _ status: ExternalStoreStatus, figures: [ExternalStoreFigure] = [],
+        _ registry: Registry, _ status: ExternalStoreStatus, figures: [ExternalStoreMetric] = [],
         takesSingleWrites: Bool = false,
         refusal: @escaping Refusal = { _ in nil }, seek: @escaping Seek = { _, _, _ in }
     ) {

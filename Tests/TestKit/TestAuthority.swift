@@ -1,7 +1,7 @@
 import Foundation
 
 /// A test CA that issues certificates with openssl. Its directory is removed when it is released.
-package final class TestAuthority: Sendable {
+package final class TestCA: Sendable {
     /// The paths of a certificate and its key.
     package struct Identity: Sendable {
         package let certificate: String
@@ -17,7 +17,7 @@ package final class TestAuthority: Sendable {
     private let name: String
 
     /// - Parameter issuer: makes this an intermediate CA; nil for a self-signed root.
-    package init(_ name: String = "Test Authority", issuer: TestAuthority? = nil) async throws {
+    package init(_ name: String = "Test Authority", issuer: TestCA? = nil) async throws {
         self.name = name
         let url = FileManager.default.temporaryDirectory.appending(path: "regdns-authority-\(UUID().uuidString)")
         try FileManager.default.createDirectory(at: url, withIntermediateDirectories: true)

@@ -4,7 +4,7 @@ import Testing
 @testable import Tokens
 
 struct ClaimRequirementsTests {
-    private let secret = SecretOctets("a secret that is only used by these tests".utf8)
+    private let secret = SecretBytes("a secret that is only used by these tests".utf8)
 
     /// The reason why a token with these additional claims is rejected, or nil if it is accepted.
     private func rejection(of claims: String, _ requirements: ClaimRequirements) -> String? {
@@ -12,12 +12,12 @@ struct ClaimRequirementsTests {
             .map { Base64URL.encode($0.utf8) }.joined(separator: ".")
         let signature = HashFunction.sha256.authenticationCode(of: Array(message.utf8), key: secret)
         let token = message + "." + Base64URL.encode(signature.octets)
-        do throws(TokenFault) {
+        do throws(TokenError) {
             _ = try TokenKeys([TokenKey(secret: secret)]).claims(of: token, at: 0, requiring: requirements)
             return nil
         } catch {
             // Otherwise `--auth jwt,trusted` would accept the token as a namespace name.
-            #expect(!error.isOfAnotherKind)
+            #expect(!error.mayBeAnotherKind)
             return error.description
         }
     }

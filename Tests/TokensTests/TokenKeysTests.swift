@@ -27,7 +27,7 @@ struct TokenVectors: Decodable, Sendable {
     static let cases = (try? all.get().tokens) ?? []
 
     func keys(_ name: String) throws -> TokenKeys {
-        if name == "secret" { return TokenKeys([TokenKey(secret: SecretOctets(secret.utf8))]) }
+        if name == "secret" { return TokenKeys([TokenKey(secret: SecretBytes(secret.utf8))]) }
         return try TokenKeys(file: Array(#require(files[name]).utf8))
     }
 }
@@ -40,7 +40,7 @@ struct TokenKeysTests {
     @Test("Tokens from another library are accepted, or rejected for the right reason", arguments: TokenVectors.cases)
     func tokens(given: TokenVectors.Case) throws {
         let keys = try vectors.keys(given.keys)
-        do throws(TokenFault) {
+        do throws(TokenError) {
             let claims = try keys.claims(of: given.token, at: vectors.now)
             #expect(claims.namespace == given.namespace)
             #expect(given.fault == nil)
@@ -48,7 +48,7 @@ struct TokenKeysTests {
             let fault = try #require(given.fault, "\(error)")
             #expect("\(error)".contains(fault), "\(error)")
             // Only a token that is not a JWT may be passed on to another authentication method.
-            #expect(error.isOfAnotherKind == (fault == "not a JWT"))
+            #expect(error.mayBeAnotherKind == (fault == "not a JWT"))
         }
     }
 
@@ -69,7 +69,7 @@ struct TokenKeysTests {
                 }
                 let edited = String(decoding: text, as: UTF8.self)
                 guard edited != given.token else { continue }
-                #expect(throws: TokenFault.self, "\(edited), seed \(random.seed)") {
+                #expect(throws: TokenError.self, "\(edited), seed \(random.seed)") {
                     try keys.claims(of: edited, at: vectors.now)
                 }
             }
@@ -82,9 +82,9 @@ struct TokenKeysTests {
             "", ".", "..", "...", "abc", "a.b.c", "default", "e30.e30", "e30.e30.e30.e30", "e30=.e30.", "é.é.é",
         ])
     func garbage(text: String) throws {
-        let fault = #expect(throws: TokenFault.self) { try vectors.keys("secret").claims(of: text, at: 0) }
-        #expect(fault?.isOfAnotherKind == true)
-        let long = #expect(throws: TokenFault.self) {
+        let fault = #expect(throws: TokenError.self) { try vectors.keys("secret").claims(of: text, at: 0) }
+        #expect(fault?.mayBeAnotherKind == true)
+        let long = #expect(throws: TokenError.self) {
             try vectors.keys("secret").claims(of: String(repeating: "a", count: TokenKeys.octetsMax + 1), at: 0)
         }
         #expect(long == .tooLong(TokenKeys.octetsMax + 1))
@@ -142,12 +142,12 @@ struct TokenKeysTests {
     func standards(example: Example) throws {
         let keys = try TokenKeys(file: Array(example.key.utf8))
         let end = 1_300_819_380.0
-        let ended = #expect(throws: TokenFault.self) { try keys.claims(of: example.token, at: end) }
+        let ended = #expect(throws: TokenError.self) { try keys.claims(of: example.token, at: end) }
         #expect(ended == .expired(0))
-        let nobody = #expect(throws: TokenFault.self) { try keys.claims(of: example.token, at: end - 1) }
+        let nobody = #expect(throws: TokenError.self) { try keys.claims(of: example.token, at: end - 1) }
         #expect(nobody == .claim("namespace", expected: "a non-empty string"))
         // RFC 7519 §6.1: the same claims, unsigned.
-        let unsigned = #expect(throws: TokenFault.self) {
+        let unsigned = #expect(throws: TokenError.self) {
             try keys.claims(of: "eyJhbGciOiJub25lIn0.\(Self.body).", at: end - 1)
         }
         #expect(unsigned == .algorithm("\"none\""))

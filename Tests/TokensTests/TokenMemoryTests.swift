@@ -4,12 +4,12 @@ import Testing
 
 @testable import Tokens
 
-struct TokenMemoryTests {
+struct TokenCacheTests {
     private static func hash(_ number: Int) -> TokenHash { TokenHash("token \(number)") }
 
     @Test("A token is cached until it expires")
     func ends() {
-        var memory = TokenMemory<Int>()
+        var memory = TokenCache<Int>()
         #expect(memory.content(of: Self.hash(1), at: 0) == nil)
         memory.keep(1, until: 10, of: Self.hash(1))
         #expect(memory.content(of: Self.hash(1), at: 9.5) == 1)
@@ -22,7 +22,7 @@ struct TokenMemoryTests {
 
     @Test("A full cache evicts the tokens that are not in use")
     func bound() {
-        var memory = TokenMemory<Int>(bound: 20)
+        var memory = TokenCache<Int>(bound: 20)
         memory.keep(0, until: nil, of: Self.hash(0))
         for number in 1..<100 {
             memory.keep(number, until: nil, of: Self.hash(number))
@@ -33,8 +33,8 @@ struct TokenMemoryTests {
         #expect(memory.counts.dropped > 70)
     }
 
-    private func counts(kept: Int, hits: Int, misses: Int, dropped: Int) -> TokenCounts {
-        var counts = TokenCounts()
+    private func counts(kept: Int, hits: Int, misses: Int, dropped: Int) -> TokenCacheStatistics {
+        var counts = TokenCacheStatistics()
         (counts.kept, counts.hits, counts.misses, counts.dropped) = (kept, hits, misses, dropped)
         return counts
     }

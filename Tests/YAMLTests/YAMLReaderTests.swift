@@ -48,10 +48,10 @@ struct YAMLReaderTests {
             Issue.record("\(root)")
             return
         }
-        #expect(root.place == YAMLPlace(line: 1, column: 1))
-        #expect(values.map(\.place) == [YAMLPlace(line: 2, column: 5), YAMLPlace(line: 3, column: 6)])
-        #expect(inner.map(\.place) == [YAMLPlace(line: 3, column: 7)])
-        #expect(inner.map(\.value.place) == [YAMLPlace(line: 3, column: 10)])
+        #expect(root.place == YAMLLocation(line: 1, column: 1))
+        #expect(values.map(\.place) == [YAMLLocation(line: 2, column: 5), YAMLLocation(line: 3, column: 6)])
+        #expect(inner.map(\.place) == [YAMLLocation(line: 3, column: 7)])
+        #expect(inner.map(\.value.place) == [YAMLLocation(line: 3, column: 10)])
     }
 
     /// Each line expands to nine copies of the previous one.
@@ -81,7 +81,7 @@ struct YAMLReaderTests {
             (laughs, 7, 10, "has more than 1048576 values after expanding aliases"),
         ])
     func errors(text: String, line: Int, column: Int, reason: String) {
-        #expect(throws: YAMLError(place: YAMLPlace(line: line, column: column), reason: reason)) { try read(text) }
+        #expect(throws: YAMLError(place: YAMLLocation(line: line, column: column), reason: reason)) { try read(text) }
     }
 
     @Test("Limits are enforced exactly")

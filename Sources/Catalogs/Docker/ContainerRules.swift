@@ -86,7 +86,7 @@ package struct ContainerRules: Hashable, Sendable {
 
     private func add(_ port: Port, of seen: Seen, isOneOfMany: Bool, to reading: inout CatalogReading) {
         let container = seen.container
-        var words = ContainerWords(container, port: port.inner)
+        var words = ServiceVariables(container, port: port.inner)
         let ownName = words.take("name")
         guard (words["ignore"] ?? "").isEmpty, !isExplicit || !ownName.isEmpty else { return }
         var service = ownName.isEmpty ? Self.service(ofImage: container.image) : ownName

@@ -4,7 +4,7 @@ import RegistryStore
 
 /// The `SERVICE_*` environment variables and labels for one container port: `SERVICE_NAME=web`, or
 /// `SERVICE_80_NAME=web` for port 80 only.
-struct ContainerWords {
+struct ServiceVariables {
     private static let prefix = "SERVICE_"
     private var values: [String: String] = [:]
     /// The keys set for this port specifically, which override the general ones.

@@ -14,7 +14,7 @@ struct TagTemplateReader {
     }
 
     /// The maximum nesting depth of parentheses.
-    private static let depthMax = 16
+    private static let maxDepth = 16
 
     private var rest: Substring
     private var depth = 0
@@ -40,7 +40,7 @@ struct TagTemplateReader {
     private mutating func pipeline(until end: Token) throws(TagTemplate.Problem) -> [TagTemplate.Command] {
         depth += 1
         defer { depth -= 1 }
-        guard depth <= Self.depthMax else { throw Problem("has too many nested parentheses") }
+        guard depth <= Self.maxDepth else { throw Problem("has too many nested parentheses") }
         var commands: [TagTemplate.Command] = []
         var command = TagTemplate.Command()
         while true {

@@ -3,7 +3,7 @@
 /// A restarted registry is empty until its services have registered again. Missing instances are retained for that
 /// long, so that the restart does not empty this registry too. They may also have been deleted, so they must never be
 /// registered again from this list.
-package struct RememberedList<Thing: Hashable & Sendable>: Sendable {
+package struct RetainingList<Thing: Hashable & Sendable>: Sendable {
     /// One instance of the list.
     package struct Element: Hashable, Sendable {
         package let thing: Thing

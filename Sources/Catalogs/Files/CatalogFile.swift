@@ -94,9 +94,9 @@ package struct CatalogFile: Hashable, Sendable {
     private static func json(_ octets: [UInt8], _ ignored: inout IgnoredFields) throws(Fault) -> [FileEntry] {
         var entries: [FileEntry] = []
         var hasList = false
-        var place = TextPlace(octets)
+        var place = TextLocation(octets)
         do throws(JSONError) {
-            var reader = JSONReader(octets, ignoresMark: true)
+            var reader = JSONReader(octets, skipsByteOrderMark: true)
             try reader.readObject { (name, reader) throws(JSONError) in
                 place.move(to: reader.offset)
                 guard JSONText.matches(name, field: "instances") else {
@@ -156,7 +156,7 @@ package struct CatalogFile: Hashable, Sendable {
 }
 
 /// Converts byte offsets to lines and columns in a single pass over the text.
-struct TextPlace {
+struct TextLocation {
     private let octets: [UInt8]
     private var offset = 0
     private var line = 1
@@ -276,7 +276,7 @@ extension JSONValue {
     }
 }
 
-extension YAMLPlace {
+extension YAMLLocation {
     var text: String { "\(line):\(column)" }
 }
 

@@ -19,7 +19,7 @@ package struct ObjectName: Hashable, Comparable, Sendable, CustomStringConvertib
 }
 
 /// A parsed Kubernetes API object. Only fields that affect registrations are read, so one type serves for all kinds.
-struct ClusterObject: Sendable {
+struct KubernetesObject: Sendable {
     struct Metadata: Sendable {
         var name = ""
         var namespace = ""
@@ -121,7 +121,7 @@ struct Endpoint: Hashable, Sendable {
 
 // MARK: Reading
 
-extension ClusterObject.Metadata {
+extension KubernetesObject.Metadata {
     fileprivate init(_ reader: inout JSONReader) throws(JSONError) {
         var data = Self()
         try reader.members { (name, reader) throws(JSONError) in

@@ -1,7 +1,7 @@
 /// A cache of Kubernetes objects that computes each service's registrations. It does no I/O.
 ///
 /// Only the relevant parts are stored: a pod's tags and metadata, and whether a service publishes not-ready addresses.
-package struct ClusterPicture: Sendable {
+package struct KubernetesCache: Sendable {
     /// A kind of Kubernetes object.
     package enum Kind: Hashable, Sendable, CaseIterable {
         /// Endpoints or EndpointSlices.
@@ -144,22 +144,22 @@ package struct ClusterPicture: Sendable {
 
 extension KubernetesRules {
     /// Extracts the parts of an object that are cached.
-    func object(_ object: ClusterObject, _ kind: ClusterPicture.Kind) -> ClusterPicture.Object {
-        let content: ClusterPicture.Object.Content =
+    func object(_ object: KubernetesObject, _ kind: KubernetesCache.Kind) -> KubernetesCache.Object {
+        let content: KubernetesCache.Object.Content =
             switch kind {
             case .endpoints: Self.part(object).map { .part($0) } ?? .nothing
             case .services: object.publishesNotReady ? .openService : .nothing
             case .pods: .pod(pod(object.metadata))
             }
-        return ClusterPicture.Object(name: object.objectName, content: content)
+        return KubernetesCache.Object(name: object.objectName, content: content)
     }
 
-    private static func part(_ object: ClusterObject) -> ClusterPicture.Part? {
+    private static func part(_ object: KubernetesObject) -> KubernetesCache.Part? {
         let data = object.metadata
         // An EndpointSlice names its service in a label; an Endpoints object has the service's name.
         let service = data.label("kubernetes.io/service-name") ?? (object.isSlice ? "" : data.name)
         guard !object.groups.isEmpty, !service.isEmpty else { return nil }
-        return ClusterPicture.Part(
+        return KubernetesCache.Part(
             service: ObjectName(namespace: data.namespace, name: service), groups: object.groups,
             isCut: data.annotation("endpoints.kubernetes.io/over-capacity") != nil)
     }

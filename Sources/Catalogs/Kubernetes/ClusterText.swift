@@ -2,7 +2,7 @@ package import JSON
 import RegistryStore
 
 /// A streaming parser for Kubernetes list responses. Items are parsed one at a time, so no page is buffered whole.
-package struct ClusterList: Sendable {
+package struct KubernetesListParser: Sendable {
     /// The JSON text outside the `items` array.
     private var frame: [UInt8] = []
     private var item: [UInt8] = []
@@ -10,16 +10,16 @@ package struct ClusterList: Sendable {
     private var isWithinText = false
     private var isEscaped = false
     private var isWithinItems = false
-    private let kind: ClusterPicture.Kind
+    private let kind: KubernetesCache.Kind
     private let rules: KubernetesRules
     /// The objects parsed so far, from all pages.
-    package private(set) var objects: [ClusterPicture.Object] = []
+    package private(set) var objects: [KubernetesCache.Object] = []
 
     /// The maximum size of one object in bytes. etcd stores at most 1.5 MB, but the JSON form may be larger.
     package static let objectMax = 16 << 20
     private static let itemsName = Array("\"items\":".utf8)
 
-    package init(_ kind: ClusterPicture.Kind, _ rules: KubernetesRules) {
+    package init(_ kind: KubernetesCache.Kind, _ rules: KubernetesRules) {
         self.kind = kind
         self.rules = rules
     }
@@ -82,14 +82,14 @@ package struct ClusterList: Sendable {
     private mutating func takeItem() throws(JSONError) {
         defer { item.removeAll(keepingCapacity: true) }
         let text = Array(item.drop { $0 <= 0x20 || $0 == UInt8(ascii: ",") })
-        objects.append(rules.object(try ClusterObject(parsing: text), kind))
+        objects.append(rules.object(try KubernetesObject(parsing: text), kind))
     }
 
     /// Finishes a page. Returns the list's resource version and the `continue` token, which is empty on the last page.
     package mutating func endPage() throws(JSONError) -> (version: String, next: String) {
         let text = frame
         (frame, item, depth, isWithinText, isWithinItems) = ([], [], 0, false, false)
-        let list = try ClusterObject(parsing: text)
+        let list = try KubernetesObject(parsing: text)
         // An unrelated response from a proxy must not be mistaken for a cluster without services.
         guard list.hasItems || kind != .endpoints else {
             throw JSONError(offset: text.count, expected: "a list with an items field")
@@ -99,23 +99,23 @@ package struct ClusterList: Sendable {
 }
 
 /// One event of a Kubernetes watch.
-package enum ClusterNews: Sendable {
-    case changed(ClusterPicture.Object, version: String)
-    case deleted(ClusterPicture.Object, version: String)
+package enum KubernetesWatchEvent: Sendable {
+    case changed(KubernetesCache.Object, version: String)
+    case deleted(KubernetesCache.Object, version: String)
     /// Nothing has happened up to this version.
     case bookmark(version: String)
     /// 410 Gone: the requested resource version is too old.
     case forgotten
     case failure(code: Int, message: String)
 
-    package init(parsing line: [UInt8], _ kind: ClusterPicture.Kind, _ rules: KubernetesRules) throws(JSONError) {
+    package init(parsing line: [UInt8], _ kind: KubernetesCache.Kind, _ rules: KubernetesRules) throws(JSONError) {
         var reader = JSONReader(line)
         var type = ""
-        var object: ClusterObject?
+        var object: KubernetesObject?
         try reader.readObject { (name, reader) throws(JSONError) in
             switch name {
             case "type": type = try reader.text()
-            case "object": object = try ClusterObject(&reader)
+            case "object": object = try KubernetesObject(&reader)
             default: try reader.skipValue()
             }
         }
@@ -134,9 +134,9 @@ package enum ClusterNews: Sendable {
 }
 
 /// Parsers for the API server's error and API group responses.
-package enum ClusterAnswer {
+package enum KubernetesResponse {
     /// Returns the message of a Status response; empty if there is none.
-    package static func message(_ text: [UInt8]) -> String { (try? ClusterObject(parsing: text))?.message ?? "" }
+    package static func message(_ text: [UInt8]) -> String { (try? KubernetesObject(parsing: text))?.message ?? "" }
 
     /// Returns the versions of an API group, such as `v1` and `v1beta1`.
     package static func versions(ofGroup text: [UInt8]) -> [String] {

@@ -37,7 +37,7 @@ package struct KubernetesRules: Sendable {
 
     // MARK: Pods
 
-    func pod(_ data: ClusterObject.Metadata) -> Pod {
+    func pod(_ data: KubernetesObject.Metadata) -> Pod {
         let annotations = data.annotations.filter(isKept).sorted { $0.name < $1.name }
         let metadata = JSONValue.object(annotations.map { ($0.name, .string($0.value)) })
         return Pod(
@@ -48,7 +48,7 @@ package struct KubernetesRules: Sendable {
         tags == .labels || !annotation.name.contains("/") || annotations.contains { annotation.name.hasPrefix($0) }
     }
 
-    private func tags(of pod: ClusterObject.Metadata) -> [String] {
+    private func tags(of pod: KubernetesObject.Metadata) -> [String] {
         let byName = Self.version(ofPod: pod.name, template: pod.label("pod-template-hash") ?? "")
         switch tags {
         case .labels: return pod.labels.map { "\($0.name)=\($0.value)" }.sorted()

@@ -20,7 +20,7 @@ package struct SSDPDevices: Sendable {
         let urn: String
     }
 
-    private struct Hearing {
+    private struct PortAnnouncement {
         var location: String
         var end: Int64
         var bootID: Int64?
@@ -29,7 +29,7 @@ package struct SSDPDevices: Sendable {
     package let countMax: Int
     package private(set) var names = SSDPNames()
     package private(set) var counters = Counters()
-    private var offers: [Offer: [Int: Hearing]] = [:]
+    private var offers: [Offer: [Int: PortAnnouncement]] = [:]
     /// Ports that cannot receive at the moment. Their announcements do not expire.
     private var closed: Set<Int> = []
     /// A lower bound on the next expiry time.
@@ -79,7 +79,7 @@ package struct SSDPDevices: Sendable {
                 return false
             }
             let end = now + message.maxAge * 1000
-            offers[offer, default: [:]][port] = Hearing(
+            offers[offer, default: [:]][port] = PortAnnouncement(
                 location: message.location, end: end, bootID: message.bootID)
             firstEnd = min(firstEnd, end)
             return known?.location != message.location

@@ -36,7 +36,7 @@ package struct SSDPNames: Hashable, Sendable {
         do throws(JSONError) {
             value = try JSONValue.parse(json)
         } catch {
-            var place = TextPlace(json)
+            var place = TextLocation(json)
             place.move(to: error.offset)
             throw Fault(reason: "is not valid JSON (at \(place.text): expected \(error.expected))")
         }

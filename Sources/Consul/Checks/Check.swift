@@ -44,7 +44,7 @@ struct Check: Sendable {
     }
 
     /// Whether this is a TTL check that turns critical without further heartbeats.
-    var isBeating: Bool { ttl != nil && status != .critical }
+    var awaitsHeartbeats: Bool { ttl != nil && status != .critical }
 
     // MARK: Stored form
 

@@ -4,7 +4,7 @@ import RegistryStore
 ///
 /// These heartbeats therefore cost the same as those of other APIs, are routed to the lease's owner, and expire even if
 /// the node that registered the check has failed.
-struct CheckBeat: Sendable {
+struct CheckHeartbeat: Sendable {
     private static let keyStart = Array("check/".utf8)
 
     let node: String
@@ -12,7 +12,7 @@ struct CheckBeat: Sendable {
     /// The store's id of the service; empty for a check of the node itself.
     let service: String
 
-    static func isBeat(_ entry: Entry) -> Bool {
+    static func isHeartbeat(_ entry: Entry) -> Bool {
         entry.key.starts(with: keyStart) && entry.namespace.kind == .consul
     }
 
@@ -29,7 +29,7 @@ struct CheckBeat: Sendable {
     /// Returns nil if `entry` is not a heartbeat entry.
     init?(_ entry: Entry) {
         let parts = entry.key.split(separator: UInt8(ascii: "/"), omittingEmptySubsequences: false)
-        guard Self.isBeat(entry), parts.count == 3 else { return nil }
+        guard Self.isHeartbeat(entry), parts.count == 3 else { return nil }
         self.init(
             node: KeyLayout.decode(parts[1]), check: KeyLayout.decode(parts[2]),
             service: String(decoding: entry.storedValue ?? [], as: UTF8.self))
@@ -40,7 +40,7 @@ struct CheckBeat: Sendable {
     /// - Parameter namespace: The tenant's registrations namespace.
     func intent(for check: Check?, in namespace: Namespace) -> Intent {
         let key = Self.key(node: node, check: self.check)
-        guard let check, check.isBeating, let ttl = check.ttl else {
+        guard let check, check.awaitsHeartbeats, let ttl = check.ttl else {
             return .delete(namespace: namespace.with(.consul), key: key)
         }
         return .put(

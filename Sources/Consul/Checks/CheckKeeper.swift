@@ -3,7 +3,7 @@ import RegistryStore
 
 /// Marks expired TTL checks critical and releases the keys of expired sessions. This runs on every node, because the
 /// node that created them may have failed.
-extension ConsulDoor {
+extension ConsulAPI {
     /// The delay before retrying a failed write.
     private static let pause: Duration = .seconds(1)
     /// Changes are batched for this long, because each pass is a wake-up that takes the store's lock.
@@ -25,8 +25,8 @@ extension ConsulDoor {
             if hasMissedSome {
                 do throws(APIError) {
                     try await keys.extendShortSessions()
-                    try await beginMissingBeats()
-                    try await keys.letGoOfPastSessions()
+                    try await restoreMissingHeartbeats()
+                    try await keys.releaseOrphanedLocks()
                     hasMissedSome = false
                 } catch {
                     failure = error
@@ -68,9 +68,9 @@ extension ConsulDoor {
 
     private func end(_ entry: Entry) async throws(APIError) {
         if let session = Session(entry) {
-            return try await keys.letGo(of: session, entry.namespace.with(.registrations))
+            return try await keys.releaseLocks(of: session, entry.namespace.with(.registrations))
         }
-        guard let beat = CheckBeat(entry) else { return }
+        guard let beat = CheckHeartbeat(entry) else { return }
         let holder: ConsulChanges.Holder = beat.service.isEmpty ? .node(beat.node) : .service(beat.service)
         do throws(APIError) {
             try await changes.edit(
@@ -78,7 +78,7 @@ extension ConsulDoor {
             ) { check in
                 // Do nothing if heartbeats have resumed or the check is already critical.
                 let isBack = changes.registry.entry(namespace: entry.namespace, key: entry.key) != nil
-                if check.isBeating, !isBack { check.runOut() }
+                if check.awaitsHeartbeats, !isBack { check.expireTTL() }
             }
         } catch  where error.status == .notFound {
             // The check was deleted along with its heartbeat entry.
@@ -87,12 +87,12 @@ extension ConsulDoor {
 
     /// Recreates heartbeat entries that are missing after a crash or after history was compacted. They expire normally
     /// if no heartbeat arrives.
-    private func beginMissingBeats() async throws(APIError) {
+    private func restoreMissingHeartbeats() async throws(APIError) {
         for namespace in changes.registry.namespaces() where namespace.kind == .registrations {
             for record in catalog.ownServices(namespace) {
-                for check in record.checks where check.isBeating {
-                    let beat = CheckBeat(node: record.node, check: check.id, service: record.storeID)
-                    let key = CheckBeat.key(node: record.node, check: check.id)
+                for check in record.checks where check.awaitsHeartbeats {
+                    let beat = CheckHeartbeat(node: record.node, check: check.id, service: record.storeID)
+                    let key = CheckHeartbeat.key(node: record.node, check: check.id)
                     guard changes.registry.entry(namespace: namespace.with(.consul), key: key) == nil else { continue }
                     try await changes.apply([beat.intent(for: check, in: namespace)])
                 }
@@ -102,7 +102,7 @@ extension ConsulDoor {
 }
 
 extension Check {
-    fileprivate mutating func runOut() {
+    fileprivate mutating func expireTTL() {
         status = .critical
         let last = output.isEmpty ? "" : " (last output before timeout follows): \(output)"
         output = Self.kept(output: "TTL expired" + last)

@@ -4,7 +4,7 @@ import JSON
 import RegistryStore
 
 /// The probe that an active check sends to an instance.
-package struct CheckQuestion: Sendable {
+package struct ActiveCheck: Sendable {
     package enum Kind: Sendable {
         case http(url: String, method: String, headers: [(name: String, value: String)], body: String)
         case tcp(host: String, port: Int)
@@ -81,8 +81,8 @@ package struct CheckQuestion: Sendable {
     ///
     /// - Parameters:
     ///   - address: the address of the service, or of its node.
-    ///   - isFromHere: whether the registrant is on this machine, which also allows loopback and host names.
-    func check(isAt address: String, isFromHere: Bool) throws(APIError) {
+    ///   - isLocalRequest: whether the registrant is on this machine, which also allows loopback and host names.
+    func check(isAt address: String, isLocalRequest: Bool) throws(APIError) {
         guard let host else {
             throw APIError(
                 .badRequest, "Invalid check",
@@ -92,8 +92,8 @@ package struct CheckQuestion: Sendable {
         let isAllowed =
             switch host {
             case _ where host.isLinkLocal: false
-            case _ where host.isLoopback: isFromHere
-            case .name(let name): isFromHere && own == .name(name.lowercased())
+            case _ where host.isLoopback: isLocalRequest
+            case .name(let name): isLocalRequest && own == .name(name.lowercased())
             default: host == own
             }
         guard isAllowed else {

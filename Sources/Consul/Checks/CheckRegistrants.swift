@@ -17,7 +17,7 @@ struct CheckRegistrants: Sendable {
     /// The name of this node.
     let node: String
     /// Nil when clients cannot write the stored fields.
-    let sign: ConsulDoor.CheckSigner?
+    let sign: ConsulAPI.CheckSigner?
 
     /// Marks the check as registered by a local client, if its target needs one.
     func markLocal(_ check: inout Check, of record: ServiceRecord, in namespace: Namespace) {
@@ -52,5 +52,5 @@ struct CheckRegistrants: Sendable {
 }
 
 extension Check {
-    var needsLocalRegistrant: Bool { CheckQuestion(self)?.needsLocalRegistrant ?? false }
+    var needsLocalRegistrant: Bool { ActiveCheck(self)?.needsLocalRegistrant ?? false }
 }

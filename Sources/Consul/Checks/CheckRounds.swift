@@ -3,7 +3,7 @@ import RegistryStore
 import Synchronization
 
 /// Schedules the active checks of this agent's services, each at its own interval.
-final class CheckRounds: Sendable {
+final class CheckScheduler: Sendable {
     /// The maximum number of concurrent probes. Further probes wait, even if that makes them late.
     static let questionsMax = 64
     /// How often the scheduler looks for due checks, and how often it wakes while there are no checks.
@@ -16,7 +16,7 @@ final class CheckRounds: Sendable {
     }
 
     private struct Plan {
-        var question: CheckQuestion
+        var question: ActiveCheck
         var next: ContinuousClock.Instant
         var isAsked = false
     }
@@ -38,10 +38,10 @@ final class CheckRounds: Sendable {
     var blockedCount: Int { blocked.load(ordering: .relaxed) }
 
     /// Runs until the task is cancelled.
-    func run(_ ask: @escaping @Sendable (CheckQuestion) async -> CheckOutcome) async {
+    func run(_ ask: @escaping @Sendable (ActiveCheck) async -> CheckOutcome) async {
         await withDiscardingTaskGroup { group in
             while !Task.isCancelled {
-                if index.takeNewQuestions() { read() }
+                if index.takeActiveChecksChanged() { read() }
                 for (place, question) in takeDue() {
                     group.addTask {
                         if let outcome = await self.probe(place, ask) { await self.note(outcome, at: place) }
@@ -58,14 +58,14 @@ final class CheckRounds: Sendable {
     ///
     /// The target is verified here and not only at registration, because other APIs can write the entry too, and
     /// because a service can change its address and keep its checks.
-    private func probe(_ place: Place, _ ask: (CheckQuestion) async -> CheckOutcome) async -> CheckOutcome? {
+    private func probe(_ place: Place, _ ask: (ActiveCheck) async -> CheckOutcome) async -> CheckOutcome? {
         guard let record = changes.record(ofService: place.service, in: place.namespace),
-            let check = record.checks.first(where: { $0.id == place.check }), let question = CheckQuestion(check)
+            let check = record.checks.first(where: { $0.id == place.check }), let question = ActiveCheck(check)
         else { return nil }
         let isLocal =
             question.needsLocalRegistrant && changes.registrants.isLocal(check, of: record, in: place.namespace)
         do throws(APIError) {
-            try question.check(isAt: record.effectiveAddress, isFromHere: isLocal)
+            try question.check(isAt: record.effectiveAddress, isLocalRequest: isLocal)
         } catch {
             blocked.add(1, ordering: .relaxed)
             return .critical("Not probed: \(error.detail)")
@@ -76,12 +76,12 @@ final class CheckRounds: Sendable {
     /// Reloads the active checks from the store. A new check starts at a random point in its interval, so that services
     /// registered together are not probed together.
     private func read() {
-        var found: [Place: CheckQuestion] = [:]
+        var found: [Place: ActiveCheck] = [:]
         for namespace in changes.registry.namespaces() where namespace.kind == .registrations {
             for record in catalog.ownServices(namespace, where: ServiceRecord.hasActiveChecks)
             where record.node == changes.agent.node {
                 for check in record.checks {
-                    guard let question = CheckQuestion(check) else { continue }
+                    guard let question = ActiveCheck(check) else { continue }
                     found[Place(namespace: namespace, service: record.storeID, check: check.id)] = question
                 }
             }
@@ -95,7 +95,7 @@ final class CheckRounds: Sendable {
         }
     }
 
-    private func takeDue() -> [(Place, CheckQuestion)] {
+    private func takeDue() -> [(Place, ActiveCheck)] {
         plans.withLock { plans in
             let now = ContinuousClock.now
             let room = Self.questionsMax - plans.values.count { $0.isAsked }
@@ -106,7 +106,7 @@ final class CheckRounds: Sendable {
         }
     }
 
-    private func finish(_ place: Place, _ question: CheckQuestion) {
+    private func finish(_ place: Place, _ question: ActiveCheck) {
         plans.withLock { plans in
             plans[place]?.isAsked = false
             plans[place]?.next = ContinuousClock.now + question.interval

@@ -4,13 +4,13 @@ import RegistryStore
 
 /// A check for a service that was discovered from a source rather than registered through the Consul API. The same
 /// validation applies, and the caller tracks its status.
-package struct FoundCheck: Sendable {
+package struct DiscoveredCheck: Sendable {
     /// The probe and its interval; nil for a TTL check.
-    package let question: (text: CheckQuestion, interval: Duration)?
+    package let question: (text: ActiveCheck, interval: Duration)?
     /// How long a heartbeat is valid; nil for an active check.
     package let ttl: Duration?
     /// Whether the service counts as healthy before the first result.
-    package let startsWell: Bool
+    package let startsHealthy: Bool
     /// How long the service may be unhealthy before it is deregistered; nil means never.
     package let deregisterAfter: Duration?
 
@@ -19,18 +19,18 @@ package struct FoundCheck: Sendable {
     ///   - address: The service's address, which is the only allowed target.
     package init(_ check: JSONValue, at address: String) throws(APIError) {
         let check = try Check(try ServiceRecord.members(of: check.serialized()), id: "", name: "", isOfAgent: true)
-        startsWell = check.status != .critical
+        startsHealthy = check.status != .critical
         deregisterAfter = check.deregisterAfter.map { .milliseconds($0) }
         ttl = check.ttl.map { .milliseconds($0) }
         guard ttl == nil else {
             question = nil
             return
         }
-        guard let question = CheckQuestion(check) else {
+        guard let question = ActiveCheck(check) else {
             throw APIError(.badRequest, "Invalid check", detail: "expected host:port to probe")
         }
         // Sources are configured on this machine, so they count as local registrants.
-        try question.check(isAt: address, isFromHere: true)
+        try question.check(isAt: address, isLocalRequest: true)
         self.question = (question, question.interval)
     }
 }

@@ -4,7 +4,7 @@ import RegistryStore
 
 /// The `agent/health/service` endpoints. They also report health in the HTTP status, for load balancers that check
 /// nothing else.
-extension ConsulDoor {
+extension ConsulAPI {
     private struct Health {
         /// The aggregated status: `maintenance`, or the worst status among the checks.
         let word: String
@@ -39,7 +39,7 @@ extension ConsulDoor {
         return catalog.ownServices(among: entries).lazy.map { Health($0, node, on: agent.node) }
     }
 
-    func healthByID(_ request: ConsulRequest) throws(APIError) -> HTTPAnswer {
+    func healthByID(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
         let id = ServiceRecord.storeID(node: agent.node, id: request.name)
         let entry = changes.registry.entry(namespace: request.namespace, id: id)
         let found = health(of: [entry].compactMap { $0 }, request.namespace).first { _ in true }
@@ -49,18 +49,18 @@ extension ConsulDoor {
         return answer(found, try .consul(found?.shown() ?? unknown, request), request)
     }
 
-    func healthByName(_ request: ConsulRequest) throws(APIError) -> HTTPAnswer {
+    func healthByName(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
         let entries = changes.registry.instances(namespace: request.namespace, ofServiceInAnyCase: request.name)
         let found = health(of: entries, request.namespace)
         let worst = found.max { $0.status.code < $1.status.code }
         return answer(worst, try .consul(list: found.lazy.map { $0.shown() }, request), request)
     }
 
-    private func answer(_ worst: Health?, _ json: HTTPAnswer, _ request: ConsulRequest) -> HTTPAnswer {
+    private func answer(_ worst: Health?, _ json: HTTPResponse, _ request: ConsulRequest) -> HTTPResponse {
         var answer = json
         if request.value("format") == "text" {
             let word = worst?.word ?? "Service \"\(request.name)\" not found"
-            answer = HTTPAnswer(
+            answer = HTTPResponse(
                 status: .ok, headers: [.contentType: "text/plain; charset=utf-8"], body: .bytes(Array(word.utf8)))
         }
         // The worst health has the highest status code: 200, 429, 503.

@@ -3,14 +3,14 @@ import JSON
 import RegistryStore
 
 /// JSON responses. Lists are written one item at a time and stop at `ResponseLimit`, so pass them as lazy sequences.
-extension HTTPAnswer {
+extension HTTPResponse {
     /// One value of limited size.
-    static func consul(_ value: JSONValue, _ request: ConsulRequest) throws(APIError) -> HTTPAnswer {
+    static func consul(_ value: JSONValue, _ request: ConsulRequest) throws(APIError) -> HTTPResponse {
         try consul(text: value.serialized(), request)
     }
 
     /// An array, sorted as `?near=` requires.
-    static func consul(list: some Sequence<JSONValue>, _ request: ConsulRequest) throws(APIError) -> HTTPAnswer {
+    static func consul(list: some Sequence<JSONValue>, _ request: ConsulRequest) throws(APIError) -> HTTPResponse {
         var json = JSONOutput()
         if request.distances == nil {
             try json.write(list: list)
@@ -23,20 +23,20 @@ extension HTTPAnswer {
     /// An object.
     static func consul(
         fields: some Sequence<(String, JSONValue)>, _ request: ConsulRequest
-    ) throws(APIError) -> HTTPAnswer {
+    ) throws(APIError) -> HTTPResponse {
         var json = JSONOutput()
         try json.write(fields: fields)
         return try consul(text: json.bytes, request)
     }
 
     /// Compact JSON text, indented if the client sent `?pretty`.
-    static func consul(text: [UInt8], _ request: ConsulRequest) throws(APIError) -> HTTPAnswer {
+    static func consul(text: [UInt8], _ request: ConsulRequest) throws(APIError) -> HTTPResponse {
         let bytes = request.has("pretty") ? try PrettyJSON.indented(text) : text
-        return HTTPAnswer(status: .ok, headers: [.contentType: "application/json"], body: .bytes(bytes))
+        return HTTPResponse(status: .ok, headers: [.contentType: "application/json"], body: .bytes(bytes))
     }
 
-    static func truth(_ truth: Bool) -> HTTPAnswer {
-        HTTPAnswer(
+    static func truth(_ truth: Bool) -> HTTPResponse {
+        HTTPResponse(
             status: .ok, headers: [.contentType: "application/json"],
             body: .bytes(Array((truth ? "true" : "false").utf8)))
     }

@@ -51,7 +51,7 @@ struct ConsulCatalog: Sendable {
         return nodes.values.sorted { $0.name < $1.name }
     }
 
-    func nodes(_ request: ConsulRequest) throws(APIError) -> HTTPAnswer {
+    func nodes(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
         let nodes = nodes(request.namespace).filter { has($0, request.values("node-meta")) }
         return try answer(nodes.lazy.map { $0.shown(agent.datacenter) }, request)
     }
@@ -65,7 +65,7 @@ struct ConsulCatalog: Sendable {
     }
 
     /// Responds with one node and its services, or `null` if it does not exist.
-    func node(_ request: ConsulRequest) throws(APIError) -> HTTPAnswer {
+    func node(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
         let items = items(onNode: request.name, request.namespace)
         guard let node = node(named: request.name, items, request.namespace) else { return try .consul(.null, request) }
         return try answer(node.shown(agent.datacenter), request) { (json) throws(APIError) in
@@ -74,7 +74,7 @@ struct ConsulCatalog: Sendable {
     }
 
     /// Responds with one node and its services as a list.
-    func nodeServices(_ request: ConsulRequest) throws(APIError) -> HTTPAnswer {
+    func nodeServices(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
         let items = items(onNode: request.name, request.namespace)
         let node = node(named: request.name, items, request.namespace)?.shown(agent.datacenter) ?? .null
         let matches = try request.filter()
@@ -85,7 +85,7 @@ struct ConsulCatalog: Sendable {
 
     private func answer(
         _ node: JSONValue, _ request: ConsulRequest, services: (inout JSONOutput) throws(APIError) -> Void
-    ) throws(APIError) -> HTTPAnswer {
+    ) throws(APIError) -> HTTPResponse {
         var json = JSONOutput()
         json.beginObject()
         json.name("Node")
@@ -153,7 +153,7 @@ struct ConsulCatalog: Sendable {
     }
 
     /// Responds with all service names, each with the union of its instances' tags.
-    func services(_ request: ConsulRequest) throws(APIError) -> HTTPAnswer {
+    func services(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
         let meta = request.values("node-meta")
         var names: [(name: String, tags: [String])] = []
         var known: Set<String> = []
@@ -177,13 +177,13 @@ struct ConsulCatalog: Sendable {
             fields: names.lazy.map { ($0.name, JSONValue.array($0.tags.map(JSONValue.string))) }, request)
     }
 
-    func service(_ request: ConsulRequest) throws(APIError) -> HTTPAnswer {
+    func service(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
         try answer(items(request).lazy.map { $0.record.listed(on: $0.node, agent.datacenter, $0.indexes) }, request)
     }
 
     // MARK: Health
 
-    func health(_ request: ConsulRequest) throws(APIError) -> HTTPAnswer {
+    func health(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
         let isPassing = try request.truth("passing") ?? false
         let items = items(request).lazy.filter { !isPassing || $0.status == .passing }
         return try answer(
@@ -196,7 +196,7 @@ struct ConsulCatalog: Sendable {
     }
 
     /// Responds with a service's checks, excluding those of its nodes.
-    func checks(_ request: ConsulRequest) throws(APIError) -> HTTPAnswer {
+    func checks(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
         try answer(items(request).lazy.flatMap(serviceChecks), request)
     }
 
@@ -205,7 +205,7 @@ struct ConsulCatalog: Sendable {
     }
 
     /// Responds with the checks of a node and of its services.
-    func nodeChecks(_ request: ConsulRequest) throws(APIError) -> HTTPAnswer {
+    func nodeChecks(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
         let items = items(onNode: request.name, request.namespace)
         let own = node(named: request.name, items, request.namespace).map(ownChecks) ?? []
         return try answer(checks(own, then: items), request)
@@ -221,7 +221,7 @@ struct ConsulCatalog: Sendable {
     }
 
     /// Responds with all checks that have a status; `any` matches every status.
-    func state(_ request: ConsulRequest) throws(APIError) -> HTTPAnswer {
+    func state(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
         let nodes = registeredNodes(request.namespace).values.sorted { $0.name < $1.name }
         let items = items(registry.instances(namespace: request.namespace), request.namespace)
         let checks = checks(AnySequence(nodes).lazy.flatMap(ownChecks), then: items)
@@ -230,13 +230,13 @@ struct ConsulCatalog: Sendable {
             checks.lazy.filter { wanted == "any" || $0.member("Status")?.stringValue == wanted }, request)
     }
 
-    private func answer(_ list: some Sequence<JSONValue>, _ request: ConsulRequest) throws(APIError) -> HTTPAnswer {
+    private func answer(_ list: some Sequence<JSONValue>, _ request: ConsulRequest) throws(APIError) -> HTTPResponse {
         try .consul(list: list.lazy.filter(try request.filter()), request)
     }
 
     private func answer(
         fields: some Sequence<(String, JSONValue)>, _ request: ConsulRequest
-    ) throws(APIError) -> HTTPAnswer {
+    ) throws(APIError) -> HTTPResponse {
         let matches = try request.filter()
         return try .consul(fields: fields.lazy.filter { matches($0.1) }, request)
     }
@@ -256,11 +256,11 @@ struct ConsulCatalog: Sendable {
         return AnySequence(AnySequence(own).lazy.compactMap { ServiceRecord($0) })
     }
 
-    func agentServices(_ request: ConsulRequest) throws(APIError) -> HTTPAnswer {
+    func agentServices(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
         try answer(fields: ownServices(request.namespace).lazy.map { ($0.id, shown($0)) }, request)
     }
 
-    func agentService(_ request: ConsulRequest) throws(APIError) -> HTTPAnswer {
+    func agentService(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
         let storeID = ServiceRecord.storeID(node: agent.node, id: request.name)
         guard let entry = registry.entry(namespace: request.namespace, id: storeID), let record = ServiceRecord(entry)
         else { throw ConsulChanges.unknown(service: request.name) }
@@ -271,7 +271,7 @@ struct ConsulCatalog: Sendable {
         record.shown([("Datacenter", .string(agent.datacenter))])
     }
 
-    func agentChecks(_ request: ConsulRequest) throws(APIError) -> HTTPAnswer {
+    func agentChecks(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
         let own =
             registry.entry(namespace: request.namespace.with(.consul), key: NodeRecord.key(of: agent.node))
             .flatMap { NodeRecord($0) }?.checks ?? []

@@ -67,7 +67,7 @@ struct FilterReader {
     }
 
     /// The maximum nesting depth of parentheses and negations.
-    private static let depthMax = 32
+    private static let maxDepth = 32
 
     private var rest: Substring
     private var token = Token.end
@@ -165,7 +165,7 @@ struct FilterReader {
     private mutating func readOne() throws(APIError) -> Filter {
         depth += 1
         defer { depth -= 1 }
-        guard depth <= Self.depthMax else { throw mismatch("at most \(Self.depthMax) levels of nesting") }
+        guard depth <= Self.maxDepth else { throw mismatch("at most \(Self.maxDepth) levels of nesting") }
         if try take(word: "not") { return .not(try readOne()) }
         if try take(sign: "(") {
             let filter = try readAny()

@@ -13,7 +13,7 @@ struct KeyValues: Sendable {
     let writer: any RegistryWriter
 
     /// Whether writes are serialized, so that conditional writes are safe. False in a gossip cluster.
-    let decidesAlone: Bool
+    let supportsConditionalWrites: Bool
 
     private static let start = Array("/consul/kv/".utf8)
     private static let attributesStart = Array("kv/".utf8)
@@ -42,13 +42,13 @@ struct KeyValues: Sendable {
 
     private static func isOfMany(_ request: ConsulRequest) -> Bool { request.has("recurse") || request.has("keys") }
 
-    func answer(_ request: ConsulRequest) throws(APIError) -> HTTPAnswer {
+    func answer(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
         guard Self.isOfMany(request) else { return try one(request) }
         let range = KeyRange(prefix: Self.key(of: request.name.utf8))
         let found = registry.range(
             namespace: namespace(of: request.namespace), lower: range.lower, upper: range.upper
         ).entries
-        guard !found.isEmpty else { return HTTPAnswer(status: .notFound) }
+        guard !found.isEmpty else { return HTTPResponse(status: .notFound) }
         if request.has("keys") { return try .consul(list: names(found, request), request) }
         let attributes = KeyRange(prefix: Self.attributesKey(of: request.name.utf8))
         let others = registry.range(
@@ -62,11 +62,11 @@ struct KeyValues: Sendable {
         return try .consul(list: values, request)
     }
 
-    private func one(_ request: ConsulRequest) throws(APIError) -> HTTPAnswer {
+    private func one(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
         guard !request.name.isEmpty else { throw Self.missingName }
-        guard let entry = entry(request) else { return HTTPAnswer(status: .notFound) }
+        guard let entry = entry(request) else { return HTTPResponse(status: .notFound) }
         if request.has("raw") {
-            return HTTPAnswer(
+            return HTTPResponse(
                 status: .ok, headers: [.contentType: "text/plain; charset=utf-8"],
                 body: .bytes(registry.value(of: entry)))
         }

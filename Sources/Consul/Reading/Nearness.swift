@@ -3,12 +3,12 @@ import JSON
 import RegistryStore
 
 /// Support for `?near=`, which sorts results by the distance of their node.
-extension ConsulDoor {
+extension ConsulAPI {
     /// Sorts a list response by `?near=`. This happens after blocking, because round-trip times change constantly and
     /// must not wake a blocking query.
     func nearestFirst(
-        _ answer: HTTPAnswer, to request: ConsulRequest, by look: (ConsulRequest) throws(APIError) -> HTTPAnswer
-    ) async throws(APIError) -> HTTPAnswer {
+        _ answer: HTTPResponse, to request: ConsulRequest, by look: (ConsulRequest) throws(APIError) -> HTTPResponse
+    ) async throws(APIError) -> HTTPResponse {
         guard let near = request.value("near"), !near.isEmpty, answer.status == .ok else { return answer }
         var request = request
         request.distances = await distances(from: near.lowercased())

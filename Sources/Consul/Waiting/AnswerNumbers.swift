@@ -2,7 +2,7 @@ import RegistryStore
 
 /// The `X-Consul-Index` of the latest response to each query. It changes only when the response does, so unrelated
 /// writes do not make clients receive the same response again.
-struct AnswerNumbers {
+struct ResponseIndexes {
     /// The maximum number of queries tracked. Beyond it, the half that changed least recently is evicted, and their
     /// clients may receive an unchanged response once more.
     static let questionsMax = 65_536
@@ -36,7 +36,7 @@ struct AnswerNumbers {
 }
 
 /// Hashes queries and responses with a random key, so that clients cannot construct collisions.
-struct AnswerHash: Sendable {
+struct ResponseHash: Sendable {
     private let key = KeyedHash.Key(low: .random(in: 0...(.max)), high: .random(in: 0...(.max)))
 
     func callAsFunction(_ parts: some Sequence<[UInt8]>) -> UInt64 {

@@ -4,8 +4,8 @@ import RegistryStore
 /// Blocking queries.
 extension ChangeIndex {
     /// The current response to a query.
-    private struct News {
-        var answer: HTTPAnswer
+    private struct QueryResult {
+        var answer: HTTPResponse
         /// The `X-Consul-Index`, which clients send back as `?index=`.
         let number: Int64
         /// The topics that the response depends on. `revision` is when they last changed.
@@ -19,20 +19,20 @@ extension ChangeIndex {
     /// - Parameter topics: Returns the topics that the response currently depends on. It is called before each
     ///   evaluation.
     func answer(
-        _ request: ConsulRequest, _ topics: () -> [Topic], by look: () throws(APIError) -> HTTPAnswer
-    ) async throws(APIError) -> HTTPAnswer {
+        _ request: ConsulRequest, _ topics: () -> [Topic], by look: () throws(APIError) -> HTTPResponse
+    ) async throws(APIError) -> HTTPResponse {
         let question = hash(request.question)
         // After a change, many clients tend to return with the same blocking query, so they share the response.
         var news = try settled(question, topics, look, isShared: request.wait != nil)
         if let wait = request.wait, wait.index == news.number {
-            guard let slot = waitingSlot(for: request.namespace) else { throw tooManyWait }
+            guard let slot = waitingSlot(for: request.namespace) else { throw tooManyBlockingQueries }
             defer { withExtendedLifetime(slot) {} }
             // Add jitter so that clients that started together do not all return together.
             let end = ContinuousClock.now + wait.time + wait.time * Double.random(in: 0...0.0625)
             while news.number == wait.index, !Task.isCancelled, .now < end {
                 // Release the body while blocked: there may be many waiters with large responses.
-                news.answer = HTTPAnswer(status: .ok)
-                guard await self.wait(for: news.topics, after: news.revision, until: end) else { throw tooManyWait }
+                news.answer = HTTPResponse(status: .ok)
+                guard await self.wait(for: news.topics, after: news.revision, until: end) else { throw tooManyBlockingQueries }
                 news = try settled(question, topics, look, isShared: true)
             }
         }
@@ -43,7 +43,7 @@ extension ChangeIndex {
         return answer
     }
 
-    private var tooManyWait: APIError {
+    private var tooManyBlockingQueries: APIError {
         APIError(
             .tooManyRequests, "Too many blocking queries",
             detail: "the limit is \(waitingMax) per node; retry later or use another node", retryAfterSeconds: 5)
@@ -51,26 +51,26 @@ extension ChangeIndex {
 
     /// The maximum number of evaluations when topics keep changing meanwhile. The last result may be slightly stale,
     /// and a client that returns with its index gets an immediate response.
-    private static let looksMax = 4
+    private static let maxEvaluations = 4
 
     private func settled(
-        _ question: UInt64, _ topics: () -> [Topic], _ look: () throws(APIError) -> HTTPAnswer, isShared: Bool
-    ) throws(APIError) -> News {
+        _ question: UInt64, _ topics: () -> [Topic], _ look: () throws(APIError) -> HTTPResponse, isShared: Bool
+    ) throws(APIError) -> QueryResult {
         var looks = 0
         while true {
             follow()
             let parts = topics()
             let revision = revision(of: parts)
             if isShared, let known = sharedAnswer(to: question, at: revision) {
-                return News(answer: known.answer, number: known.number, topics: parts, revision: revision)
+                return QueryResult(answer: known.answer, number: known.number, topics: parts, revision: revision)
             }
             let answer = try look()
             follow()
             looks += 1
             let number = number(
                 of: answer, to: question, madeOf: parts, unchangedSince: revision, isShared: isShared)
-            guard number != nil || looks == Self.looksMax else { continue }
-            return News(answer: answer, number: number ?? revision, topics: parts, revision: revision)
+            guard number != nil || looks == Self.maxEvaluations else { continue }
+            return QueryResult(answer: answer, number: number ?? revision, topics: parts, revision: revision)
         }
     }
 

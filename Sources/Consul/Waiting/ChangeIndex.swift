@@ -27,9 +27,9 @@ final class ChangeIndex: Sendable {
 
     /// The maximum number of topics tracked. Beyond it, the older half is evicted, and their clients may get one
     /// unnecessary response.
-    static let topicsMax = 131_072
+    static let maxTopics = 131_072
 
-    private static let endedMax = 65_536
+    private static let maxEndedEntries = 65_536
 
     fileprivate struct Waiter {
         let topics: [Topic]
@@ -42,8 +42,8 @@ final class ChangeIndex: Sendable {
         /// The revision assumed for every topic that is not in `last`.
         var floor: Int64
         var last: [Topic: Int64] = [:]
-        var numbers = AnswerNumbers()
-        var shared = SharedAnswers()
+        var numbers = ResponseIndexes()
+        var shared = SharedResponses()
         var isAsked = false
         var waiters: [UInt64: Waiter] = [:]
         var waiting: [Topic: Set<UInt64>] = [:]
@@ -53,8 +53,8 @@ final class ChangeIndex: Sendable {
         /// Deleted or expired heartbeat entries and sessions, for `takeEnded`.
         var ended: [Entry] = []
         var hasMissedSome = false
-        /// Whether a service with active checks has changed since the last call of `takeNewQuestions`.
-        var hasNewQuestions = true
+        /// Whether a service with active checks has changed since the last call of `takeActiveChecksChanged`.
+        var activeChecksChanged = true
         var woken: [CheckedContinuation<Bool, Never>] = []
 
         func revision(of topics: [Topic]) -> Int64 {
@@ -68,7 +68,7 @@ final class ChangeIndex: Sendable {
     /// The maximum number of concurrent blocking queries. Further ones are rejected.
     let waitingMax: Int
     private let share: TenantShare
-    let hash = AnswerHash()
+    let hash = ResponseHash()
 
     init(registry: Registry, waitingMax: Int) {
         self.registry = registry
@@ -102,7 +102,7 @@ final class ChangeIndex: Sendable {
                 }
             }
             defer { state.woken = [] }
-            if !state.woken.isEmpty { state.shared = SharedAnswers() }
+            if !state.woken.isEmpty { state.shared = SharedResponses() }
             return state.woken
         }
         for continuation in woken { continuation.resume(returning: true) }
@@ -123,7 +123,7 @@ final class ChangeIndex: Sendable {
     ///
     /// - Parameter isShared: Whether to cache the response for other clients with the same blocking query.
     func number(
-        of answer: HTTPAnswer, to question: UInt64, madeOf topics: [Topic], unchangedSince revision: Int64,
+        of answer: HTTPResponse, to question: UInt64, madeOf topics: [Topic], unchangedSince revision: Int64,
         isShared: Bool
     ) -> Int64? {
         let digest = hash([Array("\(answer.status.code)".utf8), answer.bytes])
@@ -138,7 +138,7 @@ final class ChangeIndex: Sendable {
     }
 
     /// Returns the cached response to the same query at this revision, if there is one.
-    func sharedAnswer(to question: UInt64, at revision: Int64) -> SharedAnswers.Known? {
+    func sharedAnswer(to question: UInt64, at revision: Int64) -> SharedResponses.Known? {
         state.withLock { $0.shared.answer(to: question, at: revision) }
     }
 
@@ -179,17 +179,17 @@ final class ChangeIndex: Sendable {
 
     /// Returns whether the active checks must be reloaded: true at first, and after a service with active checks
     /// changes.
-    func takeNewQuestions() -> Bool {
+    func takeActiveChecksChanged() -> Bool {
         follow()
         return state.withLock { state in
-            defer { state.hasNewQuestions = false }
-            return state.hasNewQuestions
+            defer { state.activeChecksChanged = false }
+            return state.activeChecksChanged
         }
     }
 
-    var counts: ConsulCounts {
+    var counts: ConsulStatistics {
         state.withLock {
-            ConsulCounts(
+            ConsulStatistics(
                 waiting: $0.waiters.count, refused: $0.refused, topics: $0.last.count, questions: $0.numbers.count)
         }
     }
@@ -215,9 +215,9 @@ extension ChangeIndex.State {
         position = revision
         floor = revision
         last = [:]
-        shared = SharedAnswers()
+        shared = SharedResponses()
         hasMissedSome = true
-        hasNewQuestions = true
+        activeChecksChanged = true
         woken += waiters.values.map(\.continuation)
         waiters = [:]
         waiting = [:]
@@ -226,24 +226,24 @@ extension ChangeIndex.State {
     fileprivate mutating func note(_ batch: ChangeBatch) {
         if batch.restarts { restart(at: batch.revision) }
         for change in batch.changes {
-            if change.current == nil, let past = change.previous, CheckBeat.isBeat(past) || Session.isSession(past) {
+            if change.current == nil, let past = change.previous, CheckHeartbeat.isHeartbeat(past) || Session.isSession(past) {
                 end(past)
             }
             guard !change.isRenewal else { continue }
             // A node of an earlier version created this session; the full scan extends its lease.
             if change.current.flatMap({ Session($0) })?.hasShortLease == true { hasMissedSome = true }
             if [change.previous, change.current].contains(where: { $0.map(ServiceRecord.hasActiveChecks) ?? false }) {
-                hasNewQuestions = true
+                activeChecksChanged = true
             }
             guard isAsked else { continue }
             for topic in ChangeIndex.topics(of: change) { touch(topic, batch.revision) }
         }
-        if last.count > ChangeIndex.topicsMax { forget() }
+        if last.count > ChangeIndex.maxTopics { forget() }
     }
 
     /// Queues a deleted entry. If the queue is full, a full scan is requested instead.
     private mutating func end(_ entry: Entry) {
-        if ended.count < ChangeIndex.endedMax { ended.append(entry) } else { hasMissedSome = true }
+        if ended.count < ChangeIndex.maxEndedEntries { ended.append(entry) } else { hasMissedSome = true }
     }
 
     private mutating func touch(_ topic: ChangeIndex.Topic, _ revision: Int64) {
@@ -310,7 +310,7 @@ extension ChangeIndex {
 }
 
 /// Statistics about blocking queries on this node.
-package struct ConsulCounts: Sendable {
+package struct ConsulStatistics: Sendable {
     /// The number of blocked queries. `refused` counts those rejected because of the limit.
     package let waiting: Int
     package let refused: Int

@@ -2,11 +2,11 @@ import HTTPServer
 
 /// Caches responses until the next change that wakes a waiter, so that a large list is built once for all clients with
 /// the same blocking query.
-struct SharedAnswers {
+struct SharedResponses {
     struct Known {
         /// The revision of the response's topics.
         let revision: Int64
-        let answer: HTTPAnswer
+        let answer: HTTPResponse
         let number: Int64
     }
 

@@ -10,7 +10,7 @@ struct ConsulChanges: Sendable {
     let registrants: CheckRegistrants
 
     /// The maximum number of attempts when a write conflicts with a concurrent one.
-    private static let triesMax = 8
+    private static let maxAttempts = 8
 
     /// The service or node that a check belongs to.
     enum Holder: Sendable {
@@ -57,7 +57,7 @@ struct ConsulChanges: Sendable {
         let entry = registry.entry(namespace: namespace, id: storeID) ?? foreign(id, on: node, in: namespace)
         guard let entry, let record = ServiceRecord(entry) else { return false }
         let beats = record.checks.filter { $0.ttl != nil }.map { check in
-            CheckBeat(node: record.node, check: check.id, service: storeID).intent(for: nil, in: namespace)
+            CheckHeartbeat(node: record.node, check: check.id, service: storeID).intent(for: nil, in: namespace)
         }
         try await apply([.delete(namespace: namespace, key: entry.key)] + beats)
         return true
@@ -81,8 +81,8 @@ struct ConsulChanges: Sendable {
 
     /// Returns the service or node of this agent that has the check.
     func holder(ofCheck id: String, in namespace: Namespace) -> Holder? {
-        let key = CheckBeat.key(node: agent.node, check: id)
-        if let beat = registry.entry(namespace: namespace.with(.consul), key: key).flatMap(CheckBeat.init) {
+        let key = CheckHeartbeat.key(node: agent.node, check: id)
+        if let beat = registry.entry(namespace: namespace.with(.consul), key: key).flatMap(CheckHeartbeat.init) {
             return beat.service.isEmpty ? .node(beat.node) : .service(beat.service)
         }
         func has(_ entry: Entry?) -> Bool {
@@ -264,7 +264,7 @@ struct ConsulChanges: Sendable {
     /// Deregisters a node and all of its services.
     func deregister(node name: String, in namespace: Namespace) async throws(APIError) {
         let entries = registry.instances(namespace: namespace).filter { ServiceRecord.node(of: $0) == name }
-        let beats = KeyRange(prefix: CheckBeat.key(node: name, check: ""))
+        let beats = KeyRange(prefix: CheckHeartbeat.key(node: name, check: ""))
         var intents = entries.map { Intent.delete(namespace: namespace, key: $0.key) }
         intents.append(.delete(namespace: namespace.with(.consul), key: NodeRecord.key(of: name)))
         intents.append(.deleteRange(namespace: namespace.with(.consul), lower: beats.lower, upper: beats.upper))
@@ -334,14 +334,14 @@ struct ConsulChanges: Sendable {
         return (ids + gone).compactMap { id in
             let (before, after) = (oldChecks[id], newChecks[id])
             guard before?.ttl != nil || after?.ttl != nil else { return nil }
-            let beat = CheckBeat(node: node, check: id, service: service)
-            let key = CheckBeat.key(node: node, check: id)
+            let beat = CheckHeartbeat(node: node, check: id, service: service)
+            let key = CheckHeartbeat.key(node: node, check: id)
             let known = registry.entry(namespace: namespace.with(.consul), key: key)
-            guard let after, after.isBeating else {
+            guard let after, after.awaitsHeartbeats else {
                 return known == nil ? nil : beat.intent(for: nil, in: namespace)
             }
             // A renewal publishes no change event.
-            if let known, before?.ttl == after.ttl, before?.isBeating == true {
+            if let known, before?.ttl == after.ttl, before?.awaitsHeartbeats == true {
                 return .renew(namespace: known.namespace, key: key)
             }
             return beat.intent(for: after, in: namespace)
@@ -365,7 +365,7 @@ struct ConsulChanges: Sendable {
 
     /// Applies the intents that `body` returns, and calls it again on a conflict.
     func again(_ body: () throws(APIError) -> [Intent]) async throws(APIError) {
-        for _ in 0..<Self.triesMax {
+        for _ in 0..<Self.maxAttempts {
             let intents = try body()
             if intents.isEmpty { return }
             do throws(RegistryError) {

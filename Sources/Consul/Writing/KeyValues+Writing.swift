@@ -6,16 +6,16 @@ extension KeyValues {
     /// The maximum size of a value in bytes, as in Consul.
     private static let valueMax = 512 << 10
     /// The maximum number of attempts when a write conflicts with a concurrent one.
-    private static let triesMax = 8
+    private static let maxAttempts = 8
 
-    func put(_ request: ConsulRequest) async throws(APIError) -> HTTPAnswer {
+    func put(_ request: ConsulRequest) async throws(APIError) -> HTTPResponse {
         guard !request.name.isEmpty else { throw Self.missingName }
         let conditions = ["cas", "acquire", "release"].filter(request.has)
         if conditions.count > 1 {
             throw APIError(
                 .badRequest, "Conflicting flags", detail: "only one of cas, acquire and release is allowed")
         }
-        if !conditions.isEmpty { try checkDecidesAlone() }
+        if !conditions.isEmpty { try requireConditionalWrites() }
         guard request.body.count <= Self.valueMax else {
             throw APIError(
                 .contentTooLarge, "Request body(\(request.body.count) bytes) too large",
@@ -48,8 +48,8 @@ extension KeyValues {
     }
 
     /// Throws in a gossip cluster, where nodes accept writes independently and clients on two nodes could both win.
-    func checkDecidesAlone() throws(APIError) {
-        guard !decidesAlone else { return }
+    func requireConditionalWrites() throws(APIError) {
+        guard !supportsConditionalWrites else { return }
         throw APIError(
             .internalServerError, "Comparisons and locks need --store etcd",
             detail: "the nodes of a gossip cluster accept writes independently")
@@ -70,7 +70,7 @@ extension KeyValues {
         return true
     }
 
-    func delete(_ request: ConsulRequest) async throws(APIError) -> HTTPAnswer {
+    func delete(_ request: ConsulRequest) async throws(APIError) -> HTTPResponse {
         let name = request.name.utf8
         if request.has("recurse") {
             let ranges = [
@@ -83,7 +83,7 @@ extension KeyValues {
         }
         guard !request.name.isEmpty else { throw Self.missingName }
         let index = try request.number("cas")
-        if index != nil { try checkDecidesAlone() }
+        if index != nil { try requireConditionalWrites() }
         return try await again(request.namespace) {
             guard let known = entry(request) else {
                 // Another node may have the key, so the delete has to leave tombstones.
@@ -115,8 +115,8 @@ extension KeyValues {
     /// nil or all attempts conflict.
     private func again(
         _ tenant: Namespace, _ body: () throws(APIError) -> [Intent]?
-    ) async throws(APIError) -> HTTPAnswer {
-        for _ in 0..<Self.triesMax {
+    ) async throws(APIError) -> HTTPResponse {
+        for _ in 0..<Self.maxAttempts {
             guard let intents = try body() else { return .truth(false) }
             if intents.isEmpty { return .truth(true) }
             do throws(RegistryError) {
@@ -133,8 +133,8 @@ extension KeyValues {
 
     // MARK: Sessions
 
-    func create(_ request: ConsulRequest, node: String) async throws(APIError) -> HTTPAnswer {
-        try checkDecidesAlone()
+    func create(_ request: ConsulRequest, node: String) async throws(APIError) -> HTTPResponse {
+        try requireConditionalWrites()
         let session = try Session(request.body, node: node)
         _ = try await again(request.namespace) { [session.intent(in: request.namespace)] }
         return try .consul(.object([("ID", .string(session.id))]), request)
@@ -144,7 +144,7 @@ extension KeyValues {
         registry.entry(namespace: tenant.with(.consul), key: Session.key(of: id)).flatMap { Session($0) }
     }
 
-    func sessions(_ request: ConsulRequest, where isWanted: @escaping (Session) -> Bool) throws(APIError) -> HTTPAnswer
+    func sessions(_ request: ConsulRequest, where isWanted: @escaping (Session) -> Bool) throws(APIError) -> HTTPResponse
     {
         try .consul(list: sessions(of: request.namespace).lazy.filter(isWanted).map(\.shown), request)
     }
@@ -170,7 +170,7 @@ extension KeyValues {
     }
 
     /// Restarts a session's TTL.
-    func renew(_ request: ConsulRequest) async throws(APIError) -> HTTPAnswer {
+    func renew(_ request: ConsulRequest) async throws(APIError) -> HTTPResponse {
         let namespace = request.namespace.with(.consul)
         guard let session = session(request.name, request.namespace) else {
             throw APIError(.notFound, "Session id '\(request.name)' not found", detail: "")
@@ -185,22 +185,22 @@ extension KeyValues {
         return try .consul(.array([session.shown]), request)
     }
 
-    func destroy(_ request: ConsulRequest) async throws(APIError) -> HTTPAnswer {
+    func destroy(_ request: ConsulRequest) async throws(APIError) -> HTTPResponse {
         let namespace = request.namespace.with(.consul)
         if let session = session(request.name, request.namespace) {
             _ = try await again(request.namespace) { [.delete(namespace: namespace, key: Session.key(of: session.id))] }
-            try await letGo(of: session, request.namespace)
+            try await releaseLocks(of: session, request.namespace)
         }
         return .truth(true)
     }
 
     /// Releases the locks of sessions that no longer exist and whose expiry was missed.
-    func letGoOfPastSessions() async throws(APIError) {
+    func releaseOrphanedLocks() async throws(APIError) {
         for namespace in registry.namespaces() where namespace.kind == .consul {
             let tenant = namespace.with(.registrations)
             for id in Set(allAttributes(tenant).compactMap { KeyAttributes($0).session })
             where session(id, tenant) == nil {
-                try await letGo(of: Session(id: id, node: ""), tenant)
+                try await releaseLocks(of: Session(id: id, node: ""), tenant)
             }
         }
     }
@@ -211,7 +211,7 @@ extension KeyValues {
     }
 
     /// Releases the keys that an invalidated session held, or deletes them if its behavior is `delete`.
-    func letGo(of session: Session, _ tenant: Namespace) async throws(APIError) {
+    func releaseLocks(of session: Session, _ tenant: Namespace) async throws(APIError) {
         for entry in allAttributes(tenant) where KeyAttributes(entry).session == session.id {
             guard let name = Self.name(ofAttributes: entry.key) else { continue }
             _ = try await again(tenant) {

@@ -52,7 +52,7 @@ extension Resolver {
             let addresses = addresses(in: found.answers, for: alias, types: types, &lookup)
             sections.answers += addresses
             if !addresses.isEmpty { lookup.notes?.use(member) }
-            guard found.end.isUnsure else {
+            guard found.end.isInconclusive else {
                 knowsSome = true
                 continue
             }

@@ -9,7 +9,7 @@ enum ChainEnd {
     /// supplies the SOA (RFC 2308 section 2); it is nil if the denial came from upstream.
     case denied(RCODE, zone: Int?)
     /// The last name is delegated, so the client gets a referral (RFC 1034 section 4.3.2, step 3b).
-    case delegated(FileName)
+    case delegated(ZoneNode)
     /// The last name was not resolved: it is external and not forwarded, or it is a synthesized name.
     case notAsked
     /// The last name is external and no upstream responded, or it belongs to the registry, which is not loaded yet.
@@ -19,7 +19,7 @@ enum ChainEnd {
 
     /// Whether records may exist that we don't know of. Such an outcome must not produce a denial, which clients would
     /// cache.
-    var isUnsure: Bool {
+    var isInconclusive: Bool {
         switch self {
         case .delegated, .notAsked, .unanswered: true
         case .records, .denied, .lost: false
@@ -30,7 +30,7 @@ enum ChainEnd {
 /// Alias resolution: CNAMEs and DNAMEs in zone files, and registrations whose host is a name.
 extension Resolver {
     /// The maximum number of CNAMEs in a chain.
-    static let chainMax = 8
+    static let maxChainLength = 8
 
     /// Resolves the target of an alias for `types`, following further aliases. `chain` holds the lowercased names
     /// followed so far.
@@ -38,7 +38,7 @@ extension Resolver {
         _ target: [UInt8], types: Set<RRType>, chain: [[UInt8]], _ lookup: inout Lookup
     ) -> Sections {
         let folded = TreeName.folded(target)
-        guard chain.count <= Self.chainMax, !chain.contains(folded) else { return Sections(end: .lost) }
+        guard chain.count <= Self.maxChainLength, !chain.contains(folded) else { return Sections(end: .lost) }
         guard lookup.chainBudget > 0 else {
             lookup.isPartial = true
             return Sections(end: .lost)
@@ -48,7 +48,7 @@ extension Resolver {
         if let from = chain.last { lookup.notes?.note(alias: from, to: folded) }
         // Don't reveal whether a name of another tenant exists.
         guard domains.mayShow(folded, lookup.tenant) else { return Sections(end: .notAsked) }
-        if !lookup.knowsRegistry, isOfRegistry(folded) {
+        if !lookup.knowsRegistry, isInRegistryDomain(folded) {
             lookup.validUntil = min(lookup.validUntil, lookup.now + Self.sampleMilliseconds)
             return Sections(end: .unanswered)
         }
@@ -56,8 +56,8 @@ extension Resolver {
         if let cut = zone.flatMap({ zones.zones[$0] }).flatMap({ cut(above: folded, types: types, in: $0) }) {
             return sections(beyond: cut, of: target, types: types, chain: chain + [folded], &lookup)
         }
-        let exact = zone == nil && lookup.tenant != Domains.defaultTenant ? nil : exactPlace(of: folded)
-        if exact?.node == nil, exact?.file?.hasRecords != true, isMadeWhenAsked(folded, &lookup) {
+        let exact = zone == nil && lookup.tenant != Domains.defaultTenant ? nil : exactLocation(of: folded)
+        if exact?.node == nil, exact?.file?.hasRecords != true, isSynthesized(folded, &lookup) {
             return Sections(end: .notAsked)
         }
         guard let place = exact ?? coveringWildcard(folded) else {
@@ -93,7 +93,7 @@ extension Resolver {
 
     /// Returns the delegation or DNAME that covers a lowercased name, if any. DS queries are answered from the parent
     /// side of the cut (RFC 4035 section 3.1.4.1).
-    func cut(above name: [UInt8], types: Set<RRType>, in zone: ServedZone) -> FileName? {
+    func cut(above name: [UInt8], types: Set<RRType>, in zone: ServedZone) -> ZoneNode? {
         guard let cut = zone.cut(above: name, table) else { return nil }
         return types == [.ds] && cut.node.nameLength == name.count ? nil : cut
     }
@@ -101,7 +101,7 @@ extension Resolver {
     /// Returns the response for a name at or below a cut: either a referral, or the DNAME, its synthesized CNAME and
     /// the records of the new name (RFC 6672 section 3.2).
     func sections(
-        beyond cut: FileName, of name: [UInt8], types: Set<RRType>, chain: [[UInt8]], _ lookup: inout Lookup
+        beyond cut: ZoneNode, of name: [UInt8], types: Set<RRType>, chain: [[UInt8]], _ lookup: inout Lookup
     ) -> Sections {
         guard !cut.isDelegation, let set = cut[.dname], let target = data(set, of: cut.zone, &lookup).first else {
             lookup.notes?.note(cut, .ns, at: name)

@@ -78,7 +78,7 @@ extension AnswerEngine {
         }
         _ = unsafe table.fold(query + 12, parsed.nameLength, to: nameBuffer(at: name))
         let folded = foldedName(parsed)
-        if let owner = view.domains.owner(of: folded), !notes.mayAsk(owner) {
+        if let owner = view.domains.owner(of: folded), !notes.mayQuery(owner) {
             return unsafe refuse(parsed, query, length, out, capacity)
         }
         if externals.isEmpty, stubs?.zone(for: folded, asking: notes) != nil {
@@ -112,7 +112,7 @@ extension AnswerEngine {
         let hash = unsafe table.fold(query + 12, parsed.nameLength, to: nameBuffer(at: name))
         let isAllowed = allows(client, parsed)
         if isAllowed, let stubbed = stubbed(parsed) { return stubbed }
-        let limit = transport == .tcp ? 65_535 : UDPSizes.ofAny
+        let limit = transport == .tcp ? 65_535 : UDPSizes.maxAnyResponse
         let written: Int
         if !isAllowed {
             written = unsafe refuse(parsed, query, length, out, capacity)

@@ -100,26 +100,26 @@ extension AnswerEngine {
         var additionals = block.additionalCount
         var truncated = flags & AnswerBlock.Flag.partial != 0
         var bytes = block.bodyBytes
-        var keptAuthorities = authorities
-        var turn = Turn()
-        let since = block.keptSince
-        if flags & AnswerBlock.Flag.turns != 0, since == nil || turnsAddresses {
-            turn = Turn(block, from: block.firstTurning, end: answers, random: nextRandom())
+        var writtenAuthorities = authorities
+        var turn = Rotation()
+        let since = block.cachedSince
+        if flags & AnswerBlock.Flag.turns != 0, since == nil || rotatesAddresses {
+            turn = Rotation(block, from: block.firstTurning, end: answers, random: nextRandom())
         }
         let isPlain = !parsed.hasEDNS && limit <= 512
-        let most = isPlain && flags & AnswerBlock.Flag.showsFew != 0 ? AnswerBlock.fewAnswers : answers
+        let most = isPlain && flags & AnswerBlock.Flag.limitsAnswerCount != 0 ? AnswerBlock.fewAnswers : answers
         if bytes > room || answers > most {
             additionals = 0
             bytes = block.start(answers &+ authorities)
             if bytes > room || answers > most {
                 truncated = true
-                keptAuthorities = 0
+                writtenAuthorities = 0
                 (answers, bytes) = turn.fitting(block, answers: min(answers, most), room: room)
             }
         }
         let source = unsafe block.body
         let body = unsafe out + base
-        if turn.isTurned {
+        if turn.isRotated {
             unsafe body.copyMemory(from: source, byteCount: min(bytes, turn.lower))
             unsafe copy(turn, source, body, bytes)
             if bytes > turn.upper {
@@ -129,15 +129,15 @@ extension AnswerEngine {
             unsafe body.copyMemory(from: source, byteCount: bytes)
         }
         unsafe writeTTLs(block, body, answers, turn)
-        if keptAuthorities &+ additionals > 0 {
-            unsafe finishOthers(block, source, body, base, turn, keptAuthorities, additionals)
+        if writtenAuthorities &+ additionals > 0 {
+            unsafe finishOthers(block, source, body, base, turn, writtenAuthorities, additionals)
         }
         if let since { unsafe countDown(block, body, UInt32(clamping: (now &- since) / 1000)) }
         let authoritative: UInt8 = flags & AnswerBlock.Flag.authoritative != 0 ? 4 : 0
         unsafe header(
             out, query, rcode: UInt8(truncatingIfNeeded: block.rcode), bits: authoritative | (truncated ? 2 : 0),
             answers,
-            keptAuthorities, additionals &+ (parsed.hasEDNS ? 1 : 0))
+            writtenAuthorities, additionals &+ (parsed.hasEDNS ? 1 : 0))
         if truncated { counters.truncated &+= 1 }
         counters.answered &+= 1
         let length = unsafe finish(parsed, out, base &+ bytes)
@@ -166,7 +166,7 @@ extension AnswerEngine {
 
     /// Copies the rotated records, stopping at `bytes` bytes of the body.
     private mutating func copy(
-        _ turn: Turn, _ source: UnsafeRawPointer, _ body: UnsafeMutableRawPointer, _ bytes: Int
+        _ turn: Rotation, _ source: UnsafeRawPointer, _ body: UnsafeMutableRawPointer, _ bytes: Int
     ) {
         let first = min(turn.upper &- turn.start, bytes &- turn.lower)
         guard first > 0 else { return }
@@ -190,12 +190,12 @@ extension AnswerEngine {
     /// Converts milliseconds to a TTL, rounding up. `Int64.max` means unlimited.
     @inline(__always)
     private func seconds(_ left: Int64) -> UInt32 {
-        if left >= Int64(ttlMax) &* 1000 { return ttlMax }
+        if left >= Int64(maxTTL) &* 1000 { return maxTTL }
         return UInt32(truncatingIfNeeded: (left &+ 999) / 1000)
     }
 
     private mutating func writeTTLs(
-        _ block: AnswerBlock, _ body: UnsafeMutableRawPointer, _ answers: Int, _ turn: Turn
+        _ block: AnswerBlock, _ body: UnsafeMutableRawPointer, _ answers: Int, _ turn: Rotation
     ) {
         // The order is irrelevant when all records are included.
         let isWhole = answers == block.answerCount
@@ -232,15 +232,15 @@ extension AnswerEngine {
 
     /// Answers a query for an external name from the forward cache. Returns 0 if `DeferredAnswers` must handle it.
     @inline(never)
-    mutating func answerKept(
+    mutating func answerFromForwardCache(
         _ parsed: ParsedQuery, _ query: UnsafeRawPointer, _ out: UnsafeMutableRawPointer, _ capacity: Int,
         _ limit: Int, client: ClientAddress
     ) -> Int {
         // A PTR query may match a registration, and ANY responses use different flags.
         guard forwards, parsed.disposition == .answer, parsed.qtype != .ptr,
-            !keptAnswers.isTooShort(labels: parsed.labelCount, parsed.qtype)
+            !forwardedAnswers.isTooShort(labels: parsed.labelCount, parsed.qtype)
         else { return 0 }
-        if !kept.isInside { kept.enter(keptAnswers) }
+        if !kept.isInside { kept.enter(forwardedAnswers) }
         guard kept.allows(client) else { return 0 }
         // The cache key is the name followed by a flags byte, which temporarily replaces the first padding byte.
         let end = name &+ parsed.nameLength
@@ -248,13 +248,13 @@ extension AnswerEngine {
             QuestionKey.flags(dnssecOK: parsed.dnssecOK, checkingDisabled: parsed.checkingDisabled), at: end)
         defer { unsafe scratch.store(UInt8(0), at: end) }
         let key = unsafe foldedBytes
-        let hash = unsafe keptTable.hash(key, parsed.nameLength &+ 1)
-        guard let node = unsafe keptTable.find(key, parsed.nameLength &+ 1, hash),
+        let hash = unsafe forwardedTable.hash(key, parsed.nameLength &+ 1)
+        guard let node = unsafe forwardedTable.find(key, parsed.nameLength &+ 1, hash),
             let block = published(at: node, parsed.qtype, isKept: true),
             12 &+ parsed.nameLength &+ 4 &+ block.bodyBytes &+ (parsed.hasEDNS ? 11 : 0) <= min(limit, capacity &- 64)
         else { return 0 }
         kept.noteAnswer()
-        KeptAnswers.noteUse(of: node)
+        ForwardCache.noteUse(of: node)
         let length = unsafe write(block, parsed, query, out, capacity, limit)
         // The forwarder's metrics count this response.
         counters.answered &-= 1
@@ -265,19 +265,19 @@ extension AnswerEngine {
     /// name pointers to targets that the answer rotation moved. `Compose.swift` ensures that those targets stay within
     /// pointer range.
     private mutating func finishOthers(
-        _ block: AnswerBlock, _ source: UnsafeRawPointer, _ body: UnsafeMutableRawPointer, _ base: Int, _ turn: Turn,
+        _ block: AnswerBlock, _ source: UnsafeRawPointer, _ body: UnsafeMutableRawPointer, _ base: Int, _ turn: Rotation,
         _ authorities: Int, _ additionals: Int
     ) {
         let first = block.answerCount
         let end = first &+ authorities &+ additionals
-        var own = Turn()
-        if additionals > 0, block.flags & AnswerBlock.Flag.turnsAdditionals != 0 {
-            own = Turn(block, from: block.firstTurningAdditional, end: end, random: nextRandom())
-            if own.isTurned { unsafe copy(own, source, body, own.upper) }
+        var own = Rotation()
+        if additionals > 0, block.flags & AnswerBlock.Flag.rotatesAdditionals != 0 {
+            own = Rotation(block, from: block.firstTurningAdditional, end: end, random: nextRandom())
+            if own.isRotated { unsafe copy(own, source, body, own.upper) }
         }
         for record in first..<end {
             unsafe store(remaining(block, record), body, own.moved(block.ttlOffset(record)))
-            guard turn.isTurned else { continue }
+            guard turn.isRotated else { continue }
             let owner = own.moved(block.start(record))
             let pointer = unsafe UInt16(bigEndian: body.loadUnaligned(fromByteOffset: owner, as: UInt16.self))
             let target = Int(pointer & 0x3FFF) &- base

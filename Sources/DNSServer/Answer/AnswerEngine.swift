@@ -5,7 +5,7 @@ import RegistryStore
 /// Turns query bytes into response bytes. This is the hot path, and each thread has its own engine.
 /// SAFETY: the query has `length` bytes followed by 64 readable bytes of padding. The output has `capacity` bytes, at
 /// least 64 more than any `limit` the caller passes. Published responses are read only between `enter` and `leave`, and
-/// forwarded ones only after `KeptAnswersReader.enter`. Every copy length is checked against the space computed from
+/// forwarded ones only after `ForwardCacheReader.enter`. Every copy length is checked against the space computed from
 /// `limit`.
 @safe
 struct AnswerEngine: ~Copyable {
@@ -29,7 +29,7 @@ struct AnswerEngine: ~Copyable {
     let view: DNSView
     let table: NameTable
     /// The table of synthesized names.
-    private let askedTable: NameTable
+    private let synthesizedTable: NameTable
     let deadlines: LeaseDeadlines
     let reader: Int
     /// Reloaded in each epoch.
@@ -40,15 +40,15 @@ struct AnswerEngine: ~Copyable {
     var random: UInt64
     let stubs: StubMatcher?
     /// The cached upstream responses.
-    let keptAnswers: KeptAnswers
-    /// The table of `keptAnswers`, stored separately to avoid reference counting on each query.
-    let keptTable: NameTable
-    var kept: KeptAnswersReader
+    let forwardedAnswers: ForwardCache
+    /// The table of `forwardedAnswers`, stored separately to avoid reference counting on each query.
+    let forwardedTable: NameTable
+    var kept: ForwardCacheReader
     let udpSizes: UDPSizes
     /// Whether external names are forwarded.
     private(set) var forwards: Bool
     /// Whether forwarded addresses are rotated (round robin). Local responses have their own flag for this.
-    private(set) var turnsAddresses: Bool
+    private(set) var rotatesAddresses: Bool
     /// Whether any domain is restricted to certain clients.
     private let isGuarded: Bool
     let version: [UInt8]
@@ -59,7 +59,7 @@ struct AnswerEngine: ~Copyable {
     /// The time of the current batch in monotonic milliseconds.
     var now: Int64 = 0
     /// The upper limit for all TTLs, in seconds. It is lowered while the registry's backing store is unreachable.
-    var ttlMax = UInt32.max
+    var maxTTL = UInt32.max
     var unixSeconds: Int64 = 0
     /// Whether any expired leases are being preserved.
     var preserves = false
@@ -77,19 +77,19 @@ struct AnswerEngine: ~Copyable {
 
     /// Returns nil if the view has no free reader slot.
     init?(
-        view: DNSView, deadlines: LeaseDeadlines, stubs: StubMatcher?, kept: KeptAnswers = KeptAnswers(ndots: 0),
+        view: DNSView, deadlines: LeaseDeadlines, stubs: StubMatcher?, kept: ForwardCache = ForwardCache(ndots: 0),
         udpSizes: UDPSizes, version: String
     ) {
-        guard let reader = view.epochs.register(), let reading = KeptAnswersReader(kept) else { return nil }
+        guard let reader = view.epochs.register(), let reading = ForwardCacheReader(kept) else { return nil }
         self.view = view
         table = view.table
-        askedTable = view.askedNames.table
+        synthesizedTable = view.synthesizedNames.table
         self.deadlines = deadlines
         self.reader = reader
         self.stubs = stubs
         self.kept = reading
-        keptAnswers = kept
-        keptTable = kept.table
+        forwardedAnswers = kept
+        forwardedTable = kept.table
         isGuarded = unsafe view.guarded != nil
         configurationCount = view.configurationCount
         // Copy the lists so that threads don't contend on their reference counts.
@@ -98,7 +98,7 @@ struct AnswerEngine: ~Copyable {
             others: udpSizes.others, near: udpSizes.near, nearNetworks: udpSizes.nearNetworks.map { $0 })
         self.version = Array(version.utf8)
         forwards = view.configuration.forwards
-        turnsAddresses = view.configuration.roundRobin
+        rotatesAddresses = view.configuration.roundRobin
         zones = view.zones
         unsafe scratch = .allocate(Self.slotStride * Self.slots + 64)
         random = .random(in: 1 ... .max)
@@ -109,30 +109,30 @@ struct AnswerEngine: ~Copyable {
     /// Enters an epoch. Call this before each batch of queries.
     mutating func enter(now: Int64, unixSeconds: Int64) {
         self.now = now
-        ttlMax = deadlines.answerSecondsMax
+        maxTTL = deadlines.maxAnswerSeconds
         preserves = deadlines.preservedCount > 0
         self.unixSeconds = unixSeconds
         isVouchedFor = view.isVouchedFor(now: now)
         hasStubs = stubs?.isActive == true
         isSimple = !isGuarded && isVouchedFor && !preserves && !hasStubs
-        if view.configurationCount != configurationCount { takeConfiguration() }
+        if view.configurationCount != configurationCount { reloadConfiguration() }
         view.epochs.enter(reader)
         zones = view.zones
     }
 
     @inline(never)
-    private mutating func takeConfiguration() {
+    private mutating func reloadConfiguration() {
         // Read the version first, so that a concurrent change triggers another reload.
         configurationCount = view.configurationCount
         clients = view.domains.clients.copy
         forwards = view.configuration.forwards
-        turnsAddresses = view.configuration.roundRobin
+        rotatesAddresses = view.configuration.roundRobin
     }
 
     /// Leaves the epoch. Call this after each batch.
     mutating func leave() {
         view.epochs.leave(reader)
-        kept.leave(keptAnswers)
+        kept.leave(forwardedAnswers)
     }
 
     // MARK: Prefetching
@@ -296,10 +296,10 @@ struct AnswerEngine: ~Copyable {
             case .missing(let zone):
                 return unsafe negative(parsed, query, out, capacity, limit, zone: zone, rcode: .nxDomain)
             case .outside:
-                let length = unsafe answerKept(parsed, query, out, capacity, limit, client: client())
+                let length = unsafe answerFromForwardCache(parsed, query, out, capacity, limit, client: client())
                 if length > 0 { return length }
             case .unsure:
-                if let block = publishedWhenAsked(parsed, hash) ?? publishedWildcard(parsed) {
+                if let block = publishedSynthesized(parsed, hash) ?? publishedWildcard(parsed) {
                     return unsafe write(block, parsed, query, out, capacity, limit)
                 }
             }
@@ -312,9 +312,9 @@ struct AnswerEngine: ~Copyable {
 
     /// Returns the cached response for a synthesized name, if it has been queried since the last change.
     @inline(never)
-    private mutating func publishedWhenAsked(_ parsed: ParsedQuery, _ hash: UInt64) -> AnswerBlock? {
+    private mutating func publishedSynthesized(_ parsed: ParsedQuery, _ hash: UInt64) -> AnswerBlock? {
         let folded = unsafe foldedBytes
-        guard view.isFilled, let node = unsafe askedTable.find(folded, parsed.nameLength, hash) else { return nil }
+        guard view.isFilled, let node = unsafe synthesizedTable.find(folded, parsed.nameLength, hash) else { return nil }
         return published(at: node, parsed.qtype)
     }
 
@@ -323,7 +323,7 @@ struct AnswerEngine: ~Copyable {
     private mutating func publishedWildcard(_ parsed: ParsedQuery) -> AnswerBlock? {
         let size = unsafe Int(scratch.load(name, as: UInt8.self))
         guard parsed.nameLength > size &+ 1, isWildcard(name &+ 1, size),
-            let type = WildcardPattern.keptType(parsed.qtype, length: size)
+            let type = WildcardPattern.cacheType(parsed.qtype, length: size)
         else { return nil }
         let base = unsafe foldedBytes + 1 + size
         let length = parsed.nameLength &- 1 &- size

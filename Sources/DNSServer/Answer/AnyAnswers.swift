@@ -5,9 +5,9 @@ extension Resolver {
     /// The types to include, in priority order. Some programs use ANY to get both address types in one query.
     private static let wantedTypes: [RRType] = [.a, .aaaa, .srv, .mx, .txt, .ns, .soa, .ptr]
     /// RRsets after the first are added only while the response stays within this size.
-    private static let someOctetsMax = UDPSizes.ofAny
+    private static let maxAnyResponseBytes = UDPSizes.maxAnyResponse
 
-    func findSome(_ lookup: inout Lookup) -> Finding {
+    func findAny(_ lookup: inout Lookup) -> Finding {
         defer { lookup.type = .any }
         // Only reverse names are answered outside our zones.
         let types = zone(of: lookup.question) == nil ? [.ptr] : Self.wantedTypes + otherTypes(of: lookup.question)
@@ -28,17 +28,17 @@ extension Resolver {
             default: break
             }
             guard !more.answers.isEmpty else {
-                if some.answers.isEmpty, more.end.isUnsure { some.end = more.end }
+                if some.answers.isEmpty, more.end.isInconclusive { some.end = more.end }
                 continue
             }
             // Add only whole RRsets, because a cache would treat a partial one as complete. The first may be truncated,
             // with TC set.
             let answers = some.answers + more.answers
             let octets = Self.octets(of: answers, question: lookup.question)
-            guard some.answers.isEmpty || octets <= Self.someOctetsMax else { continue }
+            guard some.answers.isEmpty || octets <= Self.maxAnyResponseBytes else { continue }
             some = Sections(
                 answers: answers, unifiesTTL: some.unifiesTTL && more.unifiesTTL, isAuthoritative: more.isAuthoritative)
-            if octets > Self.someOctetsMax { break }
+            if octets > Self.maxAnyResponseBytes { break }
         }
         return .sections(some, keeper)
     }

@@ -9,7 +9,7 @@ extension Resolver {
         let answers = deduplicated(sections.answers, lookup)
         // The offset of each target written so far, for compressing the owner names of later records.
         var places: [[UInt8]: Int] = [:]
-        answer.turning = writeAnswers(answers, to: &writer, &places, &lookup)
+        answer.rotating = writeAnswers(answers, to: &writer, &places, &lookup)
         answer.answerCount = writer.records.count
         if !writer.append(sections.authorities, &places) { lookup.isPartial = true }
         answer.authorityCount = writer.records.count - answer.answerCount
@@ -25,7 +25,7 @@ extension Resolver {
             if let target = writer.lastTarget, target.offset < 0x4000 { places[target.name] = target.offset }
         }
         answer.additionalCount = writer.records.count - answer.answerCount - answer.authorityCount
-        if answer.additionalCount > 0 { answer.turningAdditionals = turning(additionals, end: writer.records.count) }
+        if answer.additionalCount > 0 { answer.rotatingAdditionals = rotating(additionals, end: writer.records.count) }
         answer.records = writer.records
         answer.body = writer.body
         if sections.unifiesTTL && answer.answerCount > 1 {
@@ -34,7 +34,7 @@ extension Resolver {
         }
         answer.validUntil = lookup.validUntil
         answer.isPartial = lookup.isPartial
-        answer.showsFew = sections.showsFew
+        answer.limitsAnswerCount = sections.limitsAnswerCount
         return answer
     }
 
@@ -88,14 +88,14 @@ extension Resolver {
         // A set too large for any message shows a different subset each time. A sample is recomposed periodically
         // anyway.
         let isSample = lookup.validUntil != .max
-        if isSample { others = others.turned() }
-        if !writer.append(others, &places, turning: true) {
-            lookup.showsPart()
+        if isSample { others = others.rotated() }
+        if !writer.append(others, &places, rotating: true) {
+            lookup.markSampled()
             if !isSample {
                 places = fixed
                 writer.rollBack(records: aliases.count)
-                others = others.turned()
-                _ = writer.append(others, &places, turning: true)
+                others = others.rotated()
+                _ = writer.append(others, &places, rotating: true)
             }
         }
         // Rotation could move a target beyond the range of compression pointers.
@@ -104,7 +104,7 @@ extension Resolver {
     }
 
     /// Returns the range of additional records to rotate. It is empty unless a name has several addresses.
-    private func turning(_ additionals: [PlainRecord], end: Int) -> Range<Int> {
+    private func rotating(_ additionals: [PlainRecord], end: Int) -> Range<Int> {
         let addresses = additionals.filter { !$0.isAlias }
         guard configuration.roundRobin, Set(addresses.map(\.owner)).count < addresses.count else { return 0..<0 }
         return (end - addresses.count)..<end
@@ -119,15 +119,15 @@ extension BodyWriter {
     /// The maximum body size that still fits in a DNS message with the longest question and an OPT record.
     static let octetsMax = 65_000
 
-    /// Appends whole records while they fit, and returns false if any were omitted. If `turning` is true the records
+    /// Appends whole records while they fit, and returns false if any were omitted. If `rotating` is true the records
     /// will be rotated, so they never point to each other.
     fileprivate mutating func append(
-        _ more: [PlainRecord], _ places: inout [[UInt8]: Int], turning: Bool = false
+        _ more: [PlainRecord], _ places: inout [[UInt8]: Int], rotating: Bool = false
     ) -> Bool {
         let fixed = places
         for record in more {
             let before = records.count
-            append(record, at: turning ? fixed[record.owner] : places[record.owner])
+            append(record, at: rotating ? fixed[record.owner] : places[record.owner])
             if body.count > Self.octetsMax {
                 rollBack(records: before)
                 return false
@@ -141,7 +141,7 @@ extension BodyWriter {
 extension [PlainRecord] {
     /// Returns the records rotated by a random amount, so that a client polling at a fixed interval does not always get
     /// the same subset.
-    fileprivate func turned() -> [PlainRecord] {
+    fileprivate func rotated() -> [PlainRecord] {
         let start = Int.random(in: 0..<Swift.max(1, count))
         return Array(self[start...] + self[..<start])
     }

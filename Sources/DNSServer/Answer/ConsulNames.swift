@@ -122,7 +122,7 @@ extension Resolver {
             }
         case .service(let label, let tag):
             lookup.isOpenEnded = tag != nil
-            let (members, restOnNodes) = members(ofService: label, tag: tag, domain, &lookup)
+            let (members, dependsOnNodes) = members(ofService: label, tag: tag, domain, &lookup)
             guard !members.isEmpty else { return .nxdomain(zone: zone) }
             if lookup.type == .srv {
                 sections = serviceRecords(members, in: domain, &lookup)
@@ -134,31 +134,31 @@ extension Resolver {
                 sections = self.sections(of: members, owner: owner, &lookup)
                 for index in sections.answers.indices { sections.answers[index].ttl = 0 }
             }
-            sections.showsFew = true
-            if !restOnNodes { place = .asked }
+            sections.limitsAnswerCount = true
+            if !dependsOnNodes { place = .asked }
         }
         return .sections(sections, place)
     }
 
     /// Returns the instances of a service, optionally filtered by tag. An instance without an address uses its node's
-    /// address, which sets `restOnNodes`.
+    /// address, which sets `dependsOnNodes`.
     private func members(
         ofService label: [UInt8], tag: [UInt8]?, _ domain: ConsulDomain, _ lookup: inout Lookup
-    ) -> (members: [Member], restOnNodes: Bool) {
+    ) -> (members: [Member], dependsOnNodes: Bool) {
         guard let name = TreeName.make(labels: [label], under: domains.tenants[Domains.defaultTenant].domain.wire),
             let node = names.node(of: name),
             var own = look(&lookup, { $0.ownName(of: node) }).flatMap(ServiceLabel.init)
         else { return ([], false) }
-        var restOnNodes = false
+        var dependsOnNodes = false
         let members = members(below: node, &lookup) { member in
             guard let identity = member.entry.identity, own.isOf(identity.service),
                 tag.map({ tag in identity.tags.contains { $0.lowercased().utf8.elementsEqual(tag) } }) ?? true
             else { return nil }
             guard let node = domain.nodeAlone(member.entry) else { return member }
-            restOnNodes = true
+            dependsOnNodes = true
             return member.moved(to: domain.node(node)?.host)
         }
-        return (members, restOnNodes)
+        return (members, dependsOnNodes)
     }
 
     /// Returns an SRV record for each instance, with the target's address in the additional section.

@@ -136,7 +136,7 @@ enum Finding {
 extension Lookup {
     /// Removes and returns `notes`, so that additional records don't appear in the explanation. The caller restores
     /// them afterwards.
-    mutating func takeNotes() -> AnswerNotes? {
+    mutating func suspendNotes() -> AnswerNotes? {
         guard let notes else { return nil }
         self.notes = nil
         return notes
@@ -145,7 +145,7 @@ extension Lookup {
 
 extension Lookup {
     /// Marks the response as a sample of a larger set, so that it is cached only briefly.
-    mutating func showsPart() {
+    mutating func markSampled() {
         isPartial = true
         validUntil = min(validUntil, now + Resolver.sampleMilliseconds)
     }
@@ -153,9 +153,9 @@ extension Lookup {
 
 extension Lookup {
     /// The approximate limit on tree names visited for one query, including all aliases that it follows.
-    private static let stepsMax = 16 * ViewTree.namesAtOnce
+    private static let maxSteps = 16 * ViewTree.maxNamesPerRead
 
-    var hasStepsLeft: Bool { steps < Self.stepsMax }
+    var hasStepsLeft: Bool { steps < Self.maxSteps }
 
     /// Whether `count` more steps fit into the step budget. If not, marks the lookup as slow.
     mutating func canAfford(steps count: Int, priority: SlowQueryQueue.Priority = .high) -> Bool {

@@ -55,7 +55,7 @@ extension Resolver {
         below node: NameNode, _ lookup: inout Lookup, choosing choose: (Member) -> Member? = { $0 }
     ) -> [Member] {
         guard lookup.hasStepsLeft else {
-            lookup.showsPart()
+            lookup.markSampled()
             return []
         }
         guard canWalk(below: node, &lookup) else { return [] }
@@ -80,7 +80,7 @@ extension Resolver {
     /// Records that the response has only a sample of the registrations below a name. Its weights are unscaled if any
     /// registration of the whole set has an explicit weight, so that they do not change from sample to sample.
     func noteSample(of node: NameNode, _ lookup: inout Lookup) {
-        lookup.showsPart()
+        lookup.markSampled()
         if look(&lookup, { $0.hasExplicitWeights(below: node) }) { lookup.scalesWeights = false }
     }
 

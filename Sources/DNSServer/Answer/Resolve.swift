@@ -6,7 +6,7 @@ extension Resolver {
     /// Resolves a lowercased query name. Questions that must be forwarded first end up in `lookup.missing`.
     func resolve(_ lookup: inout Lookup) -> Resolution {
         if let plain = plainAnswer(&lookup) { return plain }
-        switch lookup.type == .any ? findSome(&lookup) : find(&lookup) {
+        switch lookup.type == .any ? findAny(&lookup) : find(&lookup) {
         case .sections(let sections, let place): return finish(sections, place: place, &lookup)
         case .nxdomain(let zone): return .nxdomain(zone: zone)
         case .forward: return .forward
@@ -23,18 +23,18 @@ extension Resolver {
             return .sections(sections(beyond: cut, of: name, types: types, chain: [name], &lookup), nil)
         }
         if zone.authority.isConsul, name != zone.authority.apex, let consul = configuration.consul,
-            exactPlace(of: name)?.file == nil
+            exactLocation(of: name)?.file == nil
         {
             return findConsul(consul, zone: number, &lookup)
         }
         if let local = configuration.local, isLocalAlias(name) {
             lookup.notes?.note(name, standsFor: local.wire)
-            guard domains.mayShow(local.wire, lookup.tenant), let place = exactPlace(of: local.wire) else {
+            guard domains.mayShow(local.wire, lookup.tenant), let place = exactLocation(of: local.wire) else {
                 return .nxdomain(zone: number)
             }
             return find(at: place, isKept: false, &lookup)
         }
-        let found = exactPlace(of: name)
+        let found = exactLocation(of: name)
         let isReverse = ReverseName.isReverse(name)
         if isReverse, let sections = reverseSections(inZoneAt: found, &lookup) { return .sections(sections, nil) }
         if found?.file?.hasRecords != true, let pattern = WildcardPattern(name, in: zone),
@@ -70,7 +70,7 @@ extension Resolver {
     }
 
     /// Whether `find` may synthesize a response for a name that has no data of its own.
-    func isMadeWhenAsked(_ name: [UInt8], _ lookup: inout Lookup) -> Bool {
+    func isSynthesized(_ name: [UInt8], _ lookup: inout Lookup) -> Bool {
         guard let zone = zone(of: name).flatMap({ zones.zones[$0] }) else { return false }
         if isLocalAlias(name) { return true }
         if let pattern = WildcardPattern(name, in: zone), matches(pattern, zone, &lookup) { return true }
@@ -81,7 +81,7 @@ extension Resolver {
     func data(_ set: ServedZone.RecordSet, of zone: ServedZone, _ lookup: inout Lookup) -> [[UInt8]] {
         guard lookup.canAfford(steps: set.count) else { return [] }
         guard set.count > ViewTree.sampleMembers else { return (0..<set.count).map { zone.rdata(set, $0) } }
-        lookup.showsPart()
+        lookup.markSampled()
         let start = Int.random(in: 0..<set.count)
         return (0..<ViewTree.sampleMembers).map { zone.rdata(set, (start + $0) % set.count) }
     }
@@ -134,7 +134,7 @@ extension Resolver {
                 let folded = TreeName.folded(target)
                 if zone(of: folded) != nil { lookup.dependsOnOthers = true }
                 guard let place = self.place(of: folded, for: lookup.tenant) else { continue }
-                let notes = lookup.takeNotes()
+                let notes = lookup.suspendNotes()
                 sections.additionals +=
                     self.sections(at: place, owner: target, types: Self.addressTypes, chain: [folded], &lookup).answers
                 lookup.notes = notes
@@ -208,7 +208,7 @@ extension Resolver {
     private func finish(_ found: Sections, place: Place?, _ lookup: inout Lookup) -> Resolution {
         if !lookup.missing.isEmpty { return .external(lookup.missing) }
         let place = lookup.externals.isEmpty ? place : nil
-        if found.answers.isEmpty, !found.end.isUnsure {
+        if found.answers.isEmpty, !found.end.isInconclusive {
             var answer = ComposedAnswer.noData(lookup.type)
             answer.validUntil = lookup.validUntil
             return .answer(answer, place: place)
@@ -237,7 +237,7 @@ extension Resolver {
     }
 
     /// Adds a delegation's NS records and the zone's glue for them.
-    private func addReferral(to cut: FileName, _ sections: inout Sections, _ lookup: inout Lookup) {
+    private func addReferral(to cut: ZoneNode, _ sections: inout Sections, _ lookup: inout Lookup) {
         guard let servers = cut[.ns] else { return }
         let zone = cut.zone
         for server in data(servers, of: zone, &lookup) {

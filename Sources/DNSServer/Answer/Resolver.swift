@@ -34,10 +34,10 @@ struct Resolver {
     struct Place {
         /// The tree node, if there are registrations at or below the name.
         var node: NameNode?
-        var file: FileName?
-        /// Whether the query is a wildcard for everything below `node`. See `WildcardPattern.keptType`.
+        var file: ZoneNode?
+        /// Whether the query is a wildcard for everything below `node`. See `WildcardPattern.cacheType`.
         var isWildcard = false
-        /// Whether the name is synthesized, so that its responses are cached in `AskedNames`.
+        /// Whether the name is synthesized, so that its responses are cached in `SynthesizedNames`.
         var isAsked = false
 
         static let asked = Place(isAsked: true)
@@ -47,7 +47,7 @@ struct Resolver {
     func zone(of name: [UInt8]) -> Int? { zones.number(of: name, table) }
 
     /// Whether a name is in a registry domain, as opposed to a zone served only from a file.
-    func isOfRegistry(_ name: [UInt8]) -> Bool {
+    func isInRegistryDomain(_ name: [UInt8]) -> Bool {
         zone(of: name).flatMap { zones.zones[$0]?.authority.isDomain } ?? false
     }
 
@@ -84,16 +84,16 @@ struct Resolver {
     }
 
     /// Returns the data at `name`, or nil if the name does not exist. Wildcards are not considered.
-    func exactPlace(of name: [UInt8]) -> Place? {
+    func exactLocation(of name: [UInt8]) -> Place? {
         var node = node(of: name)
         let file = zone(of: name).flatMap { zones.zones[$0] }?.find(name, table)
         // A name in a zone file takes precedence over a derived name.
-        if let given = node, given.isGiven, let file, file.hasRecords { node = nil }
+        if let given = node, given.isDerived, let file, file.hasRecords { node = nil }
         return node == nil && file == nil ? nil : Place(node: node, file: file)
     }
 
     /// Returns the source of a name's records: the name itself, or the zone file wildcard that covers it (RFC 4592).
-    func place(of name: [UInt8]) -> Place? { exactPlace(of: name) ?? coveringWildcard(name) }
+    func place(of name: [UInt8]) -> Place? { exactLocation(of: name) ?? coveringWildcard(name) }
 
     /// Like `place(of:)`, for a target that a response for `tenant` refers to. Hides other tenants' names, and shows
     /// keys outside all zones only to the default tenant.

@@ -45,7 +45,7 @@ extension Resolver {
     /// the address from resolvers that minimize queries (RFC 8020).
     private func hasInstances(atOrBelow name: [UInt8], _ lookup: Lookup) -> Bool {
         if let address = ReverseName.address(name) {
-            return view.entries(at: address).entries.contains { isTold($0, lookup) }
+            return view.entries(at: address).entries.contains { isVisible($0, lookup) }
         }
         guard let network = ReverseName.exactNetwork(name) else { return false }
         // With client restrictions, the response must not reveal which networks are in use.
@@ -57,7 +57,7 @@ extension Resolver {
         guard let address = ReverseName.address(lookup.question) else { return [] }
         let (entries, isWhole) = view.entries(at: address)
         guard lookup.canAfford(steps: entries.count, priority: .low) else { return [] }
-        if !isWhole { lookup.showsPart() }
+        if !isWhole { lookup.markSampled() }
         return entries.compactMap { entry in
             let target = view.entryNames.names(of: entry).first.flatMap(names.hostName)
             return target.flatMap { pointer(of: entry, at: lookup.question, to: $0, lookup) }
@@ -79,7 +79,7 @@ extension Resolver {
 
     /// Nil if the client may not see the entry.
     private func pointer(of entry: Entry, at owner: [UInt8], to target: [UInt8], _ lookup: Lookup) -> PlainRecord? {
-        guard isTold(entry, lookup), let registration = entry.registration else { return nil }
+        guard isVisible(entry, lookup), let registration = entry.registration else { return nil }
         let member = Member(entry: entry, registration: registration, name: owner)
         lookup.notes?.use(member)
         return PlainRecord(
@@ -87,10 +87,10 @@ extension Resolver {
     }
 
     /// Whether the client may query the domains of the entry's tenant.
-    private func isTold(_ entry: Entry, _ lookup: Lookup) -> Bool {
+    private func isVisible(_ entry: Entry, _ lookup: Lookup) -> Bool {
         if domains.isOpenToAll { return true }
         guard let tenant = domains.number(of: entry.namespace) else { return false }
-        return lookup.notes?.mayAsk(tenant) ?? domains.clients.allow(lookup.client, tenant)
+        return lookup.notes?.mayQuery(tenant) ?? domains.clients.allow(lookup.client, tenant)
     }
 
     /// Returns the host of a reverse key as a name. As in SkyDNS, this applies even to an IPv4 address.

@@ -13,7 +13,7 @@ extension Resolver {
         var unifiesTTL = true
         var isAuthoritative = true
         /// Whether UDP clients without EDNS get only a few of the answers, as in Consul.
-        var showsFew = false
+        var limitsAnswerCount = false
         /// The status of the last name, if the answers are an alias chain or empty.
         var end = ChainEnd.records
     }
@@ -99,7 +99,7 @@ extension Resolver {
         }
         guard seen.insert(TreeName.folded(target)).inserted else { return }
         lookup.dependsOnOthers = true
-        let notes = lookup.takeNotes()
+        let notes = lookup.suspendNotes()
         defer { lookup.notes = notes }
         let folded = TreeName.folded(target)
         if let place = place(of: folded, for: lookup.tenant) {
@@ -140,7 +140,7 @@ extension Resolver {
         case .ipv4, .ipv6:
             var name = TreeName.stripped(member.name, member.registration.targetStrip)
             // Stripping must not attach the address to another tenant's name.
-            if !domains.areOfOne(name, member.name) { name = member.name }
+            if !domains.haveSameTenant(name, member.name) { name = member.name }
             let target = names.hostName(of: name)
             // A derived name above the query name can change owner without any change in the queried subtree.
             if name != member.name, target != name { lookup.dependsOnOthers = true }

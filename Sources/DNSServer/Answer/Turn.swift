@@ -2,7 +2,7 @@
 /// clients see a different first record each time and truncation drops different ones.
 ///
 /// Positions are record indices and byte offsets in the body. An empty rotation leaves everything in place.
-struct Turn {
+struct Rotation {
     /// The index of the first rotatable record. `end` is one past the last, and `first` is the record that moves to the
     /// front.
     private let from: Int
@@ -29,7 +29,7 @@ struct Turn {
         start = block.start(first)
     }
 
-    @inline(__always) var isTurned: Bool { start > lower }
+    @inline(__always) var isRotated: Bool { start > lower }
 
     /// Returns the original index of the record at `place` after rotation.
     @inline(__always)

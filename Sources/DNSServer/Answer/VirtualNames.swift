@@ -122,7 +122,7 @@ extension Resolver {
     private func browsedServices(domain: [UInt8], _ lookup: inout Lookup) -> [[UInt8]] {
         guard let top = node(of: domain), canWalk(below: top, &lookup) else { return [] }
         let instances = look(&lookup) { $0.instances(below: top) }
-        if !instances.isWhole { lookup.showsPart() }
+        if !instances.isWhole { lookup.markSampled() }
         var found = Set<[UInt8]>()
         // The instances of one service are adjacent.
         var service: (node: NameNode, own: ServiceLabel?, label: [UInt8]?)?

@@ -21,7 +21,7 @@ struct WildcardPattern {
     static func isWildcard(_ label: [UInt8]) -> Bool { label == [UInt8(ascii: "*")] || label == Array("any".utf8) }
 
     /// Whether the pattern matches everything below `base`, as in `any.web.skydns.local`.
-    var isOfAll: Bool { descent.count == 1 }
+    var matchesAll: Bool { descent.count == 1 }
 
     /// Returns the pseudo-type under which a match-all response is cached at the base node, or nil if it is not cached
     /// there.
@@ -30,7 +30,7 @@ struct WildcardPattern {
     /// for the base itself never finds the response.
     ///
     /// - Parameter length: The length of the wildcard label, which compression pointers depend on.
-    static func keptType(_ type: RRType, length: Int) -> RRType? {
+    static func cacheType(_ type: RRType, length: Int) -> RRType? {
         switch (type, length) {
         case (.a, 1): .tkey
         case (.a, 3): .tsig
@@ -43,7 +43,7 @@ struct WildcardPattern {
     }
 
     /// Returns the pseudo-type for the query of `lookup`.
-    static func keptType(_ lookup: Lookup) -> RRType? { keptType(lookup.type, length: Int(lookup.question[0])) }
+    static func cacheType(_ lookup: Lookup) -> RRType? { cacheType(lookup.type, length: Int(lookup.question[0])) }
 }
 
 extension Resolver {
@@ -51,10 +51,10 @@ extension Resolver {
     /// does not exist. `isNew` is true if the query name does not exist literally.
     func findWildcard(_ pattern: WildcardPattern, isNew: Bool, zone: Int, _ lookup: inout Lookup) -> Finding {
         guard let base = node(of: pattern.base) else {
-            guard exactPlace(of: pattern.base) != nil else { return .nxdomain(zone: zone) }
+            guard exactLocation(of: pattern.base) != nil else { return .nxdomain(zone: zone) }
             return .sections(Sections(), nil)
         }
-        guard canWalk(below: base, priority: pattern.isOfAll ? .high : .low, &lookup) else {
+        guard canWalk(below: base, priority: pattern.matchesAll ? .high : .low, &lookup) else {
             return .sections(Sections(), nil)
         }
         lookup.dependsOnOthers = true
@@ -68,7 +68,7 @@ extension Resolver {
             members = Self.collapse(members)
             if lookup.isPartial { noteSample(of: base, &lookup) }
         }
-        let isAtBase = pattern.isOfAll && WildcardPattern.keptType(lookup) != nil
+        let isAtBase = pattern.matchesAll && WildcardPattern.cacheType(lookup) != nil
         let place = isAtBase ? Place(node: base, isWildcard: true) : .asked
         return .sections(sections(of: members, owner: lookup.question, &lookup), isNew ? place : nil)
     }
@@ -78,7 +78,7 @@ extension Resolver {
     ) {
         guard members.count < ViewTree.sampleMembers, lookup.hasStepsLeft else {
             // Apply the same limit as for aggregates: return a briefly cached sample.
-            return lookup.showsPart()
+            return lookup.markSampled()
         }
         guard let label = descent.first else {
             members += self.members(below: node, &lookup)
@@ -97,7 +97,7 @@ extension Resolver {
             return
         }
         let children = look(&lookup) { $0.children(of: node) }
-        if !children.isWhole { lookup.showsPart() }
+        if !children.isWhole { lookup.markSampled() }
         for child in children.elements { match(child, descent.dropFirst(), &members, &lookup) }
     }
 }

@@ -5,7 +5,7 @@ import RegistryStore
 struct AbsentRegistrations {
     private let registry: Registry
     private let names: EntryNames
-    private let made: MadeNames
+    private let made: DerivedNames
     private let namespace: Namespace
     /// The query name's labels from the root, without virtual labels such as `_tcp`.
     private let asked: [[UInt8]]
@@ -13,16 +13,16 @@ struct AbsentRegistrations {
 
     /// The maximum number of matching services to search. The next two limit the service names and the entries per key
     /// range.
-    private static let servicesMax = 4
-    private static let namesMax = 10_000
-    private static let entriesMax = 1024
+    private static let maxServices = 4
+    private static let maxServiceNames = 10_000
+    private static let maxEntries = 1024
     /// The number of recent changes searched for removals.
-    private static let changesMax: Int64 = 1024
-    private static let shownMax = 20
+    private static let maxChanges: Int64 = 1024
+    private static let maxShown = 20
 
     /// Returns nil if the name is outside all domains or cannot refer to instances.
     init?(of question: [UInt8], _ view: DNSView, _ registry: Registry, _ namespace: Namespace) {
-        guard let start = view.domains.octetsBeforeDomain(question) else { return nil }
+        guard let start = view.domains.domainOffset(question) else { return nil }
         let domain = Array(question[start...])
         var labels: [[UInt8]]?
         switch VirtualName(question, domain: domain) {
@@ -45,8 +45,8 @@ struct AbsentRegistrations {
     func silent() -> [(entry: Entry, why: String)] {
         var found: [(entry: Entry, why: String)] = []
         for entry in candidates() where !entry.isAnswered {
-            guard found.count < Self.shownMax else { break }
-            if let why = entry.registration?.silence, isAsked(names.possibleNames(of: entry)) {
+            guard found.count < Self.maxShown else { break }
+            if let why = entry.registration?.silence, matchesQuery(names.possibleNames(of: entry)) {
                 found.append((entry, why))
             }
         }
@@ -57,22 +57,22 @@ struct AbsentRegistrations {
     func gone() -> [Change] {
         var found: [[UInt8]: Change] = [:]
         for change in changes() where change.namespace == namespace {
-            guard change.current == nil, let entry = change.previous, isAsked(names.names(of: entry)) else {
+            guard change.current == nil, let entry = change.previous, matchesQuery(names.names(of: entry)) else {
                 found[change.key] = nil
                 continue
             }
             found[change.key] = change
         }
-        return Array(found.values.sorted { $0.version > $1.version }.prefix(Self.shownMax))
+        return Array(found.values.sorted { $0.version > $1.version }.prefix(Self.maxShown))
     }
 
     private func changes() -> [Change] {
-        let start = max(0, registry.revision - Self.changesMax)
+        let start = max(0, registry.revision - Self.maxChanges)
         do {
-            return try registry.changes(after: start, limit: Int(Self.changesMax)).flatMap(\.changes)
+            return try registry.changes(after: start, limit: Int(Self.maxChanges)).flatMap(\.changes)
         } catch .compacted(let oldest) {
             // Older changes have been compacted.
-            let kept = try? registry.changes(after: max(start, oldest - 1), limit: Int(Self.changesMax))
+            let kept = try? registry.changes(after: max(start, oldest - 1), limit: Int(Self.maxChanges))
             return kept?.flatMap(\.changes) ?? []
         } catch {
             return []
@@ -85,9 +85,9 @@ struct AbsentRegistrations {
         let labels = asked.dropFirst(domainLabels).prefix(2)
         let layout = registry.layout
         var ranges: [KeyRange] = []
-        for (service, _) in registry.serviceSizes(namespace: namespace, limit: Self.namesMax) {
+        for (service, _) in registry.serviceSizes(namespace: namespace, limit: Self.maxServiceNames) {
             let label = TreeLabel.make(service)
-            guard ranges.count < 2 * Self.servicesMax, labels.contains(where: { isMeant($0, label[...]) }) else {
+            guard ranges.count < 2 * Self.maxServices, labels.contains(where: { labelMatches($0, label[...]) }) else {
                 continue
             }
             ranges.append(KeyRange(prefix: layout.primaryKey(service: service, id: "")))
@@ -95,20 +95,20 @@ struct AbsentRegistrations {
         }
         if ranges.isEmpty { ranges = [.all] }
         return ranges.flatMap { range in
-            registry.range(namespace: namespace, lower: range.lower, upper: range.upper, limit: Self.entriesMax).entries
+            registry.range(namespace: namespace, lower: range.lower, upper: range.upper, limit: Self.maxEntries).entries
         }
     }
 
     /// Whether any of `names` is at or below the query name.
-    private func isAsked(_ names: [[UInt8]]) -> Bool {
+    private func matchesQuery(_ names: [[UInt8]]) -> Bool {
         names.contains { name in
             let labels = TreeName.labels(of: name).reversed()
-            return labels.count >= asked.count && zip(asked, labels).allSatisfy(isMeant)
+            return labels.count >= asked.count && zip(asked, labels).allSatisfy(labelMatches)
         }
     }
 
     /// Whether a query label matches a tree label.
-    private func isMeant(_ asked: [UInt8], _ label: ArraySlice<UInt8>) -> Bool {
+    private func labelMatches(_ asked: [UInt8], _ label: ArraySlice<UInt8>) -> Bool {
         WildcardPattern.isWildcard(asked) || label.elementsEqual(asked) || TreeLabel.plain(label) == asked
             || TreeLabel.host(label) == asked || TreeLabel.ascii(label) == asked
     }

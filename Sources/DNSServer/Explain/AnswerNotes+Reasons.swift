@@ -13,7 +13,7 @@ extension AnswerNotes {
     }
 
     /// The maximum number of included instances, and of omitted ones, that get their own sentence.
-    private static let instancesMax = 50
+    private static let maxInstances = 50
 
     func reasons(_ context: Context) -> [AnswerReason] {
         let contents = contents
@@ -25,20 +25,20 @@ extension AnswerNotes {
         let used = contents.candidates.filter(\.use.isAnswered)
         let others = contents.candidates.filter { !$0.use.isAnswered }
         let first = used.compactMap(\.use.priority).min()
-        reasons += used.prefix(Self.instancesMax).map { candidate in
+        reasons += used.prefix(Self.maxInstances).map { candidate in
             AnswerReason(
                 .instance, sentence(candidate, firstPriority: first, contents, context), entry: candidate.member.entry)
         }
-        if used.count > Self.instancesMax {
-            reasons.append(.init(.instance, "\(used.count - Self.instancesMax) more instances are included."))
+        if used.count > Self.maxInstances {
+            reasons.append(.init(.instance, "\(used.count - Self.maxInstances) more instances are included."))
         }
-        reasons += others.prefix(Self.instancesMax).map { candidate in
+        reasons += others.prefix(Self.maxInstances).map { candidate in
             let member = candidate.member
             let why = absence(of: candidate, twin: answered[member.identity], contents, context)
             return AnswerReason(.leftOut, "\(label(member.entry)) is omitted: \(why).", entry: member.entry)
         }
-        if others.count > Self.instancesMax {
-            reasons.append(.init(.leftOut, "\(others.count - Self.instancesMax) more instances are omitted."))
+        if others.count > Self.maxInstances {
+            reasons.append(.init(.leftOut, "\(others.count - Self.maxInstances) more instances are omitted."))
         }
         if contents.hasUniformTTL {
             reasons.append(.init(.ttl, "All records in the set use the shortest TTL among them."))
@@ -82,7 +82,7 @@ extension AnswerNotes {
         let depth = TreeName.labelCount(member.name) - TreeName.labelCount(top)
         guard depth > 0 else { return "by its own name" }
         let labels = TreeName.labels(of: member.name)
-        let domain = domains.octetsBeforeDomain(member.name).map { TreeName.labelCount(Array(member.name[$0...])) }
+        let domain = domains.domainOffset(member.name).map { TreeName.labelCount(Array(member.name[$0...])) }
         guard member.entry.instance != nil, let domain, (2...3).contains(labels.count - domain) else {
             return "through the subdomain \(text(member.name))"
         }

@@ -45,12 +45,12 @@ final class AnswerNotes: Sendable {
     }
 
     /// The maximum number of candidates, which equals the sample size.
-    private static let candidatesMax = ViewTree.sampleMembers
+    private static let maxCandidates = ViewTree.sampleMembers
     /// The maximum number of other reasons, such as aliases and records.
-    private static let reasonsMax = 100
+    private static let maxReasons = 100
 
     let domains: Domains
-    let made: MadeNames
+    let made: DerivedNames
     let question: [UInt8]
     /// The requesting tenant, or nil if its namespace has no domain.
     let tenant: Int?
@@ -59,7 +59,7 @@ final class AnswerNotes: Sendable {
     private let state = Mutex(Contents())
 
     /// - Parameter question: The lowercased query name.
-    init(_ question: [UInt8], domains: Domains, made: MadeNames, tenant: Int?) {
+    init(_ question: [UInt8], domains: Domains, made: DerivedNames, tenant: Int?) {
         self.question = question
         self.domains = domains
         self.made = made
@@ -68,7 +68,7 @@ final class AnswerNotes: Sendable {
     }
 
     /// Whether the tenant may query the domains of `owner`: its own, or those without client restrictions.
-    func mayAsk(_ owner: Int) -> Bool { owner == tenant || domains.isOpen(owner) }
+    func mayQuery(_ owner: Int) -> Bool { owner == tenant || domains.isOpen(owner) }
 
     var contents: Contents { state.withLock { $0 } }
 
@@ -78,7 +78,7 @@ final class AnswerNotes: Sendable {
     func note(_ subject: AnswerReason.Subject, _ text: String) {
         guard isOwn else { return }
         state.withLock { state in
-            guard state.reasons.count < Self.reasonsMax, state.texts.insert(text).inserted else { return }
+            guard state.reasons.count < Self.maxReasons, state.texts.insert(text).inserted else { return }
             state.reasons.append(AnswerReason(subject, text))
         }
     }
@@ -95,7 +95,7 @@ final class AnswerNotes: Sendable {
     ///   - total: The size of the whole set, if `members` is a sample.
     func find(_ members: [Member], at node: NameNode, named top: [UInt8]?, of total: Int?) {
         let top = top ?? node.name
-        if node.name != top { noteMade(node.name, of: top) }
+        if node.name != top { noteDerived(node.name, of: top) }
         if let total {
             note(
                 .part,
@@ -141,7 +141,7 @@ final class AnswerNotes: Sendable {
         guard isOwn, domains.number(of: member.entry.namespace) == tenant else { return nil }
         let id = ObjectIdentifier(member.entry)
         if let place = state.places[id] { return place }
-        guard state.candidates.count < Self.candidatesMax else { return nil }
+        guard state.candidates.count < Self.maxCandidates else { return nil }
         state.places[id] = state.candidates.count
         state.candidates.append(Candidate(member: member, top: top))
         return state.candidates.count - 1
@@ -198,7 +198,7 @@ final class AnswerNotes: Sendable {
     }
 
     /// Records the use of an RRset from a zone file.
-    func note(_ file: FileName, _ type: RRType, at owner: [UInt8]) {
+    func note(_ file: ZoneNode, _ type: RRType, at owner: [UInt8]) {
         if file.zone.authority.apex != Localhost.name { settle(.zone) }
         let place = text(file.node.name)
         let zone = text(file.zone.authority.apex)
@@ -227,7 +227,7 @@ final class AnswerNotes: Sendable {
         note(.name, "\(text(name)) maps to \(text(target)) (--local).")
     }
 
-    private func noteMade(_ name: [UInt8], of own: [UInt8]) {
+    private func noteDerived(_ name: [UInt8], of own: [UInt8]) {
         let original = TreeName.labels(of: own).map { label in
             String(decoding: TreeLabel.original(label), as: UTF8.self)
         }.joined(separator: ".")

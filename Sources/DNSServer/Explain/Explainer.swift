@@ -60,7 +60,7 @@ final class Explainer: Sendable {
         let query = ResponseWriter(limit: 512, id: 0, flags: .recursionDesired, question: question, edns: EDNS())
             .finish()
         var known: [ExternalQuestion: ExternalAnswer] = [:]
-        for _ in 0...DeferredAnswers.roundsMax {
+        for _ in 0...DeferredAnswers.maxRounds {
             let (answer, deferral) = compose(query, known, notes)
             switch deferral {
             case nil: return answer
@@ -88,7 +88,7 @@ final class Explainer: Sendable {
 
     private static func deferred(_ query: [UInt8]) -> DeferredQuery {
         DeferredQuery(
-            bytes: query, deferral: .forward, transport: .tcp, path: .tcp(MessageEnds(), { _ in }))
+            bytes: query, deferral: .forward, transport: .tcp, path: .tcp(MessageEndpoints(), { _ in }))
     }
 
     /// Forwards the query and records where the response came from.
@@ -98,7 +98,7 @@ final class Explainer: Sendable {
         guard var request = ForwardRequest(query: query.bytes, transport: .udp, limit: 65_535) else {
             return deferred.failure(.formErr, nil, query)
         }
-        request.turnsAddresses = view.configuration.roundRobin
+        request.rotatesAddresses = view.configuration.roundRobin
         let name = notes.text(notes.question)
         if let zone = stubs?.zone(for: notes.question, asking: notes) {
             notes.note(
@@ -169,8 +169,8 @@ final class Explainer: Sendable {
         default: return .none
         }
         if let source = notes.contents.source { return source }
-        let isOfRegistry = view.domains.owner(of: notes.question) != nil
-        return isOfRegistry ? .registry : .zone
+        let isInRegistryDomain = view.domains.owner(of: notes.question) != nil
+        return isInRegistryDomain ? .registry : .zone
     }
 
     private func reasons(
@@ -193,7 +193,7 @@ final class Explainer: Sendable {
         if message.flags.contains(.truncated) {
             reasons.append(AnswerReason(.part, "The response is truncated (TC) and does not contain all records."))
         }
-        let bound = registry.deadlines.answerSecondsMax
+        let bound = registry.deadlines.maxAnswerSeconds
         if bound != .max {
             let text = "TTLs are capped at \(bound) s while the store is unreachable."
             reasons.append(AnswerReason(.ttl, text))

@@ -33,9 +33,9 @@ struct QuestionKey: Hashable, Sendable {
 
 /// An LRU cache with O(1) operations, limited by both entry count and total size. Not thread-safe.
 ///
-/// Values can also be read through `KeptAnswers`, which bypasses this cache. It therefore calls `wasUsed` before
-/// evicting an entry, and `hasGone` after removing one.
-struct AnswerCache<Value> {
+/// Values can also be read through `ForwardCache`, which bypasses this cache. It therefore calls `wasUsed` before
+/// evicting an entry, and `didRemove` after removing one.
+struct LRUAnswerCache<Value> {
     private struct Slot {
         var key: QuestionKey
         var value: Value
@@ -48,12 +48,12 @@ struct AnswerCache<Value> {
     private static var none: Int { -1 }
 
     /// The maximum number of recently used entries that one eviction skips.
-    private static var passedOverMax: Int { 16 }
+    private static var maxSkipped: Int { 16 }
 
     private var capacity: Int
     private let octetsMax: Int
     private let wasUsed: @Sendable (QuestionKey) -> Bool
-    private let hasGone: @Sendable (QuestionKey) -> Void
+    private let didRemove: @Sendable (QuestionKey) -> Void
     private var slots: [Slot] = []
     private var places: [QuestionKey: Int] = [:]
     private var newest = Self.none
@@ -68,18 +68,18 @@ struct AnswerCache<Value> {
     /// A `capacity` of 0 disables the cache.
     init(
         capacity: Int, octetsMax: Int, wasUsed: @escaping @Sendable (QuestionKey) -> Bool = { _ in false },
-        hasGone: @escaping @Sendable (QuestionKey) -> Void = { _ in }
+        didRemove: @escaping @Sendable (QuestionKey) -> Void = { _ in }
     ) {
         self.capacity = max(0, capacity)
         self.octetsMax = octetsMax
         self.wasUsed = wasUsed
-        self.hasGone = hasGone
+        self.didRemove = didRemove
     }
 
     /// Evicts the least recently used entry.
     private mutating func evict() {
         var passedOver = 0
-        while passedOver < Self.passedOverMax, oldest != newest, wasUsed(slots[oldest].key) {
+        while passedOver < Self.maxSkipped, oldest != newest, wasUsed(slots[oldest].key) {
             let place = oldest
             unlink(place)
             linkAsNewest(place)
@@ -129,7 +129,7 @@ struct AnswerCache<Value> {
     /// Drops the entry, if there is one.
     mutating func remove(_ key: QuestionKey) {
         guard let place = places.removeValue(forKey: key) else { return }
-        hasGone(key)
+        didRemove(key)
         unlink(place)
         octets -= slots[place].octets
         // Move the last slot into the gap to keep the array dense.

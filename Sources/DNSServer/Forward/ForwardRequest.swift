@@ -18,9 +18,9 @@ package struct ForwardRequest: Sendable {
     /// The maximum response size in bytes. Longer responses are truncated.
     package let limit: Int
     /// Whether addresses are rotated (round robin).
-    package var turnsAddresses = false
+    package var rotatesAddresses = false
     /// The raw question section, which is echoed in the response.
-    let questionOctets: [UInt8]
+    let questionBytes: [UInt8]
     /// The key for caching and coalescing.
     let key: QuestionKey
     /// Set if the name is a special-use name that restricts forwarding.
@@ -37,7 +37,7 @@ package struct ForwardRequest: Sendable {
         guard let name = try? DomainName(wire: Array(octets.dropLast(4))) else { return nil }
         self.init(
             id: parsed.id, question: Question(name: name, type: parsed.qtype, rrClass: parsed.qclass),
-            questionOctets: octets, recursionDesired: parsed.recursionDesired,
+            questionBytes: octets, recursionDesired: parsed.recursionDesired,
             checkingDisabled: parsed.checkingDisabled, dnssecOK: parsed.dnssecOK, hasEDNS: parsed.hasEDNS,
             transport: transport, limit: limit)
     }
@@ -57,17 +57,17 @@ package struct ForwardRequest: Sendable {
         let number = type.rawValue
         self.init(
             id: 0, question: question,
-            questionOctets: name.wire + [UInt8(number >> 8), UInt8(number & 0xff), 0, 1], recursionDesired: true,
+            questionBytes: name.wire + [UInt8(number >> 8), UInt8(number & 0xff), 0, 1], recursionDesired: true,
             checkingDisabled: false, dnssecOK: false, hasEDNS: false, transport: .udp, limit: 0xffff)
     }
 
     private init(
-        id: UInt16, question: Question, questionOctets: [UInt8], recursionDesired: Bool, checkingDisabled: Bool,
+        id: UInt16, question: Question, questionBytes: [UInt8], recursionDesired: Bool, checkingDisabled: Bool,
         dnssecOK: Bool, hasEDNS: Bool, transport: DNSTransport, limit: Int
     ) {
         self.id = id
         self.question = question
-        self.questionOctets = questionOctets
+        self.questionBytes = questionBytes
         self.recursionDesired = recursionDesired
         self.checkingDisabled = checkingDisabled
         self.dnssecOK = dnssecOK
@@ -75,7 +75,7 @@ package struct ForwardRequest: Sendable {
         self.transport = transport
         self.limit = limit
         self.key = QuestionKey(
-            question: questionOctets, dnssecOK: dnssecOK, checkingDisabled: checkingDisabled)
+            question: questionBytes, dnssecOK: dnssecOK, checkingDisabled: checkingDisabled)
         specialName = SpecialName(question)
     }
 }

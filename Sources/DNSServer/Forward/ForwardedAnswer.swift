@@ -22,7 +22,7 @@ struct ForwardedAnswer: Sendable {
     /// The shortest TTL in seconds. 0 means that the response must not be cached.
     let lifetime: UInt32
 
-    /// The approximate size in bytes when cached, including the copy in `KeptAnswers`.
+    /// The approximate size in bytes when cached, including the copy in `ForwardCache`.
     var cacheCost: Int { 2 * octets.count + records.count * (MemoryLayout<Place>.stride + 4) + 384 }
 
     /// The minimum and maximum TTL for cached records.
@@ -95,7 +95,7 @@ struct ForwardedAnswer: Sendable {
         var extendedError: ExtendedErrorCode?
         if case .stale = age { extendedError = rcode == .nxDomain ? .staleNXDomain : .staleAnswer }
         let optLength = request.hasEDNS ? OPTRecord.fixedLength + (extendedError == nil ? 0 : 6) : 0
-        let questionEnd = QueryParser.nameOffset + request.questionOctets.count
+        let questionEnd = QueryParser.nameOffset + request.questionBytes.count
         let limit = max(request.limit, questionEnd + optLength) - optLength
         let kept = records.prefix { $0.end <= limit }
         let end = kept.last?.end ?? questionEnd
@@ -113,13 +113,13 @@ struct ForwardedAnswer: Sendable {
         result.put(UInt16(answers), at: 6)
         result.put(UInt16(kept.count - answers), at: 8)
         result.put(request.hasEDNS ? 1 : 0, at: 10)
-        result.replaceSubrange(QueryParser.nameOffset..<questionEnd, with: request.questionOctets)
+        result.replaceSubrange(QueryParser.nameOffset..<questionEnd, with: request.questionBytes)
         for place in kept {
             let ttl = age.apply(to: octets.span.octets.uint32(at: place.ttl))
             result.put(UInt16(ttl >> 16), at: place.ttl)
             result.put(UInt16(ttl & 0xffff), at: place.ttl + 2)
         }
-        if request.turnsAddresses, addresses.count > 1 {
+        if request.rotatesAddresses, addresses.count > 1 {
             let first = Int.random(in: 0..<addresses.count)
             for place in addresses.clamped(to: 0..<kept.count) {
                 let from = addresses.lowerBound + (place - addresses.lowerBound + first) % addresses.count
@@ -135,14 +135,14 @@ struct ForwardedAnswer: Sendable {
     func composed(for key: QuestionKey, since: Int64, until end: Int64) -> ComposedAnswer? {
         guard rcode.rawValue < 16, let first = records.first else { return nil }
         let questionEnd = QueryParser.nameOffset + key.questionLength
-        let octetsOfAddresses = Set(
+        let addressRecordSizes = Set(
             addresses.map { $0 > 0 ? records[$0].end - records[$0 - 1].end : first.end - questionEnd })
         // Addresses can be rotated only if none holds the owner name that the others point to.
-        guard octetsOfAddresses.count <= 1, octets.count - questionEnd <= BodyWriter.octetsMax else { return nil }
+        guard addressRecordSizes.count <= 1, octets.count - questionEnd <= BodyWriter.octetsMax else { return nil }
         var answer = ComposedAnswer(type: key.type, rcode: rcode, authoritative: false)
-        answer.keptSince = since
+        answer.cachedSince = since
         answer.validUntil = end - 1
-        answer.turning = addresses
+        answer.rotating = addresses
         answer.answerCount = answerCount
         answer.authorityCount = records.count - answerCount
         answer.records = records.map { place in
@@ -154,12 +154,12 @@ struct ForwardedAnswer: Sendable {
         return answer
     }
 
-    /// Returns the answer records, with TTLs reduced by `age` and capped at `ttlMax`.
-    func answers(age: Age, ttlMax: UInt32) -> [ResourceRecord] {
+    /// Returns the answer records, with TTLs reduced by `age` and capped at `maxTTL`.
+    func answers(age: Age, maxTTL: UInt32) -> [ResourceRecord] {
         guard var reader = try? MessageReader(octets) else { return [] }
         var result: [ResourceRecord] = []
         while result.count < answerCount, var record = (try? reader.nextRecord())?.record {
-            record.ttl = min(age.apply(to: record.ttl), ttlMax)
+            record.ttl = min(age.apply(to: record.ttl), maxTTL)
             result.append(record)
         }
         return result

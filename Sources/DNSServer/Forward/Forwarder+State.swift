@@ -17,7 +17,7 @@ extension Forwarder {
     }
 
     /// What a caller must do after submitting a query. Unless the result is known, its continuation is resumed later.
-    enum Entrance: Sendable {
+    enum Admission: Sendable {
         /// The query is new, and the caller must send it.
         case begins(Flight)
         /// An identical query is already in flight.
@@ -29,7 +29,7 @@ extension Forwarder {
     struct State {
         typealias Waiter = CheckedContinuation<Resolution, Never>
 
-        private struct Kept {
+        private struct CacheEntry {
             var result: Result
             var since: Int64
             /// When the entry expires.
@@ -56,7 +56,7 @@ extension Forwarder {
         }
 
         private var configuration: ForwarderConfiguration
-        private var cache: AnswerCache<Kept>
+        private var cache: LRUAnswerCache<CacheEntry>
         private var flights: [Flight: Waiters] = [:]
         private var joined = 0
         private(set) var upstreams: Upstreams
@@ -64,14 +64,14 @@ extension Forwarder {
         private var order: UpstreamOrder
         var counters = ForwarderCounters()
 
-        private let kept: KeptAnswers
+        private let kept: ForwardCache
 
-        init(_ configuration: ForwarderConfiguration, _ kept: KeptAnswers) {
+        init(_ configuration: ForwarderConfiguration, _ kept: ForwardCache) {
             self.configuration = configuration
             self.kept = kept
-            cache = AnswerCache(
-                capacity: configuration.cacheSize, octetsMax: configuration.cacheOctetsMax, wasUsed: kept.wasUsed,
-                hasGone: kept.remove)
+            cache = LRUAnswerCache(
+                capacity: configuration.cacheSize, octetsMax: configuration.maxCacheBytes, wasUsed: kept.wasUsed,
+                didRemove: kept.remove)
             upstreams = configuration.upstreams
             order = UpstreamOrder(upstreams, holdDown: configuration.holdDown)
         }
@@ -187,7 +187,7 @@ extension Forwarder {
                     return result
                 }
                 let end = now &+ Int64(answer.lifetime) &* 1000
-                let kept = Kept(
+                let kept = CacheEntry(
                     result: .answer(answer), since: now, freshUntil: end,
                     staleUntil: end &+ configuration.serveStale.milliseconds, generation: flight.generation,
                     server: server)
@@ -204,10 +204,10 @@ extension Forwarder {
                 if let expired = hold(flight.key, now: now) { return expired }
                 counters.failures += 1
                 let end = now &+ configuration.failureTTL.milliseconds
-                let kept = Kept(
+                let kept = CacheEntry(
                     result: .failed(rcode, reason), since: now, freshUntil: end, staleUntil: end,
                     generation: generation)
-                cache.insert(kept, octets: MemoryLayout<Kept>.size, for: flight.key)
+                cache.insert(kept, octets: MemoryLayout<CacheEntry>.size, for: flight.key)
                 return result
             }
         }
@@ -216,7 +216,7 @@ extension Forwarder {
 
         /// Starts a query or joins an identical one. Rechecks the cache first, because an identical query may just have
         /// finished.
-        mutating func enter(_ key: QuestionKey, _ zone: StubZone?, waiter: Waiter, now: Int64) -> Entrance {
+        mutating func enter(_ key: QuestionKey, _ zone: StubZone?, waiter: Waiter, now: Int64) -> Admission {
             if zone == nil, let known = cached(key, now: now) { return .isTold(known) }
             let flight = Flight(key: key, zone: zone, generation: generation)
             if flights[flight] != nil {

@@ -20,10 +20,10 @@ package final class Forwarder: Sendable {
     private let state: Mutex<State>
     private let tap: ForwarderTap?
     /// The lock-free copy of the cache for worker threads.
-    let kept: KeptAnswers
+    let kept: ForwardCache
 
     /// The maximum TTL of the records that `lookup` returns, as in SkyDNS.
-    private static let lookupTTLMax: UInt32 = 60
+    private static let maxLookupTTL: UInt32 = 60
 
     /// - Parameters:
     ///   - group: The event loops for the sockets. The caller shuts them down after the last response.
@@ -37,7 +37,7 @@ package final class Forwarder: Sendable {
         self.group = group
         self.now = clock.monotonicMilliseconds
         self.random = random
-        kept = KeptAnswers(ndots: configuration.ndots)
+        kept = ForwardCache(ndots: configuration.ndots)
         state = Mutex(State(configuration, kept))
         tap = ForwarderTap(configuration.taps)
     }
@@ -133,9 +133,9 @@ package final class Forwarder: Sendable {
         switch request.specialName {
         case .missing: return .failed(.nxDomain, .blocked)
         case .empty: return .failed(.noError, nil)
-        case .ofSite where !upstreams.servers.isEmpty && !upstreams.servers.contains(where: \.isOfPrivateUse):
+        case .siteLocal where !upstreams.servers.isEmpty && !upstreams.servers.contains(where: \.isPrivateUse):
             return .failed(.nxDomain, .blocked)
-        case .ofSite, nil: return nil
+        case .siteLocal, nil: return nil
         }
     }
 
@@ -160,7 +160,7 @@ package final class Forwarder: Sendable {
         case .answer(let answer, let age):
             if answer.rcode == .nxDomain { return .nxdomain }
             guard answer.rcode == .noError else { return .failed }
-            let records = answer.answers(age: age, ttlMax: Self.lookupTTLMax)
+            let records = answer.answers(age: age, maxTTL: Self.maxLookupTTL)
             return records.isEmpty ? .noData : .records(records)
         }
     }
@@ -185,7 +185,7 @@ package final class Forwarder: Sendable {
         let (upstreams, places, hasStale) = plan(request, flight)
         var patience: Scheduled<Void>?
         if hasStale {
-            patience = group.next().scheduleTask(in: TimeAmount(configuration.patienceWithStale)) {
+            patience = group.next().scheduleTask(in: TimeAmount(configuration.staleResponseTimeout)) {
                 self.endWaiting(for: flight)
             }
         }
@@ -212,7 +212,7 @@ package final class Forwarder: Sendable {
                 return (upstreams, places, false)
             }
             var places = state.nextOrder(now: time, random: random)
-            if request.specialName == .ofSite { places.removeAll { !upstreams.servers[$0].isOfPrivateUse } }
+            if request.specialName == .siteLocal { places.removeAll { !upstreams.servers[$0].isPrivateUse } }
             upstreams.servers = places.map { upstreams.servers[$0] }
             return (upstreams, places, state.hasStale(request.key, now: time))
         }

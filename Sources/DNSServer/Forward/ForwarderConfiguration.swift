@@ -6,7 +6,7 @@ package struct ForwarderConfiguration: Sendable {
     package var upstreams: Upstreams
     /// How long clients wait before they get a stale response. The upstream query continues (the client response timer
     /// of RFC 8767 §5).
-    package var patienceWithStale: Duration = .milliseconds(1800)
+    package var staleResponseTimeout: Duration = .milliseconds(1800)
     /// How long an unresponsive server is tried last.
     package var holdDown: Duration = .seconds(10)
     /// Address queries for names with fewer labels than this are not forwarded and get NXDOMAIN.
@@ -15,7 +15,7 @@ package struct ForwarderConfiguration: Sendable {
     /// The maximum number of cached responses. 0 disables the cache.
     package var cacheSize = 10_000
     /// The maximum total size of the cache in bytes.
-    package var cacheOctetsMax = 64 << 20
+    package var maxCacheBytes = 64 << 20
     /// The minimum TTL of cached answers.
     package var cacheMinTTL: Duration = .zero
     /// The maximum TTL of cached responses, including negative ones (RFC 2308 §5).

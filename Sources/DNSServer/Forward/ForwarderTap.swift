@@ -20,11 +20,11 @@ final class ForwarderTap: Sendable {
     func asks(
         _ query: [UInt8], _ server: SocketAddress, _ transport: DNSTransport
     ) -> @Sendable (_ answer: [UInt8]) -> Void {
-        let askedAt = SystemTime.unixNanoseconds()
+        let queryTime = SystemTime.unixNanoseconds()
         return { answer in
-            let facts = QuestionFacts(
-                ends: MessageEnds(client: nil, server: server), isTCP: transport == .tcp, isForwarded: true,
-                askedAt: askedAt, answeredAt: SystemTime.unixNanoseconds())
+            let facts = QueryMetadata(
+                ends: MessageEndpoints(client: nil, server: server), isTCP: transport == .tcp, isForwarded: true,
+                queryTime: queryTime, answeredAt: SystemTime.unixNanoseconds())
             self.rings.withLock { for ring in $0 { ring.note(facts, query, answer, now: 0) } }
         }
     }

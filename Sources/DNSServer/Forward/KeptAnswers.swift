@@ -9,7 +9,7 @@ import Synchronization
 /// inside an epoch. A node's `number` field is its "recently used" flag. It is an aligned, zero-initialized word that
 /// is only accessed atomically.
 @safe
-final class KeptAnswers: Sendable {
+final class ForwardCache: Sendable {
     /// The state protected by the lock.
     private struct State {
         var retired = RetiredBlocks()
@@ -90,8 +90,8 @@ final class KeptAnswers: Sendable {
     func count(answered number: Int) { answered.add(number, ordering: .relaxed) }
 }
 
-/// One thread's state for reading `KeptAnswers`.
-struct KeptAnswersReader {
+/// One thread's state for reading `ForwardCache`.
+struct ForwardCacheReader {
     private let number: Int
     private var clients: [ClientNetwork] = []
     private var clientsCount = UInt64.max
@@ -100,14 +100,14 @@ struct KeptAnswersReader {
     private var answered = 0
 
     /// Returns nil if there is no free reader slot.
-    init?(_ answers: KeptAnswers) {
+    init?(_ answers: ForwardCache) {
         guard let number = answers.epochs.register() else { return nil }
         self.number = number
     }
 
     /// Enters an epoch. Called once per batch, because passing `answers` costs a retain and a release.
     @inline(never)
-    mutating func enter(_ answers: KeptAnswers) {
+    mutating func enter(_ answers: ForwardCache) {
         answers.epochs.enter(number)
         isInside = true
         if answers.clientsCount != clientsCount {
@@ -118,7 +118,7 @@ struct KeptAnswersReader {
         }
     }
 
-    mutating func leave(_ answers: KeptAnswers) {
+    mutating func leave(_ answers: ForwardCache) {
         guard isInside else { return }
         answers.epochs.leave(number)
         isInside = false

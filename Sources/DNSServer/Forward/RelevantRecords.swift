@@ -99,7 +99,7 @@ struct RelevantRecords {
     /// The names reached from the query name by following the CNAMEs in the answer section.
     private struct Chain {
         /// The maximum number of CNAMEs followed, to limit the cost of malicious chains.
-        static let linksMax = 32
+        static let maxLinks = 32
 
         private(set) var names: Set<OwnerName>
         /// The end of the chain, or the last name before it loops.
@@ -114,7 +114,7 @@ struct RelevantRecords {
                 guard let target = try? OwnerName(wire: record.rdata) else { continue }
                 if targets[record.owner.folded] == nil { targets[record.owner.folded] = target }
             }
-            while names.count <= Self.linksMax, let next = targets[last], names.insert(next).inserted { last = next }
+            while names.count <= Self.maxLinks, let next = targets[last], names.insert(next).inserted { last = next }
         }
 
         func isRelevant(_ record: ResourceRecord, question: Question, dnssecOK: Bool) -> Bool {

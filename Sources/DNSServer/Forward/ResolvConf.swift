@@ -22,14 +22,14 @@ package struct ResolvConf: Sendable {
     package private(set) var ignored: [IgnoredLine] = []
 
     /// Further name servers are ignored, as in other resolvers.
-    package static let nameserversMax = 3
+    package static let maxNameservers = 3
     /// Larger option values are clamped to these, as in glibc.
-    private static let timeoutMax = 30
-    private static let attemptsMax = 5
+    private static let maxTimeout = 30
+    private static let maxAttempts = 5
     /// The limit on the total time for one query, whatever the options.
-    private static let totalTimeoutMax = Duration.seconds(30)
+    private static let maxTotalTimeout = Duration.seconds(30)
     /// The maximum number of ignored lines reported.
-    private static let ignoredMax = 16
+    private static let maxIgnored = 16
     private static let otherKeywords: Set<Substring> = ["domain", "search", "sortlist", "lookup", "family"]
 
     /// Parses the file's text. Scopes (`fe80::1%eth0`) are resolved against the machine's interfaces.
@@ -72,7 +72,7 @@ package struct ResolvConf: Sendable {
         if let timeout { upstreams.queryTimeout = timeout }
         upstreams.attempts = attempts
         let tries = attempts.map { $0 * upstreams.servers.count } ?? upstreams.servers.count + 1
-        upstreams.totalTimeout = min(Self.totalTimeoutMax, upstreams.queryTimeout * tries)
+        upstreams.totalTimeout = min(Self.maxTotalTimeout, upstreams.queryTimeout * tries)
         return upstreams
     }
 
@@ -85,9 +85,9 @@ package struct ResolvConf: Sendable {
             return ignore(line: line, "option '\(option)' needs a number")
         }
         if name == "timeout" {
-            timeout = .seconds(min(max(value, 1), Self.timeoutMax))
+            timeout = .seconds(min(max(value, 1), Self.maxTimeout))
         } else {
-            attempts = min(max(value, 1), Self.attemptsMax)
+            attempts = min(max(value, 1), Self.maxAttempts)
         }
     }
 
@@ -97,14 +97,14 @@ package struct ResolvConf: Sendable {
 
     private mutating func add(_ address: SocketAddress, line: Int) {
         if nameservers.contains(address) { return }
-        guard nameservers.count < Self.nameserversMax else {
-            return ignore(line: line, "more than \(Self.nameserversMax) name servers")
+        guard nameservers.count < Self.maxNameservers else {
+            return ignore(line: line, "more than \(Self.maxNameservers) name servers")
         }
         nameservers.append(address)
     }
 
     private mutating func ignore(line: Int, _ reason: String) {
-        guard ignored.count < Self.ignoredMax else { return }
+        guard ignored.count < Self.maxIgnored else { return }
         ignored.append(IgnoredLine(line: line, reason: reason))
     }
 

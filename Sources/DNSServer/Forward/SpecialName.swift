@@ -8,7 +8,7 @@ enum SpecialName: Sendable {
     /// The name gets NODATA without being forwarded.
     case empty
     /// The name is site-local and is forwarded only to servers with private addresses.
-    case ofSite
+    case siteLocal
 
     private static let domains: [(name: [UInt8], meaning: SpecialName)] = [
         // RFC 7686 §2, RFC 9476 §2, RFC 6761 §6.4.
@@ -17,7 +17,7 @@ enum SpecialName: Sendable {
         // Discovery of encrypted resolvers (RFC 9462). The upstream's certificate would not be valid for this server.
         (Array("\u{08}resolver\u{04}arpa\u{00}".utf8), .empty),
         // RFC 8375 §4.
-        (Array("\u{04}home\u{04}arpa\u{00}".utf8), .ofSite),
+        (Array("\u{04}home\u{04}arpa\u{00}".utf8), .siteLocal),
     ]
 
     /// Returns nil for ordinary names.
@@ -31,10 +31,10 @@ enum SpecialName: Sendable {
             return
         }
         guard let network = ReverseName.network(name) else { return nil }
-        if ClientNetwork.withinHost.contains(where: { $0.contains(network) }) {
+        if ClientNetwork.hostLocal.contains(where: { $0.contains(network) }) {
             self = Localhost.reverseNames.contains { TreeName.isSubdomain($0, of: name) } ? .empty : .missing
-        } else if ClientNetwork.ofPrivateUse.contains(where: { $0.contains(network) }) {
-            self = .ofSite
+        } else if ClientNetwork.privateUse.contains(where: { $0.contains(network) }) {
+            self = .siteLocal
         } else {
             return nil
         }
@@ -43,13 +43,13 @@ enum SpecialName: Sendable {
 
 extension ClientNetwork {
     /// Loopback, private (RFC 1918, RFC 6598, RFC 4193) and link-local networks.
-    package static let ofPrivateUse = [
+    package static let privateUse = [
         ipv4([127], 8), ipv4([10], 8), ipv4([172, 16], 12), ipv4([192, 168], 16), ipv4([100, 64], 10),
         ipv4([169, 254], 16), ipv6(loopback, 128), ipv6([0xfc], 7), ipv6([0xfe, 0x80], 10),
     ].compactMap { $0 }
 
     /// Networks whose reverse names are meaningful only on this host (RFC 6303 §4).
-    fileprivate static let withinHost = [
+    fileprivate static let hostLocal = [
         ipv4([127], 8), ipv4([0], 8), ipv4([255, 255, 255, 255], 32), ipv6(loopback, 127),
     ].compactMap { $0 }
 
@@ -66,8 +66,8 @@ extension ClientNetwork {
 
 extension SocketAddress {
     /// Whether the address is loopback, private or link-local.
-    var isOfPrivateUse: Bool {
+    var isPrivateUse: Bool {
         let address = ClientAddress(self)
-        return ClientNetwork.ofPrivateUse.contains { $0.contains(address) }
+        return ClientNetwork.privateUse.contains { $0.contains(address) }
     }
 }

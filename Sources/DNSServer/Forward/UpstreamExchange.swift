@@ -18,7 +18,7 @@ enum ExchangeOutcome: Sendable {
 /// Sends one query to one upstream server.
 struct UpstreamExchange: Sendable {
     /// The number of mismatched packets after which spoofing is assumed and the query switches to TCP.
-    static let unsuitableMax = 16
+    static let maxUnsuitable = 16
 
     let group: any EventLoopGroup
     var tap: ForwarderTap?
@@ -43,7 +43,7 @@ struct UpstreamExchange: Sendable {
                 case .withoutEDNS: return .withoutEDNS
                 case .unsuitable:
                     note()
-                    return passedOver + 1 < Self.unsuitableMax ? nil : ExchangeOutcome.needsTCP
+                    return passedOver + 1 < Self.maxUnsuitable ? nil : ExchangeOutcome.needsTCP
                 }
             }
         } catch {

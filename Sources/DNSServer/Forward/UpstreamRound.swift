@@ -32,7 +32,7 @@ struct UpstreamRound {
     let random: ForwarderRandom
 
     /// The evaluation of one server's response.
-    private enum Worth {
+    private enum Evaluation {
         case answer(ForwardedAnswer)
         /// SERVFAIL. The server may be retried once.
         case failing(ExtendedErrorCode?)
@@ -87,7 +87,7 @@ struct UpstreamRound {
     }
 
     /// Queries one server, retrying over TCP or without EDNS if its response requires it.
-    private func ask(_ place: Int, until deadline: NIODeadline, report: inout Report) async -> Worth {
+    private func ask(_ place: Int, until deadline: NIODeadline, report: inout Report) async -> Evaluation {
         var transport = request.transport
         var withEDNS = true
         while true {
@@ -98,7 +98,7 @@ struct UpstreamRound {
             case .answer(let message):
                 report.silent.remove(place)
                 report.answering.insert(place)
-                return worth(of: message)
+                return evaluate(of: message)
             case .needsTCP where transport == .udp:
                 transport = .tcp
                 report.tcpFallbacks += 1
@@ -117,7 +117,7 @@ struct UpstreamRound {
         }
     }
 
-    private func worth(of message: Message) -> Worth {
+    private func evaluate(of message: Message) -> Evaluation {
         let reason = message.edns?.options.first { $0.code == .extendedError && $0.data.count >= 2 }
             .map { ExtendedErrorCode(rawValue: $0.data.span.octets.uint16(at: 0)) }
         switch message.rcode {

@@ -9,7 +9,7 @@ struct DeferredQuery: Sendable {
     enum Path: Sendable {
         case udp(DatagramSocket.ReturnPath)
         /// The connection's addresses, and a callback for the response. An empty array means that there is none.
-        case tcp(MessageEnds, @Sendable ([UInt8]) -> Void)
+        case tcp(MessageEndpoints, @Sendable ([UInt8]) -> Void)
     }
 
     let bytes: [UInt8]
@@ -23,7 +23,7 @@ struct DeferredQuery: Sendable {
     /// The time since the query was deferred.
     var age: Duration { start.duration(to: .now) }
 
-    var ends: MessageEnds {
+    var ends: MessageEndpoints {
         switch path {
         case .udp(let path): path.ends
         case .tcp(let ends, _): ends
@@ -43,9 +43,9 @@ struct DeferredQuery: Sendable {
 /// Answers deferred queries: forwards them, resolves their external targets, or hands them to the slow-query thread.
 final class DeferredAnswers: Sendable {
     /// The maximum number of deferred queries. Further ones get SERVFAIL immediately.
-    static let inFlightMax = 8192
+    static let maxInFlight = 8192
     /// The maximum number of rounds of external lookups for one response.
-    static let roundsMax = 9
+    static let maxRounds = 9
 
     private let view: DNSView
     private let engine: Mutex<EngineBox>
@@ -58,7 +58,7 @@ final class DeferredAnswers: Sendable {
     private let isTapped: Bool
     let latency = LatencyHistogram()
     private let inFlight = Atomic<Int>(0)
-    private let refusedAtBound = Atomic<UInt64>(0)
+    private let refusedAtLimit = Atomic<UInt64>(0)
     private let stream: AsyncStream<DeferredQuery>
     private let continuation: AsyncStream<DeferredQuery>.Continuation
 
@@ -75,20 +75,20 @@ final class DeferredAnswers: Sendable {
         forwarder.kept.clients = allowed
         self.clock = clock
         self.udpSizes = udpSizes
-        (stream, continuation) = AsyncStream.makeStream(bufferingPolicy: .bufferingOldest(Self.inFlightMax))
+        (stream, continuation) = AsyncStream.makeStream(bufferingPolicy: .bufferingOldest(Self.maxInFlight))
     }
 
     /// The number of queries in flight, and the total rejected because of the limit.
     var counts: (inFlight: Int, refused: UInt64) {
-        (inFlight.load(ordering: .relaxed), refusedAtBound.load(ordering: .relaxed))
+        (inFlight.load(ordering: .relaxed), refusedAtLimit.load(ordering: .relaxed))
     }
 
     /// Accepts a query from a hot-path thread without blocking.
     func submit(_ query: DeferredQuery) {
         if case .slow(let priority) = query.deferral { return submitSlow(query, priority) }
-        guard inFlight.add(1, ordering: .relaxed).newValue <= Self.inFlightMax else {
+        guard inFlight.add(1, ordering: .relaxed).newValue <= Self.maxInFlight else {
             inFlight.subtract(1, ordering: .relaxed)
-            refusedAtBound.add(1, ordering: .relaxed)
+            refusedAtLimit.add(1, ordering: .relaxed)
             query.reply(failure(.servFail, nil, query))
             return
         }
@@ -140,8 +140,8 @@ final class DeferredAnswers: Sendable {
     private func note(_ query: DeferredQuery, _ answer: [UInt8]) {
         guard isTapped else { return }
         let now = SystemTime.unixNanoseconds()
-        let facts = QuestionFacts(
-            ends: query.ends, isTCP: query.transport == .tcp, askedAt: now - Int64(query.age / .nanoseconds(1)),
+        let facts = QueryMetadata(
+            ends: query.ends, isTCP: query.transport == .tcp, queryTime: now - Int64(query.age / .nanoseconds(1)),
             answeredAt: now)
         engine.withLock { $0.note(facts, query.bytes, answer, now: clock.monotonicMilliseconds()) }
     }
@@ -166,7 +166,7 @@ final class DeferredAnswers: Sendable {
     private func request(of query: DeferredQuery) -> ForwardRequest? {
         let transport: DNSTransport = query.transport == .tcp ? .tcp : .udp
         var request = ForwardRequest(query: query.bytes, transport: transport, limit: limit(query))
-        request?.turnsAddresses = view.configuration.roundRobin
+        request?.rotatesAddresses = view.configuration.roundRobin
         return request
     }
 
@@ -208,7 +208,7 @@ final class DeferredAnswers: Sendable {
     private func compose(_ query: DeferredQuery, _ first: Set<ExternalQuestion>) async -> [UInt8] {
         var known: [ExternalQuestion: ExternalAnswer] = [:]
         var missing = first
-        for _ in 0..<Self.roundsMax {
+        for _ in 0..<Self.maxRounds {
             known.merge(await answers(to: missing)) { $1 }
             let (answer, deferral) = await composeAgain(query, known)
             guard case .external(let more) = deferral else { return answer }
@@ -261,7 +261,7 @@ final class DeferredAnswers: Sendable {
     private func limit(_ query: DeferredQuery) -> Int {
         guard query.transport == .udp else { return 65_535 }
         let parsed = parsed(query)
-        return parsed.disposition == .answerSome ? UDPSizes.ofAny : udpSizes.limit(parsed, client: query.client)
+        return parsed.disposition == .answerSome ? UDPSizes.maxAnyResponse : udpSizes.limit(parsed, client: query.client)
     }
 
     private func questionName(_ query: DeferredQuery) -> [UInt8]? {

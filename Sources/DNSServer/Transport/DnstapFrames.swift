@@ -37,14 +37,14 @@ package struct DnstapFrames: Sendable {
     // MARK: Messages
 
     /// Appends a frame for the query and, if it got a response, one for the response.
-    package func append(_ question: TappedQuestion, to frames: inout [UInt8]) {
+    package func append(_ question: TappedQuery, to frames: inout [UInt8]) {
         let isForwarded = question.facts.isForwarded
         append(question, type: isForwarded ? 7 : 5, to: &frames)
         if !question.answer.isEmpty { append(question, type: isForwarded ? 8 : 6, to: &frames) }
     }
 
     /// - Parameter type: A dnstap `Message.Type`. Odd values are queries and even values are responses.
-    private func append(_ question: TappedQuestion, type: UInt64, to frames: inout [UInt8]) {
+    private func append(_ question: TappedQuery, type: UInt64, to frames: inout [UInt8]) {
         let facts = question.facts
         let isAnswer = type & 1 == 0
         var message = ProtobufMessage()
@@ -56,7 +56,7 @@ package struct DnstapFrames: Sendable {
         if facts.ends.server.bits != 0 { message.add(5, facts.ends.server.octets) }
         if facts.ends.clientPort != 0 { message.add(6, UInt64(facts.ends.clientPort)) }
         if facts.ends.serverPort != 0 { message.add(7, UInt64(facts.ends.serverPort)) }
-        message.add(8, time: facts.askedAt)
+        message.add(8, time: facts.queryTime)
         if isAnswer {
             message.add(12, time: facts.answeredAt)
             message.add(14, question.answer)
@@ -112,7 +112,7 @@ private struct ProtobufMessage {
 /// Parses the control frames that a Frame Streams receiver sends.
 package struct FrameStreamReplies: Sendable {
     /// Longer control frames are treated as malformed.
-    private static let lengthMax = 512
+    private static let maxLength = 512
 
     package struct Malformed: Error { package init() {} }
 
@@ -126,7 +126,7 @@ package struct FrameStreamReplies: Sendable {
         var controls: [DnstapFrames.Control] = []
         while pending.count >= 8 {
             let length = Int(Self.number(pending[4..<8]))
-            guard Self.number(pending[0..<4]) == 0, 4...Self.lengthMax ~= length else { throw Malformed() }
+            guard Self.number(pending[0..<4]) == 0, 4...Self.maxLength ~= length else { throw Malformed() }
             guard pending.count >= 8 + length else { break }
             let body = pending[8..<(8 + length)]
             guard let control = DnstapFrames.Control(rawValue: Self.number(body.prefix(4))) else { throw Malformed() }

@@ -14,27 +14,27 @@ struct StreamAnswers {
 
 /// Answers all complete messages of a TCP stream into one buffer.
 /// SAFETY: in addition to the invariants of `EngineBox`, a stream is followed by 64 readable bytes. A message is read
-/// only when it is complete. The scratch buffer has room for the longest response after `streamMax` bytes.
+/// only when it is complete. The scratch buffer has room for the longest response after `maxStreamBytes` bytes.
 extension EngineBox {
     /// The number of response bytes after which the buffer must be flushed.
-    static let streamMax = 1 << 18
+    static let maxStreamBytes = 1 << 18
 
-    /// Answers complete messages until none are left or `streamMax` is reached. Call this inside an epoch.
+    /// Answers complete messages until none are left or `maxStreamBytes` is reached. Call this inside an epoch.
     ///
     /// - Parameter wait: Takes a deferred query. Returns false to stop processing.
     func answer(
-        stream: UnsafeRawBufferPointer, ends: MessageEnds, wait: ([UInt8], AnswerEngine.Deferral) -> Bool
+        stream: UnsafeRawBufferPointer, ends: MessageEndpoints, wait: ([UInt8], AnswerEngine.Deferral) -> Bool
     ) -> StreamAnswers {
         var done = StreamAnswers()
         let isWanted = isWanted(now: value.now)
-        while done.octets < Self.streamMax {
+        while done.octets < Self.maxStreamBytes {
             let count = unsafe prepare(stream, &done)
             guard count > 0 else { break }
             value.lookAhead(count)
-            for slot in 0..<count where done.octets < Self.streamMax {
+            for slot in 0..<count where done.octets < Self.maxStreamBytes {
                 let query = unsafe Self.message(in: stream, at: done.taken)
                 guard let query = unsafe query, let bytes = query.baseAddress else { break }
-                let askedAt = isWanted ? SystemTime.unixNanoseconds() : 0
+                let queryTime = isWanted ? SystemTime.unixNanoseconds() : 0
                 let out = unsafe scratch.pointer(at: done.octets, count: 2 + Self.answerSize)
                 let length = unsafe value.answerPrepared(
                     slot, bytes, length: query.count, out: out + 2, capacity: Self.answerSize, transport: .tcp,
@@ -42,8 +42,8 @@ extension EngineBox {
                 done.taken += 2 + query.count
                 done.questions += 1
                 if isWanted, length >= 0 {
-                    let facts = QuestionFacts(
-                        ends: ends, isTCP: true, askedAt: askedAt, answeredAt: SystemTime.unixNanoseconds())
+                    let facts = QueryMetadata(
+                        ends: ends, isTCP: true, queryTime: queryTime, answeredAt: SystemTime.unixNanoseconds())
                     unsafe note(facts, query, UnsafeRawBufferPointer(start: out + 2, count: length), now: value.now)
                 }
                 if length > 0 {

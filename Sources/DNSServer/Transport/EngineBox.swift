@@ -2,14 +2,14 @@ import DNSWire
 
 /// A reference wrapper for an engine and its output buffer. Each thread and event loop owns one.
 /// SAFETY: only the owner uses the box, one call at a time. It is `Sendable` because it is handed over once, before its
-/// owner starts. Queries passed as arrays get 64 bytes of padding here. The scratch buffer has room for `streamMax`
-/// bytes plus one response.
+/// owner starts. Queries passed as arrays get 64 bytes of padding here. The scratch buffer has room for
+/// `maxStreamBytes` bytes plus one response.
 @safe
 final class EngineBox: @unchecked Sendable {
     /// The size of the longest response, including padding.
     static let answerSize = 65_535 + 128
     /// Untouched pages use no physical memory.
-    private static let scratchSize = streamMax + 2 + answerSize
+    private static let scratchSize = maxStreamBytes + 2 + answerSize
 
     var value: AnswerEngine
     let latency = LatencyHistogram()
@@ -74,13 +74,13 @@ final class EngineBox: @unchecked Sendable {
     ///
     /// - Parameter now: The current time in monotonic milliseconds.
     func note(
-        _ facts: QuestionFacts, _ query: UnsafeRawBufferPointer, _ answer: UnsafeRawBufferPointer, now: Int64
+        _ facts: QueryMetadata, _ query: UnsafeRawBufferPointer, _ answer: UnsafeRawBufferPointer, now: Int64
     ) {
         for tap in taps { unsafe tap.note(facts, query, answer, now: now) }
     }
 
     /// Passes a query and its response, given as arrays, to the taps.
-    func note(_ facts: QuestionFacts, _ query: [UInt8], _ answer: [UInt8], now: Int64) {
+    func note(_ facts: QueryMetadata, _ query: [UInt8], _ answer: [UInt8], now: Int64) {
         for tap in taps { tap.note(facts, query, answer, now: now) }
     }
 

@@ -3,7 +3,7 @@ import Synchronization
 /// A liveness signal: a counter that keeps changing while a component is running.
 ///
 /// A watchdog polls it, and reading it never blocks, even if the component does.
-package struct LifeSign: Sendable {
+package struct LivenessSignal: Sendable {
     /// The component's name, as shown to operators.
     package let name: String
     /// Returns a value that changes at least once a second while the component is alive, or nil while it is not
@@ -21,9 +21,9 @@ package struct LifeSign: Sendable {
     /// - Parameter execute: Submits work without waiting for it.
     package static func echo(
         _ name: String, execute: @escaping @Sendable (@escaping @Sendable () -> Void) -> Void
-    ) -> LifeSign {
+    ) -> LivenessSignal {
         let echoes = Echoes()
-        return LifeSign(name) {
+        return LivenessSignal(name) {
             let heard = echoes.heard.load(ordering: .acquiring)
             if echoes.asked.compareExchange(expected: heard, desired: heard &+ 1, ordering: .relaxed).exchanged {
                 execute { echoes.heard.add(1, ordering: .releasing) }

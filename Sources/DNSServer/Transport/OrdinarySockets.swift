@@ -46,19 +46,19 @@ final class OrdinarySockets: Sendable {
 
     /// Returns the non-loopback endpoints that clients can query. Wildcard listeners expand to the interface's
     /// addresses, `own`.
-    func places(at own: [ClientAddress]) -> Set<AskedPlace> {
+    func places(at own: [ClientAddress]) -> Set<LocalEndpoint> {
         let all = listeners.withLock { $0 }
         return Set(
             all.flatMap { listener in
                 (listener.address.isWildcard ? own : [ClientAddress(listener.address)])
                     .filter { listener.takes($0) && !$0.isLoopback }
-                    .map { AskedPlace(address: $0, port: UInt16(clamping: listener.address.port ?? 0)) }
+                    .map { LocalEndpoint(address: $0, port: UInt16(clamping: listener.address.port ?? 0)) }
             })
     }
 }
 
 /// A local address and port that receives queries.
-struct AskedPlace: Hashable, Sendable {
+struct LocalEndpoint: Hashable, Sendable {
     let address: ClientAddress
     let port: UInt16
 }

@@ -6,21 +6,21 @@ import CDatagram
 /// write of a hundred registrations. A raised priority avoids that. To keep a query flood from starving writes and
 /// heartbeats, the thread drops to normal priority at 75% CPU usage, and reconsiders after ten times the measuring
 /// interval.
-struct Precedence {
+struct ThreadPriority {
     /// The measuring intervals in milliseconds, at raised and at normal priority.
     private static let (short, long): (Int64, Int64) = (50, 500)
 
-    private(set) var goesFirst = false
+    private(set) var isRaised = false
     private var isPossible = true
     private var last: (now: Int64, ran: Int64)?
 
     /// Reevaluates the priority. Call this for each batch, with the time in monotonic milliseconds.
     mutating func look(now: Int64) {
-        let interval = goesFirst ? Self.short : Self.long
+        let interval = isRaised ? Self.short : Self.long
         if !isPossible || last.map({ now &- $0.now < interval }) ?? false { return }
-        guard let wanted = judge(now: now, ran: cdatagram_thread_time()), wanted != goesFirst else { return }
+        guard let wanted = judge(now: now, ran: cdatagram_thread_time()), wanted != isRaised else { return }
         isPossible = cdatagram_go_first(wanted ? 1 : 0) == 0
-        if isPossible { goesFirst = wanted }
+        if isPossible { isRaised = wanted }
     }
 
     /// Returns whether CPU usage since the last call was below 75%, or nil on the first call.

@@ -23,13 +23,13 @@ package final class QueryTap: Sendable {
     }
 
     private let extent: Extent
-    private let sample: QuestionSample?
+    private let sample: QuerySampler?
     private let rings = Mutex<[TapRing]>([])
 
     /// - Parameter choice: Which queries to collect. Nil collects none until `use` is called.
     package init(_ choice: Choice?, of extent: Extent = .questions) {
         self.extent = extent
-        sample = choice == .all && extent == .messages ? nil : QuestionSample(choice)
+        sample = choice == .all && extent == .messages ? nil : QuerySampler(choice)
     }
 
     /// Changes which queries are collected. A tap created for all messages cannot be changed.
@@ -46,7 +46,7 @@ package final class QueryTap: Sendable {
     }
 
     /// Passes the entries added since the last call to `body`, in order within each ring. Calls must not overlap.
-    package func take(_ body: (TappedQuestion) -> Void) {
+    package func take(_ body: (TappedQuery) -> Void) {
         for ring in rings.withLock({ $0 }) { ring.take(body) }
     }
 
@@ -55,7 +55,7 @@ package final class QueryTap: Sendable {
 }
 
 /// Samples queries across all threads: none, all, or one every 100 ms.
-final class QuestionSample: Sendable {
+final class QuerySampler: Sendable {
     private static let milliseconds: Int64 = 100
     /// 0 for none, 1 for sampled and 2 for all.
     private let choice: Atomic<Int>
@@ -94,7 +94,7 @@ final class QuestionSample: Sendable {
 }
 
 /// The client and server endpoints of a message. Unknown values are 0.
-struct MessageEnds: Sendable, BitwiseCopyable {
+struct MessageEndpoints: Sendable, BitwiseCopyable {
     var client = ClientAddress(octets: [])
     var clientPort: UInt16 = 0
     var server = ClientAddress(octets: [])
@@ -102,21 +102,21 @@ struct MessageEnds: Sendable, BitwiseCopyable {
 }
 
 /// The metadata of a tapped query.
-struct QuestionFacts: Sendable, BitwiseCopyable {
-    var ends: MessageEnds
+struct QueryMetadata: Sendable, BitwiseCopyable {
+    var ends: MessageEndpoints
     var isTCP: Bool
     /// Whether this server sent the query upstream.
     var isForwarded = false
     /// Nanoseconds since 1970-01-01 UTC.
-    var askedAt: Int64
+    var queryTime: Int64
     var answeredAt: Int64
     /// The response size in bytes, or 0 if there was no response.
     var answerLength = 0
 }
 
 /// A query and its response, as collected by a `QueryTap`.
-package struct TappedQuestion: Sendable {
-    let facts: QuestionFacts
+package struct TappedQuery: Sendable {
+    let facts: QueryMetadata
     /// The query bytes. Like `answer`, they may be shortened by the tap.
     let query: ArraySlice<UInt8>
     let answer: ArraySlice<UInt8>

@@ -11,7 +11,7 @@ package struct SystemCallError: Error, CustomStringConvertible, Sendable {
 
     /// Whether the descriptor is unusable, so that retrying is pointless. Other errors, such as low memory or an
     /// interface that is down, are transient.
-    var isOfDescriptor: Bool { [EBADF, ENOTSOCK, EINVAL, EFAULT, EOPNOTSUPP].contains(code) }
+    var isPermanent: Bool { [EBADF, ENOTSOCK, EINVAL, EFAULT, EOPNOTSUPP].contains(code) }
 }
 
 /// One thread's UDP socket and its batch buffers.
@@ -174,7 +174,7 @@ final class DatagramSocket: DatagramTransport, @unchecked Sendable {
         return unsafe ClientAddress(cdatagram_peer(batch, Int32(truncatingIfNeeded: slot), &length).pointee)
     }
 
-    func ends(_ slot: Int) -> MessageEnds { returnPath(slot).ends }
+    func ends(_ slot: Int) -> MessageEndpoints { returnPath(slot).ends }
 
     func returnPath(_ slot: Int) -> ReturnPath {
         var length: socklen_t = 0
@@ -210,10 +210,10 @@ final class DatagramSocket: DatagramTransport, @unchecked Sendable {
         }
 
         /// The client and server endpoints.
-        var ends: MessageEnds {
+        var ends: MessageEndpoints {
             // Only wildcard sockets receive the destination address.
             let asked = ClientAddress(local)
-            return MessageEnds(
+            return MessageEndpoints(
                 client: ClientAddress(peer), clientPort: ClientAddress.port(peer),
                 server: asked.bits == 0 ? socket?.place.address ?? asked : asked,
                 serverPort: socket?.place.port ?? ClientAddress.port(local))
@@ -275,7 +275,7 @@ package struct ClientAddress: Hashable, Sendable, BitwiseCopyable {
     var isIPv4: Bool { bits >> 32 == 0xFFFF }
 }
 
-extension MessageEnds {
+extension MessageEndpoints {
     init(client: SocketAddress?, server: SocketAddress?) {
         self.init(
             client: ClientAddress(client), clientPort: UInt16(clamping: client?.port ?? 0),

@@ -27,16 +27,16 @@ final class TCPConnection: ChannelInboundHandler {
     private let clock: RegistryClock
     private let limits: TCPLimits
     private let counters: TCPCounters
-    private let ends: MessageEnds
+    private let ends: MessageEndpoints
     /// Unprocessed input: a partial message, or queries held back until the client reads its responses.
     private var pending = ByteBuffer()
-    private var underWay = 0
+    private var deferredCount = 0
     private var input = Input.open
     private var isReading = true
     private var isEnding = false
     /// Whether the client has connected but not yet sent a query.
     private var isSilent = false
-    private var alarm: Scheduled<Void>?
+    private var idleTimer: Scheduled<Void>?
     /// The last time a query was answered or the client was seen to read.
     private var lastProgress = NIODeadline.uptimeNanoseconds(0)
     /// The number of unsent bytes at the last idle check.
@@ -44,7 +44,7 @@ final class TCPConnection: ChannelInboundHandler {
 
     init(
         engine: EngineBox, deferred: DeferredAnswers, totals: EngineTotals, clock: RegistryClock,
-        limits: TCPLimits, counters: TCPCounters, ends: MessageEnds
+        limits: TCPLimits, counters: TCPCounters, ends: MessageEndpoints
     ) {
         self.engine = engine
         self.deferred = deferred
@@ -59,18 +59,18 @@ final class TCPConnection: ChannelInboundHandler {
         lastProgress = context.eventLoop.now
         isSilent = true
         counters.silent.add(1, ordering: .relaxed)
-        setAlarm(context)
+        scheduleIdleTimer(context)
         context.fireChannelActive()
     }
 
     func channelInactive(context: ChannelHandlerContext) {
-        alarm?.cancel()
-        noteQuestion()
+        idleTimer?.cancel()
+        clearSilent()
         context.fireChannelInactive()
     }
 
     /// Stops counting the connection as silent, after its first query or when it closes.
-    private func noteQuestion() {
+    private func clearSilent() {
         if isSilent { counters.silent.subtract(1, ordering: .relaxed) }
         isSilent = false
     }
@@ -100,7 +100,7 @@ final class TCPConnection: ChannelInboundHandler {
 
     /// Answers the buffered complete messages, subject to backpressure.
     private func process(_ context: ChannelHandlerContext) {
-        if pending.readableBytes > 0, context.channel.isWritable, underWay < limits.deferred {
+        if pending.readableBytes > 0, context.channel.isWritable, deferredCount < limits.deferred {
             let now = clock.monotonicMilliseconds()
             let start = engine.startMeasuring(now: now)
             engine.value.enter(now: now, unixSeconds: clock.unixMilliseconds() / 1000)
@@ -116,10 +116,10 @@ final class TCPConnection: ChannelInboundHandler {
             }
             if done.questions > 0 {
                 lastProgress = context.eventLoop.now
-                noteQuestion()
+                clearSilent()
             }
         }
-        steerReading(context)
+        updateAutoRead(context)
         closeWhenDone(context)
     }
 
@@ -150,7 +150,7 @@ final class TCPConnection: ChannelInboundHandler {
     private func wait(
         _ query: [UInt8], for deferral: AnswerEngine.Deferral, _ context: ChannelHandlerContext
     ) -> Bool {
-        underWay += 1
+        deferredCount += 1
         let loop = context.eventLoop
         let connection = NIOLoopBound(self, eventLoop: loop)
         let place = NIOLoopBound(context, eventLoop: loop)
@@ -159,12 +159,12 @@ final class TCPConnection: ChannelInboundHandler {
         }
         deferred.submit(
             DeferredQuery(bytes: query, deferral: deferral, transport: .tcp, path: .tcp(ends, deliver)))
-        return underWay < limits.deferred
+        return deferredCount < limits.deferred
     }
 
     /// Sends a deferred response. `bytes` is empty if there is none.
     private func deliver(_ bytes: [UInt8], _ context: ChannelHandlerContext) {
-        underWay -= 1
+        deferredCount -= 1
         guard context.channel.isActive else { return }
         lastProgress = context.eventLoop.now
         if !bytes.isEmpty && bytes.count <= 65_535 {
@@ -177,8 +177,8 @@ final class TCPConnection: ChannelInboundHandler {
     }
 
     /// Stops reading while responses or deferred queries pile up, so that a client that never reads uses little memory.
-    private func steerReading(_ context: ChannelHandlerContext) {
-        let wanted = context.channel.isWritable && underWay < limits.deferred
+    private func updateAutoRead(_ context: ChannelHandlerContext) {
+        let wanted = context.channel.isWritable && deferredCount < limits.deferred
         guard wanted != isReading else { return }
         isReading = wanted
         let channel = context.channel
@@ -191,7 +191,7 @@ final class TCPConnection: ChannelInboundHandler {
 extension TCPConnection {
     /// Closes the connection once the input has ended and all queries are answered.
     private func closeWhenDone(_ context: ChannelHandlerContext) {
-        guard input != .open, !isEnding, underWay == 0, !hasWholeMessage else { return }
+        guard input != .open, !isEnding, deferredCount == 0, !hasWholeMessage else { return }
         isEnding = true
         // Closing a half-closed channel discards unsent data. An empty write completes once everything before it has
         // been sent.
@@ -206,21 +206,21 @@ extension TCPConnection {
         return pending.readableBytes >= 2 + Int(length)
     }
 
-    private func setAlarm(_ context: ChannelHandlerContext) {
-        alarm = context.eventLoop.assumeIsolated().scheduleTask(deadline: lastProgress + limits.idle) {
-            self.alarmRang(context)
+    private func scheduleIdleTimer(_ context: ChannelHandlerContext) {
+        idleTimer = context.eventLoop.assumeIsolated().scheduleTask(deadline: lastProgress + limits.idle) {
+            self.idleTimerFired(context)
         }
     }
 
     /// Checks for idleness. To avoid rescheduling on every query, the timer compares against `lastProgress` when it
     /// fires.
-    private func alarmRang(_ context: ChannelHandlerContext) {
+    private func idleTimerFired(_ context: ChannelHandlerContext) {
         let now = context.eventLoop.now
         let waiting = (try? context.channel.syncOptions?.getOption(.bufferedWritableBytes)) ?? 0
         // Time spent waiting for deferred queries does not count as idle.
-        if underWay > 0 || waiting > 0 && waiting != unsent { lastProgress = now }
+        if deferredCount > 0 || waiting > 0 && waiting != unsent { lastProgress = now }
         unsent = waiting
-        guard now >= lastProgress + limits.idle else { return setAlarm(context) }
+        guard now >= lastProgress + limits.idle else { return scheduleIdleTimer(context) }
         if waiting > 0 {
             counters.unread.add(1, ordering: .relaxed)
         } else {

@@ -41,7 +41,7 @@ final class TCPServer: Sendable {
     private let clock: RegistryClock
     private let limits: TCPLimits
     /// One liveness signal per event loop.
-    let signsOfLife: [LifeSign]
+    let livenessSignals: [LivenessSignal]
 
     /// `makeEngine` is called once on each event loop.
     init(
@@ -59,7 +59,7 @@ final class TCPServer: Sendable {
                 .get()
         }
         self.engines = engines
-        signsOfLife = group.makeIterator().enumerated().map { number, loop in
+        livenessSignals = group.makeIterator().enumerated().map { number, loop in
             .echo("DNS over TCP, event loop \(number + 1)") { loop.execute($0) }
         }
     }
@@ -83,7 +83,7 @@ final class TCPServer: Sendable {
     }
 
     /// Waits up to a second for all accepted connections to send a query, because the next process cannot answer them.
-    func hasHeardAll() async {
+    func waitForFirstQueries() async {
         let end = ContinuousClock.now + .seconds(1)
         while counters.silent.load(ordering: .relaxed) > 0, ContinuousClock.now < end {
             guard (try? await Task.sleep(for: .milliseconds(5))) != nil else { return }
@@ -113,7 +113,7 @@ final class TCPServer: Sendable {
             try channel.pipeline.syncOperations.addHandler(
                 TCPConnection(
                     engine: engine.value, deferred: deferred, totals: totals, clock: clock, limits: limits,
-                    counters: counters, ends: MessageEnds(client: channel.remoteAddress, server: channel.localAddress)))
+                    counters: counters, ends: MessageEndpoints(client: channel.remoteAddress, server: channel.localAddress)))
         }
     }
 }

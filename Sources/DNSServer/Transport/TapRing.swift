@@ -9,26 +9,26 @@ import Synchronization
 final class TapRing: @unchecked Sendable {
     /// The header that precedes each record's bytes.
     private struct Head: BitwiseCopyable {
-        var facts: QuestionFacts
+        var facts: QueryMetadata
         var query: Int
         var answer: Int
     }
 
     /// The size of a DNS header. Unless `isWhole`, only this much of a response is stored, and `questionEnd` bytes of a
     /// query.
-    static let headerOctets = 12
-    static let questionEnd = headerOctets + TreeName.octetsMax + 4
+    static let headerSize = 12
+    static let questionEnd = headerSize + TreeName.octetsMax + 4
 
     /// Whether the ring stores complete messages, including upstream ones.
     let isWhole: Bool
-    private let sample: QuestionSample?
+    private let sample: QuerySampler?
     private let capacity: Int
     private let block: RawBlock
     private let written = Atomic<Int>(0)
     private let taken = Atomic<Int>(0)
     private let missed = Atomic<Int>(0)
 
-    init(capacity: Int, isWhole: Bool, sample: QuestionSample?) {
+    init(capacity: Int, isWhole: Bool, sample: QuerySampler?) {
         self.capacity = capacity
         self.isWhole = isWhole
         self.sample = sample
@@ -46,7 +46,7 @@ final class TapRing: @unchecked Sendable {
     ///
     /// - Parameter now: The time in monotonic milliseconds, for sampling.
     func note(
-        _ facts: QuestionFacts, _ query: UnsafeRawBufferPointer, _ answer: UnsafeRawBufferPointer, now: Int64
+        _ facts: QueryMetadata, _ query: UnsafeRawBufferPointer, _ answer: UnsafeRawBufferPointer, now: Int64
     ) {
         if !isWhole, unsafe answer.isEmpty || facts.isForwarded { return }
         if let sample, !sample.wants(now: now) { return }
@@ -54,7 +54,7 @@ final class TapRing: @unchecked Sendable {
         head.facts.answerLength = answer.count
         if !isWhole {
             head.query = min(head.query, Self.questionEnd)
-            head.answer = min(head.answer, Self.headerOctets)
+            head.answer = min(head.answer, Self.headerSize)
         }
         let size = MemoryLayout<Head>.size &+ head.query &+ head.answer
         let start = written.load(ordering: .relaxed)
@@ -69,7 +69,7 @@ final class TapRing: @unchecked Sendable {
     }
 
     /// Appends a query and its response, given as arrays.
-    func note(_ facts: QuestionFacts, _ query: [UInt8], _ answer: [UInt8], now: Int64) {
+    func note(_ facts: QueryMetadata, _ query: [UInt8], _ answer: [UInt8], now: Int64) {
         unsafe query.withUnsafeBytes { query in
             unsafe answer.withUnsafeBytes { answer in unsafe note(facts, query, answer, now: now) }
         }
@@ -89,7 +89,7 @@ final class TapRing: @unchecked Sendable {
     // MARK: Reading
 
     /// Passes the entries added since the last call to `body`.
-    func take(_ body: (TappedQuestion) -> Void) {
+    func take(_ body: (TappedQuery) -> Void) {
         let start = taken.load(ordering: .relaxed)
         let end = written.load(ordering: .acquiring)
         guard end > start else { return }
@@ -103,14 +103,14 @@ final class TapRing: @unchecked Sendable {
     /// The total number of queries dropped because the ring was full.
     var leftOut: Int { missed.load(ordering: .relaxed) }
 
-    private func read(_ octets: [UInt8], _ body: (TappedQuestion) -> Void) {
+    private func read(_ octets: [UInt8], _ body: (TappedQuery) -> Void) {
         var place = 0
         while place + MemoryLayout<Head>.size <= octets.count {
             let head = unsafe octets.withUnsafeBytes { unsafe $0.loadUnaligned(fromByteOffset: place, as: Head.self) }
             let query = place + MemoryLayout<Head>.size
             let answer = query + head.query
             place = answer + head.answer
-            body(TappedQuestion(facts: head.facts, query: octets[query..<answer], answer: octets[answer..<place]))
+            body(TappedQuery(facts: head.facts, query: octets[query..<answer], answer: octets[answer..<place]))
         }
     }
 }

@@ -18,7 +18,7 @@ final class UDPWorker: @unchecked Sendable {
     /// The delay in microseconds before a failed system call is retried. Queries queue up in the socket meanwhile.
     private static let pauseBeforeRetry: UInt32 = 10_000
     /// The number of consecutive failures after which the socket is replaced.
-    private static let failuresMax = 20
+    private static let maxFailures = 20
     /// The delay in microseconds before a new socket is bound.
     private static let pauseBeforeBinding: UInt32 = 500_000
     private static let millisecondsBetweenLines: Int64 = 10_000
@@ -43,8 +43,8 @@ final class UDPWorker: @unchecked Sendable {
     /// The error that cost the thread its socket, or nil while it has one.
     private let loss: Mutex<SystemCallError?> = Mutex(nil)
     /// When an error was last logged. Used only by the worker thread.
-    private var toldAt: Int64?
-    private var precedence = Precedence()
+    private var lastLoggedAt: Int64?
+    private var precedence = ThreadPriority()
 
     /// Binds the first socket immediately, so that an unavailable address fails at startup.
     init(
@@ -62,7 +62,7 @@ final class UDPWorker: @unchecked Sendable {
     }
 
     /// A counter that increases while the thread runs. Nil before it starts and after it exits.
-    var signOfLife: UInt64? {
+    var livenessCount: UInt64? {
         guard started.load(ordering: .relaxed), !finished.load(ordering: .relaxed) else { return nil }
         return rounds.load(ordering: .relaxed)
     }
@@ -107,7 +107,7 @@ final class UDPWorker: @unchecked Sendable {
             defer { first = nil }
             return first
         }.flatMap { $0.serve(self) }
-        while let error = failure, !stopping.load(ordering: .acquiring) { failure = answerFromAnother(after: error) }
+        while let error = failure, !stopping.load(ordering: .acquiring) { failure = rebindAndServe(after: error) }
         finished.store(true, ordering: .releasing)
     }
 
@@ -116,7 +116,7 @@ final class UDPWorker: @unchecked Sendable {
         var isProven = false
         var failuresInRow = 0
         while !stopping.load(ordering: .acquiring) {
-            showLife()
+            recordLiveness()
             do throws(SystemCallError) {
                 let count = try socket.receive()
                 if count > 0 { serve(count, socket) }
@@ -129,8 +129,8 @@ final class UDPWorker: @unchecked Sendable {
                 failures.add(1, ordering: .relaxed)
                 failuresInRow += 1
                 // Don't retry for long, because queries that the kernel routes to a failing socket go unanswered.
-                if error.isOfDescriptor || !isProven || failuresInRow >= Self.failuresMax { return error }
-                tell("DNS socket error; retrying", error)
+                if error.isPermanent || !isProven || failuresInRow >= Self.maxFailures { return error }
+                logError("DNS socket error; retrying", error)
                 usleep(Self.pauseBeforeRetry)
             }
         }
@@ -139,10 +139,10 @@ final class UDPWorker: @unchecked Sendable {
 
     /// Binds a new socket and serves from it. The delay prevents a busy loop if it fails immediately. The old socket
     /// closes once no deferred response refers to it.
-    private func answerFromAnother(after error: SystemCallError) -> SystemCallError? {
+    private func rebindAndServe(after error: SystemCallError) -> SystemCallError? {
         loss.withLock { $0 = error }
-        tell("DNS socket failed; binding a new one", error)
-        showLife()
+        logError("DNS socket failed; binding a new one", error)
+        recordLiveness()
         usleep(Self.pauseBeforeBinding)
         do throws(SystemCallError) {
             return try bind().serve(self)
@@ -152,13 +152,13 @@ final class UDPWorker: @unchecked Sendable {
         }
     }
 
-    private func showLife() { rounds.store(rounds.load(ordering: .relaxed) &+ 1, ordering: .relaxed) }
+    private func recordLiveness() { rounds.store(rounds.load(ordering: .relaxed) &+ 1, ordering: .relaxed) }
 
     /// Logs an error, rate-limited because it may occur a hundred times a second.
-    private func tell(_ what: String, _ error: SystemCallError) {
+    private func logError(_ what: String, _ error: SystemCallError) {
         let now = clock.monotonicMilliseconds()
-        if let toldAt, now - toldAt < Self.millisecondsBetweenLines { return }
-        toldAt = now
+        if let lastLoggedAt, now - lastLoggedAt < Self.millisecondsBetweenLines { return }
+        lastLoggedAt = now
         logger.error("\(what)", metadata: ["reason": "\(error)"])
     }
 
@@ -168,7 +168,7 @@ final class UDPWorker: @unchecked Sendable {
         precedence.look(now: now)
         let start = engine.startMeasuring(now: now)
         let isWanted = engine.isWanted(now: now)
-        let askedAt = isWanted ? SystemTime.unixNanoseconds() : 0
+        let queryTime = isWanted ? SystemTime.unixNanoseconds() : 0
         engine.value.enter(now: now, unixSeconds: clock.unixMilliseconds() / 1000)
         for slot in 0..<count {
             let (bytes, length) = unsafe socket.received(slot)
@@ -183,7 +183,7 @@ final class UDPWorker: @unchecked Sendable {
             if isWanted, result >= 0, length > 0 {
                 unsafe note(
                     UnsafeRawBufferPointer(start: bytes, count: length),
-                    UnsafeRawBufferPointer(start: socket.sendBytes(staged), count: result), socket.ends(slot), askedAt,
+                    UnsafeRawBufferPointer(start: socket.sendBytes(staged), count: result), socket.ends(slot), queryTime,
                     now)
             }
             if result > 0 {
@@ -210,10 +210,10 @@ final class UDPWorker: @unchecked Sendable {
     /// Not inlined, to keep the serving loop small.
     @inline(never)
     private func note(
-        _ query: UnsafeRawBufferPointer, _ answer: UnsafeRawBufferPointer, _ ends: MessageEnds, _ askedAt: Int64,
+        _ query: UnsafeRawBufferPointer, _ answer: UnsafeRawBufferPointer, _ ends: MessageEndpoints, _ queryTime: Int64,
         _ now: Int64
     ) {
-        let facts = QuestionFacts(ends: ends, isTCP: false, askedAt: askedAt, answeredAt: SystemTime.unixNanoseconds())
+        let facts = QueryMetadata(ends: ends, isTCP: false, queryTime: queryTime, answeredAt: SystemTime.unixNanoseconds())
         unsafe engine.note(facts, query, answer, now: now)
     }
 }

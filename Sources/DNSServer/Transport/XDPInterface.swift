@@ -12,7 +12,7 @@ final class XDPInterface: Sendable {
         /// Nil after `detach`, and while the interface does not exist.
         var program: cxdp_program?
         var index: UInt32 = 0
-        var places: Set<AskedPlace> = []
+        var places: Set<LocalEndpoint> = []
         var isZeroCopy = false
     }
 

@@ -83,9 +83,9 @@ final class XDPSocket: DatagramTransport, @unchecked Sendable {
 
     func client(_ slot: Int) -> ClientAddress { ends(slot).client }
 
-    func ends(_ slot: Int) -> MessageEnds {
+    func ends(_ slot: Int) -> MessageEndpoints {
         let (client, server) = addresses(slot, isMapped: false)
-        return MessageEnds(
+        return MessageEndpoints(
             client: ClientAddress(client), clientPort: ClientAddress.port(client),
             server: ClientAddress(server), serverPort: ClientAddress.port(server))
     }

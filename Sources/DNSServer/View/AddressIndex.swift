@@ -16,7 +16,7 @@ struct AddressIndex {
     }
 
     /// The largest table that `mayHaveAddress` scans.
-    fileprivate static let scanMax = 8_192
+    fileprivate static let maxScanSize = 8_192
 
     /// Whether any address is in a network. True if there are too many addresses to scan.
     func mayHaveAddress(in network: ClientNetwork) -> Bool {
@@ -24,7 +24,7 @@ struct AddressIndex {
         let hostBits = bytes.count * 8 - network.prefixLength
         let prefix = bytes.reduce(UInt128(0)) { $0 << 8 | UInt128($1) } >> hostBits
         if bytes.count == 4 { return ipv4.mayContain { UInt128($0) >> hostBits == prefix } }
-        return others.count > Self.scanMax
+        return others.count > Self.maxScanSize
             || others.keys.contains { host in
                 guard case .ipv6(let high, let low) = host else { return false }
                 return (UInt128(high) << 64 | UInt128(low)) >> hostBits == prefix
@@ -59,7 +59,7 @@ struct IPv4Table {
     subscript(address: UInt32) -> Leaf { leaves[place(of: address)] }
 
     fileprivate func mayContain(where matches: (UInt32) -> Bool) -> Bool {
-        leaves.count > AddressIndex.scanMax || leaves.indices.contains { !leaves[$0].isEmpty && matches(addresses[$0]) }
+        leaves.count > AddressIndex.maxScanSize || leaves.indices.contains { !leaves[$0].isEmpty && matches(addresses[$0]) }
     }
 
     mutating func change(_ address: UInt32, _ body: (inout Leaf) -> Void) {
@@ -70,10 +70,10 @@ struct IPv4Table {
         body(&leaves[place])
         guard wasEmpty != leaves[place].isEmpty else { return }
         count += wasEmpty ? 1 : -1
-        if !wasEmpty { closeUp(place) }
+        if !wasEmpty { shiftBack(place) }
     }
 
-    private func firstPlace(of address: UInt32) -> Int {
+    private func homeSlot(of address: UInt32) -> Int {
         Int(((UInt64(address) &* factor) >> 32 &* UInt64(leaves.count)) >> 32)
     }
 
@@ -81,7 +81,7 @@ struct IPv4Table {
 
     /// Returns the slot that holds `address`, or the empty slot where it belongs.
     private func place(of address: UInt32) -> Int {
-        var place = firstPlace(of: address)
+        var place = homeSlot(of: address)
         while !leaves[place].isEmpty, addresses[place] != address { place = after(place) }
         return place
     }
@@ -92,10 +92,10 @@ struct IPv4Table {
         self = larger
     }
 
-    private mutating func closeUp(_ start: Int) {
+    private mutating func shiftBack(_ start: Int) {
         var (hole, place) = (start, after(start))
         while !leaves[place].isEmpty {
-            let first = firstPlace(of: addresses[place])
+            let first = homeSlot(of: addresses[place])
             // Move the entry if its probe sequence passes through the hole.
             if hole < place ? first <= hole || first > place : first <= hole && first > place {
                 leaves.swapAt(hole, place)

@@ -61,8 +61,8 @@ struct AnswerBlock {
         static let turns: UInt16 = 8
         static let stamped: UInt16 = 16
         static let partial: UInt16 = 32
-        static let turnsAdditionals: UInt16 = 64
-        static let showsFew: UInt16 = 128
+        static let rotatesAdditionals: UInt16 = 64
+        static let limitsAnswerCount: UInt16 = 128
         /// Each record has its own lease slot.
         static let ownLeases: UInt16 = 256
         /// The block has an extension (`ExtensionOffset`).
@@ -126,12 +126,12 @@ struct AnswerBlock {
         }
         if flags & Flag.extended != 0 {
             unsafe block.store(
-                answer.viewStamp ?? UInt64(bitPattern: answer.keptSince ?? 0), at: more + ExtensionOffset.stamp)
+                answer.viewStamp ?? UInt64(bitPattern: answer.cachedSince ?? 0), at: more + ExtensionOffset.stamp)
             unsafe block.store(answer.validUntil, at: more + ExtensionOffset.validUntil)
             unsafe block.store(answer.uniformTTLCap ?? UInt32.max, at: more + ExtensionOffset.ttlCap)
-            unsafe block.store(UInt16(answer.turning.lowerBound), at: more + ExtensionOffset.firstRotating)
+            unsafe block.store(UInt16(answer.rotating.lowerBound), at: more + ExtensionOffset.firstRotating)
             unsafe block.store(
-                UInt16(answer.turningAdditionals.lowerBound), at: more + ExtensionOffset.firstRotatingAdditional)
+                UInt16(answer.rotatingAdditionals.lowerBound), at: more + ExtensionOffset.firstRotatingAdditional)
         }
         return result
     }
@@ -140,13 +140,13 @@ struct AnswerBlock {
         var flags: UInt16 = 0
         if answer.uniformTTLCap != nil { flags |= Flag.uniformTTL }
         if answer.viewStamp != nil { flags |= Flag.stamped }
-        if answer.keptSince != nil { flags |= Flag.kept }
-        if answer.turning.count > 1 { flags |= Flag.turns }
-        if answer.turningAdditionals.count > 1 { flags |= Flag.turnsAdditionals }
+        if answer.cachedSince != nil { flags |= Flag.kept }
+        if answer.rotating.count > 1 { flags |= Flag.turns }
+        if answer.rotatingAdditionals.count > 1 { flags |= Flag.rotatesAdditionals }
         if flags != 0 || answer.validUntil != .max { flags |= Flag.extended }
         if answer.isNoData { flags |= Flag.noData }
         if answer.isPartial { flags |= Flag.partial }
-        if answer.showsFew { flags |= Flag.showsFew }
+        if answer.limitsAnswerCount { flags |= Flag.limitsAnswerCount }
         if answer.records.contains(where: { $0.deadlineSlot != answer.records[0].deadlineSlot })
             || answer.addresses.contains(where: { $0.deadlineSlot != answer.addresses[0].deadlineSlot })
         {
@@ -206,7 +206,7 @@ struct AnswerBlock {
     }
     @inline(__always) var viewStamp: UInt64 { more(ExtensionOffset.stamp, as: UInt64.self) ?? 0 }
     /// When a forwarded response was cached, or nil if the TTLs don't count down.
-    @inline(__always) var keptSince: Int64? {
+    @inline(__always) var cachedSince: Int64? {
         flags & Flag.kept == 0 ? nil : more(ExtensionOffset.stamp, as: Int64.self)
     }
     @inline(__always) var validUntil: Int64 { more(ExtensionOffset.validUntil, as: Int64.self) ?? .max }

@@ -29,7 +29,7 @@ final class AnswerMemory: Sendable {
 
 /// The clock hand for evicting cached responses. It cycles through the registered names and then the names of each zone
 /// file.
-struct AnswerHand {
+struct EvictionHand {
     fileprivate var place: ViewTree.Index = 0
     fileprivate var zone = 0
     /// The stamp of the zone being scanned. If the zone is replaced, the scan restarts at its first name.
@@ -39,12 +39,12 @@ struct AnswerHand {
 
 extension ViewTree {
     /// The maximum number of names scanned to make room for one response.
-    static let namesForRoom = 1_024
+    static let maxEvictionScan = 1_024
 
     /// Evicts other responses until `answer` fits. Returns false if the scan limit is reached first; the response is
     /// then not cached, and the next call continues the scan.
     mutating func makeRoom(for answer: AnswerBlock, _ zones: ZoneTable) -> Bool {
-        var left = Self.namesForRoom
+        var left = Self.maxEvictionScan
         while !retired.answers.hasRoom(for: answer) {
             guard left > 0 else { return false }
             left -= 1
@@ -55,7 +55,7 @@ extension ViewTree {
 
     /// Evicts the responses at the hand and advances it.
     private mutating func dropNext(_ zones: ZoneTable) {
-        if hand.place < placeCount {
+        if hand.place < slotCount {
             if let name = self[hand.place].published { drop(name) }
             for name in given(hand.place) { drop(name) }
             hand.place += 1
@@ -68,7 +68,7 @@ extension ViewTree {
                 (hand.zone, hand.offset) = (hand.zone + 1, 0)
             }
         } else {
-            hand = AnswerHand()
+            hand = EvictionHand()
         }
     }
 

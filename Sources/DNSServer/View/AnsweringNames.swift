@@ -2,7 +2,7 @@ import DNSWire
 package import RegistryStore
 
 /// Reports the DNS names under which registrations are served, for display.
-package struct AnsweringNames: Sendable {
+package struct ServedNames: Sendable {
     private let view: DNSView
 
     package init(_ view: DNSView) { self.view = view }
@@ -14,11 +14,11 @@ package struct AnsweringNames: Sendable {
 
     /// Returns the names that currently resolve to an entry, without trailing dots. For each path to the entry, the
     /// shared name precedes its own. Empty if the entry is not served.
-    package func of(_ entry: Entry) -> [String] { text(view.read { $0.answeringNames(of: entry) }) }
+    package func of(_ entry: Entry) -> [String] { text(view.read { $0.servedNames(of: entry) }) }
 
     /// Returns the names that resolve to all instances of a service. Empty if its namespace has no domain.
     package func of(service: String, in namespace: Namespace = .default) -> [String] {
-        text(view.read { $0.answeringNames(ofService: service, in: namespace) })
+        text(view.read { $0.servedNames(ofService: service, in: namespace) })
     }
 
     private func text(_ names: [[UInt8]]) -> [String] {
@@ -27,21 +27,21 @@ package struct AnsweringNames: Sendable {
 }
 
 extension ViewState {
-    fileprivate func answeringNames(of entry: Entry) -> [[UInt8]] {
+    fileprivate func servedNames(of entry: Entry) -> [[UInt8]] {
         var found: [[UInt8]] = []
         for name in names.names(of: entry) {
-            guard let index = tree.bearer(of: name), tree[index].leaf.contains(entry) else { continue }
+            guard let index = tree.exactNode(of: name), tree[index].leaf.contains(entry) else { continue }
             if let above = TreeName.parent(of: name), !names.domains.isDomain(above) {
                 add(above, for: names.role(of: entry, at: name), to: &found)
             }
             // Clients that wrote a key query it by its literal name.
-            if entry.storedValue != nil, tree.made.isAskable(name) { add(asked: name, to: &found) }
+            if entry.storedValue != nil, tree.made.isQueryable(name) { add(asked: name, to: &found) }
             add(name, to: &found)
         }
         return found
     }
 
-    fileprivate func answeringNames(ofService service: String, in namespace: Namespace) -> [[UInt8]] {
+    fileprivate func servedNames(ofService service: String, in namespace: Namespace) -> [[UInt8]] {
         guard let tenant = names.domains.number(of: namespace) else { return [] }
         let label = TreeLabel.make(service)
         guard !label.isEmpty else { return [] }
@@ -54,7 +54,7 @@ extension ViewState {
 
     /// Adds the names that return the entries which have a role at or below a name of the tree.
     private func add(_ name: [UInt8], for role: NameRole = .own, to found: inout [[UInt8]]) {
-        guard let index = tree.bearer(of: name) else { return }
+        guard let index = tree.exactNode(of: name) else { return }
         // A service keeps its derived name even if a tag has that exact spelling.
         let plain = tree.made.kind(of: name) == .host ? nil : tree.made.plain(name)
         for case let shown? in [plain, tree.names.plainName(of: name), tree.names.hostName(of: name)] {

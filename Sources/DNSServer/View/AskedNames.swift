@@ -4,8 +4,8 @@ import DNSWire
 /// `*.*.skydns.local`. Readers use it lock-free. An entry is valid until the next change that is visible in the DNS.
 ///
 /// Clients can invent any number of such names, so the cache has its own limits and is cleared when it reaches them.
-final class AskedNames: Sendable {
-    private static let namesMax = 1_024
+final class SynthesizedNames: Sendable {
+    private static let maxNames = 1_024
     /// This cache may use `1 / share` of the memory for all responses.
     private static let share = 8
 
@@ -32,14 +32,14 @@ final class AskedNames: Sendable {
     ) -> Bool {
         let most = table.answers.most / Self.share
         guard answer.octets <= most else { return false }
-        if use.names >= Self.namesMax || use.octets + answer.octets > most {
+        if use.names >= Self.maxNames || use.octets + answer.octets > most {
             retired.answers.note(dropped: table.removeNames(changes, &retired, epochs))
             use = Use()
         }
-        let before = table.find(name)?.answerOctets
+        let before = table.find(name)?.responseBytes
         let node = table.publish(answer, at: name, &retired, epochs)
         use.names += before == nil ? 1 : 0
-        use.octets += node.answerOctets - (before ?? 0)
+        use.octets += node.responseBytes - (before ?? 0)
         return true
     }
 }

@@ -31,13 +31,13 @@ struct ComposedAnswer: Sendable {
     /// If set, all answers get their shortest TTL, capped at this value. SkyDNS does this for multiple answers.
     var uniformTTLCap: UInt32?
     /// The answer records that are rotated (round robin). They must not point to each other.
-    var turning = 0..<0
+    var rotating = 0..<0
     /// The additional records that are rotated.
-    var turningAdditionals = 0..<0
+    var rotatingAdditionals = 0..<0
     /// Whether records were omitted, which sets TC.
     var isPartial = false
     /// Whether UDP clients without EDNS get at most `AnswerBlock.fewAnswers` answers.
-    var showsFew = false
+    var limitsAnswerCount = false
     var answerCount = 0
     var authorityCount = 0
     var additionalCount = 0
@@ -53,7 +53,7 @@ struct ComposedAnswer: Sendable {
     /// When the response expires, in monotonic milliseconds.
     var validUntil = Int64.max
     /// For a forwarded response, when its TTLs started counting down, in monotonic milliseconds.
-    var keptSince: Int64?
+    var cachedSince: Int64?
     /// The number and stamp of the response's zone. See `ZoneTable`.
     var zone: (number: UInt32, stamp: UInt32) = (0, 0)
 

@@ -43,7 +43,7 @@ extension DNSView {
             lookup.knowsRegistry = base.hasContent && isVouchedFor(now: now)
             lookup.awaitsSource = awaitsSource
             let resolver = self.resolver(base, &lookup)
-            if !lookup.knowsRegistry, resolver.isOfRegistry(question) { return .failure(.notReady) }
+            if !lookup.knowsRegistry, resolver.isInRegistryDomain(question) { return .failure(.notReady) }
             let resolution = resolver.resolve(&lookup)
             if let priority = lookup.slowPriority { return .slow(Self.isKept(type) ? priority : .low) }
             // The response took several tree reads and may mix states from before and after a change. Retry once.
@@ -77,7 +77,7 @@ extension DNSView {
         var answer = answer
         if let zone { answer.zone = (UInt32(truncatingIfNeeded: zone), base.zones.stamp(zone)) }
         if lookup.dependsOnOthers || place?.isAsked == true { answer.viewStamp = base.changes }
-        let kept = place.flatMap { Self.keptType(lookup, at: $0) }
+        let kept = place.flatMap { Self.cacheType(lookup, at: $0) }
         if let kept { answer.type = kept }
         let block = AnswerBlock.make(answer)
         guard zone != nil, let place, kept != nil, publish(block, lookup, at: place, base) else {
@@ -87,9 +87,9 @@ extension DNSView {
     }
 
     /// Returns the type under which a response is cached at `place`, or nil if it is not cached.
-    private static func keptType(_ lookup: Lookup, at place: Resolver.Place) -> RRType? {
+    private static func cacheType(_ lookup: Lookup, at place: Resolver.Place) -> RRType? {
         guard place.isWildcard else { return isKept(lookup.type) ? lookup.type : nil }
-        return WildcardPattern.keptType(lookup)
+        return WildcardPattern.cacheType(lookup)
     }
 
     /// Whether responses of this type are cached. A fixed set keeps clients from growing a name's list without limit.

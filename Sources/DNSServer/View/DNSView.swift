@@ -11,7 +11,7 @@ import Synchronization
 package final class DNSView: RegistryObserver, Sendable {
     let table: NameTable
     let epochs: Epochs
-    let askedNames: AskedNames
+    let synthesizedNames: SynthesizedNames
     let domains: Domains
     /// The aliases for the name configured with `--local`.
     let localAliases: Set<[UInt8]>
@@ -23,7 +23,7 @@ package final class DNSView: RegistryObserver, Sendable {
     /// The hash slots of `guardedNames`.
     let guarded: RawBlock?
     /// Names that exist regardless of registrations and zone files.
-    private let standingNames: [[UInt8]]
+    private let permanentNames: [[UInt8]]
     private let state: Mutex<ViewState>
     /// This and the following atomics mirror parts of `state` for lock-free readers.
     private let changes = Atomic<UInt64>(0)
@@ -48,24 +48,24 @@ package final class DNSView: RegistryObserver, Sendable {
         var retired: [(table: ZoneTable, epoch: UInt64)] = []
     }
 
-    /// - Parameter answerOctets: The memory limit for cached responses, in bytes.
+    /// - Parameter responseBytes: The memory limit for cached responses, in bytes.
     package init(
         configuration: ViewConfiguration, layout: KeyLayout, seed: UInt64 = .random(in: .min ... .max),
-        answerOctets: Int = AnswerMemory.usual, clock: RegistryClock = .system
+        responseBytes: Int = AnswerMemory.usual, clock: RegistryClock = .system
     ) {
         self.clock = clock
-        let memory = AnswerMemory(most: answerOctets)
+        let memory = AnswerMemory(most: responseBytes)
         let table = NameTable(seed: seed, answers: memory)
-        askedNames = AskedNames(seed: seed, answers: memory)
+        synthesizedNames = SynthesizedNames(seed: seed, answers: memory)
         let domains = configuration.domains
         let others = configuration.localAliases + domains.enclosers + (configuration.consul?.branches ?? [])
         current = Mutex(configuration)
         self.domains = domains
         self.table = table
-        standingNames = others
+        permanentNames = others
         localAliases = Set(configuration.localAliases)
         entryNames = EntryNames(layout: layout, domains: domains)
-        names = RegisteredNames(table: table, made: MadeNames(domains: domains))
+        names = RegisteredNames(table: table, made: DerivedNames(domains: domains))
         epochs = Epochs()
         guardedNames = domains.isOpenToAll ? nil : Self.names(of: domains, table)
         unsafe guarded = guardedNames?.slots
@@ -96,7 +96,7 @@ package final class DNSView: RegistryObserver, Sendable {
 
     // MARK: Writing
 
-    private static let replacedAtOnce = 10
+    private static let replacementsPerLock = 10
 
     package func registryDidChange(_ batch: ChangeBatch) {
         if batch.isLong, batch.onlyRemoves { return state.withLock { $0.postpone(batch.changes) } }
@@ -108,7 +108,7 @@ package final class DNSView: RegistryObserver, Sendable {
         // Apply a batch that adds or removes names atomically, so that a replaced registration is never seen as
         // missing. In-place updates are applied in parts to let readers take the lock. Readers may then briefly see a
         // mix of old and new data, as they would through a cache.
-        let atOnce = changes.allSatisfy(\.isInPlace) ? Self.replacedAtOnce : changes.count
+        let atOnce = changes.allSatisfy(\.isInPlace) ? Self.replacementsPerLock : changes.count
         var rest = changes[...]
         while !rest.isEmpty {
             let part = rest.prefix(atOnce)
@@ -142,7 +142,7 @@ package final class DNSView: RegistryObserver, Sendable {
             timers: (soa.refresh, soa.retry, soa.expire, soa.minimum), ttl: soa.ttl,
             negativeTTL: min(soa.ttl, soa.minimum), isDomain: domains.isDomain(zone.origin.wire),
             isConsul: zone.origin.wire == configuration.consul?.name.wire)
-        return ServedZone(authority, zone.rrsets, others: standingNames, table: table)
+        return ServedZone(authority, zone.rrsets, others: permanentNames, table: table)
     }
 
     /// Builds a placeholder for a zone whose file cannot be read. Registered names resolve, and all others get
@@ -151,7 +151,7 @@ package final class DNSView: RegistryObserver, Sendable {
         let authority = ServedZone.Authority(
             apex: apex.wire, mname: apex.wire, rname: apex.wire, serial: 0, timers: (0, 0, 0, 0), ttl: 0,
             negativeTTL: 0, isDomain: domains.isDomain(apex.wire), isKnown: false)
-        return ServedZone(authority, others: standingNames, table: table)
+        return ServedZone(authority, others: permanentNames, table: table)
     }
 
     /// Replaces the zones from files without affecting registrations. If several have the same apex, the first is
@@ -174,7 +174,7 @@ package final class DNSView: RegistryObserver, Sendable {
                 return current
             }
             domains.use(configuration)
-            parts.own = Self.ownZones(now, domains, others: standingNames, table)
+            parts.own = Self.ownZones(now, domains, others: permanentNames, table)
             serve(&parts, anew: true)
             configurations.add(1, ordering: .releasing)
         }
@@ -216,10 +216,10 @@ package final class DNSView: RegistryObserver, Sendable {
     /// Returns a name that has both a CNAME in `zone` and a registration, if there is one.
     package func conflict(of zone: ServedZone) -> OwnerName? {
         let aliases = zone.aliases
-        for start in stride(from: 0, to: aliases.count, by: Self.namesAtOnce) {
-            let part = aliases[start..<min(start + Self.namesAtOnce, aliases.count)]
+        for start in stride(from: 0, to: aliases.count, by: Self.namesPerLock) {
+            let part = aliases[start..<min(start + Self.namesPerLock, aliases.count)]
             let found = state.withLock { state in
-                part.first { name in state.tree.bearer(of: name).map { !state.tree[$0].leaf.isEmpty } ?? false }
+                part.first { name in state.tree.exactNode(of: name).map { !state.tree[$0].leaf.isEmpty } ?? false }
             }
             if let found { return try? OwnerName(wire: found) }
         }
@@ -227,7 +227,7 @@ package final class DNSView: RegistryObserver, Sendable {
     }
 
     /// The number of names checked per acquisition of the lock.
-    private static let namesAtOnce = 256
+    private static let namesPerLock = 256
 
     /// Declares the registry current until the given time, in monotonic milliseconds. The default is forever.
     /// Thread-safe.
@@ -294,18 +294,18 @@ package final class DNSView: RegistryObserver, Sendable {
     package var answerMemory: (octets: Int, dropped: Int) { (table.answers.octets, table.answers.droppedCount) }
 
     /// Returns the violated invariants of the tree, for tests.
-    func faults() -> [String] { state.withLock { $0.tree.faults() } }
+    func invariantViolations() -> [String] { state.withLock { $0.tree.invariantViolations() } }
 
     /// The size of the cached responses, computed by walking them all. For tests.
-    var answerOctetsFound: Int {
+    var countedAnswerBytes: Int {
         parts.withLock { parts in
             state.withLock { state in
                 var octets = 0
-                for table in [table, askedNames.table] { table.forEach { octets += $0.answerOctets } }
+                for table in [table, synthesizedNames.table] { table.forEach { octets += $0.responseBytes } }
                 // A built-in zone retains its responses while a file replaces it.
                 let served = state.zones.zones.compactMap { $0 }
                 for zone in served + parts.own.filter({ own in !served.contains { $0 === own } }) {
-                    zone.names.forEach { octets += $0.answerOctets }
+                    zone.names.forEach { octets += $0.responseBytes }
                 }
                 return octets
             }
@@ -386,13 +386,13 @@ package final class DNSView: RegistryObserver, Sendable {
     func look<Result: Sendable>(_ body: (inout ViewTree) -> Result) -> Result {
         state.withLock { state in
             state.tree.steps = 0
-            defer { state.greatestLook = max(state.greatestLook, state.tree.steps) }
+            defer { state.maxReadSteps = max(state.maxReadSteps, state.tree.steps) }
             return body(&state.tree)
         }
     }
 
     /// The largest number of names visited by one tree read, for tests.
-    var greatestLook: Int { state.withLock { $0.greatestLook } }
+    var maxReadSteps: Int { state.withLock { $0.maxReadSteps } }
 
     func entries(at address: ServiceHost) -> (entries: [Entry], isWhole: Bool) {
         state.withLock { $0.entries(at: address) }
@@ -400,6 +400,6 @@ package final class DNSView: RegistryObserver, Sendable {
 
     /// Publishes a response. See `ViewState.publish`.
     func publish(_ answer: AnswerBlock, _ lookup: Lookup, at place: Resolver.Place, _ base: Base) -> Bool {
-        state.withLock { $0.publish(answer, lookup, at: place, base, askedNames) }
+        state.withLock { $0.publish(answer, lookup, at: place, base, synthesizedNames) }
     }
 }

@@ -73,7 +73,7 @@ final class Domains: Sendable {
     func owner(of name: [UInt8]) -> Int? { owners.closest(name)?.owner }
 
     /// Returns the offset of the domain within a name, or nil if the name is outside all domains.
-    func octetsBeforeDomain(_ name: [UInt8]) -> Int? { owners.closest(name)?.start }
+    func domainOffset(_ name: [UInt8]) -> Int? { owners.closest(name)?.start }
 
     func isDomain(_ name: [UInt8]) -> Bool { owners.closest(name)?.start == 0 }
 
@@ -101,7 +101,7 @@ final class Domains: Sendable {
     }
 
     /// Whether two names belong to the same tenant.
-    func areOfOne(_ a: [UInt8], _ b: [UInt8]) -> Bool { isShared || tenant(ofQuestion: a) == tenant(ofQuestion: b) }
+    func haveSameTenant(_ a: [UInt8], _ b: [UInt8]) -> Bool { isShared || tenant(ofQuestion: a) == tenant(ofQuestion: b) }
 
     // MARK: Tree structure
 

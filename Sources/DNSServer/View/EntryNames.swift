@@ -34,7 +34,7 @@ struct EntryNames {
             if entry.storedValue == nil { return names }
         }
         if let name = layout.ownerName(ofKey: entry.key), domains.mayHave(tenant, name), !names.contains(name),
-            !isOfThisHost(name)
+            !isLocalhost(name)
         {
             names.append(name)
         }
@@ -42,7 +42,7 @@ struct EntryNames {
     }
 
     /// Whether the name is at or below `localhost`, which registrations cannot override (RFC 6761 §6.3).
-    private func isOfThisHost(_ name: [UInt8]) -> Bool {
+    private func isLocalhost(_ name: [UInt8]) -> Bool {
         TreeName.isSubdomain(name, of: Localhost.name) && domains.owner(of: name) == nil
     }
 

@@ -12,7 +12,7 @@ import Synchronization
 @safe
 final class Epochs: @unchecked Sendable {
     /// The maximum number of readers, counting DNS threads and event loops.
-    static let readersMax = 512
+    static let maxReaders = 512
 
     private let global = Atomic<UInt64>(1)
     private let registered = Atomic<Int>(0)
@@ -24,7 +24,7 @@ final class Epochs: @unchecked Sendable {
     private let isAdvancing = Atomic<Bool>(false)
 
     init() {
-        let count = Self.readersMax * Self.stride
+        let count = Self.maxReaders * Self.stride
         unsafe slots = .allocate(capacity: count)
         for index in 0..<count {
             // SAFETY: index < count, the capacity allocated above.
@@ -34,19 +34,19 @@ final class Epochs: @unchecked Sendable {
 
     deinit {
         // SAFETY: readers hold a strong reference to this object, so none is left.
-        unsafe slots.deinitialize(count: Self.readersMax * Self.stride)
+        unsafe slots.deinitialize(count: Self.maxReaders * Self.stride)
         unsafe slots.deallocate()
     }
 
     /// Returns a slot number for a new reader, or nil if all are taken.
     func register() -> Int? {
         let number = registered.add(1, ordering: .relaxed).oldValue
-        return number < Self.readersMax ? number : nil
+        return number < Self.maxReaders ? number : nil
     }
 
     @inline(__always)
     func enter(_ reader: Int) {
-        // SAFETY: reader came from `register`, so it is below readersMax. Sequentially consistent: the announcement
+        // SAFETY: reader came from `register`, so it is below maxReaders. Sequentially consistent: the announcement
         // must be visible before the first pointer is loaded.
         unsafe slots[reader &* Self.stride].store(
             global.load(ordering: .sequentiallyConsistent), ordering: .sequentiallyConsistent)
@@ -68,8 +68,8 @@ final class Epochs: @unchecked Sendable {
         defer { assert(isAdvancing.exchange(false, ordering: .relaxed)) }
         let next = global.add(1, ordering: .sequentiallyConsistent).newValue
         var least = next
-        for reader in 0..<min(registered.load(ordering: .sequentiallyConsistent), Self.readersMax) {
-            // SAFETY: reader < readersMax.
+        for reader in 0..<min(registered.load(ordering: .sequentiallyConsistent), Self.maxReaders) {
+            // SAFETY: reader < maxReaders.
             least = unsafe min(least, slots[reader &* Self.stride].load(ordering: .sequentiallyConsistent))
         }
         return least

@@ -32,10 +32,10 @@ enum Leaf {
     func contains(_ wanted: Entry) -> Bool {
         switch self {
         case .none: return false
-        case .one(let entry): return entry.hasPlace(of: wanted)
+        case .one(let entry): return entry.hasSameKey(of: wanted)
         case .many(let entries):
             let place = Self.place(of: wanted, in: entries)
-            return place < entries.count && entries[place].hasPlace(of: wanted)
+            return place < entries.count && entries[place].hasSameKey(of: wanted)
         }
     }
 
@@ -58,12 +58,12 @@ enum Leaf {
         switch self {
         case .none: return false
         case .one(let entry):
-            guard entry.hasPlace(of: gone) else { return false }
+            guard entry.hasSameKey(of: gone) else { return false }
             self = .none
             return true
         case .many(var entries):
             let place = Self.place(of: gone, in: entries)
-            let ofKey = entries[place...].prefix { $0.hasPlace(of: gone) }
+            let ofKey = entries[place...].prefix { $0.hasSameKey(of: gone) }
             guard !ofKey.isEmpty else { return false }
             self = .none
             entries.remove(at: ofKey.firstIndex { $0 === gone } ?? place)
@@ -86,7 +86,7 @@ enum Leaf {
 
 extension Entry {
     /// Whether both entries have the same key and namespace.
-    fileprivate func hasPlace(of other: Entry) -> Bool { key == other.key && namespace == other.namespace }
+    fileprivate func hasSameKey(of other: Entry) -> Bool { key == other.key && namespace == other.namespace }
 
     /// Orders entries by key, then by namespace.
     fileprivate func precedes(_ other: Entry) -> Bool {

@@ -12,7 +12,7 @@ enum TreeLabel {
     /// The padding byte. It never occurs in UTF-8.
     private static let filler: UInt8 = 0xff
     /// Longer originals are replaced by their digest, because a label's length must fit in one byte.
-    private static let originalMax = 190
+    private static let maxOriginalLength = 190
 
     static func make(_ original: String) -> [UInt8] {
         let text = Array(original.utf8)
@@ -20,7 +20,7 @@ enum TreeLabel {
         var label = KeyLayout.dnsLabel(original)
         if label == text || text.count <= 63 && label != TreeName.folded(text) { return text }
         label.append(separator)
-        label += text.count <= originalMax ? text : Array(SHA256.hex(text, digits: 64).utf8)
+        label += text.count <= maxOriginalLength ? text : Array(SHA256.hex(text, digits: 64).utf8)
         while label.count <= 63 { label.append(filler) }
         return label
     }
@@ -76,7 +76,7 @@ struct ServiceLabel {
 }
 
 /// Derives queryable names and host names from tree names that are not valid as such.
-struct MadeNames {
+struct DerivedNames {
     /// The domains, whose own labels are never changed.
     let domains: Domains
 
@@ -91,7 +91,7 @@ struct MadeNames {
     /// Returns the end offset of the labels that may be changed. Outside all domains, the zone depends on files that
     /// can change, so the top two labels are always left alone.
     private func end(_ name: [UInt8]) -> Int {
-        if let end = domains.octetsBeforeDomain(name) { return end }
+        if let end = domains.domainOffset(name) { return end }
         return name.count - TreeName.labels(of: name).suffix(2).reduce(1) { $0 + 1 + $1.count }
     }
 
@@ -117,7 +117,7 @@ struct MadeNames {
     }
 
     /// Whether a query can match a tree name: it has no marked labels and no uppercase letters.
-    func isAskable(_ name: [UInt8]) -> Bool {
+    func isQueryable(_ name: [UInt8]) -> Bool {
         TreeName.labels(of: name).allSatisfy { label in
             !TreeLabel.isMarked(label) && !label.contains { (0x41...0x5a).contains($0) }
         }
@@ -145,7 +145,7 @@ struct MadeNames {
         if let host, host != name, host != plain { claimed.append((2, host)) }
         if let ascii = ascii(name), ascii != plain, ascii != host { claimed.append((3, ascii)) }
         // `b.skydns.local` may be another tenant's domain, and `B` a service in `skydns.local`.
-        return claimed.filter { domains.areOfOne($0.name, name) }
+        return claimed.filter { domains.haveSameTenant($0.name, name) }
     }
 
     private func changed(_ name: [UInt8], _ change: (ArraySlice<UInt8>) -> [UInt8]) -> [UInt8]? {

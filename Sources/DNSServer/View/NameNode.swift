@@ -153,7 +153,7 @@ struct NameNode: Equatable {
 
     /// Whether the node's name equals `name`, which must have the same length and be followed by 16 zeros.
     @inline(__always)
-    func isSpelled(_ name: UnsafeRawPointer) -> Bool {
+    func hasName(_ name: UnsafeRawPointer) -> Bool {
         let octets = unsafe ownBytes
         guard isShort else { return unsafe NameHash.same(name, octets, nameLength) }
         let (end, own) = (end, ownLength)
@@ -165,7 +165,7 @@ struct NameNode: Equatable {
         unsafe block.load(Offset.name, as: UInt8.self) == 1 && block.load(Offset.name + 1, as: UInt8.self) == 0x2A
     }
 
-    var isGiven: Bool { flags & Flag.given != 0 }
+    var isDerived: Bool { flags & Flag.given != 0 }
     var isHost: Bool { flags & Flag.host != 0 }
 
     /// Whether this name is the parent of `other`.
@@ -173,7 +173,7 @@ struct NameNode: Equatable {
         let start = 1 + Int(other.octets[0])
         guard nameLength + start == other.length else { return false }
         // SAFETY: the lengths match, and `other` includes its zero padding.
-        return unsafe other.octets.withUnsafeBytes { unsafe isSpelled($0.baseAddress.unsafelyUnwrapped + start) }
+        return unsafe other.octets.withUnsafeBytes { unsafe hasName($0.baseAddress.unsafelyUnwrapped + start) }
     }
 
     // Call these setters only before a reader can see the node.
@@ -274,5 +274,5 @@ struct NameNode: Equatable {
     }
 
     /// The total size of this name's responses in bytes.
-    var answerOctets: Int { answerList.reduce(0) { $0 + $1.octets } }
+    var responseBytes: Int { answerList.reduce(0) { $0 + $1.octets } }
 }

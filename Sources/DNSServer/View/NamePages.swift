@@ -18,7 +18,7 @@ final class NamePages: @unchecked Sendable {
     private static let regionSize = 1 << 20
     private static let headerSize = 32
     /// The number of empty pages that stay resident, so that a flapping name does not map and release a page each time.
-    private static let sparesMax = 4
+    private static let maxSpares = 4
 
     /// The first page with free room for each block size, indexed by the size divided by 8.
     private var open = [UInt](repeating: 0, count: largestBlock / 8 + 1)
@@ -27,13 +27,13 @@ final class NamePages: @unchecked Sendable {
     private var empty: [UInt] = []
     private var regions: [UInt] = []
     /// Whether AddressSanitizer is active. Blocks then come from malloc so that it can track each one.
-    private let isWatched = cdatagram_has_address_sanitizer() != 0
+    private let isSanitized = cdatagram_has_address_sanitizer() != 0
 
     deinit { for region in regions { unsafe RawBlock(allocatedAt: region).free() } }
 
     /// Allocates `size` zeroed, 8-byte aligned bytes. `size` must not exceed `largestBlock`.
     func allocate(_ size: Int) -> RawBlock {
-        if isWatched { return unsafe .allocate(size) }
+        if isSanitized { return unsafe .allocate(size) }
         let size = (size + 7) & ~7
         let page = open[size / 8] == 0 ? openPage(size) : Page(address: open[size / 8])
         let block = unsafe page.take()
@@ -43,13 +43,13 @@ final class NamePages: @unchecked Sendable {
     }
 
     func free(_ block: RawBlock) {
-        if isWatched { return unsafe block.free() }
+        if isSanitized { return unsafe block.free() }
         let page = unsafe Page(address: block.address & ~UInt(Self.pageSize - 1))
         if !page.hasRoom { link(page) }
         unsafe page.put(block)
         guard page.used == 0 else { return }
         close(page)
-        guard spares.count == Self.sparesMax else { return unsafe spares.append(page.block.address) }
+        guard spares.count == Self.maxSpares else { return unsafe spares.append(page.block.address) }
         // SAFETY: we own the whole page and none of it is in use. It reads as zeros from now on.
         _ = unsafe madvise(page.block.pointer(at: 0, count: Self.pageSize), Self.pageSize, MADV_DONTNEED)
         unsafe empty.append(page.block.address)

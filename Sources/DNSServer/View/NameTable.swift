@@ -91,7 +91,7 @@ final class NameTable: @unchecked Sendable {
             if word == empty { return nil }
             if word >> 48 == hash >> 48 && word != tombstone {
                 let node = unsafe NameNode(address: UInt(word & addressMask))
-                if node.nameLength == count, unsafe node.isSpelled(name) { return node }
+                if node.nameLength == count, unsafe node.hasName(name) { return node }
             }
             index = (index &+ 1) & mask
         }

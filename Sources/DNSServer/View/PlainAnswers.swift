@@ -7,7 +7,7 @@ extension Resolver {
     /// Returns the A or SRV response for a name with only plain registrations, or nil if the general path is needed.
     func plainAnswer(_ lookup: inout Lookup) -> Resolution? {
         guard lookup.type == .a || lookup.type == .srv, lookup.notes == nil, lookup.tenant != nil,
-            let place = plainPlace(lookup), let node = place.node,
+            let place = plainLocation(lookup), let node = place.node,
             let (members, targets) = plainMembers(at: place, node, &lookup)
         else { return nil }
         if let sole = soleAnswer(members, at: place) { return .answer(sole, place: place) }
@@ -25,7 +25,7 @@ extension Resolver {
             answer.records = writer.records
             answer.body = writer.body
         }
-        if configuration.roundRobin { answer.turning = 0..<members.count }
+        if configuration.roundRobin { answer.rotating = 0..<members.count }
         if members.count > 1 { answer.uniformTTLCap = configuration.ttl }
         return .answer(answer, place: place)
     }
@@ -46,7 +46,7 @@ extension Resolver {
     private static let questionOffset = 12
 
     /// Returns the location of the registrations if they alone determine the response, and nil otherwise.
-    private func plainPlace(_ lookup: Lookup) -> Place? {
+    private func plainLocation(_ lookup: Lookup) -> Place? {
         let name = lookup.question
         guard let zone = zone(of: name).flatMap({ zones.zones[$0] }), zone.authority.isDomain,
             !zone.authority.isConsul, !zone.hasCuts, zone.find(name, table) == nil, !isLocalAlias(name)

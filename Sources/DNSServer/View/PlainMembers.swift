@@ -38,7 +38,7 @@ struct PlainMember: Hashable, Sendable {
 /// long as the rest of composing.
 struct KnownMembers {
     /// A changed node at or below a cached name.
-    fileprivate struct ChangedPlace {
+    fileprivate struct ChangedNode {
         let place: ViewTree.Index
         /// Whether registrations were added or removed there, possibly along with the node itself.
         var hasMoved: Bool
@@ -50,15 +50,15 @@ struct KnownMembers {
         /// The view's change count when the list was last updated.
         var changes: UInt64 = 0
         /// The distinct changed nodes, or nil if there were too many to track.
-        var changed: [ChangedPlace]?
+        var changed: [ChangedNode]?
 
         mutating func note(_ place: ViewTree.Index, hasMoved: Bool) {
             // Mutate in place. Another reference to the array would force a copy.
             guard let count = changed?.count else { return }
             if let known = changed?.firstIndex(where: { $0.place == place }) {
                 if hasMoved { changed?[known].hasMoved = true }
-            } else if count < KnownMembers.mostChanged {
-                changed?.append(ChangedPlace(place: place, hasMoved: hasMoved))
+            } else if count < KnownMembers.maxChanged {
+                changed?.append(ChangedNode(place: place, hasMoved: hasMoved))
             } else {
                 changed = nil
             }
@@ -70,7 +70,7 @@ struct KnownMembers {
     /// The limit on cached members across all names, at 28 bytes each. Exceeding it clears the other lists.
     static let most = 262_144
     /// The limit on tracked changes per name. Beyond it the whole subtree is rescanned, which is cheap when amortized.
-    fileprivate static let mostChanged = 32
+    fileprivate static let maxChanged = 32
 
     private var names: [ViewTree.Index: Members] = [:]
     private(set) var count = 0
@@ -130,7 +130,7 @@ extension ViewTree {
         guard let top = index(of: node), scope(of: node, at: top).hidden == .nothing else { return nil }
         if isWildcard, !self[top].leaf.isEmpty, firstChild(of: top) != Self.none { return nil }
         let count = members(of: top)
-        guard count > 0, count <= Self.wholeMembersMax else { return nil }
+        guard count > 0, count <= Self.maxUnsampledMembers else { return nil }
         switch follow(below: top, count: count, changes: changes) {
         case .members(let members): return members
         case .others: return nil
@@ -147,7 +147,7 @@ extension ViewTree {
 
     // MARK: Incremental updates
 
-    private enum Followed {
+    private enum IncrementalResult {
         case members([PlainMember])
         /// Some registration is not plain, or two share an address.
         case others
@@ -159,7 +159,7 @@ extension ViewTree {
     ///
     /// New nodes are inserted before their siblings and never reordered, so they are the first children. If the
     /// resulting count matches `count`, the list is complete and in tree order.
-    private mutating func follow(below top: Index, count: Int, changes: UInt64) -> Followed {
+    private mutating func follow(below top: Index, count: Int, changes: UInt64) -> IncrementalResult {
         guard let changed = known[top].changed else { return .unsure }
         if changed.isEmpty {
             let members = known[top].members
@@ -193,7 +193,7 @@ extension ViewTree {
     /// Returns the updates for members whose nodes have changed, or nil if an unchanged member has the address of a
     /// renewed or new one.
     private static func updates(
-        of members: [PlainMember], _ changed: [KnownMembers.ChangedPlace], _ renewed: [PlainMember],
+        of members: [PlainMember], _ changed: [KnownMembers.ChangedNode], _ renewed: [PlainMember],
         _ new: [PlainMember]
     ) -> [MemberUpdate]? {
         let places = changed.reduce(0) { $0 | bit($1.place) }
@@ -248,7 +248,7 @@ extension ViewTree {
             if isKnown { nextKnown += 1 }
             // Names without members cost a step, too.
             guard members.count < count else { break }
-            guard steps < Self.namesAtOnce else { return nil }
+            guard steps < Self.maxNamesPerRead else { return nil }
             next = successor(of: at, below: top)
         }
         return members
@@ -279,5 +279,5 @@ extension ViewTree {
 
 extension PlainMember {
     /// Whether the member is registered exactly at `name`, not below it or through a derived name.
-    func isAt(_ name: NameNode) -> Bool { place == name.number && !name.isGiven }
+    func isAt(_ name: NameNode) -> Bool { place == name.number && !name.isDerived }
 }

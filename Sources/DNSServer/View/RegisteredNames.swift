@@ -1,7 +1,7 @@
 /// Looks up registered names. Use it inside an epoch or under the view's lock.
 struct RegisteredNames: Sendable {
     let table: NameTable
-    let made: MadeNames
+    let made: DerivedNames
 
     /// Prepares a name for insertion into the tree. Thread-safe.
     func make(_ name: [UInt8]) -> NewName {
@@ -12,25 +12,25 @@ struct RegisteredNames: Sendable {
     func node(of name: [UInt8]) -> NameNode? { table.find(name) }
 
     /// Returns the node that has exactly this name, ignoring derived names.
-    func bearer(of name: [UInt8]) -> NameNode? { table.find(name).flatMap { $0.isGiven ? nil : $0 } }
+    func exactNode(of name: [UInt8]) -> NameNode? { table.find(name).flatMap { $0.isDerived ? nil : $0 } }
 
-    private func leads(_ name: [UInt8], to bearer: NameNode) -> Bool { table.find(name)?.number == bearer.number }
+    private func leads(_ name: [UInt8], to exactNode: NameNode) -> Bool { table.find(name)?.number == exactNode.number }
 
     /// Returns a host name that resolves to the node of a tree name, or nil if there is none.
     func hostName(of name: [UInt8]) -> [UInt8]? {
         let kind = made.kind(of: name)
         guard kind != .host else { return name }
-        guard let bearer = bearer(of: name) else { return nil }
-        if let host = made.host(name), leads(host, to: bearer) { return kind == .capitals ? name : host }
-        if let spare = made.spare(name), leads(spare, to: bearer) { return spare }
-        return made.isAskable(name) ? name : nil
+        guard let exactNode = exactNode(of: name) else { return nil }
+        if let host = made.host(name), leads(host, to: exactNode) { return kind == .capitals ? name : host }
+        if let spare = made.spare(name), leads(spare, to: exactNode) { return spare }
+        return made.isQueryable(name) ? name : nil
     }
 
     /// Returns the name that clients query for a tree name: its DNS label form if that resolves to the node, or else
     /// its host name.
     func plainName(of name: [UInt8]) -> [UInt8]? {
         if made.kind(of: name) == .host { return name }
-        if let plain = made.plain(name), let bearer = bearer(of: name), leads(plain, to: bearer) { return plain }
+        if let plain = made.plain(name), let exactNode = exactNode(of: name), leads(plain, to: exactNode) { return plain }
         return hostName(of: name)
     }
 
@@ -45,11 +45,11 @@ struct NewName: Sendable {
     /// The name followed by the zero padding needed for comparison.
     let octets: [UInt8]
     let hash: UInt64
-    let kind: MadeNames.Kind
+    let kind: DerivedNames.Kind
 
     private static let slack = [UInt8](repeating: 0, count: NameNode.slack)
 
-    init(_ name: [UInt8], hash: UInt64, kind: MadeNames.Kind) {
+    init(_ name: [UInt8], hash: UInt64, kind: DerivedNames.Kind) {
         octets = name + Self.slack
         self.hash = hash
         self.kind = kind

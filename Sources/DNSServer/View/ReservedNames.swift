@@ -5,7 +5,7 @@ struct ReservedNames {
     /// How long a name stays reserved without instances, in milliseconds.
     static let retention: Int64 = 3_600_000
     /// The default limit on names without instances, per tenant. At the limit the oldest is released early.
-    static let retainedMax = 65_536
+    static let maxRetained = 65_536
 
     private struct Retained {
         let reservation: Reservation
@@ -37,7 +37,7 @@ struct ReservedNames {
         }
     }
 
-    private let made: MadeNames
+    private let made: DerivedNames
     private let limit: Int
     /// The number of entries that hold each reservation, by its ID; 0 while it is retained.
     private var holders: [Int: UInt32] = [:]
@@ -49,7 +49,7 @@ struct ReservedNames {
     /// Names that were released early because of the limit.
     private(set) var evictions = 0
 
-    init(made: MadeNames, limit: Int = retainedMax) {
+    init(made: DerivedNames, limit: Int = maxRetained) {
         self.made = made
         self.limit = limit
         queues = made.domains.tenants.map { _ in Queue() }

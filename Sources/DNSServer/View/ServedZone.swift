@@ -121,7 +121,7 @@ package final class ServedZone: Sendable {
             }
             if hasOtherNames { node.set(flag: NameNode.Flag.unknown) }
             guard hasCuts else { return }
-            let place = FileName(zone: self, node: node)
+            let place = ZoneNode(zone: self, node: node)
             // Flag a DNAME's owner too, because it is the closest encloser of the names below it.
             if enclosers(of: place, table).contains(where: { $0.isCut(forLength: .max) }) {
                 node.set(flag: NameNode.Flag.delegated)
@@ -130,19 +130,19 @@ package final class ServedZone: Sendable {
     }
 
     /// Returns a name and its ancestors up to the apex.
-    private func enclosers(of place: FileName, _ table: NameTable) -> some Sequence<FileName> {
+    private func enclosers(of place: ZoneNode, _ table: NameTable) -> some Sequence<ZoneNode> {
         sequence(first: place) { $0.isApex ? nil : TreeName.parent(of: $0.node.name).flatMap { self.find($0, table) } }
     }
 
     // MARK: Reading
 
     /// Finds a lowercased name in this zone.
-    func find(_ name: [UInt8], _ table: NameTable) -> FileName? {
-        names.find(name, table).map { FileName(zone: self, node: $0) }
+    func find(_ name: [UInt8], _ table: NameTable) -> ZoneNode? {
+        names.find(name, table).map { ZoneNode(zone: self, node: $0) }
     }
 
     /// Returns the longest name in this zone that is at or above `name`.
-    func closestEncloser(_ name: [UInt8], _ table: NameTable) -> FileName? {
+    func closestEncloser(_ name: [UInt8], _ table: NameTable) -> ZoneNode? {
         var rest = name
         while rest.count >= authority.apex.count {
             if let found = find(rest, table) { return found }
@@ -154,7 +154,7 @@ package final class ServedZone: Sendable {
 
     /// Returns the delegation at or above a lowercased name, or the DNAME above it. The highest one wins, because data
     /// below a cut is occluded.
-    func cut(above name: [UInt8], _ table: NameTable) -> FileName? {
+    func cut(above name: [UInt8], _ table: NameTable) -> ZoneNode? {
         guard hasCuts, let place = closestEncloser(name, table), place.node.flags & NameNode.Flag.delegated != 0 else {
             return nil
         }
@@ -165,7 +165,7 @@ package final class ServedZone: Sendable {
     var aliases: [[UInt8]] {
         guard sets.contains(where: { $0.type == .cname }) else { return [] }
         var found: [[UInt8]] = []
-        names.forEach { if FileName(zone: self, node: $0)[.cname] != nil { found.append($0.name) } }
+        names.forEach { if ZoneNode(zone: self, node: $0)[.cname] != nil { found.append($0.name) } }
         return found
     }
 
@@ -186,7 +186,7 @@ package final class ServedZone: Sendable {
 }
 
 /// An owner name in a zone file.
-struct FileName {
+struct ZoneNode {
     let zone: ServedZone
     let node: NameNode
 

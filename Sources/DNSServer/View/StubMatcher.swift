@@ -45,7 +45,7 @@ package final class StubMatcher: RegistryObserver, Sendable {
     func zone(for name: [UInt8], asking notes: AnswerNotes) -> StubZone? {
         guard isActive else { return nil }
         let owner = domains.owner(of: name)
-        return owner != nil || notes.mayAsk(Domains.defaultTenant) ? zone(for: name, of: owner) : nil
+        return owner != nil || notes.mayQuery(Domains.defaultTenant) ? zone(for: name, of: owner) : nil
     }
 
     private func zone(for name: [UInt8], of owner: Int?) -> StubZone? {
@@ -76,7 +76,7 @@ package final class StubMatcher: RegistryObserver, Sendable {
     /// Returns the zone that a key configures: its name without the first label and without `stub.dns.<domain>`.
     private func zone(ofKey key: [UInt8], _ tenant: Int) -> OwnerName? {
         guard let name = layout.ownerName(ofKey: key), domains.owner(of: name) == tenant,
-            let end = domains.octetsBeforeDomain(name)
+            let end = domains.domainOffset(name)
         else { return nil }
         let domain = Array(name[end...])
         let labels = TreeName.labels(of: name).dropLast(TreeName.labelCount(domain))

@@ -13,10 +13,10 @@ struct ViewState {
     /// The number of changes visible in the DNS. Responses that depend on several names are stamped with it.
     var changes: UInt64 = 0
     /// The largest number of names visited by one tree read.
-    var greatestLook = 0
+    var maxReadSteps = 0
     /// Whether the registry has been loaded.
     var hasContent = true
-    private var asked = AskedNames.Use()
+    private var asked = SynthesizedNames.Use()
     /// Large batches of removals that are applied in parts. Each belongs to a writer that is waiting for it.
     private var postponed: [ArraySlice<Change>] = []
     private let clock: RegistryClock
@@ -39,12 +39,12 @@ struct ViewState {
     /// - Returns: Whether the change is visible in the DNS, or nil if nothing was left.
     mutating func removeSome() -> Bool? {
         guard let last = postponed.popLast() else { return nil }
-        let part = last.prefix(Self.removalsAtOnce)
+        let part = last.prefix(Self.removalsPerLock)
         if part.count < last.count { postponed.append(last[part.endIndex...]) }
         return apply(part)
     }
 
-    private static let removalsAtOnce = 100
+    private static let removalsPerLock = 100
 
     /// Applies changes in order and returns whether they are visible in the DNS.
     mutating func apply(_ changes: ArraySlice<Change>) -> Bool {
@@ -69,12 +69,12 @@ struct ViewState {
 
     /// The batch size from which using several threads pays off.
     static let longCount = 10_000
-    private static let namesAtOnce = 4_096
+    private static let namesPerPart = 4_096
 
     /// Bulk-loads an empty view. The names and the address index are computed on other threads.
     private mutating func add(_ changes: ArraySlice<Change>) -> Bool {
         let (names, made) = (names, tree.names)
-        let byAddress = Ahead {
+        let byAddress = BackgroundResult {
             var reverse = AddressIndex(capacity: changes.count)
             // Use a span, because copying would retain every entry.
             let changes = changes.span
@@ -86,13 +86,13 @@ struct ViewState {
             }
             return reverse
         }
-        let partCount = (changes.count + Self.namesAtOnce - 1) / Self.namesAtOnce
-        let parts = AheadParts(count: partCount) { number in
+        let partCount = (changes.count + Self.namesPerPart - 1) / Self.namesPerPart
+        let parts = PrefetchingSequence(count: partCount) { number in
             var part: [(entry: Entry, name: NewName)] = []
             var reservations: [Reservation: UInt32] = [:]
             let changes = changes.span
-            let start = number * Self.namesAtOnce
-            let end = Swift.min(start + Self.namesAtOnce, changes.count)
+            let start = number * Self.namesPerPart
+            let end = Swift.min(start + Self.namesPerPart, changes.count)
             part.reserveCapacity(end - start)
             for index in start..<end {
                 guard let entry = changes[index].current else { continue }
@@ -111,7 +111,7 @@ struct ViewState {
             hasRoom = true
             let names = part.span
             for index in names.indices { tree.insert(names[index].entry, at: names[index].name) }
-            Ahead.free(part)
+            BackgroundResult.free(part)
         }
         reverse = byAddress.take()
         return true
@@ -157,7 +157,7 @@ struct ViewState {
     ///
     /// - Returns: whether any response changes; nil if nothing was due.
     mutating func expireSomeReservations(now: Int64) -> Bool? {
-        guard let names = tree.reserved.expire(now: now, count: Self.removalsAtOnce) else { return nil }
+        guard let names = tree.reserved.expire(now: now, count: Self.removalsPerLock) else { return nil }
         tree.upcomingChange = changes &+ 1
         return tree.reservationsDidChange(names)
     }
@@ -181,7 +181,7 @@ struct ViewState {
     /// It is stored at the query name's tree node or else its zone file node. A wildcard response is stored at the base
     /// node, and a synthesized one in `others`.
     mutating func publish(
-        _ answer: AnswerBlock, _ lookup: Lookup, at place: Resolver.Place, _ base: DNSView.Base, _ others: AskedNames
+        _ answer: AnswerBlock, _ lookup: Lookup, at place: Resolver.Place, _ base: DNSView.Base, _ others: SynthesizedNames
     ) -> Bool {
         guard zones === base.zones, tree.table.find(lookup.question) == lookup.node else { return false }
         if lookup.dependsOnOthers || place.isAsked, changes != base.changes { return false }

@@ -7,13 +7,13 @@ import RegistryStore
 /// the tree.
 extension ViewTree {
     /// The maximum number of names visited by one read.
-    static let namesAtOnce = 16_384
+    static let maxNamesPerRead = 16_384
     /// The same limit below a name that hides a tag's entries, which are skipped cheaply.
-    static let namesAtOnceWithHidden = 16 * namesAtOnce
+    static let maxNamesPerReadWithHidden = 16 * maxNamesPerRead
     /// The number of registrations in a sample, enough to fill a 65,535-byte message with addresses.
     static let sampleMembers = 4096
     /// Sets above this size are answered from a sample.
-    static let wholeMembersMax = 1000
+    static let maxUnsampledMembers = 1000
 
     /// An entry at a name.
     struct Found: Sendable {
@@ -33,7 +33,7 @@ extension ViewTree {
 
     /// Returns a node's index, or nil if it has been removed.
     func index(of node: NameNode) -> Index? {
-        guard Int(node.number) < placeCount else { return nil }
+        guard Int(node.number) < slotCount else { return nil }
         let place = self[node.number]
         return place.published == node || given(node.number).contains(node) ? node.number : nil
     }
@@ -74,7 +74,7 @@ extension ViewTree {
     private mutating func members(in scope: Scope) -> Part<Found> {
         let (top, hidden) = (scope.top, scope.hidden)
         let total = memberCount(in: scope)
-        var part = Part<Found>(isLarge: total > Self.wholeMembersMax, dependsOnOthers: scope.dependsOnOthers)
+        var part = Part<Found>(isLarge: total > Self.maxUnsampledMembers, dependsOnOthers: scope.dependsOnOthers)
         guard total > 0 else { return part }
         var start = cursor(of: top) == Self.none ? top : cursor(of: top)
         // The walk ends when it is back at the start, so it must not start in a subtree that it skips.
@@ -83,7 +83,7 @@ extension ViewTree {
         // Even a complete set may not fit in a message, so start a quarter further on next time.
         var next = start
         // Names without members cost steps too. Hidden ones must not crowd out a service's own instances.
-        let last = steps + (hidden == .nothing ? Self.namesAtOnce : Self.namesAtOnceWithHidden)
+        let last = steps + (hidden == .nothing ? Self.maxNamesPerRead : Self.maxNamesPerReadWithHidden)
         repeat {
             append(at, hiding: hidden, to: &part.elements)
             at = successor(of: at, below: top, skippingChildren: hidesAll(below: at, hidden)) ?? top
@@ -127,7 +127,7 @@ extension ViewTree {
     mutating func children(of node: NameNode) -> Part<NameNode> {
         var part = Part<NameNode>()
         var child = index(of: node).map { firstChild(of: $0) } ?? Self.none
-        while child != Self.none, part.elements.count < Self.namesAtOnce {
+        while child != Self.none, part.elements.count < Self.maxNamesPerRead {
             steps += 1
             if let name = self[child].published { part.elements.append(name) }
             child = self[child].next

@@ -13,7 +13,7 @@ extension ViewTree {
     }
 
     struct Claimant {
-        /// See `MadeNames.claimed(by:)`.
+        /// See `DerivedNames.claimed(by:)`.
         let rank: UInt8
         let index: Index
     }
@@ -21,7 +21,7 @@ extension ViewTree {
     /// Returns the child of `parent` with the given exact or derived label.
     func child(of parent: Index, _ label: [UInt8]) -> Index? {
         let name = name(of: parent)
-        if let child = bearer(of: TreeName.join([label], under: name)) {
+        if let child = exactNode(of: TreeName.join([label], under: name)) {
             return self.parent(of: child) == parent ? child : nil
         }
         guard let plain = made.plain(name), let asked = TreeName.make(labels: [label], under: plain) else { return nil }
@@ -34,25 +34,25 @@ extension ViewTree {
     mutating func claimNames(of index: Index) {
         let name = name(of: index)
         for (rank, made) in self.made.claimed(by: name) { claim(made, Claimant(rank: rank, index: index)) }
-        keepHostName(of: index, name)
+        ensureHostName(of: index, name)
     }
 
     /// Releases everything that `claimNames` claimed.
     mutating func releaseNames(of index: Index) {
         let name = name(of: index)
         for (rank, made) in self.made.claimed(by: name) { release(made, Claimant(rank: rank, index: index)) }
-        guard hasSpare(index), let spare = made.spare(name) else { return }
+        guard hasFallbackName(index), let spare = made.spare(name) else { return }
         release(spare, Claimant(rank: 0, index: index))
-        setSpare(of: index, false)
+        setFallbackName(of: index, false)
     }
 
     /// Gives a node a fallback host name if another node has its regular one, so that SRV and PTR targets resolve to
     /// it. The fallback is permanent because clients may have cached it.
-    private mutating func keepHostName(of index: Index, _ name: [UInt8]) {
-        guard !hasSpare(index), let host = made.host(name), self.index(of: host) != index,
+    private mutating func ensureHostName(of index: Index, _ name: [UInt8]) {
+        guard !hasFallbackName(index), let host = made.host(name), self.index(of: host) != index,
             let spare = made.spare(name)
         else { return }
-        setSpare(of: index, true)
+        setFallbackName(of: index, true)
         claim(spare, Claimant(rank: 0, index: index))
     }
 
@@ -64,7 +64,7 @@ extension ViewTree {
         claims[name]?.claimants = []
         claimants.insert(claimant, at: place)
         claims[name, default: Claim()].claimants = claimants
-        settle(name, isBorne: bearer(of: name) != nil)
+        settle(name, hasExactNode: exactNode(of: name) != nil)
     }
 
     private mutating func release(_ name: [UInt8], _ claimant: Claimant) {
@@ -74,7 +74,7 @@ extension ViewTree {
         claims[name]?.claimants = []
         claimants.remove(at: place)
         claims[name]?.claimants = claimants
-        settle(name, isBorne: bearer(of: name) != nil, leaving: claimant.index)
+        settle(name, hasExactNode: exactNode(of: name) != nil, leaving: claimant.index)
         if claimants.isEmpty { claims[name] = nil }
     }
 
@@ -95,12 +95,13 @@ extension ViewTree {
         return low
     }
 
-    /// Assigns a derived name to its best claimant, or to none if `isBorne` says that a node has exactly that name.
+    /// Assigns a derived name to its best claimant, or to none if `hasExactNode` says that a node has exactly that
+    /// name.
     ///
     /// - Parameter leaving: A node that is releasing its names.
-    mutating func settle(_ name: [UInt8], isBorne: Bool, leaving: Index? = nil) {
+    mutating func settle(_ name: [UInt8], hasExactNode: Bool, leaving: Index? = nil) {
         guard let claim = claims[name] else { return }
-        let next = isBorne ? nil : claim.claimants.first?.index
+        let next = hasExactNode ? nil : claim.claimants.first?.index
         let last = claim.given
         guard next != last?.number else { return }
         // Insert the new entry before removing the old one, so that readers never see NXDOMAIN in between.
@@ -111,6 +112,6 @@ extension ViewTree {
         let owner = last.number
         take(last)
         guard owner != leaving else { return }
-        keepHostName(of: owner, self.name(of: owner))
+        ensureHostName(of: owner, self.name(of: owner))
     }
 }

@@ -35,12 +35,12 @@ extension ViewTree {
     /// - Parameter index: the index that `node` leads to.
     func scope(of node: NameNode, at index: Index) -> Scope {
         let counts = counts(below: index)
-        guard counts.qualified > 0 || node.isGiven else { return Scope(top: index) }
+        guard counts.qualified > 0 || node.isDerived else { return Scope(top: index) }
         let name = node.name
         let isExact = reserved.contains(Reservation(.service, name))
-        if isExact, node.isGiven { return Scope(top: index, hidden: .everything) }
+        if isExact, node.isDerived { return Scope(top: index, hidden: .everything) }
         guard counts.qualified > 0 else { return Scope(top: index) }
-        let names = node.isGiven ? [name, self.name(of: index)] : [name]
+        let names = node.isDerived ? [name, self.name(of: index)] : [name]
         if names.contains(where: { reserved.covers(Reservation(.service, $0)) }) {
             let own = Scope(top: index, hidden: .tagsAndNamespaces)
             if isExact || memberCount(in: own) > 0 { return own }
@@ -79,7 +79,7 @@ extension ViewTree {
     mutating func reservationsDidChange(_ names: [[UInt8]]) -> Bool {
         var isVisible = false
         for name in names {
-            guard let node = table.find(name), node.isGiven || counts(below: node.number).qualified > 0 else {
+            guard let node = table.find(name), node.isDerived || counts(below: node.number).qualified > 0 else {
                 continue
             }
             dropAnswers(from: node.number)

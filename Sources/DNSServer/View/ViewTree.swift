@@ -5,13 +5,13 @@ import RegistryStore
 /// lock.
 ///
 /// A change costs O(depth): ancestors only lose their cached responses, which are recomposed on demand. A node can also
-/// have derived names (`ViewTree+MadeNames`).
+/// have derived names (`ViewTree+DerivedNames`).
 ///
 /// A domain nested in another tenant's has its own permanent root, so that nothing in it is reachable from above
 /// (`Domains.cuts`).
 ///
 /// A node is live from `add` until `prune`. A free slot has no published name, so it cannot be read or freed twice.
-/// `faults()` checks the invariants that hold between changes.
+/// `invariantViolations()` checks the invariants that hold between changes.
 struct ViewTree {
     typealias Index = UInt32
     static let none = Index.max
@@ -71,7 +71,7 @@ struct ViewTree {
         var below: UInt32 = 0
         var counts = MemberCounts()
         /// Whether the node claims a fallback host name.
-        var hasSpare = false
+        var hasFallbackName = false
         /// The derived names that point to this node.
         var given: [NameNode] = []
     }
@@ -86,7 +86,7 @@ struct ViewTree {
     private var lastParents = (ViewTree.root, ViewTree.root)
     var retired: RetiredBlocks
     /// The position of the next response eviction.
-    var hand = AnswerHand()
+    var hand = EvictionHand()
     /// The view's change count after the changes in progress.
     var upcomingChange: UInt64 = 0
     /// The number of names visited by the current read (`ViewTree+Looks`).
@@ -106,8 +106,8 @@ struct ViewTree {
         let domains = entryNames.domains
         self.entryNames = entryNames
         self.defaults = defaults
-        reserved = ReservedNames(made: MadeNames(domains: domains))
-        names = RegisteredNames(table: table, made: MadeNames(domains: domains))
+        reserved = ReservedNames(made: DerivedNames(domains: domains))
+        names = RegisteredNames(table: table, made: DerivedNames(domains: domains))
         self.epochs = epochs
         retired = RetiredBlocks(table.answers)
         for name in [TreeName.root] + domains.cuts {
@@ -117,11 +117,11 @@ struct ViewTree {
         }
     }
 
-    var made: MadeNames { names.made }
+    var made: DerivedNames { names.made }
     var table: NameTable { names.table }
 
     /// The number of node slots, including free ones.
-    var placeCount: Int { nodes.count }
+    var slotCount: Int { nodes.count }
 
     /// Names in the trees, the roots included.
     var nameCount: Int { nodes.count - free.count }
@@ -130,7 +130,7 @@ struct ViewTree {
     func index(of name: [UInt8]) -> Index? { table.find(name)?.number }
 
     /// Returns the node that has exactly this name, ignoring derived names.
-    func bearer(of name: [UInt8]) -> Index? {
+    func exactNode(of name: [UInt8]) -> Index? {
         guard let found = table.find(name), nodes[Int(found.number)].published == found else { return nil }
         return found.number
     }
@@ -153,7 +153,7 @@ struct ViewTree {
     /// Where the next sample of a large set begins.
     func cursor(of index: Index) -> Index { branch(of: index)?.cursor ?? Self.none }
 
-    func hasSpare(_ index: Index) -> Bool { branch(of: index)?.hasSpare ?? false }
+    func hasFallbackName(_ index: Index) -> Bool { branch(of: index)?.hasFallbackName ?? false }
 
     /// Returns the derived names that point to a node.
     func given(_ index: Index) -> [NameNode] { branch(of: index)?.given ?? [] }
@@ -197,7 +197,7 @@ struct ViewTree {
         if isParent(lastParents.0) { return lastParents.0 }
         if isParent(lastParents.1) { return lastParents.1 }
         guard let name = TreeName.parent(of: child.name) else { return Self.root }
-        let parent = bearer(of: name) ?? ensure(names.make(name), isAbove: true)
+        let parent = exactNode(of: name) ?? ensure(names.make(name), isAbove: true)
         lastParents = (parent, lastParents.0)
         return parent
     }
@@ -213,7 +213,7 @@ struct ViewTree {
         if index == nodes.count { nodes.append(node) } else { nodes[Int(index)] = node }
         changeBranch(of: parent) { $0.firstChild = index }
         table.insert(published, name.hash, &retired, epochs)
-        if !claims.isEmpty { settle(published.name, isBorne: true) }
+        if !claims.isEmpty { settle(published.name, hasExactNode: true) }
         if name.kind != .host { claimNames(of: index) }
         return index
     }
@@ -234,7 +234,7 @@ struct ViewTree {
             moveCursors(from: index)
             let name = published.name
             if made.kind(of: name) != .host { releaseNames(of: index) }
-            if !claims.isEmpty { settle(name, isBorne: false) }
+            if !claims.isEmpty { settle(name, hasExactNode: false) }
             published.dropAnswers(&retired, epochs)
             table.remove(published)
             retired.retire(name: published, epochs)
@@ -277,7 +277,7 @@ struct ViewTree {
     }
 
     mutating func remove(_ entry: Entry, at name: [UInt8]) {
-        guard let index = bearer(of: name), nodes[Int(index)].leaf.remove(entry) else { return }
+        guard let index = exactNode(of: name), nodes[Int(index)].leaf.remove(entry) else { return }
         let counts = entryNames.counts(of: entry, at: name)
         walkUp(index) {
             $0.below &-= 1
@@ -296,7 +296,7 @@ struct ViewTree {
 
     /// Replaces an entry. If `keepsAnswers` is true, the cached responses stay valid.
     mutating func replace(_ previous: Entry, by current: Entry, at name: [UInt8], keepsAnswers: Bool) {
-        guard let index = bearer(of: name), nodes[Int(index)].leaf.remove(previous) else { return }
+        guard let index = exactNode(of: name), nodes[Int(index)].leaf.remove(previous) else { return }
         nodes[Int(index)].leaf.insert(current)
         guard !keepsAnswers else { return }
         let (before, after) = (entryNames.counts(of: previous, at: name), entryNames.counts(of: current, at: name))
@@ -334,7 +334,7 @@ struct ViewTree {
 
     // MARK: Derived names
 
-    mutating func setSpare(of index: Index, _ hasSpare: Bool) { changeBranch(of: index) { $0.hasSpare = hasSpare } }
+    mutating func setFallbackName(of index: Index, _ hasFallbackName: Bool) { changeBranch(of: index) { $0.hasFallbackName = hasFallbackName } }
 
     /// Points a derived name to a node and invalidates the responses that contain the node's names.
     mutating func give(_ name: [UInt8], to index: Index) -> NameNode {
@@ -381,19 +381,19 @@ struct ViewTree {
 
 extension ViewTree {
     /// Checks every node and returns the violated invariants.
-    func faults() -> [String] {
+    func invariantViolations() -> [String] {
         let places = Set(free)
-        var faults: [String] = places.count == free.count ? [] : ["a slot is on the free list twice"]
+        var invariantViolations: [String] = places.count == free.count ? [] : ["a slot is on the free list twice"]
         var live = 0
         for (place, node) in nodes.enumerated() {
             let index = Index(place)
             guard node.published != nil else {
-                if !places.contains(index) { faults.append("slot \(place) is neither free nor live") }
+                if !places.contains(index) { invariantViolations.append("slot \(place) is neither free nor live") }
                 continue
             }
             live += 1
-            if places.contains(index) { faults.append("slot \(place) is both free and live") }
-            if let fault = fault(at: index) { faults.append(fault) }
+            if places.contains(index) { invariantViolations.append("slot \(place) is both free and live") }
+            if let fault = fault(at: index) { invariantViolations.append(fault) }
             var members = node.leaf.count
             var counts = MemberCounts()
             var child = firstChild(of: index)
@@ -404,16 +404,16 @@ extension ViewTree {
                 for entry in self[child].leaf.entries { counts.add(entryNames.counts(of: entry, at: name(of: child))) }
                 (child, steps) = (nodes[Int(child)].next, steps + 1)
             }
-            if counts != self.counts(below: index) { faults.append("node \(place) has wrong member counts") }
+            if counts != self.counts(below: index) { invariantViolations.append("node \(place) has wrong member counts") }
             if members != self.members(of: index) {
-                faults.append("slot \(place) has \(members) members, not \(self.members(of: index))")
+                invariantViolations.append("slot \(place) has \(members) members, not \(self.members(of: index))")
             }
         }
         if nodes.count(where: { $0.branch != Self.none }) + freeBranches.count != branches.count {
-            faults.append("a branch has no owner or two owners")
+            invariantViolations.append("a branch has no owner or two owners")
         }
-        if live != nameCount { faults.append("\(live) live slots, not \(nameCount)") }
-        return faults
+        if live != nameCount { invariantViolations.append("\(live) live slots, not \(nameCount)") }
+        return invariantViolations
     }
 
     /// Returns the first violated invariant of a node and its links, if any.

@@ -11,7 +11,7 @@ struct GeneratedText {
     }
 
     /// The same limit as in BIND.
-    private static let widthMax: UInt32 = 127
+    private static let maxWidth: UInt32 = 127
 
     private var parts: [Part] = []
 
@@ -52,7 +52,7 @@ struct GeneratedText {
         }
         var width: UInt32 = 0
         if fields.count > 1 {
-            guard let number = NumberText.decimal(fields[1], limit: widthMax) else { return nil }
+            guard let number = NumberText.decimal(fields[1], limit: maxWidth) else { return nil }
             width = number
         }
         let base = fields.count > 2 ? fields[2] : [UInt8(ascii: "d")][...]

@@ -17,9 +17,9 @@ package enum IncludedFile {
     }
 
     /// The maximum nesting depth of includes.
-    static let depthMax = 16
+    static let maxDepth = 16
     /// The maximum number of files in a zone.
-    static let countMax = 10_000
+    static let maxCount = 10_000
 
     /// Resolves an include path relative to the top-level zone file's folder, even in nested includes. This matches
     /// BIND when that folder is its `directory`.

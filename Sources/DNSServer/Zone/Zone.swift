@@ -55,7 +55,7 @@ package struct Zone: Sendable {
     package var soa: SOA
     /// All other records, owners in the order of their first appearance.
     package var rrsets: [RRset]
-    /// Problems that don't prevent serving the zone, up to `ZoneFileParser.warningsMax`.
+    /// Problems that don't prevent serving the zone, up to `ZoneFileParser.maxWarnings`.
     package var warnings: [ZoneFileProblem]
 
     package init(origin: OwnerName, soa: SOA, rrsets: [RRset], warnings: [ZoneFileProblem] = []) {

@@ -24,9 +24,9 @@ struct ZoneFileContents {
     private var indexes: [OwnerName: Int] = [:]
 
     /// Reserves capacity for a file of this size, assuming one name per 128 bytes.
-    init(fileOctets: Int = 0) {
-        indexes.reserveCapacity(fileOctets / 128)
-        owners.reserveCapacity(fileOctets / 128)
+    init(fileBytes: Int = 0) {
+        indexes.reserveCapacity(fileBytes / 128)
+        owners.reserveCapacity(fileBytes / 128)
     }
 
     /// Returns an owner name's index, adding the name if necessary.

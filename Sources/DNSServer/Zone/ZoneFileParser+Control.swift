@@ -29,18 +29,18 @@ extension ZoneFileParser {
         guard (2...3).contains(tokens.count) else {
             throw problem("$INCLUDE", tokens.last?.text ?? "", "a file name and an optional origin")
         }
-        guard depth < IncludedFile.depthMax else {
-            throw problem("$INCLUDE", tokens[1].text, "at most \(IncludedFile.depthMax) levels of nested includes")
+        guard depth < IncludedFile.maxDepth else {
+            throw problem("$INCLUDE", tokens[1].text, "at most \(IncludedFile.maxDepth) levels of nested includes")
         }
-        guard files.count < IncludedFile.countMax else {
-            throw problem("$INCLUDE", tokens[1].text, "at most \(IncludedFile.countMax) files")
+        guard files.count < IncludedFile.maxCount else {
+            throw problem("$INCLUDE", tokens[1].text, "at most \(IncludedFile.maxCount) files")
         }
         let path = IncludedFile.path(String(decoding: tokens[1].octets, as: UTF8.self), zoneFile: files[0])
         let before = (origin, lastOwner, place)
         if tokens.count == 3 { origin = try readName(tokens[2], field: "$INCLUDE") }
         let octets: [UInt8]
         do {
-            octets = try open(path, octetsLeft)
+            octets = try open(path, bytesLeft)
         } catch {
             throw problem("$INCLUDE", path, "a readable file, but it \(error.why)")
         }
@@ -60,8 +60,8 @@ extension ZoneFileParser {
         guard let numbers = GeneratedNumbers(tokens[1].octets) else {
             throw problem("$GENERATE", tokens[1].text, "a range such as 1-254 or 0-10/2")
         }
-        guard numbers.count <= Self.recordsMax - contents.recordCount else {
-            throw problem("$GENERATE", tokens[1].text, "at most \(Self.recordsMax) records in a zone")
+        guard numbers.count <= Self.maxRecords - contents.recordCount else {
+            throw problem("$GENERATE", tokens[1].text, "at most \(Self.maxRecords) records in a zone")
         }
         var rest = tokens[3...]
         let ttl = try readTTLAndClass(&rest)

@@ -7,13 +7,13 @@ package import DNSWire
 /// warning. The first error rejects the whole zone. O(length).
 package struct ZoneFileParser {
     /// The maximum size of a zone in bytes, including included files and generated text.
-    package static let fileOctetsMax = 256 << 20
+    package static let maxFileBytes = 256 << 20
     /// The maximum number of records in a zone.
-    package static let recordsMax = 4_000_000
+    package static let maxRecords = 4_000_000
     /// The maximum number of warnings reported per zone.
-    package static let warningsMax = 100
+    package static let maxWarnings = 100
     /// TTLs have 31 bits (RFC 2181 §8).
-    static let ttlMax: UInt32 = 0x7fff_ffff
+    static let maxTTL: UInt32 = 0x7fff_ffff
 
     /// A source location.
     struct Place: Hashable {
@@ -37,7 +37,7 @@ package struct ZoneFileParser {
     var lastOwner: Int?
     /// The current nesting depth of includes.
     var depth = 0
-    private var octetsRead = 0
+    private var bytesRead = 0
 
     private init(file: String, origin: OwnerName) {
         files = [file]
@@ -52,7 +52,7 @@ package struct ZoneFileParser {
         _ octets: [UInt8], file: String, origin: OwnerName? = nil, open: IncludedFile.Reader = IncludedFile.none
     ) throws(ZoneFileProblem) -> Zone {
         var parser = ZoneFileParser(file: file, origin: origin ?? Self.origin(ofFile: file))
-        parser.contents = ZoneFileContents(fileOctets: octets.count)
+        parser.contents = ZoneFileContents(fileBytes: octets.count)
         try parser.read(octets, open)
         return try parser.finish()
     }
@@ -76,14 +76,14 @@ package struct ZoneFileParser {
     }
 
     /// The number of bytes left before the size limit.
-    var octetsLeft: Int { Self.fileOctetsMax - octetsRead }
+    var bytesLeft: Int { Self.maxFileBytes - bytesRead }
 
     /// Counts bytes that were read or generated, and throws if they exceed the size limit.
     mutating func count(octets: Int) throws(ZoneFileProblem) {
-        guard octets <= octetsLeft else {
-            throw problem("zone size", "\(octetsRead + octets) bytes", "at most \(Self.fileOctetsMax)")
+        guard octets <= bytesLeft else {
+            throw problem("zone size", "\(bytesRead + octets) bytes", "at most \(Self.maxFileBytes)")
         }
-        octetsRead += octets
+        bytesRead += octets
     }
 
     private func next(
@@ -175,9 +175,9 @@ package struct ZoneFileParser {
     }
 
     mutating func readTTL(_ token: TextToken, field: String) throws(ZoneFileProblem) -> UInt32 {
-        let expected = "at most \(Self.ttlMax) seconds, as a number or a duration such as 1h30m"
+        let expected = "at most \(Self.maxTTL) seconds, as a number or a duration such as 1h30m"
         guard let seconds = NumberText.seconds(token.octets) else { throw problem(field, token.text, expected) }
-        guard seconds <= Self.ttlMax else {
+        guard seconds <= Self.maxTTL else {
             // A TTL with its top bit set is treated as 0 (RFC 2181 §8).
             warn(field, token.text, expected + "; using 0")
             return 0
@@ -186,13 +186,13 @@ package struct ZoneFileParser {
     }
 
     mutating func add(owner: Int, type: RRType, ttl: UInt32?, rdata: [UInt8]) throws(ZoneFileProblem) {
-        guard contents.recordCount < Self.recordsMax else {
-            throw problem("zone size", "\(contents.recordCount + 1) records", "at most \(Self.recordsMax)")
+        guard contents.recordCount < Self.maxRecords else {
+            throw problem("zone size", "\(contents.recordCount + 1) records", "at most \(Self.maxRecords)")
         }
         var ttl = ttl ?? defaultTTL ?? lastTTL
         if type == .soa, ttl == nil, let soa = try? SOAData(rdata: rdata) {
             // BIND's rule for files that predate `$TTL`.
-            defaultTTL = min(soa.minimum, Self.ttlMax)
+            defaultTTL = min(soa.minimum, Self.maxTTL)
             ttl = defaultTTL
         }
         guard let ttl else { throw problem("TTL", "", "a TTL on the record or an earlier $TTL") }
@@ -237,7 +237,7 @@ extension ZoneFileParser {
     }
 
     mutating func warn(_ field: String, _ value: String, _ expected: String, at place: Place? = nil) {
-        guard warnings.count < Self.warningsMax else { return }
+        guard warnings.count < Self.maxWarnings else { return }
         warnings.append(problem(field, value, expected, at: place ?? self.place))
     }
 }

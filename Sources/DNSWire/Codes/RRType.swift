@@ -88,13 +88,13 @@ extension RRType {
 
 extension RRType: CustomStringConvertible {
     /// The query types and meta-types, which are never stored in a zone.
-    private static let questions: [(RRType, String)] = [
+    private static let metaTypes: [(RRType, String)] = [
         (.opt, "OPT"), (.nxname, "NXNAME"), (.tkey, "TKEY"), (.tsig, "TSIG"), (.ixfr, "IXFR"), (.axfr, "AXFR"),
         (.mailb, "MAILB"), (.maila, "MAILA"), (.any, "ANY"),
     ]
     /// All types that have a mnemonic. Other types are written as TYPEnnn.
     private static let mnemonics =
-        questions + KnownTypes.all.map { (RRType(rawValue: $0.number), $0.mnemonic) }
+        metaTypes + KnownTypes.all.map { (RRType(rawValue: $0.number), $0.mnemonic) }
     private static let byName = Dictionary(
         uniqueKeysWithValues: (mnemonics + [(.any, "*")]).map { (Mnemonic($1), $0) })
     private static let names = Dictionary(uniqueKeysWithValues: mnemonics)

@@ -11,7 +11,7 @@ struct NameCompressor {
     private var written: [(hash: UInt64, offset: Int)] = []
 
     /// The largest offset that fits in a 14-bit compression pointer.
-    private static let offsetMax = 0x3fff
+    private static let maxOffset = 0x3fff
 
     /// Appends `name` to `message`. If `compress` is true, the longest suffix already in the message is replaced by a
     /// pointer. Either way, later names can point to the labels written.
@@ -31,7 +31,7 @@ struct NameCompressor {
                     message.append(UInt8(truncatingIfNeeded: known))
                     return
                 }
-            } else if message.count <= Self.offsetMax, offsets[hash] == nil {
+            } else if message.count <= Self.maxOffset, offsets[hash] == nil {
                 offsets[hash] = UInt16(truncatingIfNeeded: message.count)
                 written.append((hash, message.count))
             }

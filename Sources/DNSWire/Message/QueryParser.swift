@@ -59,7 +59,7 @@ public enum QueryParser {
             let octets = Int(message.octet(known: at))
             at &+= octets &+ 1
             if octets == 0 { break }
-            guard octets <= NameBytes.labelMax else { return false }
+            guard octets <= NameBytes.maxLabelLength else { return false }
             labels &+= 1
         }
         query.asked |= UInt64(message.uint32(at: at))
@@ -151,7 +151,7 @@ public enum QueryParser {
     }
 
     /// The maximum number of records after the question. Messages with more are rejected as abusive.
-    private static let recordsMax = 16
+    private static let maxRecords = 16
 
     /// Validates all records after the question. Returns false if one is malformed, misplaced or duplicated, or if
     /// octets follow the last one.
@@ -163,7 +163,7 @@ public enum QueryParser {
         let answers = Int(message.uint16(at: 6))
         let authorities = Int(message.uint16(at: 8))
         let additionals = Int(message.uint16(at: 10))
-        guard answers &+ authorities &+ additionals <= recordsMax else { return false }
+        guard answers &+ authorities &+ additionals <= maxRecords else { return false }
         if query.opcode == .query {
             guard answers == 0, authorities == 0 || query.qtype == .ixfr else { return false }
         }
@@ -182,7 +182,7 @@ public enum QueryParser {
                 signed = true
             default:
                 // Records in an update may have empty RDATA, whatever their type (RFC 2136 §2.4, §2.5).
-                guard query.opcode != .query || record.hasSoundRDATA(in: message) else { return false }
+                guard query.opcode != .query || record.hasWellFormedRDATA(in: message) else { return false }
             }
             at = record.end
             left &-= 1

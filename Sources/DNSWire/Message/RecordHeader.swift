@@ -30,7 +30,7 @@ struct RecordHeader {
     }
 
     /// Returns whether the RDATA is valid for its type. Always true for unknown types.
-    func hasSoundRDATA(in message: RawSpan) -> Bool {
+    func hasWellFormedRDATA(in message: RawSpan) -> Bool {
         RDATAForm.isSound(type: type, in: message, at: rdataOffset, end: end)
     }
 }

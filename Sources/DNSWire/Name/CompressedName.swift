@@ -44,7 +44,7 @@ enum CompressedName {
                 here = target
                 continue
             }
-            guard octet <= NameBytes.labelMax, here &+ octet < bound else { return nil }
+            guard octet <= NameBytes.maxLabelLength, here &+ octet < bound else { return nil }
             total &+= octet &+ 1
             guard total <= NameBytes.lengthMax else { return nil }
             label(here, octet &+ 1)

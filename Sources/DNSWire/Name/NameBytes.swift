@@ -6,7 +6,7 @@ enum NameBytes {
     /// The longest name in wire form, the closing zero included.
     static let lengthMax = 255
     /// The longest label.
-    static let labelMax = 63
+    static let maxLabelLength = 63
 
     /// Checks that `wire` is exactly one uncompressed name. O(labels).
     static func validate(_ wire: [UInt8]) throws(WireError) {
@@ -18,7 +18,7 @@ enum NameBytes {
                 guard at == wire.count - 1 else { throw .trailingOctets(offset: at + 1) }
                 return
             }
-            if length > labelMax {
+            if length > maxLabelLength {
                 throw length >= 0xc0 ? .badPointer(offset: at) : .reservedLabelType(offset: at)
             }
             at += length + 1
@@ -58,7 +58,7 @@ enum NameBytes {
     static func prepending(_ label: some Collection<UInt8>, to wire: [UInt8]) throws(WireError) -> [UInt8] {
         let count = label.count
         guard count > 0 else { throw .emptyLabel(offset: 0) }
-        guard count <= labelMax else { throw .labelTooLong(offset: 0) }
+        guard count <= maxLabelLength else { throw .labelTooLong(offset: 0) }
         guard count + 1 + wire.count <= lengthMax else { throw .nameTooLong(offset: count + 1) }
         var result: [UInt8] = []
         result.reserveCapacity(count + 1 + wire.count)

@@ -61,7 +61,7 @@ extension RecordTextParser {
             HexText.decode(Array(text)).flatMap { (1...255).contains($0.count) ? $0 : nil }
         }
         let key = try convert("a base64 key") { text in
-            Base64Text.decode(text, isOnlyForm: true).flatMap { (1...0xffff).contains($0.count) ? $0 : nil }
+            Base64Text.decode(text, requiresCanonical: true).flatMap { (1...0xffff).contains($0.count) ? $0 : nil }
         }
         rdata += [UInt8(tag.count), algorithm]
         rdata.append(bigEndian: UInt16(key.count))

@@ -43,10 +43,10 @@ enum Location {
     // MARK: - From text
 
     /// Encodes an angle from degrees and, optionally, minutes and thousandths of a second. Returns nil if it exceeds
-    /// `degreesMax`.
-    static func angle(_ parts: [Int], degreesMax: Int, isNegative: Bool) -> UInt32? {
+    /// `maxDegrees`.
+    static func angle(_ parts: [Int], maxDegrees: Int, isNegative: Bool) -> UInt32? {
         let value = zip(parts, units).reduce(0) { $0 + $1.0 * $1.1 }
-        guard value <= degreesMax * units[0] else { return nil }
+        guard value <= maxDegrees * units[0] else { return nil }
         return UInt32(exactly: angleZero + (isNegative ? -value : value))
     }
 
@@ -88,8 +88,8 @@ enum Location {
 
 extension RecordTextParser {
     mutating func readLocation() throws(RecordTextError) {
-        let latitude = try readAngle(degreesMax: 90, positive: "N", negative: "S")
-        let longitude = try readAngle(degreesMax: 180, positive: "E", negative: "W")
+        let latitude = try readAngle(maxDegrees: 90, positive: "N", negative: "S")
+        let longitude = try readAngle(maxDegrees: 180, positive: "E", negative: "W")
         let altitude = try convert("an altitude such as -24m") { Location.altitude($0) }
         rdata.append(0)
         // The defaults are a size of 1 m, a horizontal precision of 10 km and a vertical precision of 10 m.
@@ -100,22 +100,22 @@ extension RecordTextParser {
     }
 
     private mutating func readAngle(
-        degreesMax: Int, positive: Unicode.Scalar, negative: Unicode.Scalar
+        maxDegrees: Int, positive: Unicode.Scalar, negative: Unicode.Scalar
     ) throws(RecordTextError) -> UInt32 {
-        let expected = "degrees up to \(degreesMax), minutes, seconds, and \(positive) or \(negative)"
+        let expected = "degrees up to \(maxDegrees), minutes, seconds, and \(positive) or \(negative)"
         var parts: [Int] = []
         while true {
             let token = try next(expected)
             let isNegative = token.octets.elementsEqual([UInt8(ascii: negative)])
             if !parts.isEmpty, isNegative || token.octets.elementsEqual([UInt8(ascii: positive)]) {
-                guard let angle = Location.angle(parts, degreesMax: degreesMax, isNegative: isNegative) else {
+                guard let angle = Location.angle(parts, maxDegrees: maxDegrees, isNegative: isNegative) else {
                     throw refused(token, expected: expected)
                 }
                 return angle
             }
             let isSeconds = parts.count == 2
             guard parts.count < 3, let part = Location.scaled(token.octets, places: isSeconds ? 3 : 0),
-                part < (isSeconds ? 60_000 : parts.isEmpty ? degreesMax + 1 : 60)
+                part < (isSeconds ? 60_000 : parts.isEmpty ? maxDegrees + 1 : 60)
             else { throw refused(token, expected: expected) }
             parts.append(part)
         }

@@ -113,7 +113,7 @@ enum ServiceParameters {
                 guard let address = IPAddressText.ipv6(item) else { return nil }
                 octets += RDATA.aaaa(address.high, address.low)
             }
-        case .ech: return Base64Text.decode(plain, isOnlyForm: true)
+        case .ech: return Base64Text.decode(plain, requiresCanonical: true)
         case .dohpath: return plain
         }
         return octets

@@ -42,7 +42,7 @@ enum NameText {
             } else {
                 at += 1
             }
-            guard wire.count - lengthAt <= NameBytes.labelMax else { throw .labelTooLong(offset: at - 1) }
+            guard wire.count - lengthAt <= NameBytes.maxLabelLength else { throw .labelTooLong(offset: at - 1) }
             guard wire.count - start < NameBytes.lengthMax else { throw .nameTooLong(offset: at - 1) }
             wire.append(octet)
         }

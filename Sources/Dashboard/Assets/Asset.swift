@@ -22,9 +22,9 @@ final class Asset: Sendable {
 
     static func named(_ name: String) -> Asset? { [style, script, icon].first { $0.name == name } }
 
-    func answer(to call: HTTPCall) -> HTTPAnswer {
+    func answer(to call: HTTPCall) -> HTTPResponse {
         let isCompressed = HeaderText.acceptsGzip(call.headers[.acceptEncoding])
-        var answer = HTTPAnswer(
+        var answer = HTTPResponse(
             status: .ok, headers: [.contentType: type, .cacheControl: "public, max-age=31536000, immutable"],
             body: .bytes(isCompressed ? compressed : plain))
         if isCompressed { answer.headers[.contentEncoding] = "gzip" }

@@ -3,7 +3,7 @@ struct ChangesPage {
     /// The maximum number of rows.
     static let rows = 200
 
-    let visit: Visit
+    let visit: PageRequest
     let changes: [ShownChange]
 
     func write(into html: inout HTMLWriter) {

@@ -1,6 +1,6 @@
 /// The filter above a list. It is a plain form, which the script submits as the user types.
 struct FilterForm {
-    let visit: Visit
+    let visit: PageRequest
     /// The list without its filter.
     let address: ListAddress
     let filter: ListFilter

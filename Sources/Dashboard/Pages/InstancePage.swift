@@ -4,7 +4,7 @@ import RegistryStore
 
 /// An instance's details and actions.
 struct InstancePage {
-    let visit: Visit
+    let visit: PageRequest
     let instance: ShownInstance
     /// Confirmation messages, by the value of the `done` query parameter.
     private static let done = [
@@ -80,7 +80,7 @@ struct InstancePage {
                 html.add(.a, .class("button danger"), .href(link), text: "Deregister…")
             }
         }
-        if let keeper = instance.keeper { html.add(.p, .class("hint"), text: keeper) }
+        if let editHint = instance.editHint { html.add(.p, .class("hint"), text: editHint) }
     }
 }
 
@@ -99,22 +99,22 @@ struct ChangePage {
     /// The value of the `to` parameter that requests deregistration.
     static let gone = "gone"
 
-    let visit: Visit
+    let visit: PageRequest
     let instance: ShownInstance
-    let wish: String
+    let requestedChange: String
 
-    private var isDeregistration: Bool { wish == Self.gone }
+    private var isDeregistration: Bool { requestedChange == Self.gone }
 
     /// Whether the instance allows this change.
-    var isPossible: Bool { isDeregistration ? instance.canBeDeregistered : instance.statuses.contains(wish) }
+    var isPossible: Bool { isDeregistration ? instance.canBeDeregistered : instance.statuses.contains(requestedChange) }
 
-    var title: String { isDeregistration ? "Deregister this instance?" : "Set this instance to \(wish)?" }
+    var title: String { isDeregistration ? "Deregister this instance?" : "Set this instance to \(requestedChange)?" }
 
     private var effect: String {
         if isDeregistration {
             return "The instance stops resolving immediately. If its process is still running, it may register again."
         }
-        if wish == "UP" { return "regdns will include the instance in DNS responses." }
+        if requestedChange == "UP" { return "regdns will include the instance in DNS responses." }
         return "regdns will omit the instance from DNS responses until its status is UP again."
     }
 
@@ -129,17 +129,17 @@ struct ChangePage {
         html.add(.p, text: effect)
         html.form(Link(.change), visit, .class("actions")) { html in
             html.hidden("id", instance.id)
-            html.hidden("to", wish)
+            html.hidden("to", requestedChange)
             html.add(
                 .button, .class(isDeregistration ? "main danger" : "main"),
-                text: isDeregistration ? "Deregister" : "Set to \(wish)")
+                text: isDeregistration ? "Deregister" : "Set to \(requestedChange)")
             html.add(.a, .class("button"), .href(Link(.instance, ["id": instance.id])), text: "Cancel")
         }
     }
 }
 
 /// The page for an instance that does not exist.
-struct GonePage {
+struct InstanceNotFoundPage {
     let id: String
 
     func write(into html: inout HTMLWriter) {

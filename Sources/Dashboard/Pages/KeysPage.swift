@@ -3,7 +3,7 @@ import RegistryStore
 
 /// The keys and directories that start with a prefix.
 struct KeysPage {
-    let visit: Visit
+    let visit: PageRequest
     let prefix: [UInt8]
     let keys: TenantKeys
     let list: KeyList
@@ -92,7 +92,7 @@ struct KeyPage {
     private static let textBytes = 64 << 10
     private static let binaryBytes = 4 << 10
 
-    let visit: Visit
+    let visit: PageRequest
     let key: [UInt8]
     /// Nil if the key does not exist.
     let item: TenantKeys.Item?
@@ -144,12 +144,12 @@ struct KeyPage {
 
 extension Link {
     /// The list of the keys that start with a prefix.
-    static func keys(_ prefix: ArraySlice<UInt8>, _ visit: Visit) -> Link {
+    static func keys(_ prefix: ArraySlice<UInt8>, _ visit: PageRequest) -> Link {
         Link(Place.keys, ["prefix": KeyText.escape(prefix), "ns": visit.shown(visit.namespace)])
     }
 
     /// The page of one key, or its raw value.
-    static func key(_ key: [UInt8], _ visit: Visit, download: Bool = false) -> Link {
+    static func key(_ key: [UInt8], _ visit: PageRequest, download: Bool = false) -> Link {
         Link(
             Place.key,
             ["key": KeyText.escape(key[...]), "ns": visit.shown(visit.namespace), "download": download ? "1" : nil])
@@ -158,7 +158,7 @@ extension Link {
 
 extension HTMLWriter {
     /// Links to the top level and to each directory in a path.
-    fileprivate mutating func breadcrumbs(to path: ArraySlice<UInt8>, _ visit: Visit) {
+    fileprivate mutating func breadcrumbs(to path: ArraySlice<UInt8>, _ visit: PageRequest) {
         // Limits the size of the page: a prefix in the URL can have thousands of slashes.
         let depthLimit = 32
         add(.nav, .class("path"), .init(.ariaLabel, "Parent directories")) { html in

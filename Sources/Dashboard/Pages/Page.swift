@@ -16,7 +16,7 @@ struct Page: Sendable {
         (.resolve, "Resolve", false), (.cluster, "Cluster", true), (.sources, "Sources", true),
     ]
 
-    let visit: Visit
+    let visit: PageRequest
     let server: Server
     let title: String
     /// The navigation item to highlight.
@@ -26,7 +26,7 @@ struct Page: Sendable {
     /// Whether the page refreshes while it is open.
     var isLive = true
 
-    func answer(_ status: HTTPStatus = .ok, _ main: (inout HTMLWriter) -> Void) -> HTTPAnswer {
+    func answer(_ status: HTTPStatus = .ok, _ main: (inout HTMLWriter) -> Void) -> HTTPResponse {
         var html = HTMLWriter(isDocument: true)
         html.add(.html, .init(.lang, "en"), visit.theme.map { .init(.dataTheme, $0) }) { html in
             Self.head(title, &html)
@@ -38,8 +38,8 @@ struct Page: Sendable {
                 footer(&html)
             }
         }
-        var answer = HTTPAnswer(
-            status: status, headers: [.contentType: DashboardManners.type], body: .bytes(html.bytes))
+        var answer = HTTPResponse(
+            status: status, headers: [.contentType: DashboardDialect.type], body: .bytes(html.bytes))
         visit.complete(&answer)
         return answer
     }
@@ -113,10 +113,10 @@ struct Page: Sendable {
 extension HTMLWriter {
     /// Adds a POST form with the CSRF token.
     mutating func form(
-        _ action: Link, _ visit: Visit, _ attributes: Attribute?..., content: (inout HTMLWriter) -> Void
+        _ action: Link, _ visit: PageRequest, _ attributes: Attribute?..., content: (inout HTMLWriter) -> Void
     ) {
         add(.form, .init(.method, "post"), .action(action), attributes.first ?? nil) { html in
-            html.hidden(PostedForm.markField, visit.mark)
+            html.hidden(PostedForm.csrfField, visit.mark)
             content(&html)
         }
     }

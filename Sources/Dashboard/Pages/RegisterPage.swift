@@ -3,7 +3,7 @@ import JSON
 
 /// The form for registering an instance manually.
 struct RegisterPage {
-    let visit: Visit
+    let visit: PageRequest
     /// Returns the value entered so far for a field name.
     let value: @Sendable (String) -> String
     /// Why the last submission was rejected; empty before the first.

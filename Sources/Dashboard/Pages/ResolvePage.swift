@@ -6,7 +6,7 @@ import RegistryStore
 struct ResolvePage {
     private static let types = ["A", "AAAA", "SRV", "TXT", "PTR", "MX", "CNAME", "NS", "SOA", "ANY"]
 
-    let visit: Visit
+    let visit: PageRequest
     let name: String
     let type: String
     /// The response of `/api/v1/lookup`; nil before the first query.

@@ -4,7 +4,7 @@ import RegistryStore
 
 /// The instances of one service.
 struct ServicePage {
-    let visit: Visit
+    let visit: PageRequest
     let service: String
     let filter: ListFilter
     let order: ListOrder
@@ -98,7 +98,7 @@ struct ServicePage {
 
 extension HTMLWriter {
     /// Adds a DNS name that links to the Resolve page.
-    mutating func name(_ name: String, _ visit: Visit) {
+    mutating func name(_ name: String, _ visit: PageRequest) {
         let link = Link(.resolve, ["name": name, "ns": visit.shown(visit.namespace)])
         add(.a, .class("dns"), .href(link), .init(.title, "Resolve \(name)"), text: name)
     }

@@ -4,7 +4,7 @@ import RegistryStore
 
 /// The home page: server status, all services and recent changes.
 struct ServicesPage {
-    let visit: Visit
+    let visit: PageRequest
     let filter: ListFilter
     let order: ListOrder
     let list: ServiceList
@@ -56,7 +56,7 @@ struct ServicesPage {
 
     /// Explains how to register the first service.
     private func gettingStarted(_ html: inout HTMLWriter) {
-        let server = "\(visit.call.saysHTTPS ? "https" : "http")://\(visit.call.authority)"
+        let server = "\(visit.call.claimsHTTPS ? "https" : "http")://\(visit.call.authority)"
         let options = "--server \(server)" + (visit.isSignedIn ? " --token TOKEN" : "")
         html.add(.div, .class("start")) { html in
             let isOneNamespace = visit.sight == .all && !visit.exact("ns").isEmpty

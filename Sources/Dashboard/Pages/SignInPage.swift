@@ -32,7 +32,7 @@ struct SignInPage {
 }
 
 /// The error page, for example for a missing page or denied access.
-struct RefusalPage {
+struct ErrorPage {
     let error: APIError
 
     func write(into html: inout HTMLWriter) {

@@ -13,7 +13,7 @@ struct ListFilter: Sendable {
     private let needle: [UInt8]
     private let tagNeedle: [UInt8]
 
-    init(_ visit: Visit) {
+    init(_ visit: PageRequest) {
         search = visit["q"]
         tag = visit["tag"]
         status = visit["status"]

@@ -21,7 +21,7 @@ struct ListOrder: Sendable {
     private let defaultField: Field
 
     /// - Parameter fields: the list's sortable columns other than the default one.
-    init(_ visit: Visit, default defaultField: Field, or fields: [Field]) {
+    init(_ visit: PageRequest, default defaultField: Field, or fields: [Field]) {
         field = fields.first { $0.rawValue == visit["sort"] } ?? defaultField
         isDescending = visit["order"] == "desc"
         self.defaultField = defaultField

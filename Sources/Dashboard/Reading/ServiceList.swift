@@ -11,7 +11,7 @@ enum ServiceHealth: Int, Sendable {
 /// One row of the service list.
 struct ServiceSummary: Sendable {
     /// The maximum number of distinct tags, and of sources, in a row.
-    private static let wordsMax = 6
+    private static let maxLabels = 6
 
     let namespace: Namespace
     let name: String
@@ -31,9 +31,9 @@ struct ServiceSummary: Sendable {
         instances += 1
         if entry.isUp { up += 1 }
         for tag in identity.tags where !tags.contains(where: { $0.isExactly(tag) }) {
-            if tags.count < Self.wordsMax { tags.append(tag) } else { hasMoreTags = true }
+            if tags.count < Self.maxLabels { tags.append(tag) } else { hasMoreTags = true }
         }
-        if sources.count < Self.wordsMax, !sources.contains(source) { sources.append(source) }
+        if sources.count < Self.maxLabels, !sources.contains(source) { sources.append(source) }
     }
 }
 

@@ -26,7 +26,7 @@ struct ShownChange: Sendable {
 
     /// Returns nil if the change does not affect an instance's content.
     init?(revision: Int64, _ change: Change, _ times: RevisionTimes) {
-        guard change.contentChanged, !change.isReshown, let entry = change.current ?? change.previous,
+        guard change.contentChanged, !change.isIDReassignment, let entry = change.current ?? change.previous,
             entry.namespace.kind == .registrations, let identity = entry.identity
         else { return nil }
         self.entry = entry
@@ -60,7 +60,7 @@ struct ShownChange: Sendable {
     static let columns = [time, kind, service, instance, endpoint, status]
 
     /// Writes the change as an item of the "Recent changes" list.
-    func item(_ visit: Visit, _ html: inout HTMLWriter) {
+    func item(_ visit: PageRequest, _ html: inout HTMLWriter) {
         html.add(.li, .init(.dataKey, key)) { html in
             html.time(time)
             html.add(.span, .class("status \(kind.sign)"), text: kind.rawValue)
@@ -72,7 +72,7 @@ struct ShownChange: Sendable {
         }
     }
 
-    func row(_ visit: Visit, _ html: inout HTMLWriter) {
+    func row(_ visit: PageRequest, _ html: inout HTMLWriter) {
         let space = visit.shown(entry.namespace)
         html.row(key) { html in
             html.cell(Self.time) { $0.time(time) }
@@ -87,7 +87,7 @@ struct ShownChange: Sendable {
         }
     }
 
-    private func serviceLink(_ visit: Visit) -> Link {
+    private func serviceLink(_ visit: PageRequest) -> Link {
         Link(.service, ["name": identity.service, "ns": visit.shown(entry.namespace)])
     }
 }

@@ -31,7 +31,7 @@ struct ShownInstance: Sendable {
         + "priority,weight,text,ttl_answer"
 
     /// Returns nil if the instance does not exist.
-    init?(_ id: String, in namespace: Namespace, _ registry: Registry, _ api: InnerCalls) async throws(APIError) {
+    init?(_ id: String, in namespace: Namespace, _ registry: Registry, _ api: InternalDispatcher) async throws(APIError) {
         let target = "/api/v1/instances/\(URLText.encodePathSegment(id))?fields=\(Self.fields)"
         do throws(APIError) {
             document = try await api.document(target, in: namespace)
@@ -43,7 +43,7 @@ struct ShownInstance: Sendable {
         self.entry = entry
         let info = entry.isFromCatalog ? nil : registry.leaseInfo(of: entry)
         lease = Lease(info)
-        nodes = entry.catalogOrigin?.witnesses.joined(separator: ", ") ?? info?.home ?? ""
+        nodes = entry.catalogOrigin?.witnesses.joined(separator: ", ") ?? info?.ownerNode ?? ""
     }
 
     private func text(_ member: String) -> String { document.member(member)?.stringValue ?? "" }
@@ -81,7 +81,7 @@ struct ShownInstance: Sendable {
     }
 
     /// A hint that says where to make changes that the dashboard cannot make; nil if there are none.
-    var keeper: String? {
+    var editHint: String? {
         if let catalog = entry.catalogOrigin {
             return "This instance was discovered from \(catalog.source) and can only be changed there."
         }
@@ -95,7 +95,7 @@ struct ShownInstance: Sendable {
     var canBeDeregistered: Bool { !entry.isFromCatalog }
 
     /// Sets the status through the API that registered the instance.
-    func change(to status: String, _ api: InnerCalls) async throws(APIError) {
+    func change(to status: String, _ api: InternalDispatcher) async throws(APIError) {
         let namespace = entry.namespace
         if entry.sourceName == "eureka" {
             let (app, id) = (URLText.encodePathSegment(service), URLText.encodePathSegment(id))
@@ -115,13 +115,13 @@ struct ShownInstance: Sendable {
         _ = try await api.ask(.put, target, in: namespace, body: json.bytes)
     }
 
-    func deregister(_ api: InnerCalls) async throws(APIError) {
+    func deregister(_ api: InternalDispatcher) async throws(APIError) {
         let target = "/api/v1/instances/\(URLText.encodePathSegment(id))"
         _ = try await api.ask(.delete, target, in: entry.namespace)
     }
 }
 
-extension InnerCalls {
+extension InternalDispatcher {
     /// Sends a GET request and parses the response as JSON.
     func document(
         _ target: String, in namespace: Namespace = .default, from origin: HTTPCall.Origin = HTTPCall.Origin()

@@ -23,10 +23,10 @@ enum Cookies {
     /// Returns the `Set-Cookie` value for a session cookie. An empty value deletes the cookie.
     static func setting(_ name: String, _ value: String, for call: HTTPCall) -> String {
         "\(name)=\(URLText.encodePathSegment(value)); Path=/ui/; HttpOnly; SameSite=Strict"
-            + (call.saysHTTPS ? "; Secure" : "") + (value.isEmpty ? "; Max-Age=0" : "")
+            + (call.claimsHTTPS ? "; Secure" : "") + (value.isEmpty ? "; Max-Age=0" : "")
     }
 }
 
-extension FieldName {
-    static let setCookie = FieldName("Set-Cookie")
+extension HeaderName {
+    static let setCookie = HeaderName("Set-Cookie")
 }

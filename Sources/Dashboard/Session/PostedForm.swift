@@ -7,14 +7,14 @@ import HTTPServer
 /// forge its origin.
 struct PostedForm: Sendable {
     /// The field that holds the CSRF token.
-    static let markField = "form"
+    static let csrfField = "form"
 
     private let fields: [(name: String, value: String)]
 
     init(_ call: HTTPCall) throws(APIError) {
         try Self.checkOrigin(of: call)
         fields = try Self.read(call)
-        guard let mark = Cookies.value(Cookies.form, in: call), self[Self.markField] == mark else {
+        guard let mark = Cookies.value(Cookies.form, in: call), self[Self.csrfField] == mark else {
             throw Self.foreign.with(
                 detail: "The form has expired or was opened in another browser. Reload it and try again.")
         }
@@ -52,7 +52,7 @@ struct PostedForm: Sendable {
         .forbidden, "Form rejected", detail: "The form was not submitted from the dashboard.")
 
     /// Returns a new random CSRF token.
-    static func newMark() -> String {
+    static func newCSRFToken() -> String {
         String(UInt64.random(in: .min ... .max), radix: 36) + String(UInt64.random(in: .min ... .max), radix: 36)
     }
 }

@@ -3,16 +3,16 @@ import HTTPServer
 /// Signs users in and out. The token stays in a cookie until sign-out or until the browser closes, and is verified on
 /// every request.
 enum SignIn {
-    static func answer(to call: HTTPCall) throws(APIError) -> HTTPAnswer {
+    static func answer(to call: HTTPCall) throws(APIError) -> HTTPResponse {
         try PostedForm.checkOrigin(of: call)
         let token = try PostedForm.read(call).last { $0.name == "token" }?.value ?? ""
-        var answer = HTTPAnswer.see(page(before: call))
+        var answer = HTTPResponse.see(page(before: call))
         answer.headers.append(.setCookie, Cookies.setting(Cookies.token, String(HeaderText.trimmed(token)), for: call))
         return answer
     }
 
-    static func end(for call: HTTPCall) -> HTTPAnswer {
-        var answer = HTTPAnswer.see(Link.Place.services.rawValue)
+    static func end(for call: HTTPCall) -> HTTPResponse {
+        var answer = HTTPResponse.see(Link.Place.services.rawValue)
         answer.headers.append(.setCookie, Cookies.setting(Cookies.token, "", for: call))
         return answer
     }
@@ -33,7 +33,7 @@ enum SignIn {
     }
 }
 
-extension FieldName {
-    static let referer = FieldName("Referer")
-    static let lastEventID = FieldName("Last-Event-ID")
+extension HeaderName {
+    static let referer = HeaderName("Referer")
+    static let lastEventID = HeaderName("Last-Event-ID")
 }

@@ -3,9 +3,9 @@ import JSON
 import RegistryStore
 
 /// A request for a dashboard page, with its query and the user's permissions.
-struct Visit: Sendable {
+struct PageRequest: Sendable {
     let call: HTTPCall
-    let sight: Invocation.Sight
+    let sight: Invocation.Visibility
     private let own: Namespace
     private let query: [(name: String, value: String)]
     /// The CSRF token for the page's forms.
@@ -14,7 +14,7 @@ struct Visit: Sendable {
     /// Whether the browser sent a token, so that the user can sign out.
     let isSignedIn: Bool
 
-    init(_ invocation: Invocation, looksAtTokens: Bool) throws(APIError) {
+    init(_ invocation: Invocation, requiresTokens: Bool) throws(APIError) {
         call = invocation.call
         sight = invocation.sight
         own = invocation.namespace
@@ -23,9 +23,9 @@ struct Visit: Sendable {
         }
         self.query = query
         let known = Cookies.value(Cookies.form, in: call)
-        mark = known ?? PostedForm.newMark()
+        mark = known ?? PostedForm.newCSRFToken()
         isNew = known == nil
-        isSignedIn = looksAtTokens && Cookies.value(Cookies.token, in: call) != nil
+        isSignedIn = requiresTokens && Cookies.value(Cookies.token, in: call) != nil
     }
 
     /// The value of a query parameter, trimmed; empty if it is missing.
@@ -54,7 +54,7 @@ struct Visit: Sendable {
     var theme: String? { Cookies.value(Cookies.theme, in: call).flatMap { ["light", "dark"].contains($0) ? $0 : nil } }
 
     /// Sets the CSRF cookie if the browser does not have it yet.
-    func complete(_ answer: inout HTTPAnswer) {
+    func complete(_ answer: inout HTTPResponse) {
         if isNew { answer.headers.append(.setCookie, Cookies.setting(Cookies.form, mark, for: call)) }
     }
 }

@@ -2,7 +2,7 @@ package import RegistryStore
 
 /// Authenticates callers of the etcd API. It is consulted before any key is accessed. Without one, every caller has
 /// full access.
-package protocol EtcdGate: Sendable {
+package protocol EtcdAuthenticator: Sendable {
     /// Authenticates a token. Called on event loops.
     ///
     /// - Parameter token: The token as the client sent it, or nil if there is none.
@@ -21,7 +21,7 @@ package protocol EtcdGate: Sendable {
 }
 
 package enum EtcdAdmission: Sendable {
-    case admitted(EtcdRight)
+    case admitted(EtcdAccess)
     case refused
     /// The tenant is rate-limited, or too many password checks are queued.
     case busy
@@ -33,7 +33,7 @@ package enum EtcdSession: Sendable {
 }
 
 /// What a caller may do.
-package enum EtcdRight: Sendable, Hashable {
+package enum EtcdAccess: Sendable, Hashable {
     /// Access to operations that affect all tenants, and to the default tenant's keys.
     case operators
     /// Access to the keys of a namespace that start with one of `prefixes`, or to all its keys if `prefixes` is empty.
@@ -41,7 +41,7 @@ package enum EtcdRight: Sendable, Hashable {
 }
 
 /// The access level that a gRPC method or HTTP path requires. `nobody` means that no authentication is required.
-enum EtcdNeed {
+enum EtcdAccessLevel {
     case nobody, tenant, operators
 
     /// The access level of a gRPC method.

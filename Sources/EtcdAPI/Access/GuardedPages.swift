@@ -2,26 +2,26 @@ import HTTPServer
 import RegistryStore
 
 /// Authorizes the plain HTTP requests on the etcd port.
-struct GuardedPages: Sendable {
-    let gate: any EtcdGate
+struct HTTPAuthorizer: Sendable {
+    let gate: any EtcdAuthenticator
 
     enum Decision: Sendable {
         /// The request may proceed, and sees this tenant's keys.
         case admitted(Namespace)
-        case refused(EtcdAnswer)
+        case refused(EtcdResponse)
     }
 
     /// Authorizes a request from its head, before the body is read.
-    func decision(on head: HTTPCall) -> Answering<Decision> {
+    func decision(on head: HTTPCall) -> Deferred<Decision> {
         // The handler rejects a target that cannot be parsed.
         guard head.method.text != "OPTIONS", let path = RequestTarget(head.target)?.cleanPath else {
             return .now(.admitted(.default))
         }
-        let need = EtcdNeed(path: path)
+        let need = EtcdAccessLevel(path: path)
         switch need {
         case .nobody: return .now(.admitted(.default))
         case .operators:
-            let isOperator = gate.isOperator(peer: head.origin.peer ?? "") { head.headers[FieldName($0)] }
+            let isOperator = gate.isOperator(peer: head.origin.peer ?? "") { head.headers[HeaderName($0)] }
             if isOperator { return .now(.admitted(.default)) }
         case .tenant: break
         }
@@ -37,27 +37,27 @@ struct GuardedPages: Sendable {
         }
     }
 
-    private func decision(_ admission: EtcdAdmission, _ need: EtcdNeed, _ path: [UInt8]) -> Decision {
+    private func decision(_ admission: EtcdAdmission, _ need: EtcdAccessLevel, _ path: [UInt8]) -> Decision {
         switch admission {
         case .admitted(.operators): return .admitted(.default)
         case .admitted(.keys(let namespace, let prefixes)):
             guard case .tenant = need else { return .refused(Self.unauthorized) }
             let keys = Array("/v2/keys".utf8)
             guard !prefixes.isEmpty, path.starts(with: keys) else { return .admitted(namespace) }
-            let isAllowed = KeyRights.admit(prefixes, path: path[keys.count...])
+            let isAllowed = KeyPermissions.admit(prefixes, path: path[keys.count...])
             return isAllowed ? .admitted(namespace) : .refused(Self.unauthorized)
         case .refused: return .refused(Self.unauthorized)
         case .busy:
-            var answer = Self.told(429, "Too many requests")
+            var answer = Self.errorResponse(429, "Too many requests")
             answer.fields.append((.retryAfter, "1"))
             return .refused(answer)
         }
     }
 
     /// The 401 response, with etcd 2's message.
-    static let unauthorized = told(401, "Insufficient credentials")
+    static let unauthorized = errorResponse(401, "Insufficient credentials")
 
-    private static func told(_ status: Int, _ message: String) -> EtcdAnswer {
-        EtcdAnswer(status: status, contentType: .json, body: Array("{\"message\":\"\(message)\"}".utf8))
+    private static func errorResponse(_ status: Int, _ message: String) -> EtcdResponse {
+        EtcdResponse(status: status, contentType: .json, body: Array("{\"message\":\"\(message)\"}".utf8))
     }
 }

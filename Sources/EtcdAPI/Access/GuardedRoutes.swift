@@ -4,14 +4,14 @@ import NIOCore
 import RegistryStore
 
 /// Wraps the v3 methods so that each one authorizes the caller before it runs.
-struct GuardedRoutes: Sendable {
-    let gate: any EtcdGate
+struct AuthorizedRoutes: Sendable {
+    let gate: any EtcdAuthenticator
     /// The context of the default tenant's keys, or nil if an external etcd cluster serves v3.
     let context: V3Context?
-    let doors: TenantDoors
+    let tenantHandlers: TenantHandlers
     /// The key range in which an external etcd cluster stores other tenants' keys. The cluster does not hide it from
     /// callers.
-    var othersKeys: KeyRange?
+    var otherTenantsKeys: KeyRange?
 
     func guarding(_ open: GRPCRoutes) -> GRPCRoutes {
         var routes = GRPCRoutes()
@@ -25,7 +25,7 @@ struct GuardedRoutes: Sendable {
     }
 
     private func guarded(_ method: GRPCMethod, _ service: Substring, _ name: Substring) -> GRPCMethod {
-        let need = EtcdNeed(service: service, method: name)
+        let need = EtcdAccessLevel(service: service, method: name)
         if case .nobody = need { return method }
         let path = "/\(service)/\(name)"
         switch method {
@@ -33,13 +33,13 @@ struct GuardedRoutes: Sendable {
             return .immediateOrLater { request, call throws(GRPCStatus) in
                 let caller = try caller(of: call, need)
                 try caller.rights?.check(name, request)
-                return try Self.begin(caller.method(path, method), request, admitted(call), caller.door)
+                return try Self.begin(caller.method(path, method), request, admitted(call), caller.api)
             }
         case .unary:
             return .unary { request, call async throws(GRPCStatus) in
                 let caller = try caller(of: call, need)
                 try caller.rights?.check(name, request)
-                return try await Self.begin(caller.method(path, method), request, admitted(call), caller.door).bytes()
+                return try await Self.begin(caller.method(path, method), request, admitted(call), caller.api).bytes()
             }
         case .streaming:
             return .streaming { stream, call throws(GRPCStatus) in
@@ -50,9 +50,9 @@ struct GuardedRoutes: Sendable {
                     throw .permissionDenied
                 }
                 var handler = try Self.open(caller.method(path, method), stream, admitted(call))
-                if let door = caller.door { handler = TenantStream(handler, door) }
+                if let api = caller.api { handler = TenantStream(handler, api) }
                 guard let rights = caller.rights, name == "Watch" else { return handler }
-                return GuardedWatch(handler, on: stream, rights)
+                return AuthorizedWatch(handler, on: stream, rights)
             }
         }
     }
@@ -63,11 +63,11 @@ struct GuardedRoutes: Sendable {
 
     /// Starts a unary call.
     ///
-    /// - Parameter door: The tenant's handler, retained until the response is ready.
+    /// - Parameter api: The tenant's handler, retained until the response is ready.
     private static func begin(
-        _ method: GRPCMethod, _ request: ByteBuffer, _ call: GRPCCall, _ door: EtcdTenants.Use?
-    ) throws(GRPCStatus) -> GRPCAnswer {
-        let begun: GRPCAnswer
+        _ method: GRPCMethod, _ request: ByteBuffer, _ call: GRPCCall, _ api: EtcdTenants.Use?
+    ) throws(GRPCStatus) -> GRPCResponse {
+        let begun: GRPCResponse
         switch method {
         case .immediate(let answer): begun = .now(try answer(request, call))
         case .immediateOrLater(let answer): begun = try answer(request, call)
@@ -75,9 +75,9 @@ struct GuardedRoutes: Sendable {
         case .streaming: throw .permissionDenied
         }
         if case .now = begun { return begun }
-        guard let door else { return begun }
+        guard let api else { return begun }
         return .later { () async throws(GRPCStatus) in
-            defer { withExtendedLifetime(door) {} }
+            defer { withExtendedLifetime(api) {} }
             return try await begun.bytes()
         }
     }
@@ -97,23 +97,23 @@ struct GuardedRoutes: Sendable {
     /// An authenticated caller: its tenant and the keys that it may access.
     private struct Caller {
         /// The tenant's handler, or nil for the default tenant.
-        var door: EtcdTenants.Use?
+        var api: EtcdTenants.Use?
         /// The caller's key restrictions, or nil if it may access all keys.
-        var rights: KeyRights?
+        var rights: KeyPermissions?
 
         /// Returns the method that operates on the caller's keys. Throws if the tenant's handler does not have the
         /// method.
         ///
         /// - Parameter own: The default tenant's method.
         func method(_ path: String, _ own: GRPCMethod) throws(GRPCStatus) -> GRPCMethod {
-            guard let door else { return own }
-            guard let method = door.handler.routes.methods[path] else { throw .permissionDenied }
+            guard let api else { return own }
+            guard let method = api.handler.routes.methods[path] else { throw .permissionDenied }
             return method
         }
     }
 
     /// Authenticates the caller. Throws if it does not have the required access level.
-    private func caller(of call: GRPCCall, _ need: EtcdNeed) throws(GRPCStatus) -> Caller {
+    private func caller(of call: GRPCCall, _ need: EtcdAccessLevel) throws(GRPCStatus) -> Caller {
         guard call.metadata("x-regdns-namespace") == nil else { throw .namespaceUnsupported }
         if case .operators = need, gate.isOperator(peer: call.peerAddress, field: { call.metadata($0) }) {
             return Caller()
@@ -123,13 +123,13 @@ struct GuardedRoutes: Sendable {
         case .admitted(.operators): return Caller()
         case .admitted(.keys(let namespace, let prefixes)):
             guard case .tenant = need else { throw .permissionDenied }
-            let door = try doors.door(of: namespace)
-            let othersKeys = door == nil ? othersKeys : nil
-            guard !prefixes.isEmpty || othersKeys != nil else { return Caller(door: door) }
-            let context = door.map { $0.handler.v3?.context } ?? context
-            let rights = KeyRights(
-                prefixes: prefixes.isEmpty ? [[]] : prefixes, othersKeys: othersKeys, context: context)
-            return Caller(door: door, rights: rights)
+            let api = try tenantHandlers.api(of: namespace)
+            let otherTenantsKeys = api == nil ? otherTenantsKeys : nil
+            guard !prefixes.isEmpty || otherTenantsKeys != nil else { return Caller(api: api) }
+            let context = api.map { $0.handler.v3?.context } ?? context
+            let rights = KeyPermissions(
+                prefixes: prefixes.isEmpty ? [[]] : prefixes, otherTenantsKeys: otherTenantsKeys, context: context)
+            return Caller(api: api, rights: rights)
         case .refused: throw token == nil ? .userEmpty : .invalidToken
         case .busy: throw .tooManyRequests
         }

@@ -5,10 +5,10 @@ import RegistryStore
 
 /// Restricts a user to key prefixes. Every key that a call reads or writes must start with one of the prefixes and must
 /// not belong to another tenant.
-struct KeyRights: Sendable {
+struct KeyPermissions: Sendable {
     let prefixes: [[UInt8]]
     /// The range that holds other tenants' keys, or nil if the served keys include none.
-    let othersKeys: KeyRange?
+    let otherTenantsKeys: KeyRange?
     /// Used to look up the keys attached to a lease. Nil if an external cluster holds the leases.
     let context: V3Context?
 
@@ -18,7 +18,7 @@ struct KeyRights: Sendable {
     }
 
     private func admits(_ key: [UInt8]) -> Bool {
-        prefixes.contains { key.starts(with: $0) } && othersKeys?.contains(key) != true
+        prefixes.contains { key.starts(with: $0) } && otherTenantsKeys?.contains(key) != true
     }
 
     /// Whether the whole range is allowed.
@@ -27,7 +27,7 @@ struct KeyRights: Sendable {
     private func admits(_ key: some Sequence<UInt8>, _ end: some Sequence<UInt8>) -> Bool {
         let (key, end) = (Array(key), Array(end))
         if end.isEmpty { return admits(key) }
-        guard othersKeys?.common(with: KeyRange(lower: key, upper: end == [0] ? nil : end)) == nil else { return false }
+        guard otherTenantsKeys?.common(with: KeyRange(lower: key, upper: end == [0] ? nil : end)) == nil else { return false }
         return prefixes.contains { prefix in
             guard key.starts(with: prefix) else { return false }
             guard let upper = KeyRange(prefix: prefix).upper else { return true }
@@ -78,12 +78,12 @@ struct KeyRights: Sendable {
 }
 
 /// A watch stream that fails if the client watches keys outside its allowed prefixes.
-final class GuardedWatch: GRPCStreamHandler {
+final class AuthorizedWatch: GRPCStreamHandler {
     private let inner: any GRPCStreamHandler
     private let stream: any GRPCServerStream
-    private let rights: KeyRights
+    private let rights: KeyPermissions
 
-    init(_ inner: any GRPCStreamHandler, on stream: any GRPCServerStream, _ rights: KeyRights) {
+    init(_ inner: any GRPCStreamHandler, on stream: any GRPCServerStream, _ rights: KeyPermissions) {
         self.inner = inner
         self.stream = stream
         self.rights = rights

@@ -10,9 +10,9 @@ enum StartupGate {
     static let status = GRPCStatus(.unavailable, "regdns: \(APIError.notReady.detail)")
 
     /// The response of the v2 keys API.
-    static let v2Response: EtcdAnswer = {
+    static let v2Response: EtcdResponse = {
         let error = V2Error(.overloaded, cause: APIError.notReady.detail)
-        return EtcdAnswer(status: error.httpStatus, contentType: .json, fields: [(.retryAfter, "1")], body: error.json)
+        return EtcdResponse(status: error.httpStatus, contentType: .json, fields: [(.retryAfter, "1")], body: error.json)
     }()
 
     private static let operationalPrefixes = [

@@ -5,21 +5,21 @@ import Synchronization
 
 /// A late-bound, weak reference to `EtcdTenants`, which is created from the default tenant's handler and therefore
 /// after it.
-final class TenantDoors: Sendable {
-    private struct Place {
+final class TenantHandlers: Sendable {
+    private struct WeakReference {
         weak var tenants: EtcdTenants?
     }
 
-    private let place = Mutex(Place())
+    private let reference = Mutex(WeakReference())
 
     var tenants: EtcdTenants? {
-        get { place.withLock { $0.tenants } }
-        set { place.withLock { $0.tenants = newValue } }
+        get { reference.withLock { $0.tenants } }
+        set { reference.withLock { $0.tenants = newValue } }
     }
 
     /// Returns a tenant's handler, which is not evicted while the result is retained. Returns nil for the default
     /// tenant.
-    func door(of namespace: Namespace) throws(GRPCStatus) -> EtcdTenants.Use? {
+    func api(of namespace: Namespace) throws(GRPCStatus) -> EtcdTenants.Use? {
         guard !namespace.isOfSameTenant(as: .default) else { return nil }
         guard let tenants else { throw .permissionDenied }
         return try tenants.use(of: namespace)

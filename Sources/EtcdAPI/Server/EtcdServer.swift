@@ -31,7 +31,7 @@ package final class EtcdServer: Service {
         configuration: EtcdServerConfiguration, handler: EtcdHTTPHandler, routes: GRPCRoutes = GRPCRoutes(),
         eventLoopGroup: any EventLoopGroup = MultiThreadedEventLoopGroup.singleton
     ) async throws(ListenError) -> EtcdServer {
-        let held = HeldBytes(bound: configuration.limits.heldBytes)
+        let held = MemoryBudget(bound: configuration.limits.heldBytes)
         let routes = StartupGate.gating(routes, until: handler.initialLoad)
         let grpc = GRPCServer(routes: routes, configuration: configuration.grpc, held: held)
         let listener = try await HTTPListener.bind(

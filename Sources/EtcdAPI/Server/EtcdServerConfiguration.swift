@@ -7,7 +7,7 @@ package struct EtcdServerConfiguration: Sendable {
     /// The limits for HTTP/1.1 connections. The `heldBytes` budget is shared with HTTP/2 connections.
     package var limits: HTTPLimits
     /// The TLS configuration for all connections, or nil for plaintext.
-    package var tls: TLSFront?
+    package var tls: TLSHooks?
     /// The Origin and Host checks. They do not apply to gRPC calls.
     package var browserGuard = BrowserGuard()
     /// The limits for HTTP/2 connections.

@@ -22,19 +22,19 @@ struct KeysParameters {
     var compares: Bool { previousIndex > 0 || !previousValue.isEmpty }
 
     /// The maximum TTL in seconds, the same as for etcd leases. etcd v2 counts nanoseconds and overflows just above it.
-    static let ttlMax: UInt64 = 9_000_000_000
+    static let maxTTL: UInt64 = 9_000_000_000
 
     init(method: String, form: FormValues) throws(V2Error) {
         previousIndex = try Self.number("prevIndex", in: form, or: .indexNotANumber)
         waitIndex = try Self.number("waitIndex", in: form, or: .indexNotANumber)
-        recursive = try Self.word("recursive", in: form)
+        recursive = try Self.boolean("recursive", in: form)
         // Listings are always sorted; without `sorted` etcd promises no order.
-        _ = try Self.word("sorted", in: form)
-        wait = try Self.word("wait", in: form)
-        directory = try Self.word("dir", in: form)
+        _ = try Self.boolean("sorted", in: form)
+        wait = try Self.boolean("wait", in: form)
+        directory = try Self.boolean("dir", in: form)
         // Reads always use this node's local state.
-        _ = try Self.word("quorum", in: form)
-        stream = try Self.word("stream", in: form)
+        _ = try Self.boolean("quorum", in: form)
+        stream = try Self.boolean("stream", in: form)
         if wait && method != "GET" {
             throw V2Error(.invalidField, cause: "\"wait\" can only be used with GET requests")
         }
@@ -44,16 +44,16 @@ struct KeysParameters {
             }
             previousValue = compared
         }
-        noValueOnSuccess = try Self.word("noValueOnSuccess", in: form)
+        noValueOnSuccess = try Self.boolean("noValueOnSuccess", in: form)
         if let text = form["ttl"], !text.isEmpty {
             let seconds = try Self.number("ttl", in: form, or: .ttlNotANumber)
-            guard seconds <= Self.ttlMax else { throw V2Error(.ttlNotANumber, cause: "invalid value for \"ttl\"") }
+            guard seconds <= Self.maxTTL else { throw V2Error(.ttlNotANumber, cause: "invalid value for \"ttl\"") }
             ttl = Int64(seconds)
         }
         if form["prevExist"] != nil {
-            previousExists = try Self.word("prevExist", in: form, quoted: false)
+            previousExists = try Self.boolean("prevExist", in: form, quoted: false)
         }
-        refresh = try Self.word("refresh", in: form, quoted: false)
+        refresh = try Self.boolean("refresh", in: form, quoted: false)
         value = form["value"] ?? []
         if refresh {
             guard value.isEmpty else {
@@ -73,7 +73,7 @@ struct KeysParameters {
     }
 
     /// Parses a Boolean parameter like Go's `strconv.ParseBool`. Returns false if it is absent.
-    private static func word(_ name: String, in form: FormValues, quoted: Bool = true) throws(V2Error) -> Bool {
+    private static func boolean(_ name: String, in form: FormValues, quoted: Bool = true) throws(V2Error) -> Bool {
         guard let text = form[name] else { return false }
         switch String(decoding: text, as: UTF8.self) {
         case "1", "t", "T", "true", "TRUE", "True": return true

@@ -19,7 +19,7 @@ struct KeysRequest {
 
     /// Handles the request. The response is deferred for large results and for writes that wait for the disk or an
     /// external cluster.
-    func answer() -> EtcdAnswering {
+    func answer() -> PendingEtcdResponse {
         guard Self.methods.contains(method) else { return .now(.methodNotAllowed(Self.methods.joined(separator: ","))) }
         do throws(V2Error) {
             guard body.count <= EtcdHTTPHandler.bodyBytesMax else {
@@ -30,13 +30,13 @@ struct KeysRequest {
             let action = action(parameters)
             let withNodes = !(parameters.noValueOnSuccess && action.writesValue)
             guard let operation = operation(action, parameters) else {
-                let read: @Sendable () -> EtcdAnswer = {
+                let read: @Sendable () -> EtcdResponse = {
                     answer(action, withNodes) { () throws(V2Error) in
                         try keyspace.read(key, recursive: parameters.recursive)
                     }
                 }
-                guard keyspace.holdsMany(below: key) else { return .now(read()) }
-                return .later { await keyspace.longAnswers.make(read) }
+                guard keyspace.hasManyKeys(below: key) else { return .now(read()) }
+                return .later { await keyspace.largeResponseBuilder.make(read) }
             }
             guard comparisons.allows(operation) else {
                 metrics.count { $0.locksRefused += 1 }
@@ -46,11 +46,11 @@ struct KeysRequest {
             if let writer = keyspace.writer {
                 return .later { await answer(action, withNodes, operation, through: writer) }
             }
-            let write: @Sendable () -> EtcdAnswer = {
+            let write: @Sendable () -> EtcdResponse = {
                 answer(action, withNodes) { () throws(V2Error) in try keyspace.write(operation) }
             }
-            let isLong = action == .delete && parameters.recursive && keyspace.holdsMany(below: key)
-            return isLong ? longAnswer(write) : keptAnswer(write)
+            let isLong = action == .delete && parameters.recursive && keyspace.hasManyKeys(below: key)
+            return isLong ? slowWriteResponse(write) : durableResponse(write)
         } catch {
             return .now(refusal(error))
         }
@@ -58,7 +58,7 @@ struct KeysRequest {
 
     private func answer(
         _ action: KeyspaceEvent.Action, _ withNodes: Bool, _ run: () throws(V2Error) -> KeyspaceEvent
-    ) -> EtcdAnswer {
+    ) -> EtcdResponse {
         do throws(V2Error) {
             return answer(.success(try run()), action, withNodes)
         } catch {
@@ -69,7 +69,7 @@ struct KeysRequest {
     private func answer(
         _ action: KeyspaceEvent.Action, _ withNodes: Bool, _ operation: KeyspaceOperation,
         through writer: any RegistryWriter
-    ) async -> EtcdAnswer {
+    ) async -> EtcdResponse {
         do throws(V2Error) {
             return answer(.success(try await keyspace.write(operation, through: writer)), action, withNodes)
         } catch {
@@ -79,7 +79,7 @@ struct KeysRequest {
 
     private func answer(
         _ result: Result<KeyspaceEvent, V2Error>, _ action: KeyspaceEvent.Action, _ withNodes: Bool
-    ) -> EtcdAnswer {
+    ) -> EtcdResponse {
         switch result {
         case .success(let event):
             // Only listings can be too large: a write that was applied is always reported as such.
@@ -88,7 +88,7 @@ struct KeysRequest {
                 return answer(.failure(.responseTooLarge(limit: limit, index: event.index)), action, withNodes)
             }
             keyspace.statistics.count(action, succeeded: true)
-            return EtcdAnswer(
+            return EtcdResponse(
                 status: event.isCreation ? 201 : 200, contentType: .json, fields: fields(index: event.index),
                 body: body)
         case .failure(let error):
@@ -98,14 +98,14 @@ struct KeysRequest {
         }
     }
 
-    func refusal(_ error: V2Error) -> EtcdAnswer {
+    func refusal(_ error: V2Error) -> EtcdResponse {
         var fields = [clusterID, (.etcdIndex, String(error.index))]
-        if [.overloaded, .notKept].contains(error.code) { fields.append((.retryAfter, "1")) }
-        return EtcdAnswer(status: error.httpStatus, contentType: .json, fields: fields, body: error.json)
+        if [.overloaded, .notPersisted].contains(error.code) { fields.append((.retryAfter, "1")) }
+        return EtcdResponse(status: error.httpStatus, contentType: .json, fields: fields, body: error.json)
     }
 
     /// Runs a write and responds once it is durable.
-    private func keptAnswer(_ write: @escaping @Sendable () -> EtcdAnswer) -> EtcdAnswering {
+    private func durableResponse(_ write: @escaping @Sendable () -> EtcdResponse) -> PendingEtcdResponse {
         guard let durability = keyspace.durability else { return .now(write()) }
         let outcome = durability.run(write) { $0.status >= 400 }
         if case .done(let answer) = outcome { return .now(answer) }
@@ -118,10 +118,10 @@ struct KeysRequest {
         }
     }
 
-    /// Like `keptAnswer`, but runs a slow write off the event loop.
-    private func longAnswer(_ write: @escaping @Sendable () -> EtcdAnswer) -> EtcdAnswering {
+    /// Like `durableResponse`, but runs a slow write off the event loop.
+    private func slowWriteResponse(_ write: @escaping @Sendable () -> EtcdResponse) -> PendingEtcdResponse {
         .later {
-            let answer = await keyspace.longAnswers.make(write)
+            let answer = await keyspace.largeResponseBuilder.make(write)
             do throws(RegistryError) {
                 try await keyspace.durability?.settle()
             } catch {
@@ -133,10 +133,10 @@ struct KeysRequest {
 
     /// Starts a watch. The response head is sent immediately, and its index is the point after which the client misses
     /// no event.
-    private func wait(_ parameters: KeysParameters) throws(V2Error) -> EtcdAnswer {
+    private func wait(_ parameters: KeysParameters) throws(V2Error) -> EtcdResponse {
         let (events, index) = try keyspace.watch(
             key, recursive: parameters.recursive, stream: parameters.stream, since: parameters.waitIndex)
-        var answer = EtcdAnswer(status: 200, contentType: .json, fields: fields(index: index))
+        var answer = EtcdResponse(status: 200, contentType: .json, fields: fields(index: index))
         answer.events = events
         return answer
     }
@@ -180,11 +180,11 @@ struct KeysRequest {
         }
     }
 
-    private func fields(index: Int64) -> [(FieldName, String)] {
+    private func fields(index: Int64) -> [(HeaderName, String)] {
         [clusterID, (.etcdIndex, String(index)), (.raftIndex, String(index)), (.raftTerm, "1")]
     }
 
-    private var clusterID: (FieldName, String) { (.etcdClusterID, keyspace.clusterText) }
+    private var clusterID: (HeaderName, String) { (.etcdClusterID, keyspace.clusterText) }
 }
 
 extension KeyspaceEvent.Action {
@@ -197,9 +197,9 @@ extension KeyspaceEvent.Action {
     }
 }
 
-extension FieldName {
-    static let etcdClusterID = FieldName("X-Etcd-Cluster-Id")
-    fileprivate static let etcdIndex = FieldName("X-Etcd-Index")
-    fileprivate static let raftIndex = FieldName("X-Raft-Index")
-    fileprivate static let raftTerm = FieldName("X-Raft-Term")
+extension HeaderName {
+    static let etcdClusterID = HeaderName("X-Etcd-Cluster-Id")
+    fileprivate static let etcdIndex = HeaderName("X-Etcd-Index")
+    fileprivate static let raftIndex = HeaderName("X-Raft-Index")
+    fileprivate static let raftTerm = HeaderName("X-Raft-Term")
 }

@@ -5,7 +5,7 @@ import RegistryStore
 ///
 /// Peers are not listed, because a client that switched to one would send indices that are meaningless there. All
 /// changes are rejected: gossip manages membership, and users come from the configuration.
-struct NodeFacts: Sendable {
+struct V2NodeEndpoints: Sendable {
     let keyspace: Keyspace
     let urls: ClientURLs
     private let start: Moment
@@ -19,12 +19,12 @@ struct NodeFacts: Sendable {
     }
 
     /// Returns the response for a clean path, or nil if it is not one of these routes.
-    func answer(_ path: String, method: String, arrival: EtcdAddress?, counts: EtcdCounters) -> EtcdAnswer? {
+    func answer(_ path: String, method: String, arrival: EtcdAddress?, counts: EtcdCounters) -> EtcdResponse? {
         switch path {
         case "/v2/machines":
             guard method == "GET" || method == "HEAD" else { return .methodNotAllowed("GET,HEAD") }
             let machines = urls.reachable(from: arrival).joined(separator: ", ")
-            return EtcdAnswer(status: 200, contentType: .text, body: Array(machines.utf8))
+            return EtcdResponse(status: 200, contentType: .text, body: Array(machines.utf8))
         case "/v2/members", "/v2/members/": return members(method, "", arrival)
         case let path where path.hasPrefix("/v2/members/"):
             return members(method, String(path.dropFirst("/v2/members/".count)), arrival)
@@ -47,7 +47,7 @@ struct NodeFacts: Sendable {
 
     // MARK: Members
 
-    private func members(_ method: String, _ name: String, _ arrival: EtcdAddress?) -> EtcdAnswer {
+    private func members(_ method: String, _ name: String, _ arrival: EtcdAddress?) -> EtcdResponse {
         guard ["GET", "POST", "DELETE", "PUT"].contains(method) else {
             return .methodNotAllowed("GET,POST,DELETE,PUT")
         }
@@ -73,9 +73,9 @@ struct NodeFacts: Sendable {
 
     // MARK: Statistics
 
-    private func stats(_ method: String, _ text: @autoclosure () -> String) -> EtcdAnswer {
+    private func stats(_ method: String, _ text: @autoclosure () -> String) -> EtcdResponse {
         guard method == "GET" else { return .methodNotAllowed("GET") }
-        return EtcdAnswer(status: 200, contentType: .json, body: Array(text().utf8))
+        return EtcdResponse(status: 200, contentType: .json, body: Array(text().utf8))
     }
 
     private func selfStats(_ counts: EtcdCounters) -> String {
@@ -122,13 +122,13 @@ struct NodeFacts: Sendable {
     private static let rootRole =
         "{\"role\":\"root\",\"permissions\":{\"kv\":{\"read\":[\"/*\"],\"write\":[\"/*\"]}}}"
 
-    private func auth(_ method: String, changes: [String], _ text: String) -> EtcdAnswer {
+    private func auth(_ method: String, changes: [String], _ text: String) -> EtcdResponse {
         if changes.contains(method) { return .authRefused(keyspace) }
         guard method == "GET" else { return .methodNotAllowed((["GET"] + changes).joined(separator: ",")) }
         return json(200, Array(text.utf8))
     }
 
-    private func authItem(_ method: String, _ kind: String, _ name: String) -> EtcdAnswer {
+    private func authItem(_ method: String, _ kind: String, _ name: String) -> EtcdResponse {
         switch method {
         case "GET": json(404, Self.message("auth: \(kind) \(name) does not exist."))
         case "PUT", "DELETE": .authRefused(keyspace)
@@ -136,8 +136,8 @@ struct NodeFacts: Sendable {
         }
     }
 
-    private func json(_ status: Int, _ body: [UInt8]) -> EtcdAnswer {
-        EtcdAnswer(
+    private func json(_ status: Int, _ body: [UInt8]) -> EtcdResponse {
+        EtcdResponse(
             status: status, contentType: .json, fields: [(.etcdClusterID, keyspace.clusterText)], body: body)
     }
 
@@ -150,11 +150,11 @@ struct NodeFacts: Sendable {
     }
 }
 
-extension EtcdAnswer {
+extension EtcdResponse {
     /// The response to an attempt to change users or roles, which come from the configuration.
-    fileprivate static func authRefused(_ keyspace: Keyspace) -> EtcdAnswer {
+    fileprivate static func authRefused(_ keyspace: Keyspace) -> EtcdResponse {
         let error = V2Error(.unauthorized, cause: "regdns: users are configured with --users-file", index: 0)
-        return EtcdAnswer(
+        return EtcdResponse(
             status: 403, contentType: .json, fields: [(.etcdClusterID, keyspace.clusterText)], body: error.json)
     }
 }

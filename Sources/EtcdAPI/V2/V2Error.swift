@@ -26,7 +26,7 @@ struct V2Error: Error, Equatable {
         /// regdns: the registry is at capacity.
         case storeFull = 604
         /// regdns: the write could not be persisted to disk.
-        case notKept = 605
+        case notPersisted = 605
     }
 
     let code: Code
@@ -75,7 +75,7 @@ struct V2Error: Error, Equatable {
         case .tooLarge: "Request too large"
         case .overloaded: "Server is busy"
         case .storeFull: "Registry is full"
-        case .notKept: "Write cannot be persisted"
+        case .notPersisted: "Write cannot be persisted"
         }
     }
 
@@ -91,7 +91,7 @@ struct V2Error: Error, Equatable {
             400
         case .internalError: 500
         case .tooLarge: 413
-        case .overloaded, .notKept: 503
+        case .overloaded, .notPersisted: 503
         case .storeFull: 507
         }
     }

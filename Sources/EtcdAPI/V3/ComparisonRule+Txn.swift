@@ -6,7 +6,7 @@ import RegistryStore
 extension V3Context {
     /// The rule for conditional writes on this node, for both v2 and v3.
     var comparisons: ComparisonRule {
-        guard configuration.hasSeveralMembers else { return .lone }
+        guard configuration.isGossipEnabled else { return .singleNode }
         return ComparisonRule(gossipingWith: registry.layout, comparesLocally: configuration.comparesLocally)
     }
 }
@@ -14,7 +14,7 @@ extension V3Context {
 extension ComparisonRule {
     /// The error for a transaction that this node must not evaluate; nil if it may.
     func refusal(of request: EtcdTxnRequest) -> GRPCStatus? {
-        if self == .lone { return nil }
+        if self == .singleNode { return nil }
         if isLock(request, absent: []) { return .locksRefused }
         return comparesLocally || isSafe(request, under: Conditions()) ? nil : .comparisonRefused
     }

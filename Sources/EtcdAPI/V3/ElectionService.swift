@@ -26,7 +26,7 @@ struct ElectionService: Sendable {
                 throw error
             }
         }
-        _ = try await queue.turn(of: place)
+        _ = try await queue.planAndApply(of: place)
         var response = EtcdCampaignResponse()
         response.header = place.header
         response.leader = leader

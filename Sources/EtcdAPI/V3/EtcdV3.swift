@@ -72,7 +72,7 @@ package struct EtcdV3: Sendable {
                 WatchStream(stream: stream, hub: watch.hub(on: stream.eventLoop), context: context)
             })
         addNode(to: &routes)
-        addLone(to: &routes)
+        addSingleNodeMethods(to: &routes)
         return routes
     }
 
@@ -116,9 +116,9 @@ package struct EtcdV3: Sendable {
     }
 
     /// Adds the lock, election and hash methods, which work only on a single node and are rejected in a gossip cluster.
-    private func addLone(to routes: inout GRPCRoutes) {
-        guard !context.configuration.hasSeveralMembers else {
-            return refuse(NodeServices.refusedAmongSeveral, in: &routes)
+    private func addSingleNodeMethods(to routes: inout GRPCRoutes) {
+        guard !context.configuration.isGossipEnabled else {
+            return refuse(NodeServices.refusedWithGossip, in: &routes)
         }
         let hash = KeyspaceHash(context: context)
         routes.add(service: "etcdserverpb.Maintenance", "Hash", .waiting(hash.ofAll))

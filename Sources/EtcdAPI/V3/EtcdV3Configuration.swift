@@ -2,18 +2,18 @@
 package struct EtcdV3Configuration: Sendable {
     /// Whether this node gossips, even if it has no peers yet. If so, locks and elections are rejected, because a node
     /// that joins later could grant the same lock again.
-    package var hasSeveralMembers = false
+    package var isGossipEnabled = false
     /// Whether a gossiping node evaluates conditions on all keys against its own state (`--etcd-compare local`).
     package var comparesLocally = false
     /// The minimum lease TTL in seconds. Shorter TTLs are raised to it. The default is etcd's: 1.5 election timeouts.
-    package var leaseSecondsMin: Int64 = 2
+    package var minLeaseSeconds: Int64 = 2
     /// The maximum number of watches across all streams. Further watches get a `canceled` response.
-    package var watchersMax = 131_072
+    package var maxWatchers = 131_072
     /// The maximum number of watches per stream. Further watches get a `canceled` response.
-    package var watchersPerStreamMax = 16_384
+    package var maxWatchersPerStream = 16_384
     /// The maximum number of responses queued on a stream whose client is not reading. Exceeding it ends the stream
     /// with `RESOURCE_EXHAUSTED`.
-    package var unreadAnswersMax = 4096
+    package var maxUnreadResponses = 4096
     /// The idle time after which a watch with `progress_notify` is sent the current revision.
     package var progressInterval: Duration = .seconds(600)
 

@@ -17,13 +17,13 @@ extension GRPCStatus {
     static let leaseNotFound = GRPCStatus(.notFound, "etcdserver: requested lease not found")
     static let leaseExists = GRPCStatus(.failedPrecondition, "etcdserver: lease already exists")
     static let leaseTooLong = GRPCStatus(.outOfRange, "etcdserver: too large lease TTL")
-    static let leaseElsewhere = GRPCStatus(
+    static let leaseOnAnotherNode = GRPCStatus(
         .unavailable, "regdns: lease not found on this node; it may belong to another node")
     static let authenticationOff = GRPCStatus(
         .failedPrecondition, "etcdserver: authentication is not enabled")
     static let userNotFound = GRPCStatus(.failedPrecondition, "etcdserver: user name not found")
     static let roleNotFound = GRPCStatus(.failedPrecondition, "etcdserver: role name not found")
-    static let ofDefaultTenant = GRPCStatus(
+    static let defaultTenantOnly = GRPCStatus(
         .failedPrecondition,
         "regdns: with --store etcd, the v3 API serves only the default namespace; use the v2 API or the HTTP API")
     static let locksRefused = GRPCStatus(.failedPrecondition, ComparisonRule.lockRefusal)

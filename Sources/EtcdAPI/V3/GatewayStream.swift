@@ -32,16 +32,16 @@ final class GatewayStream: GRPCServerStream {
         _ request: ByteBuffer, on loop: any EventLoop = MultiThreadedEventLoopGroup.singleton.any(),
         write: @escaping @Sendable (ByteBuffer) throws(GRPCStatus) -> [UInt8],
         make: @escaping @Sendable (GatewayStream) throws(GRPCStatus) -> any GRPCStreamHandler
-    ) -> EtcdEvents {
+    ) -> EtcdEventStream {
         let lines = GatewayLines()
         loop.execute { GatewayStream(eventLoop: loop, lines: lines, write: write).begin(request, make) }
-        return EtcdEvents(
+        return EtcdEventStream(
             next: { await lines.next() }, cancel: { lines.end() },
-            end: { lines.isFinished ? .whole : .saying(GatewayJSON.streamError(serverStops)) })
+            end: { lines.isFinished ? .whole : .errorLine(GatewayJSON.streamError(transportClosing)) })
     }
 
     /// The error that etcd's gateway reports when its server shuts down.
-    private static let serverStops = GRPCStatus(.unavailable, "transport is closing")
+    private static let transportClosing = GRPCStatus(.unavailable, "transport is closing")
 
     private func begin(
         _ request: ByteBuffer, _ make: (GatewayStream) throws(GRPCStatus) -> any GRPCStreamHandler
@@ -119,25 +119,25 @@ final class GatewayLines: Sendable {
         /// Whether `hasRoom` has returned false, so that the watch is waiting for room.
         var isBlocked = false
         var waiter: Waiter?
-        var tell: (@Sendable (Event) -> Void)?
+        var notify: (@Sendable (Event) -> Void)?
     }
 
     private let state = Mutex(State())
     /// The queue length at which the watch must pause. It may still add the lines that it is producing.
-    static let linesMax = 16
+    static let maxLines = 16
 
-    /// - Parameter tell: Called when there is room again, and when the client disconnects.
-    func connect(_ tell: @escaping @Sendable (Event) -> Void) {
+    /// - Parameter notify: Called when there is room again, and when the client disconnects.
+    func connect(_ notify: @escaping @Sendable (Event) -> Void) {
         let isGone = state.withLock { state in
-            state.tell = tell
+            state.notify = notify
             return state.isGone
         }
-        if isGone { tell(.isGone) }
+        if isGone { notify(.isGone) }
     }
 
     var hasRoom: Bool {
         state.withLock { state in
-            if state.lines.count >= Self.linesMax { state.isBlocked = true }
+            if state.lines.count >= Self.maxLines { state.isBlocked = true }
             return !state.isBlocked
         }
     }
@@ -170,34 +170,34 @@ final class GatewayLines: Sendable {
 
     /// Discards the lines because the client has disconnected or cancelled.
     func end() {
-        let (waiter, tell) = state.withLock { state in
-            let tell = state.isGone ? nil : state.tell
+        let (waiter, notify) = state.withLock { state in
+            let notify = state.isGone ? nil : state.notify
             state.isGone = true
             state.lines = []
             defer { state.waiter = nil }
-            return (state.waiter, tell)
+            return (state.waiter, notify)
         }
         waiter?.resume(returning: nil)
-        tell?(.isGone)
+        notify?(.isGone)
     }
 
     /// Returns the next line, or nil after the last one or if the task is cancelled. Call from a single task.
     func next() async -> [UInt8]? {
         await withTaskCancellationHandler {
             await withCheckedContinuation { (waiter: Waiter) in
-                let (ready, tell) = state.withLock { state -> ([UInt8]??, (@Sendable (Event) -> Void)?) in
+                let (ready, notify) = state.withLock { state -> ([UInt8]??, (@Sendable (Event) -> Void)?) in
                     if !state.lines.isEmpty {
                         let line = state.lines.removeFirst()
-                        guard state.isBlocked, state.lines.count < Self.linesMax / 2 else { return (.some(line), nil) }
+                        guard state.isBlocked, state.lines.count < Self.maxLines / 2 else { return (.some(line), nil) }
                         state.isBlocked = false
-                        return (.some(line), state.tell)
+                        return (.some(line), state.notify)
                     }
                     // An earlier cancellation found no waiter to resume, so check for it here.
                     if state.isFinished || state.isGone || Task.isCancelled { return (.some(nil), nil) }
                     state.waiter = waiter
                     return (nil, nil)
                 }
-                tell?(.hasRoom)
+                notify?(.hasRoom)
                 if let ready { waiter.resume(returning: ready) }
             }
         } onCancel: {

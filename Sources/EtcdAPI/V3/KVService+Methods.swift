@@ -31,7 +31,7 @@ extension KVService {
     var deleteRangeMethod: GRPCMethod {
         .immediateOrLater { buffer, _ throws(GRPCStatus) in
             let request: EtcdDeleteRangeRequest = try Messages.read(buffer)
-            let isLong = holdsMany(KeyRange(key: request.key, end: request.rangeEnd))
+            let isLong = hasManyKeys(KeyRange(key: request.key, end: request.rangeEnd))
             return try context.answer(isLong: isLong, mayWrite: true) { () throws(GRPCStatus) in
                 try Messages.write(try deleteRange(request, bytes: buffer.readableBytes))
             }
@@ -50,7 +50,7 @@ extension KVService {
 
     private func bytes(of query: RangeQuery) throws(GRPCStatus) -> ByteBuffer {
         let (found, revision) = try find(query)
-        var room = AnswerRoom()
+        var room = ResponseSizeBudget()
         var answer = ByteBuffer()
         context.wireHeader(revision).write(into: &answer)
         for entry in found.entries {
@@ -67,11 +67,11 @@ extension KVService {
 
     private func isLong(_ query: RangeQuery) -> Bool {
         // A historical read may have to scan every change since that revision, even for a single key.
-        query.past != nil || query.storeLimit > LongAnswers.keys && holdsMany(query.keys)
+        query.past != nil || query.storeLimit > LargeResponseBuilder.keys && hasManyKeys(query.keys)
     }
 
     /// Whether a range currently has enough keys to count as large.
-    private func holdsMany(_ keys: KeyRange) -> Bool { count(keys) > LongAnswers.keys }
+    private func hasManyKeys(_ keys: KeyRange) -> Bool { count(keys) > LargeResponseBuilder.keys }
 
     private func count(_ keys: KeyRange) -> Int {
         guard !keys.isOneKey else { return 1 }
@@ -81,7 +81,7 @@ extension KVService {
     }
 
     private func isLong(_ request: EtcdTxnRequest) -> Bool {
-        var room = LongAnswers.keys
+        var room = LargeResponseBuilder.keys
         take(request, from: &room)
         return room < 0
     }
@@ -100,7 +100,7 @@ extension KVService {
         switch operation.request {
         case .requestRange(let request):
             let keys = KeyRange(key: request.key, end: request.rangeEnd)
-            room -= request.revision > 0 ? LongAnswers.keys + 1 : request.countOnly ? 0 : count(keys)
+            room -= request.revision > 0 ? LargeResponseBuilder.keys + 1 : request.countOnly ? 0 : count(keys)
         case .requestDeleteRange(let request): room -= count(KeyRange(key: request.key, end: request.rangeEnd))
         case .requestTxn(let request): take(request, from: &room)
         case .requestPut, nil: break
@@ -109,9 +109,9 @@ extension KVService {
 }
 
 /// Tracks the remaining size budget of a response.
-struct AnswerRoom {
+struct ResponseSizeBudget {
     /// The buffer limit of one connection. A larger response could not be sent.
-    static let bytesMax = GRPCServerConfiguration().connectionHeldBytesMax
+    static let bytesMax = GRPCServerConfiguration().maxConnectionBytes
     private var left = bytesMax
 
     mutating func take(_ bytes: Int) throws(GRPCStatus) {

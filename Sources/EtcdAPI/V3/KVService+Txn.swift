@@ -59,7 +59,7 @@ extension KVService {
         let before: Int64
         var hasWritten = false
         /// The size budget shared by the responses of all operations.
-        var room = AnswerRoom()
+        var room = ResponseSizeBudget()
         var revision: Int64 { hasWritten ? before + 1 : before }
     }
 

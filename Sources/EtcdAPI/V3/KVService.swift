@@ -8,7 +8,7 @@ import RegistryStore
 struct KVService: Sendable {
     let context: V3Context
     /// The maximum size of a write request: 1.5 MiB including `wrapperBytes` of overhead, as in etcd.
-    static let requestBytesMax = 1_572_864
+    static let maxRequestBytes = 1_572_864
     private static let wrapperBytes = 17
 
     private var registry: Registry { context.registry }
@@ -18,7 +18,7 @@ struct KVService: Sendable {
 
     func range(_ request: EtcdRangeRequest) throws(GRPCStatus) -> EtcdRangeResponse {
         let (answer, revision) = try find(try RangeQuery(request, context))
-        var room = AnswerRoom()
+        var room = ResponseSizeBudget()
         return try response(answer, header: context.header(revision), &room)
     }
 
@@ -41,7 +41,7 @@ struct KVService: Sendable {
     }
 
     func response(
-        _ answer: RangeQuery.Answer, header: EtcdResponseHeader, _ room: inout AnswerRoom
+        _ answer: RangeQuery.Answer, header: EtcdResponseHeader, _ room: inout ResponseSizeBudget
     ) throws(GRPCStatus) -> EtcdRangeResponse {
         var response = EtcdRangeResponse()
         response.header = header
@@ -89,12 +89,12 @@ struct KVService: Sendable {
         } catch {
             throw GRPCStatus(error)
         }
-        var room = AnswerRoom()
+        var room = ResponseSizeBudget()
         return try response(to: request, receipt.changes, header: context.header(receipt.revision), &room)
     }
 
     func response(
-        to request: EtcdDeleteRangeRequest, _ changes: [Change], header: EtcdResponseHeader, _ room: inout AnswerRoom
+        to request: EtcdDeleteRangeRequest, _ changes: [Change], header: EtcdResponseHeader, _ room: inout ResponseSizeBudget
     ) throws(GRPCStatus) -> EtcdDeleteRangeResponse {
         var response = EtcdDeleteRangeResponse()
         response.header = header
@@ -106,7 +106,7 @@ struct KVService: Sendable {
     }
 
     private func keyValues(
-        _ entries: [Entry], withValues: Bool, _ room: inout AnswerRoom
+        _ entries: [Entry], withValues: Bool, _ room: inout ResponseSizeBudget
     ) throws(GRPCStatus) -> [EtcdKeyValue] {
         var keyValues: [EtcdKeyValue] = []
         keyValues.reserveCapacity(entries.count)
@@ -128,7 +128,7 @@ struct KVService: Sendable {
     // MARK: Requests
 
     static func check(bytes: Int) throws(GRPCStatus) {
-        if bytes > requestBytesMax - wrapperBytes { throw .requestTooLarge }
+        if bytes > maxRequestBytes - wrapperBytes { throw .requestTooLarge }
     }
 
     func intent(_ request: WirePut) -> Intent {

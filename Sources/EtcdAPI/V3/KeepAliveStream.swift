@@ -6,7 +6,7 @@ import NIOCore
 final class KeepAliveStream: GRPCStreamHandler {
     private let stream: any GRPCServerStream
     private let service: LeaseService
-    private var unread = UnreadAnswers()
+    private var unread = UnreadResponseLimiter()
 
     init(stream: any GRPCServerStream, service: LeaseService) {
         self.stream = stream
@@ -30,7 +30,7 @@ final class KeepAliveStream: GRPCStreamHandler {
 }
 
 /// Counts the responses queued for a client that sends requests but does not read.
-struct UnreadAnswers {
+struct UnreadResponseLimiter {
     private var count = 0
 
     /// Returns whether another response may be sent, and ends the stream if not.
@@ -40,9 +40,9 @@ struct UnreadAnswers {
             return true
         }
         count += 1
-        guard count > context.configuration.unreadAnswersMax else { return true }
+        guard count > context.configuration.maxUnreadResponses else { return true }
         // Fail the stream only once, and drop further responses until it closes.
-        if count == context.configuration.unreadAnswersMax + 1 {
+        if count == context.configuration.maxUnreadResponses + 1 {
             context.metrics.count { $0.streamsUnread += 1 }
             stream.finish(GRPCStatus(.resourceExhausted, "regdns: the client is not reading responses"))
         }

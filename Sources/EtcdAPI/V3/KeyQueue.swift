@@ -12,7 +12,7 @@ import Synchronization
 final class KeyQueue: Sendable {
     let kv: KVService
     private let lease: LeaseService
-    private let removals: KeyRemovals
+    private let removals: KeyDeletionWaiter
     /// The number of calls waiting on each key. A client that retries before its first call has ended keeps its
     /// position.
     private let waiting = Mutex<[Data: Int]>([:])
@@ -23,7 +23,7 @@ final class KeyQueue: Sendable {
     init(kv: KVService, lease: LeaseService, watch: WatchService) {
         self.kv = kv
         self.lease = lease
-        removals = KeyRemovals(context: kv.context, watch: watch)
+        removals = KeyDeletionWaiter(context: kv.context, watch: watch)
     }
 
     /// A position in a queue.
@@ -87,7 +87,7 @@ final class KeyQueue: Sendable {
     /// Waits until `place` is first in its queue. Leaves the queue on failure or cancellation.
     ///
     /// - Returns: The header of the read that found it first.
-    func turn(of place: Place) async throws(GRPCStatus) -> EtcdResponseHeader {
+    func planAndApply(of place: Place) async throws(GRPCStatus) -> EtcdResponseHeader {
         do throws(GRPCStatus) {
             let header = try await wait(at: place)
             // The client would never learn that it holds the lock, and the others would wait for it.
@@ -110,7 +110,7 @@ final class KeyQueue: Sendable {
             // Read the predecessor before our own key. No new key can get ahead of ours.
             let ahead = try lastBefore(place)
             let present = try kv.range(own)
-            guard present.kvs.first?.createRevision == place.createRevision else { throw .placeLost }
+            guard present.kvs.first?.createRevision == place.createRevision else { throw .sessionExpired }
             guard let last = ahead.kvs.first else { return present.header }
             try await removals.wait(for: [last.key, place.key], after: ahead.header.revision)
         }
@@ -192,5 +192,5 @@ extension EtcdRangeRequest {
 }
 
 extension GRPCStatus {
-    fileprivate static let placeLost = GRPCStatus(.unknown, "mutex: session is expired")
+    fileprivate static let sessionExpired = GRPCStatus(.unknown, "mutex: session is expired")
 }

@@ -5,7 +5,7 @@ import NIOCore
 import NIOPosix
 
 /// Lets tasks wait for keys to be deleted. It uses ordinary watches, which count towards the watch limits and metrics.
-struct KeyRemovals: Sendable {
+struct KeyDeletionWaiter: Sendable {
     private let context: V3Context
     private let watch: WatchService
     /// All waits share one event loop, because every loop that has watches reads all changes.
@@ -31,12 +31,12 @@ struct KeyRemovals: Sendable {
             request.createRequest = create
             return try Messages.write(request)
         }
-        let (outcomes, tell) = AsyncStream.makeStream(
+        let (outcomes, notify) = AsyncStream.makeStream(
             of: Result<Void, GRPCStatus>.self, bufferingPolicy: .bufferingOldest(1))
         let call = NIOLoopBoundBox<WatchStream?>.makeEmptyBox(eventLoop: loop)
         loop.execute {
             let stream = WatchStream(
-                stream: RemovalBell(eventLoop: loop, tell: tell), hub: watch.hub(on: loop), context: context)
+                stream: DeletionWatchStream(eventLoop: loop, notify: notify), hub: watch.hub(on: loop), context: context)
             call.value = stream
             for request in requests { stream.received(request) }
         }
@@ -51,30 +51,30 @@ struct KeyRemovals: Sendable {
     }
 }
 
-/// The in-process client side of a `KeyRemovals` watch.
-private final class RemovalBell: GRPCServerStream {
+/// The in-process client side of a `KeyDeletionWaiter` watch.
+private final class DeletionWatchStream: GRPCServerStream {
     let eventLoop: any EventLoop
     let isWritable = true
-    private let tell: AsyncStream<Result<Void, GRPCStatus>>.Continuation
+    private let notify: AsyncStream<Result<Void, GRPCStatus>>.Continuation
 
-    init(eventLoop: any EventLoop, tell: AsyncStream<Result<Void, GRPCStatus>>.Continuation) {
+    init(eventLoop: any EventLoop, notify: AsyncStream<Result<Void, GRPCStatus>>.Continuation) {
         self.eventLoop = eventLoop
-        self.tell = tell
+        self.notify = notify
     }
 
     func send(_ message: ByteBuffer) {
         do throws(GRPCStatus) {
             let response: EtcdWatchResponse = try Messages.read(message)
             if !response.events.isEmpty || response.compactRevision != 0 {
-                tell.yield(.success(()))
+                notify.yield(.success(()))
             } else if response.canceled {
-                tell.yield(.failure(GRPCStatus(.resourceExhausted, response.cancelReason)))
+                notify.yield(.failure(GRPCStatus(.resourceExhausted, response.cancelReason)))
             }
         } catch {
-            tell.yield(.failure(error))
+            notify.yield(.failure(error))
         }
     }
 
     func flush() {}
-    func finish(_ status: GRPCStatus) { tell.yield(.failure(status)) }
+    func finish(_ status: GRPCStatus) { notify.yield(.failure(status)) }
 }

@@ -38,7 +38,7 @@ struct KeyspaceHash: Sendable {
         while let lower = next {
             if Task.isCancelled { throw GRPCStatus(.cancelled, "context canceled") }
             let before = hash
-            (hash, next) = try await context.keyspace.longAnswers.make { () throws(GRPCStatus) in
+            (hash, next) = try await context.keyspace.largeResponseBuilder.make { () throws(GRPCStatus) in
                 try add(from: lower, at: revision, to: before)
             }
         }

@@ -20,7 +20,7 @@ final class LeaseNumbers: RegistryObserver {
         var ended: [LeaseID] = []
     }
 
-    private static let endedMax = 1024
+    private static let maxEnded = 1024
 
     private let namespace: Namespace
     private let mask: Int64
@@ -117,7 +117,7 @@ final class LeaseNumbers: RegistryObserver {
         aliases.ids[number] = nil
         aliases.numbers[id] = number
         aliases.ended.append(id)
-        guard aliases.ended.count > Self.endedMax else { return }
+        guard aliases.ended.count > Self.maxEnded else { return }
         let oldest = aliases.ended.removeFirst()
         // A lease that expired on another node can come back if its client kept it alive here.
         if aliases.numbers[oldest].flatMap({ aliases.ids[$0] }) != oldest { aliases.numbers[oldest] = nil }

@@ -25,7 +25,7 @@ extension LeaseService {
     var leasesMethod: GRPCMethod {
         .immediateOrLater { buffer, _ throws(GRPCStatus) in
             let request: EtcdLeaseLeasesRequest = try Messages.read(buffer)
-            let isLong = context.registry.counts().leases > LongAnswers.keys
+            let isLong = context.registry.counts().leases > LargeResponseBuilder.keys
             return try context.answer(isLong: isLong) { () throws(GRPCStatus) in
                 try Messages.write(try leases(request))
             }
@@ -33,6 +33,6 @@ extension LeaseService {
     }
 
     private func hasManyKeys(_ id: Int64) -> Bool {
-        context.registry.keyCount(of: context.leaseID(id)) > LongAnswers.keys
+        context.registry.keyCount(of: context.leaseID(id)) > LargeResponseBuilder.keys
     }
 }

@@ -8,16 +8,16 @@ import RegistryStore
 struct LeaseService: Sendable {
     let context: V3Context
     /// etcd's maximum lease TTL.
-    static let secondsMax: Int64 = 9_000_000_000
+    static let maxSeconds: Int64 = 9_000_000_000
 
     private var registry: Registry { context.registry }
 
     func grant(_ request: EtcdLeaseGrantRequest) throws(GRPCStatus) -> EtcdLeaseGrantResponse {
-        guard request.ttl <= Self.secondsMax else { throw .leaseTooLong }
-        let seconds = max(request.ttl, context.configuration.leaseSecondsMin)
+        guard request.ttl <= Self.maxSeconds else { throw .leaseTooLong }
+        let seconds = max(request.ttl, context.configuration.minLeaseSeconds)
         var response = EtcdLeaseGrantResponse()
         do throws(RegistryError) {
-            if let number = request.id == 0 ? ownNumber() : request.id {
+            if let number = request.id == 0 ? taggedNumber() : request.id {
                 try context.leaseNumbers.grant(number, milliseconds: seconds * 1000, in: registry)
                 response.id = number
             } else {
@@ -34,7 +34,7 @@ struct LeaseService: Sendable {
 
     /// Returns a random lease ID that contains this node's tag, or nil on a single node, where the registry chooses the
     /// ID.
-    private func ownNumber() -> Int64? {
+    private func taggedNumber() -> Int64? {
         let tag = context.keyspace.numbers.tag
         guard tag != 0 else { return nil }
         return Int64(tag) << Self.idBits | .random(in: 1..<1 << Self.idBits)
@@ -45,8 +45,8 @@ struct LeaseService: Sendable {
 
     /// Whether a lease that is unknown here may exist on another node. Reporting it as expired would make the client
     /// abandon its registration. A lease is replicated only with the first key attached to it.
-    private func mayBeElsewhere(_ id: Int64) -> Bool {
-        context.configuration.hasSeveralMembers && id >> Self.idBits != Int64(context.keyspace.numbers.tag)
+    private func mayExistOnAnotherNode(_ id: Int64) -> Bool {
+        context.configuration.isGossipEnabled && id >> Self.idBits != Int64(context.keyspace.numbers.tag)
     }
 
     func revoke(_ request: EtcdLeaseRevokeRequest) throws(GRPCStatus) -> EtcdLeaseRevokeResponse {
@@ -70,7 +70,7 @@ struct LeaseService: Sendable {
                 try registry.keepAlive(context.leaseID(request.id), in: context.namespace))
         } catch {
             guard case .unknownLease = error else { throw GRPCStatus(error) }
-            if mayBeElsewhere(request.id) { throw .leaseElsewhere }
+            if mayExistOnAnotherNode(request.id) { throw .leaseOnAnotherNode }
         }
         response.header = context.header()
         return response

@@ -124,7 +124,7 @@ struct NodeServices: Sendable {
     ]
 
     /// The methods that are rejected in a gossip cluster.
-    static let refusedAmongSeveral: [Refusal] = [
+    static let refusedWithGossip: [Refusal] = [
         ("v3lockpb.Lock", ["Lock", "Unlock"], .locksRefused),
         ("v3electionpb.Election", ["Campaign", "Proclaim", "Leader", "Observe", "Resign"], .locksRefused),
         ("etcdserverpb.Maintenance", ["Hash", "HashKV"], hashesDiffer),

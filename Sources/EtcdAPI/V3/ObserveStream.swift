@@ -49,7 +49,7 @@ final class ObserveStream: GRPCStreamHandler, GRPCServerStream {
 
     /// Sends the current leader and starts watching from that revision.
     private func begin(_ name: Data) throws(GRPCStatus) {
-        try tellPresent(name)
+        try sendCurrentLeader(name)
         let keys = EtcdRangeRequest(KeyQueue.keys(of: name))
         var create = EtcdWatchCreateRequest()
         create.key = keys.key
@@ -60,14 +60,14 @@ final class ObserveStream: GRPCStreamHandler, GRPCServerStream {
         watch?.received(try Messages.write(request))
     }
 
-    private func tellPresent(_ name: Data) throws(GRPCStatus) {
+    private func sendCurrentLeader(_ name: Data) throws(GRPCStatus) {
         let (first, header) = try queue.first(of: name)
         position = header.revision
         leader = first?.key
-        if let first { try tell(first, header) }
+        if let first { try sendLeader(first, header) }
     }
 
-    private func tell(_ keyValue: EtcdKeyValue, _ header: EtcdResponseHeader) throws(GRPCStatus) {
+    private func sendLeader(_ keyValue: EtcdKeyValue, _ header: EtcdResponseHeader) throws(GRPCStatus) {
         var response = EtcdLeaderResponse()
         response.header = header
         response.kv = keyValue
@@ -89,8 +89,8 @@ final class ObserveStream: GRPCStreamHandler, GRPCServerStream {
                 switch event.type {
                 case .put where leader == nil || leader == event.kv.key:
                     leader = event.kv.key
-                    try tell(event.kv, response.header)
-                case .delete where leader == event.kv.key: try tellPresent(name)
+                    try sendLeader(event.kv, response.header)
+                case .delete where leader == event.kv.key: try sendCurrentLeader(name)
                 default: break
                 }
             }

@@ -6,12 +6,12 @@ import RegistryStore
 /// The validation that etcd performs on a transaction before reading any key (etcdserver/api/v3rpc/key.go).
 enum TxnCheck {
     /// The maximum number of operations or comparisons in one list, including those of enclosing transactions.
-    static let operationsMax = 128
+    static let maxOperations = 128
 
     static func check(_ request: EtcdTxnRequest) throws(GRPCStatus) {
-        try checkForm(request, room: operationsMax)
-        _ = try Touched(request.success)
-        _ = try Touched(request.failure)
+        try checkForm(request, room: maxOperations)
+        _ = try WriteSet(request.success)
+        _ = try WriteSet(request.failure)
     }
 
     /// Checks that keys are not empty, flags are consistent and the operation limit is met. `room` shrinks at each
@@ -46,7 +46,7 @@ enum TxnCheck {
     }
 
     /// The keys that a list of operations writes. The initializer throws if a key would be written twice.
-    private struct Touched {
+    private struct WriteSet {
         var puts: Set<[UInt8]> = []
         var deletes = KeyRangeSet()
 
@@ -59,8 +59,8 @@ enum TxnCheck {
             }
             deletes.add(own)
             for case .requestTxn(let request)? in operations.map(\.request) {
-                let then = try Touched(request.success)
-                let otherwise = try Touched(request.failure)
+                let then = try WriteSet(request.success)
+                let otherwise = try WriteSet(request.failure)
                 for key in then.puts { try add(key) }
                 // The two branches may put the same key: only one of them runs.
                 for key in otherwise.puts where !then.puts.contains(key) { try add(key) }

@@ -16,7 +16,7 @@ extension V3Context {
     /// Runs `body`, and responds once its writes are durable.
     func kept(
         _ body: @escaping @Sendable () throws(GRPCStatus) -> ByteBuffer
-    ) throws(GRPCStatus) -> GRPCAnswer {
+    ) throws(GRPCStatus) -> GRPCResponse {
         guard let durability = keyspace.durability else { return .now(try body()) }
         let run = { @Sendable () -> Result<ByteBuffer, GRPCStatus> in
             do throws(GRPCStatus) { return .success(try body()) } catch { return .failure(error) }

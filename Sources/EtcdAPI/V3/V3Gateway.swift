@@ -142,7 +142,7 @@ struct V3Gateway: Sendable {
     func answer(
         _ path: String, method: String, body: [UInt8], metadata: [(name: String, value: String)] = [],
         arrival: EtcdAddress? = nil
-    ) -> EtcdAnswering {
+    ) -> PendingEtcdResponse {
         guard let route = route(at: path) else { return .now(.plain(404, "Not Found")) }
         guard method == "POST" else { return .now(.plain(405, "Method Not Allowed")) }
         do throws(GRPCStatus) {
@@ -155,7 +155,7 @@ struct V3Gateway: Sendable {
     }
 
     /// The 503 for a path whose method needs the node's initial state, or nil for any other path.
-    func responseWhileLoading(_ path: String) -> EtcdAnswer? {
+    func responseWhileLoading(_ path: String) -> EtcdResponse? {
         guard let route = route(at: path), StartupGate.needsState(route.path) else { return nil }
         var response = Self.failed(StartupGate.status)
         response.fields.append((.retryAfter, "1"))
@@ -166,7 +166,7 @@ struct V3Gateway: Sendable {
         Self.prefixes.first { path.hasPrefix($0) }.flatMap { routes[String(path.dropFirst($0.count))] }
     }
 
-    private func run(_ route: Route, _ request: ByteBuffer, _ call: GRPCCall) throws(GRPCStatus) -> EtcdAnswering {
+    private func run(_ route: Route, _ request: ByteBuffer, _ call: GRPCCall) throws(GRPCStatus) -> PendingEtcdResponse {
         switch route.method {
         case .immediate(let answer):
             return .now(try Self.answered(route, try answer(request, call)))
@@ -175,12 +175,12 @@ struct V3Gateway: Sendable {
             if case .now(let bytes) = answer { return .now(try Self.answered(route, bytes)) }
             return .later { await Self.answer(route, answer.bytes) }
         case .unary(let answer):
-            let answered: @Sendable () async -> EtcdAnswer = {
+            let answered: @Sendable () async -> EtcdResponse = {
                 await Self.answer(route) { () throws(GRPCStatus) in try await answer(request, call) }
             }
-            return route.waits ? .whileThere(answered) : .later(answered)
+            return route.waits ? .longPoll(answered) : .later(answered)
         case .streaming(let make):
-            var answer = EtcdAnswer(status: 200, contentType: .json)
+            var answer = EtcdResponse(status: 200, contentType: .json)
             answer.events = GatewayStream.start(request, write: route.write) { stream throws(GRPCStatus) in
                 try make(stream, call)
             }
@@ -188,13 +188,13 @@ struct V3Gateway: Sendable {
         }
     }
 
-    private static func answered(_ route: Route, _ bytes: ByteBuffer) throws(GRPCStatus) -> EtcdAnswer {
-        EtcdAnswer(status: 200, contentType: .json, body: try route.write(bytes))
+    private static func answered(_ route: Route, _ bytes: ByteBuffer) throws(GRPCStatus) -> EtcdResponse {
+        EtcdResponse(status: 200, contentType: .json, body: try route.write(bytes))
     }
 
     private static func answer(
         _ route: Route, _ answer: () async throws(GRPCStatus) -> ByteBuffer
-    ) async -> EtcdAnswer {
+    ) async -> EtcdResponse {
         do throws(GRPCStatus) {
             return try answered(route, try await answer())
         } catch {
@@ -202,8 +202,8 @@ struct V3Gateway: Sendable {
         }
     }
 
-    private static func failed(_ status: GRPCStatus) -> EtcdAnswer {
-        EtcdAnswer(status: status.gatewayStatus, contentType: .json, body: GatewayJSON.error(status))
+    private static func failed(_ status: GRPCStatus) -> EtcdResponse {
+        EtcdResponse(status: status.gatewayStatus, contentType: .json, body: GatewayJSON.error(status))
     }
 }
 

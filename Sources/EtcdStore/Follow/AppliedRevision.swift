@@ -1,6 +1,6 @@
 import Synchronization
 
-/// Tracks the revision that the mirror has reached, and lets tasks wait for one. Beyond `waitersMax` waiters, `wait`
+/// Tracks the revision that the mirror has reached, and lets tasks wait for one. Beyond `maxWaiters` waiters, `wait`
 /// returns false immediately.
 final class AppliedRevision: Sendable {
     fileprivate struct State {
@@ -10,7 +10,7 @@ final class AppliedRevision: Sendable {
     }
 
     private let state = Mutex(State())
-    static let waitersMax = 65_536
+    static let maxWaiters = 65_536
 
     var revision: Int64 { state.withLock { $0.revision } }
 
@@ -35,7 +35,7 @@ final class AppliedRevision: Sendable {
         await withCheckedContinuation { continuation in
             let answer: Bool? = state.withLock { state in
                 if state.revision >= revision { return true }
-                guard state.waiters.count < Self.waitersMax else { return false }
+                guard state.waiters.count < Self.maxWaiters else { return false }
                 state.last += 1
                 state.waiters[state.last] = (revision, deadline, continuation)
                 return nil

@@ -1,9 +1,9 @@
 import RegistryStore
 
 /// Applies the follower's lists and events to this node's registry. Nothing else modifies the mirrored keys.
-struct ClusterTable: Sendable {
+struct ClusterMirror: Sendable {
     let registry: Registry
-    let keys: ClusterKeys
+    let keys: ClusterKeyMapping
 
     /// The result of an update.
     struct Outcome {
@@ -24,7 +24,7 @@ struct ClusterTable: Sendable {
     func apply(_ batch: FollowerCore.Batch) -> Outcome {
         var news: [Namespace: [MirrorChange]] = [:]
         for change in batch.changes {
-            let (namespace, change) = here(change)
+            let (namespace, change) = local(change)
             let entry = registry.entry(namespace: namespace, key: change.key)
             let isNew =
                 switch change {
@@ -48,7 +48,7 @@ struct ClusterTable: Sendable {
     func repair(_ values: [MirroredValue], revision: Int64, deletedSince: [[UInt8]: Int64]) -> Outcome {
         var deletions: [Namespace: [[UInt8]: Int64]] = [:]
         for (key, revision) in deletedSince {
-            let (namespace, key) = keys.here(key)
+            let (namespace, key) = keys.local(key)
             deletions[namespace, default: [:]][key] = revision
         }
         let changes = differences(to: values) { difference in
@@ -72,8 +72,8 @@ struct ClusterTable: Sendable {
             changed: spaces.reduce(0) { $0 + $1.changes.count } - result.refused)
     }
 
-    private func here(_ change: MirrorChange) -> (Namespace, MirrorChange) {
-        let (namespace, key) = keys.here(change.key)
+    private func local(_ change: MirrorChange) -> (Namespace, MirrorChange) {
+        let (namespace, key) = keys.local(change.key)
         switch change {
         case .put(var value):
             value.key = key
@@ -95,7 +95,7 @@ struct ClusterTable: Sendable {
     ) -> [Namespace: [MirrorChange]] {
         var wanted: [Namespace: [MirroredValue]] = [:]
         for value in values {
-            let (namespace, key) = keys.here(value.key)
+            let (namespace, key) = keys.local(value.key)
             var value = value
             value.key = key
             wanted[namespace, default: []].append(value)

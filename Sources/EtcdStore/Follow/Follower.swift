@@ -8,10 +8,10 @@ import Synchronization
 actor Follower {
     private var core: FollowerCore
     private let endpoints: [EtcdStoreConfiguration.Endpoint]
-    private let table: ClusterTable
+    private let table: ClusterMirror
     private let connection: ClusterConnection
     private let applied: AppliedRevision
-    private let leases: LeaseLengths
+    private let leases: LeaseLengthFetcher
     private let counters: StoreCounters
     private let clock: RegistryClock
     private let logger: Logger
@@ -22,7 +22,7 @@ actor Follower {
     private let jobs: AsyncStream<Job>
     private let newJobs: AsyncStream<Job>.Continuation
     /// The follower's status, readable without an actor hop.
-    private let facts: Mutex<FollowerFacts>
+    private let facts: Mutex<FollowerStatus>
 
     /// The timeout for one page. Because of `hasleader`, a member with no leader fails immediately.
     private static let pageTimeout: Duration = .seconds(10)
@@ -39,14 +39,14 @@ actor Follower {
 
     init(
         _ configuration: EtcdStoreConfiguration, registry: Registry, connection: ClusterConnection,
-        applied: AppliedRevision, leases: LeaseLengths, counters: StoreCounters, clock: RegistryClock, logger: Logger
+        applied: AppliedRevision, leases: LeaseLengthFetcher, counters: StoreCounters, clock: RegistryClock, logger: Logger
     ) {
         endpoints = configuration.endpoints.shuffled()
         let range = KeyRange(prefix: configuration.prefix)
         core = FollowerCore(endpoints: endpoints.count, range: range, timings: configuration.timings)
         core.keysMax = configuration.keysMax
         core.bytesMax = configuration.bytesMax
-        table = ClusterTable(registry: registry, keys: ClusterKeys(configuration))
+        table = ClusterMirror(registry: registry, keys: ClusterKeyMapping(configuration))
         staleAnswerSeconds = configuration.staleAnswerSeconds
         self.connection = connection
         self.applied = applied
@@ -55,10 +55,10 @@ actor Follower {
         self.clock = clock
         self.logger = logger
         (jobs, newJobs) = AsyncStream.makeStream()
-        facts = Mutex(FollowerFacts(staleSince: clock.monotonicMilliseconds()))
+        facts = Mutex(FollowerStatus(staleSince: clock.monotonicMilliseconds()))
     }
 
-    nonisolated var currentFacts: FollowerFacts { facts.withLock { $0 } }
+    nonisolated var currentStatus: FollowerStatus { facts.withLock { $0 } }
 
     /// Mirrors the cluster until the task is cancelled.
     func run() async {
@@ -90,7 +90,7 @@ actor Follower {
         case .connect(let endpoint, let epoch): newJobs.yield(.connect(endpoint: endpoint, epoch: epoch))
         case .disconnect:
             endWatch()
-            if let client = connection.release(currentFacts.problem ?? "connection lost") {
+            if let client = connection.release(currentStatus.problem ?? "connection lost") {
                 newJobs.yield(.close(client))
             }
         case .forgetToken: connection.forgetToken()
@@ -102,28 +102,28 @@ actor Follower {
         case .wake(let milliseconds): newJobs.yield(.tick(after: milliseconds))
         case .replace(let values, let revision, let restarts):
             counters.lists.count()
-            tookOver(table.replace(values, revision: revision, restarts: restarts))
+            didApply(table.replace(values, revision: revision, restarts: restarts))
             applied.advance(to: revision)
         case .apply(let batches):
             for batch in batches {
                 counters.events.count(batch.changes.count)
-                tookOver(table.apply(batch))
+                didApply(table.apply(batch))
                 applied.advance(to: batch.revision)
             }
         case .repair(let values, let revision, let deletedSince):
             counters.audits.count()
             let outcome = table.repair(values, revision: revision, deletedSince: deletedSince)
-            tookOver(outcome)
+            didApply(outcome)
             guard outcome.changed > 0 else { return }
             counters.repairs.count(outcome.changed)
             logger.error(
                 "etcd watch missed changes; repaired by a full resync",
                 metadata: ["count": "\(outcome.changed)", "revision": "\(revision)"])
-        case .note(let note): tell(note)
+        case .note(let note): report(note)
         }
     }
 
-    private func tookOver(_ outcome: ClusterTable.Outcome) {
+    private func didApply(_ outcome: ClusterMirror.Outcome) {
         leases.ask(for: outcome.newLeases)
         guard outcome.refused > 0 else { return }
         counters.refusedKeys.count(outcome.refused)
@@ -204,7 +204,7 @@ actor Follower {
     private func updateFacts() {
         let isLive = core.isLive
         // Set the TTL limit before publishing the status, because readers start serving as soon as they see content.
-        table.registry.deadlines.answerSecondsMax = core.isCurrent ? .max : staleAnswerSeconds
+        table.registry.deadlines.maxAnswerSeconds = core.isCurrent ? .max : staleAnswerSeconds
         let now = clock.monotonicMilliseconds()
         facts.withLock { facts in
             facts.phase = core.phase.rawValue
@@ -216,7 +216,7 @@ actor Follower {
         }
     }
 
-    private func tell(_ note: FollowerCore.Note) {
+    private func report(_ note: FollowerCore.Note) {
         switch note {
         case .live:
             facts.withLock { $0.problem = nil }
@@ -233,7 +233,7 @@ actor Follower {
         case .compacted(let revision):
             counters.compactions.count()
             logger.notice("etcd compacted the missed revisions; resyncing", metadata: ["revision": "\(revision)"])
-        case .listsAnew(let reason): logger.notice("resyncing with the etcd cluster", metadata: ["reason": "\(reason)"])
+        case .relisting(let reason): logger.notice("resyncing with the etcd cluster", metadata: ["reason": "\(reason)"])
         case .historyChanged(let reason):
             counters.historyChanges.count()
             logger.critical(
@@ -241,7 +241,7 @@ actor Follower {
                 metadata: ["reason": "\(reason)"])
         case .staleList:
             logger.warning("etcd cluster has no quorum; data read from one member may be stale")
-        case .tooMuch: counters.overLimit.count()
+        case .sizeLimitExceeded: counters.overLimit.count()
         case .auditFailed(let reason):
             logger.notice("periodic resync with etcd failed", metadata: ["reason": "\(reason)"])
         }
@@ -249,7 +249,7 @@ actor Follower {
 }
 
 /// A snapshot of the follower's status.
-struct FollowerFacts: Sendable {
+struct FollowerStatus: Sendable {
     var phase = FollowerCore.Phase.idle.rawValue
     var hasContent = false
     var position: Int64 = 0

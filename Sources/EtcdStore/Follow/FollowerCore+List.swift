@@ -53,7 +53,7 @@ extension FollowerCore {
         listing.bytes += page.kvs.reduce(0) { $0 + $1.key.count + $1.value.count }
         if page.count > keysMax || listing.values.count > keysMax || listing.bytes > bytesMax {
             let status = GRPCStatus(.resourceExhausted, "more than \(keysMax) keys or \(bytesMax) bytes")
-            return [.note(.tooMuch)] + fail(status, now: now, random: &random)
+            return [.note(.sizeLimitExceeded)] + fail(status, now: now, random: &random)
         }
         if page.more, let last = page.kvs.last {
             listing.next = last.key + [0]
@@ -80,8 +80,8 @@ extension FollowerCore {
             effects.append(.note(.historyChanged(text)))
             historyChanged = true
         }
-        isOfOneMember = listing.isSerializable
-        if isOfOneMember { effects.append(.note(.staleList)) }
+        lastListWasSerializable = listing.isSerializable
+        if lastListWasSerializable { effects.append(.note(.staleList)) }
         effects.append(
             .replace(listing.values, revision: listing.revision, restarts: historyChanged || !hasContent))
         adopt(header, position: listing.revision)
@@ -104,7 +104,7 @@ extension FollowerCore {
         }
         if status.code == .outOfRange {
             // The first page's revision was compacted in the meantime.
-            return [.note(.listsAnew("\(status)"))] + startList(now: now)
+            return [.note(.relisting("\(status)"))] + startList(now: now)
         }
         return fail(status, now: now, random: &random)
     }

@@ -60,12 +60,12 @@ struct FollowerCore {
         case live
         case lost(String, retryMilliseconds: Int64)
         case compacted(Int64)
-        case listsAnew(String)
+        case relisting(String)
         /// The cluster was replaced or restored to an earlier state. Logged as critical.
         case historyChanged(String)
         case staleList
         case auditFailed(String)
-        case tooMuch
+        case sizeLimitExceeded
     }
 
     let endpoints: Int
@@ -85,7 +85,7 @@ struct FollowerCore {
     var raftTerm: UInt64 = 0
 
     var startedAt: Int64 = 0
-    private var pauses: RetryPauses
+    private var pauses: RetryBackoff
     private var wakeAt: Int64 = 0
     /// Whether a list is required before the next watch.
     var needsList = true
@@ -97,7 +97,7 @@ struct FollowerCore {
     /// revision.
     private var isConfirmed = false
     /// Whether the last list was read from one member without a quorum, and may be stale.
-    var isOfOneMember = false
+    var lastListWasSerializable = false
     private var watchSince: Int64 = 0
     private var lastMessage: Int64 = 0
     private var nextProgress: Int64 = 0
@@ -106,15 +106,15 @@ struct FollowerCore {
     private var fragments: [EtcdEvent] = []
 
     /// The maximum number of events in one response. Above it, the follower lists again instead.
-    static let fragmentEventsMax = 200_000
+    static let maxFragmentEvents = 200_000
 
     init(endpoints: Int, firstEndpoint: Int = 0, range: KeyRange, timings: FollowerTimings = .init()) {
         self.endpoints = max(1, endpoints)
         self.range = range
         self.timings = timings
         endpoint = firstEndpoint
-        pauses = RetryPauses(
-            first: timings.backoffMin, longest: timings.backoffMax, goodUse: timings.goodWatch)
+        pauses = RetryBackoff(
+            first: timings.backoffMin, longest: timings.backoffMax, resetThreshold: timings.goodWatch)
     }
 
     /// Whether the watch is running.
@@ -122,7 +122,7 @@ struct FollowerCore {
 
     /// Whether the mirror is up to date. This includes the moment between a list and its watch, when a node that has
     /// just started is already serving.
-    var isCurrent: Bool { isLive || phase == .opening && isConfirmed && !isOfOneMember }
+    var isCurrent: Bool { isLive || phase == .opening && isConfirmed && !lastListWasSerializable }
 
     mutating func handle(
         _ input: Input, now: Int64, random: inout some RandomNumberGenerator
@@ -204,7 +204,7 @@ struct FollowerCore {
         _ response: EtcdWatchResponse, now: Int64, random: inout some RandomNumberGenerator
     ) -> [Effect] {
         lastMessage = now
-        if let doubt = doubt(about: response.header) { return listAnew(doubt, now: now) }
+        if let historyChangeReason = historyChangeReason(about: response.header) { return relist(historyChangeReason, now: now) }
         if response.canceled {
             guard response.compactRevision == 0 else {
                 return [.note(.compacted(response.compactRevision))] + restartList(now: now)
@@ -221,8 +221,8 @@ struct FollowerCore {
             effects.append(.note(.live))
         }
         fragments += response.events
-        guard fragments.count <= Self.fragmentEventsMax else {
-            return listAnew("more than \(Self.fragmentEventsMax) changes in one response", now: now)
+        guard fragments.count <= Self.maxFragmentEvents else {
+            return relist("more than \(Self.maxFragmentEvents) changes in one response", now: now)
         }
         if response.fragment { return effects }
         let batches = batches(of: fragments)
@@ -233,7 +233,7 @@ struct FollowerCore {
 
     /// Returns a reason to suspect that the cluster's history has changed, or nil. A lower revision or term can also
     /// come from a lagging member, which a list then distinguishes.
-    private mutating func doubt(about header: EtcdResponseHeader) -> String? {
+    private mutating func historyChangeReason(about header: EtcdResponseHeader) -> String? {
         if clusterID != 0, header.clusterID != clusterID {
             historyChanged = true
             return "the cluster ID changed from \(clusterID) to \(header.clusterID)"
@@ -248,8 +248,8 @@ struct FollowerCore {
         return nil
     }
 
-    private mutating func listAnew(_ reason: String, now: Int64) -> [Effect] {
-        [.note(historyChanged ? .historyChanged(reason) : .listsAnew(reason))] + restartList(now: now)
+    private mutating func relist(_ reason: String, now: Int64) -> [Effect] {
+        [.note(historyChanged ? .historyChanged(reason) : .relisting(reason))] + restartList(now: now)
     }
 
     /// Lists again on the current connection, and then watches from that revision.

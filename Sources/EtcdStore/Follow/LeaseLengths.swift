@@ -8,7 +8,7 @@ import Synchronization
 /// Requests are rate-limited and run in the background. Until the response arrives, the record's own TTL applies.
 ///
 /// A lease is queued at most once.
-final class LeaseLengths: Sendable {
+final class LeaseLengthFetcher: Sendable {
     private struct State {
         var queue = Deque<LeaseID>()
         var queued: Set<LeaseID> = []
@@ -62,7 +62,7 @@ final class LeaseLengths: Sendable {
     }
 
     private func ask(_ lease: LeaseID) async throws(GRPCStatus) {
-        counters.leaseQuestions.count()
+        counters.leaseLengthRequests.count()
         var request = EtcdLeaseTimeToLiveRequest()
         request.id = lease.rawValue
         let answer: EtcdLeaseTimeToLiveResponse = try await connection.call(

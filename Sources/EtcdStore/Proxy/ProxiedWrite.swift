@@ -6,7 +6,7 @@ import RegistryStore
 /// Determines the revision that the mirror must reach before a proxied write is acknowledged, so that DNS answers
 /// reflect the write. Writes outside the mirrored keys, or without an effect, do not wait.
 struct ProxiedWrite {
-    let keys: ClusterKeys
+    let keys: ClusterKeyMapping
     let registry: Registry
 
     /// Inspects a request before it is sent, and returns a function that extracts the revision to wait for from the
@@ -38,7 +38,7 @@ struct ProxiedWrite {
     private func takes(_ delete: EtcdDeleteRangeRequest) -> Bool {
         let range = KeyRange(key: Array(delete.key), end: Array(delete.rangeEnd))
         guard !delete.rangeEnd.isEmpty else {
-            let (namespace, key) = keys.here(range.lower)
+            let (namespace, key) = keys.local(range.lower)
             return registry.entry(namespace: namespace, key: key) != nil
         }
         return !range.isEmpty && keys.hasEntries(in: range, of: registry)

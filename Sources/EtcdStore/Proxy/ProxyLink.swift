@@ -13,11 +13,11 @@ final class ProxyLink: Sendable {
         case connecting([Promise<Result<GRPCClient, GRPCStatus>>])
         case connected(GRPCClient, epoch: Int)
         /// The last attempt failed. Callers fail immediately while the link retries.
-        case away(GRPCStatus)
+        case unreachable(GRPCStatus)
     }
 
     private struct State {
-        var phase = Phase.away(GRPCStatus(.unavailable, "etcdserver: the etcd cluster is not connected yet"))
+        var phase = Phase.unreachable(GRPCStatus(.unavailable, "etcdserver: the etcd cluster is not connected yet"))
         var epoch = 0
     }
 
@@ -29,15 +29,15 @@ final class ProxyLink: Sendable {
     private let counters: StoreCounters
     private let state = Mutex(State())
     /// Wakes `run`, both periodically and when the connection may be lost.
-    private let bell: AsyncStream<Void>
-    private let ring: AsyncStream<Void>.Continuation
+    private let wakeUps: AsyncStream<Void>
+    private let wakeUp: AsyncStream<Void>.Continuation
 
     /// The timeout for one attempt across all members.
-    private static let tryTime: Duration = .seconds(3)
+    private static let connectTimeLimit: Duration = .seconds(3)
     private static let pause: Duration = .milliseconds(250)
     /// The number of checks, one per `pause`, for which the follower must use another member before in-flight calls are
     /// abandoned.
-    private static let looksBeforeMove = 4
+    private static let checksBeforeMove = 4
     /// The flow-control window in bytes. It limits what is buffered here for a slow client.
     private static let streamWindow = 131_072
 
@@ -51,7 +51,7 @@ final class ProxyLink: Sendable {
         self.configuration = own
         self.counters = counters
         self.preferred = preferred
-        (bell, ring) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
+        (wakeUps, wakeUp) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
     }
 
     // MARK: Using the connection
@@ -64,7 +64,7 @@ final class ProxyLink: Sendable {
         let known: Result<GRPCClient, GRPCStatus>? = state.withLock { state in
             switch state.phase {
             case .connected(let client, _): return .success(client)
-            case .away(let status): return .failure(status)
+            case .unreachable(let status): return .failure(status)
             case .connecting(let waiting):
                 state.phase = .connecting(waiting + [promise])
                 return nil
@@ -86,7 +86,7 @@ final class ProxyLink: Sendable {
             state.phase = .connecting([])
             return true
         }
-        if isLost { ring.yield() }
+        if isLost { wakeUp.yield() }
     }
 
     // MARK: Lifecycle
@@ -94,18 +94,18 @@ final class ProxyLink: Sendable {
     /// Maintains the connection until the task is cancelled.
     func run() async {
         await withDiscardingTaskGroup { group in
-            group.addTask { await self.ringRegularly() }
+            group.addTask { await self.wakePeriodically() }
             state.withLock { $0.phase = .connecting([]) }
             var looks = 0
             var endpoint: String?
-            for await _ in bell {
+            for await _ in wakeUps {
                 if let client = currentClient { await suspect(client) }
                 if currentClient == nil {
                     endpoint = await connect()
                     looks = 0
                 } else if let better = preferred(), better != endpoint {
                     looks += 1
-                    if looks >= Self.looksBeforeMove { await leave() }
+                    if looks >= Self.checksBeforeMove { await leave() }
                 } else {
                     looks = 0
                 }
@@ -116,9 +116,9 @@ final class ProxyLink: Sendable {
         }
     }
 
-    private func ringRegularly() async {
-        repeat { ring.yield() } while (try? await Task.sleep(for: Self.pause)) != nil
-        ring.finish()
+    private func wakePeriodically() async {
+        repeat { wakeUp.yield() } while (try? await Task.sleep(for: Self.pause)) != nil
+        wakeUp.finish()
     }
 
     private var currentClient: GRPCClient? {
@@ -137,7 +137,7 @@ final class ProxyLink: Sendable {
 
     /// Tries the members in order, and returns the one that accepted the connection.
     private func connect() async -> String? {
-        let end = ContinuousClock.now + Self.tryTime
+        let end = ContinuousClock.now + Self.connectTimeLimit
         let preferred = preferred()
         let order = endpoints.filter { $0.description == preferred } + endpoints.filter { $0.description != preferred }
         var problem = "timed out connecting to every endpoint"
@@ -174,7 +174,7 @@ final class ProxyLink: Sendable {
             if case .connecting(let promises) = state.phase { waiting = promises }
             switch result {
             case .success(let client): state.phase = .connected(client, epoch: state.epoch)
-            case .failure(let status): state.phase = .away(status)
+            case .failure(let status): state.phase = .unreachable(status)
             }
             return waiting
         }

@@ -18,8 +18,8 @@ final class ProxyStream: GRPCStreamHandler {
     private var isClosed = false
 
     /// The limits on the number and total size of buffered requests.
-    private static let requestsMax = 65_536
-    private static let requestBytesMax = 8 << 20
+    private static let maxRequests = 65_536
+    private static let maxRequestBytes = 8 << 20
 
     /// - Parameter open: Opens the upstream call.
     init(
@@ -29,10 +29,10 @@ final class ProxyStream: GRPCStreamHandler {
         self.stream = stream
         self.counters = counters
         let (waiting, requests) = AsyncStream.makeStream(
-            of: ByteBuffer.self, bufferingPolicy: .bufferingOldest(Self.requestsMax))
+            of: ByteBuffer.self, bufferingPolicy: .bufferingOldest(Self.maxRequests))
         self.requests = requests
         requestBytes = RequestBytes()
-        let carrier = ProxyCarrier(
+        let carrier = ProxyForwarder(
             requests: waiting, bytes: requestBytes, open: open, loop: stream.eventLoop,
             client: NIOLoopBound(self, eventLoop: stream.eventLoop))
         // The task is cancelled when either side ends the call.
@@ -57,7 +57,7 @@ final class ProxyStream: GRPCStreamHandler {
 
     func received(_ message: ByteBuffer) {
         guard !isClosed else { return }
-        if requestBytes.add(message, bound: Self.requestBytesMax), case .enqueued = requests.yield(message) { return }
+        if requestBytes.add(message, bound: Self.maxRequestBytes), case .enqueued = requests.yield(message) { return }
         counters.unsentRequests.count()
         stream.finish(
             GRPCStatus(.resourceExhausted, "regdns: requests arrive faster than the etcd cluster accepts them"))
@@ -76,7 +76,7 @@ final class ProxyStream: GRPCStreamHandler {
 }
 
 /// Forwards the messages of one call between the client's event loop and the cluster.
-private struct ProxyCarrier: Sendable {
+private struct ProxyForwarder: Sendable {
     let requests: AsyncStream<ByteBuffer>
     let bytes: RequestBytes
     let open: @Sendable () async throws(GRPCStatus) -> GRPCClientStream
@@ -130,15 +130,15 @@ private struct ProxyCarrier: Sendable {
 /// Counts the bytes of buffered requests, plus a fixed overhead for each.
 private final class RequestBytes: Sendable {
     private let count = Atomic<Int>(0)
-    private static let place = 64
+    private static let overhead = 64
 
     /// Adds a request. Returns false, without adding it, if that would exceed `bound`.
     func add(_ request: ByteBuffer, bound: Int) -> Bool {
-        let bytes = request.readableBytes + Self.place
+        let bytes = request.readableBytes + Self.overhead
         if count.add(bytes, ordering: .relaxed).newValue <= bound { return true }
         count.subtract(bytes, ordering: .relaxed)
         return false
     }
 
-    func remove(_ request: ByteBuffer) { count.subtract(request.readableBytes + Self.place, ordering: .relaxed) }
+    func remove(_ request: ByteBuffer) { count.subtract(request.readableBytes + Self.overhead, ordering: .relaxed) }
 }

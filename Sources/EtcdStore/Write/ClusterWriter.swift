@@ -9,7 +9,7 @@ import RegistryStore
 /// planned again otherwise. A write that failed with an unknown outcome is not retried.
 final class ClusterWriter: Sendable {
     private let registry: Registry
-    private let keys: ClusterKeys
+    private let keys: ClusterKeyMapping
     private let connection: ClusterConnection
     private let applied: AppliedRevision
     private let keepAlives: KeepAliveLanes
@@ -18,12 +18,12 @@ final class ClusterWriter: Sendable {
     private let deadline: Duration
     private let hasContent: @Sendable () -> Bool
     /// Unused leases for `run` to revoke. If the queue is full, they are left to expire.
-    private let leftovers: AsyncStream<LeaseID>
-    private let newLeftovers: AsyncStream<LeaseID>.Continuation
+    private let unusedLeases: AsyncStream<LeaseID>
+    private let newUnusedLeases: AsyncStream<LeaseID>.Continuation
 
-    private static let attemptsMax = 8
-    private static let grantAttemptsMax = 4
-    private static let leftoversMax = 10_000
+    private static let maxAttempts = 8
+    private static let maxGrantAttempts = 4
+    private static let maxUnusedLeases = 10_000
     /// How long a committed write waits for the mirror to catch up.
     private static let catchUpMilliseconds: Int64 = 1_000
     /// How long to wait for a deletion whose revision is not known.
@@ -35,7 +35,7 @@ final class ClusterWriter: Sendable {
         hasContent: @escaping @Sendable () -> Bool
     ) {
         self.registry = registry
-        keys = ClusterKeys(configuration)
+        keys = ClusterKeyMapping(configuration)
         deadline = configuration.writeDeadline
         self.connection = connection
         self.applied = applied
@@ -43,12 +43,12 @@ final class ClusterWriter: Sendable {
         self.counters = counters
         self.clock = clock
         self.hasContent = hasContent
-        (leftovers, newLeftovers) = AsyncStream.makeStream(bufferingPolicy: .bufferingOldest(Self.leftoversMax))
+        (unusedLeases, newUnusedLeases) = AsyncStream.makeStream(bufferingPolicy: .bufferingOldest(Self.maxUnusedLeases))
     }
 
     /// Revokes unused leases until the task is cancelled.
     func run() async {
-        for await lease in leftovers {
+        for await lease in unusedLeases {
             // A lease that cannot be revoked now expires on its own.
             _ = try? await revoke(lease)
         }
@@ -66,26 +66,26 @@ final class ClusterWriter: Sendable {
         }
     }
 
-    private func tryApply(_ wishes: [Intent]) async throws(RegistryError) -> Receipt {
-        let intents = wishes.flatMap { $0.placed(by: registry.layout) }
+    private func tryApply(_ requested: [Intent]) async throws(RegistryError) -> Receipt {
+        let intents = requested.flatMap { $0.placed(by: registry.layout) }
         guard hasContent() else {
             throw .unavailable(reason: "the initial sync with etcd has not finished", retryAfterSeconds: 1)
         }
         for intent in intents { try check(intent) }
         var distrusted: Set<LeaseID> = []
-        for _ in 0..<Self.attemptsMax {
+        for _ in 0..<Self.maxAttempts {
             let plan = WritePlan(try registry.plan(intents), in: registry, keys, distrusting: distrusted)
-            guard plan.operationCount <= WritePlan.operationsMax else {
-                throw .limitExceeded(limit: "intents", value: plan.operationCount, bound: WritePlan.operationsMax)
+            guard plan.operationCount <= WritePlan.maxOperations else {
+                throw .limitExceeded(limit: "intents", value: plan.operationCount, bound: WritePlan.maxOperations)
             }
             for entry in plan.renewals { try await renew(entry) }
             if plan.operationCount == 0 { return Receipt(revision: applied.revision, changes: []) }
             switch try await run(plan) {
             case .done(let receipt): return receipt
-            case .changedMeanwhile(let revision):
+            case .conflict(let revision):
                 // Let the mirror catch up with the conflicting write before planning again.
-                let patience = revision == .max ? Self.unknownMilliseconds : Self.catchUpMilliseconds
-                _ = await applied.wait(for: revision, until: clock.monotonicMilliseconds() + patience)
+                let timeout = revision == .max ? Self.unknownMilliseconds : Self.catchUpMilliseconds
+                _ = await applied.wait(for: revision, until: clock.monotonicMilliseconds() + timeout)
             case .leaseGone(let lease): distrusted.insert(lease)
             }
         }
@@ -94,13 +94,13 @@ final class ClusterWriter: Sendable {
 
     private func check(_ intent: Intent) throws(RegistryError) {
         let (namespace, key) = intent.place
-        guard keys.keeps(namespace) else {
+        guard keys.canStore(namespace) else {
             throw .invalid(
                 field: "namespace", value: String(namespace.tenant.prefix(64)),
                 expected: "a namespace that can be stored in etcd")
         }
         switch intent {
-        case .put, .renew, .reassert: if keys.there(namespace, key) != nil { return }
+        case .put, .renew, .reassert: if keys.remote(namespace, key) != nil { return }
         // In other namespaces, a key that cannot be stored does not exist, so deleting it is harmless.
         case .delete, .deleteRange: if namespace != .default || keys.range.contains(key) { return }
         }
@@ -115,7 +115,7 @@ final class ClusterWriter: Sendable {
     private enum Attempt {
         case done(Receipt)
         /// A condition failed. The mirror should reach this revision before the next attempt.
-        case changedMeanwhile(Int64)
+        case conflict(Int64)
         /// A lease that the plan reuses no longer exists.
         case leaseGone(LeaseID)
     }
@@ -124,9 +124,9 @@ final class ClusterWriter: Sendable {
         for write in plan.writes.values {
             // Registering again with the existing lease renews that lease.
             guard case .put(_, .present(let lease, let key)) = write,
-                plan.changes.contains(where: { $0.current.map(keys.there) == key })
+                plan.changes.contains(where: { $0.current.map(keys.remote) == key })
             else { continue }
-            guard try await restart(lease) != nil else { return .leaseGone(lease) }
+            guard try await renewLease(lease) != nil else { return .leaseGone(lease) }
         }
         let leases = try await grant(plan.grants)
         let answer: EtcdTxnResponse
@@ -134,15 +134,15 @@ final class ClusterWriter: Sendable {
             answer = try await connection.call(
                 "/etcdserverpb.KV/Txn", plan.request(leases: leases.mapValues(\.id)), timeout: deadline)
         } catch {
-            if error.code == .invalidArgument || error.code == .notFound { leave(leases.values.map(\.id)) }
+            if error.code == .invalidArgument || error.code == .notFound { revokeLater(leases.values.map(\.id)) }
             return try outcome(of: error, plan)
         }
         guard answer.succeeded else {
-            leave(leases.values.map(\.id))
-            return .changedMeanwhile(Self.greatestRevision(in: answer))
+            revokeLater(leases.values.map(\.id))
+            return .conflict(Self.greatestRevision(in: answer))
         }
-        await show(answer, leases)
-        leave(Array(plan.endingLeases))
+        await waitForMirror(answer, leases)
+        revokeLater(Array(plan.endingLeases))
         return .done(receipt(of: plan, leases.mapValues(\.id), at: answer.header.revision))
     }
 
@@ -159,7 +159,7 @@ final class ClusterWriter: Sendable {
             }
         }
         // The key whose value or lease was to be preserved has been deleted.
-        if status.code == .invalidArgument, status.message.contains("key not found") { return .changedMeanwhile(.max) }
+        if status.code == .invalidArgument, status.message.contains("key not found") { return .conflict(.max) }
         throw RegistryError(status)
     }
 
@@ -171,7 +171,7 @@ final class ClusterWriter: Sendable {
     }
 
     /// Waits until the mirror shows a transaction.
-    private func show(_ answer: EtcdTxnResponse, _ leases: [[UInt8]: Granted]) async {
+    private func waitForMirror(_ answer: EtcdTxnResponse, _ leases: [[UInt8]: Granted]) async {
         let hasEffect = answer.responses.contains { response in
             if case .responseDeleteRange(let deletion) = response.response { deletion.deleted > 0 } else { true }
         }
@@ -186,7 +186,7 @@ final class ClusterWriter: Sendable {
     private func receipt(of plan: WritePlan, _ leases: [[UInt8]: LeaseID], at revision: Int64) -> Receipt {
         let changes = plan.changes.map { change in
             let lease: LeaseID? =
-                switch change.current.flatMap({ plan.writes[keys.there($0)] }) {
+                switch change.current.flatMap({ plan.writes[keys.remote($0)] }) {
                 case .put(_, .keep): change.previous?.lease
                 case .put(_, .shared(let lease)), .put(_, .present(let lease, _)): lease
                 case .put(_, .own(_, let owner)): leases[owner]
@@ -213,7 +213,7 @@ final class ClusterWriter: Sendable {
             do throws(RegistryError) {
                 granted[key] = try await grant(seconds: seconds)
             } catch {
-                leave(granted.values.map(\.id))
+                revokeLater(granted.values.map(\.id))
                 throw error
             }
         }
@@ -223,7 +223,7 @@ final class ClusterWriter: Sendable {
     /// Grants a lease for a registration. The low 32 bits of its ID are its length in seconds, because SkyDNS and
     /// CoreDNS before 1.12.4 use those bits as the DNS TTL. With etcd's own IDs the TTL would be years.
     private func grant(seconds: Int64) async throws(RegistryError) -> Granted {
-        for _ in 0..<Self.grantAttemptsMax {
+        for _ in 0..<Self.maxGrantAttempts {
             let id = Int64.random(in: 1...Int64(Int32.max)) << 32 | min(seconds, Int64(Int32.max))
             do throws(RegistryError) {
                 return try await grant(id: LeaseID(id), seconds: seconds)
@@ -261,7 +261,7 @@ final class ClusterWriter: Sendable {
         let (length, overflow) = seconds.multipliedReportingOverflow(by: 1000)
         return LeaseInfo(
             id: lease, lengthMilliseconds: overflow ? .max : length, remainingMilliseconds: overflow ? .max : length,
-            renewedAt: clock.unixMilliseconds(), home: "", isSuspended: false, namespace: namespace)
+            renewedAt: clock.unixMilliseconds(), ownerNode: "", isSuspended: false, namespace: namespace)
     }
 
     /// Throws if a lease belongs to another tenant. The cluster has no tenants, so a lease belongs to the tenant of its
@@ -298,9 +298,9 @@ final class ClusterWriter: Sendable {
         return answer.header.revision
     }
 
-    private func leave(_ leases: [LeaseID]) {
+    private func revokeLater(_ leases: [LeaseID]) {
         for lease in leases {
-            if case .dropped = newLeftovers.yield(lease) { counters.droppedRevocations.count() }
+            if case .dropped = newUnusedLeases.yield(lease) { counters.droppedRevocations.count() }
         }
     }
 
@@ -317,17 +317,17 @@ final class ClusterWriter: Sendable {
 
     private func renew(_ entry: Entry) async throws(RegistryError) {
         guard let lease = entry.lease else { return }
-        guard try await restart(lease) != nil else { throw .notFound(key: entry.key) }
+        guard try await renewLease(lease) != nil else { throw .notFound(key: entry.key) }
     }
 
     func keepAlive(_ lease: LeaseID, in namespace: Namespace) async throws(RegistryError) -> LeaseInfo {
         try check(lease, isOf: namespace)
-        guard let seconds = try await restart(lease) else { throw .unknownLease(lease) }
+        guard let seconds = try await renewLease(lease) else { throw .unknownLease(lease) }
         return info(lease, seconds: seconds, of: namespace)
     }
 
     /// Renews a lease and returns its new TTL in seconds, or nil if it no longer exists.
-    private func restart(_ lease: LeaseID) async throws(RegistryError) -> Int64? {
+    private func renewLease(_ lease: LeaseID) async throws(RegistryError) -> Int64? {
         counters.renewals.count()
         let seconds: Int64
         do throws(GRPCStatus) {

@@ -6,15 +6,15 @@ import Synchronization
 /// Renews leases over a few shared streams. One stream would be slow under write load, because a member handles a
 /// stream's requests one at a time and each waits for earlier writes to be applied.
 struct KeepAliveLanes: Sendable {
-    private let lanes: [KeepAlives]
+    private let lanes: [KeepAliveConnection]
 
     static let count = 8
 
     init(connection: ClusterConnection, clock: RegistryClock) {
-        lanes = (0..<Self.count).map { _ in KeepAlives(connection: connection, clock: clock) }
+        lanes = (0..<Self.count).map { _ in KeepAliveConnection(connection: connection, clock: clock) }
     }
 
-    /// Renews a lease: see `KeepAlives.renew`.
+    /// Renews a lease: see `KeepAliveConnection.renew`.
     func renew(_ lease: LeaseID, until deadline: Int64) async throws(GRPCStatus) -> Int64 {
         // Mix in the high half, because the low half of a regdns lease ID is its length and is the same for most
         // leases.
@@ -36,7 +36,7 @@ struct KeepAliveLanes: Sendable {
 /// A stream keeps the token that it was opened with. etcd checks it on every renewal (since 3.4.42, 3.5.28 and 3.6.9),
 /// and tokens last only minutes. When the token is rejected, a new stream is opened and all pending renewals are sent
 /// again, transparently to their callers.
-final class KeepAlives: Sendable {
+final class KeepAliveConnection: Sendable {
     /// The lease's new TTL in seconds, or 0 if it no longer exists.
     typealias Answer = Result<Int64, GRPCStatus>
 
@@ -64,9 +64,9 @@ final class KeepAlives: Sendable {
     private let streams: AsyncStream<AuthorizedStream>
     private let newStreams: AsyncStream<AuthorizedStream>.Continuation
 
-    static let waitersMax = 65_536
+    static let maxWaiters = 65_536
     /// After this many consecutive rejections, the cause is not an expired token.
-    private static let refusalsMax = 3
+    private static let maxRefusals = 3
     private static let tickTime: Duration = .milliseconds(250)
     private static let stopping = GRPCStatus(.unavailable, "stopping")
 
@@ -83,8 +83,8 @@ final class KeepAlives: Sendable {
         let promise = Promise<Answer>()
         let stream = try state.withLock { state throws(GRPCStatus) -> GRPCClientStream? in
             guard !state.isOver else { throw Self.stopping }
-            guard state.count < Self.waitersMax else {
-                throw GRPCStatus(.resourceExhausted, "too many pending lease renewals (limit \(Self.waitersMax))")
+            guard state.count < Self.maxWaiters else {
+                throw GRPCStatus(.resourceExhausted, "too many pending lease renewals (limit \(Self.maxWaiters))")
             }
             if state.stream == nil, !state.isReopening { try open(&state) }
             let isFirst = state.waiting[lease.rawValue]?.isEmpty ?? true
@@ -134,7 +134,7 @@ final class KeepAlives: Sendable {
             fail(stream.call, GRPCStatus(.unavailable, "etcd closed the keep-alive stream"))
         } catch {
             stream.call.cancel()
-            guard connection.wantsAnotherToken(error), beginReopening(stream.call) else {
+            guard connection.shouldRenewToken(error), beginReopening(stream.call) else {
                 return fail(stream.call, error)
             }
             await reopen(refused: stream.token)
@@ -144,7 +144,7 @@ final class KeepAlives: Sendable {
     /// Starts reopening. Returns false if the stream was already replaced, or if a new token would not help.
     private func beginReopening(_ stream: GRPCClientStream) -> Bool {
         state.withLock { state in
-            guard state.stream === stream, state.refusals < Self.refusalsMax else { return false }
+            guard state.stream === stream, state.refusals < Self.maxRefusals else { return false }
             state.refusals += 1
             state.stream = nil
             state.isReopening = true

@@ -35,7 +35,7 @@ struct WritePlan {
     private(set) var endingLeases: Set<LeaseID> = []
     /// The changes to report in the receipt, which excludes alias keys.
     private(set) var changes: [Planned] = []
-    private let keys: ClusterKeys
+    private let keys: ClusterKeyMapping
 
     /// One change for the receipt.
     struct Planned {
@@ -44,37 +44,37 @@ struct WritePlan {
     }
 
     /// etcd's default limit on operations per transaction.
-    static let operationsMax = 128
+    static let maxOperations = 128
 
     /// - Parameter distrusted: Leases that the cluster has reported as gone but that are still in the mirror.
     init(
-        _ plan: [PlannedWrite], in registry: Registry, _ keys: ClusterKeys,
+        _ plan: [PlannedWrite], in registry: Registry, _ keys: ClusterKeyMapping,
         distrusting distrusted: Set<LeaseID> = []
     ) {
         self.keys = keys
         // etcd rejects a transaction that puts a key inside a range that it deletes.
         let puts = plan.compactMap { step -> [UInt8]? in
             guard case .put(let key, _, _, _, let planned, _) = step else { return nil }
-            return keys.there(planned.namespace, key)
+            return keys.remote(planned.namespace, key)
         }
         for step in plan {
             switch step {
             case .renew(let entry): renewals.append(entry)
             case .delete(let entry, let isGuarded): delete(entry, isGuarded: isGuarded, in: registry)
             case .deleteRange(let namespace, let lower, let upper, let entries):
-                let spans = keys.there(namespace, KeyRange(lower: lower, upper: upper))
+                let spans = keys.remote(namespace, KeyRange(lower: lower, upper: upper))
                 let isWhole = !puts.contains { put in spans.contains { $0.contains(put) } }
                 if isWhole { ranges += spans }
                 for entry in entries {
                     // A default-namespace key under the tenants' prefix is in no span and must be deleted individually.
-                    if isWhole, spans.contains(where: { $0.contains(keys.there(entry)) }) {
+                    if isWhole, spans.contains(where: { $0.contains(keys.remote(entry)) }) {
                         changes.append(Planned(previous: entry, current: nil))
                     } else {
                         delete(entry, isGuarded: false, in: registry)
                     }
                 }
             case .put(let key, let value, let lease, let previous, let planned, let isGuarded):
-                let key = keys.there(planned.namespace, key) ?? key
+                let key = keys.remote(planned.namespace, key) ?? key
                 let life = Self.life(lease, of: key, over: previous, in: registry, keys, distrusted)
                 write(key, .put(value: value, life), guarded: isGuarded ? previous?.modRevision ?? 0 : nil)
                 changes.append(Planned(previous: previous, current: planned))
@@ -95,7 +95,7 @@ struct WritePlan {
     }
 
     private mutating func delete(_ entry: Entry, isGuarded: Bool, in registry: Registry) {
-        let key = keys.there(entry)
+        let key = keys.remote(entry)
         // A key inside a deleted range needs its own operation only to carry a condition.
         if isGuarded || !ranges.contains(where: { $0.contains(key) }) {
             write(key, .delete, guarded: isGuarded ? entry.modRevision : nil)
@@ -107,7 +107,7 @@ struct WritePlan {
     // MARK: Leases
 
     private static func life(
-        _ request: LeaseRequest, of key: [UInt8], over previous: Entry?, in registry: Registry, _ keys: ClusterKeys,
+        _ request: LeaseRequest, of key: [UInt8], over previous: Entry?, in registry: Registry, _ keys: ClusterKeyMapping,
         _ distrusted: Set<LeaseID>
     ) -> Life {
         switch request {
@@ -119,7 +119,7 @@ struct WritePlan {
             let seconds = max(1, milliseconds / 1000 + (milliseconds % 1000 > 0 ? 1 : 0))
             if let previous, let lease = previous.lease, !distrusted.contains(lease),
                 registry.lease(lease)?.lengthMilliseconds == seconds * 1000,
-                registry.keys(of: lease).allSatisfy({ keys.there($0) == key || isAlias($0, of: key, in: registry) })
+                registry.keys(of: lease).allSatisfy({ keys.remote($0) == key || isAlias($0, of: key, in: registry) })
             {
                 return .present(lease, of: key)
             }
@@ -141,7 +141,7 @@ struct WritePlan {
         for change in changes {
             guard let lease = change.previous?.lease, !kept.contains(lease) else { continue }
             let isLeft = registry.keys(of: lease).allSatisfy { entry in
-                switch writes[keys.there(entry)] {
+                switch writes[keys.remote(entry)] {
                 case .delete: true
                 case .put(_, let life): life != .keep
                 case nil: false
@@ -172,13 +172,13 @@ struct WritePlan {
         if let registration = planned.registration, !wanted.isEmpty {
             let value = SkyDNSMessage.encodeAlias(of: planned.key, registration)
             for key in wanted {
-                guard let there = registry.entry(namespace: .default, key: key) else {
+                guard let remote = registry.entry(namespace: .default, key: key) else {
                     // A new alias has no lease to keep, so it takes its registration's lease.
                     let kept = previous?.lease.map { Life.shared($0) } ?? .permanent
                     write(key, .put(value: value, life == .keep ? kept : life), guarded: nil)
                     continue
                 }
-                if Self.isAlias(there, of: planned.key, in: registry) {
+                if Self.isAlias(remote, of: planned.key, in: registry) {
                     write(key, .put(value: value, life), guarded: nil)
                 }
             }
@@ -188,8 +188,8 @@ struct WritePlan {
 
     private mutating func deleteAliases(of entry: Entry, besides kept: [[UInt8]] = [], in registry: Registry) {
         for key in Self.aliasKeys(of: entry, in: registry) where !kept.contains(key) {
-            guard let there = registry.entry(namespace: .default, key: key),
-                Self.isAlias(there, of: entry.key, in: registry)
+            guard let remote = registry.entry(namespace: .default, key: key),
+                Self.isAlias(remote, of: entry.key, in: registry)
             else { continue }
             write(key, .delete, guarded: nil)
         }
@@ -214,7 +214,7 @@ struct WritePlan {
         for key in order {
             if let revision = guards[key] {
                 request.compare.append(Self.compare(key, revision))
-                request.failure.append(Self.question(key))
+                request.failure.append(Self.rangeOperation(key))
             }
             guard let write = writes[key] else { continue }
             var operation = EtcdRequestOp()
@@ -248,7 +248,7 @@ struct WritePlan {
         return compare
     }
 
-    private static func question(_ key: [UInt8]) -> EtcdRequestOp {
+    private static func rangeOperation(_ key: [UInt8]) -> EtcdRequestOp {
         var range = EtcdRangeRequest()
         range.key = Data(key)
         range.keysOnly = true

@@ -11,7 +11,7 @@ final class DeltaLog: RegistryObserver {
     /// How long a change is retained, as in Netflix's server: a client that polls every 30 seconds misses none.
     static let windowMilliseconds: Int64 = 180_000
     /// Changes retained per namespace.
-    static let changesMax = 4096
+    static let maxChanges = 4096
     /// Estimated memory per namespace for entries that have been replaced or deleted.
     static let bytesMax = 16 << 20
     private static let sweepIntervalMilliseconds: Int64 = 10_000
@@ -37,7 +37,7 @@ final class DeltaLog: RegistryObserver {
             records.append(record)
             bytes += record.bytes
             var dropped = 0
-            while records.count > DeltaLog.changesMax || bytes > DeltaLog.bytesMax {
+            while records.count > DeltaLog.maxChanges || bytes > DeltaLog.bytesMax {
                 completeFrom = removeOldest().time + DeltaLog.windowMilliseconds
                 dropped += 1
             }

@@ -49,21 +49,21 @@ struct EurekaLists: Sendable {
         writer.endList()
     }
 
-    func all(_ request: EurekaRequest) async throws(APIError) -> HTTPAnswer {
+    func all(_ request: EurekaRequest) async throws(APIError) -> HTTPResponse {
         // Read the revision before the list. A client that sees a later change twice loses nothing.
         let revision = registry.revision
         let entries = registry.instances(namespace: request.namespace)
-        return try await LongLists.shared.write(of: entries.count) { () async throws(APIError) in
+        return try await LargeListLimiter.shared.write(of: entries.count) { () async throws(APIError) in
             try await answer(request, await instances(entries) { _ in true }, revision: revision)
         }
     }
 
     /// Responds with the instances that have the VIP address in the path. In Netflix's dialect, returns nil if there
     /// are none.
-    func vip(_ request: EurekaRequest, isSecure: Bool) async throws(APIError) -> HTTPAnswer? {
+    func vip(_ request: EurekaRequest, isSecure: Bool) async throws(APIError) -> HTTPResponse? {
         let revision = registry.revision
         let entries = registry.instances(namespace: request.namespace)
-        return try await LongLists.shared.write(of: entries.count) { () async throws(APIError) -> HTTPAnswer? in
+        return try await LargeListLimiter.shared.write(of: entries.count) { () async throws(APIError) -> HTTPResponse? in
             let found = await instances(entries) { $0.has(vip: request.name, isSecure: isSecure, in: request.dialect) }
             if found.isEmpty, request.dialect == .netflix { return nil }
             return try await answer(request, found, revision: revision)
@@ -81,7 +81,7 @@ struct EurekaLists: Sendable {
 
     /// Responds with the delta and the hash code of the full list. A client whose hash code differs fetches the full
     /// list.
-    func changes(_ request: EurekaRequest) async throws(APIError) -> HTTPAnswer {
+    func changes(_ request: EurekaRequest) async throws(APIError) -> HTTPResponse {
         let revision = registry.revision
         guard let changes = deltaLog.changes(in: request.namespace) else {
             // No list has this hash code, so every client fetches the full list.
@@ -97,7 +97,7 @@ struct EurekaLists: Sendable {
     /// - Parameter hash: The hash code to report; nil computes it from `items`.
     private func answer(
         _ request: EurekaRequest, _ items: [ListedInstance], revision: Int64, hash: String? = nil
-    ) async throws(APIError) -> HTTPAnswer {
+    ) async throws(APIError) -> HTTPResponse {
         var writer = request.writer
         writer.beginObject("applications")
         if request.dialect == .netflix {
@@ -134,9 +134,9 @@ struct EurekaLists: Sendable {
     }
 
     /// Responds with one application; nil if it has no instances.
-    func application(_ request: EurekaRequest, services: [String]) async throws(APIError) -> HTTPAnswer? {
+    func application(_ request: EurekaRequest, services: [String]) async throws(APIError) -> HTTPResponse? {
         let entries = services.flatMap { registry.instances(namespace: request.namespace, service: $0) }
-        return try await LongLists.shared.write(of: entries.count) { () async throws(APIError) -> HTTPAnswer? in
+        return try await LargeListLimiter.shared.write(of: entries.count) { () async throws(APIError) -> HTTPResponse? in
             guard let group = groups(await instances(entries) { _ in true }, in: request.dialect).first else {
                 return nil
             }
@@ -148,7 +148,7 @@ struct EurekaLists: Sendable {
         }
     }
 
-    func instance(_ request: EurekaRequest, _ view: EurekaView) -> HTTPAnswer {
+    func instance(_ request: EurekaRequest, _ view: EurekaView) -> HTTPResponse {
         var writer = request.writer
         writer.beginObject("instance")
         writer.members(view.members(registry.leaseInfo(of: view.entry), in: request.dialect))

@@ -57,8 +57,8 @@ struct DocumentWriter {
         }
     }
 
-    consuming func answer() -> HTTPAnswer {
-        if isXML { return HTTPAnswer(status: .ok, headers: [.contentType: Self.xmlType], body: .bytes(xml.bytes)) }
+    consuming func answer() -> HTTPResponse {
+        if isXML { return HTTPResponse(status: .ok, headers: [.contentType: Self.xmlType], body: .bytes(xml.bytes)) }
         json.endObject()
         return .json(.ok, json)
     }

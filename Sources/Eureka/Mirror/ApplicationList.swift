@@ -12,7 +12,7 @@ package struct ApplicationList: Sendable {
         package let reason: String
     }
 
-    package let instances: [ListedElsewhere]
+    package let instances: [RemoteEurekaInstance]
     /// The hash code of the server's full list; nil if it sends none, like Amalgam8's registry.
     package let hash: String?
     /// Whether the server supports deltas.
@@ -40,12 +40,12 @@ package struct ApplicationList: Sendable {
         hasChanges = hash != nil && text(["versions__delta", "versions_delta"]) != "-1"
         instances = Self.list(whole.member("application")).flatMap { application in
             let name = application.member("name")?.stringValue ?? ""
-            return Self.list(application.member("instance")).map { ListedElsewhere($0, app: name) }
+            return Self.list(application.member("instance")).map { RemoteEurekaInstance($0, app: name) }
         }
     }
 
     /// Returns Eureka's hash code of the instances, which shows whether a change was missed.
-    package static func hash(of instances: some Sequence<ListedElsewhere>) -> String {
+    package static func hash(of instances: some Sequence<RemoteEurekaInstance>) -> String {
         var counts: [String: Int] = [:]
         for instance in instances { counts[instance.status, default: 0] += 1 }
         return EurekaLists.hash(counts)
@@ -93,7 +93,7 @@ package struct ApplicationList: Sendable {
 }
 
 /// An instance listed by a remote Eureka server.
-package struct ListedElsewhere: Hashable, Sendable {
+package struct RemoteEurekaInstance: Hashable, Sendable {
     /// The application and instance ID, which identify it in deltas.
     package let name: String
     /// The normalized Eureka status, as hash codes count it.

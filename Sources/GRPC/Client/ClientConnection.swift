@@ -30,7 +30,7 @@ final class ClientConnection: HTTP2Connection {
     /// The number of frames that advanced no call. Reset every second, except while the channel is unwritable.
     private var idleFrames = 0
     private var idleFramesSince = NIODeadline.distantPast
-    private static let idleFramesMax = 20_000
+    private static let maxIdleFrames = 20_000
 
     /// - Parameter began: Succeeds when the server's first HTTP/2 frame arrives. Fails with a `GRPCStatus` if the
     ///   connection closes first.
@@ -46,12 +46,12 @@ final class ClientConnection: HTTP2Connection {
 
     // MARK: Lifecycle
 
-    override func started(_ context: ChannelHandlerContext) { setAlarm(context) }
+    override func started(_ context: ChannelHandlerContext) { scheduleTimer(context) }
 
     override func begun() { began.succeed() }
 
     override func channelInactive(context: ChannelHandlerContext) {
-        shutDown(GRPCStatus(.unavailable, hasBegun ? "connection closed by the server" : closedAtOnce))
+        shutDown(GRPCStatus(.unavailable, hasBegun ? "connection closed by the server" : earlyCloseMessage))
         context.fireChannelInactive()
     }
 
@@ -62,7 +62,7 @@ final class ClientConnection: HTTP2Connection {
 
     override func errorCaught(context: ChannelHandlerContext, error: any Error) {
         let reason =
-            hasBegun ? "connection failed: \(error)" : ClientStatus.isReset(error) ? closedAtOnce : "\(error)"
+            hasBegun ? "connection failed: \(error)" : ClientStatus.isReset(error) ? earlyCloseMessage : "\(error)"
         fail(GRPCStatus(.unavailable, reason))
     }
 
@@ -72,7 +72,7 @@ final class ClientConnection: HTTP2Connection {
     }
 
     /// The error message for a close before the handshake, which is how a TLS server typically rejects plaintext.
-    private var closedAtOnce: String {
+    private var earlyCloseMessage: String {
         "closed by the server before the HTTP/2 handshake"
             + (configuration.scheme == "https" ? "" : "; does it require TLS?")
     }
@@ -107,7 +107,7 @@ final class ClientConnection: HTTP2Connection {
 
     // MARK: Keepalive
 
-    private func setAlarm(_ context: ChannelHandlerContext) {
+    private func scheduleTimer(_ context: ChannelHandlerContext) {
         guard let interval = configuration.keepaliveInterval, !isShutDown else { return }
         let now = context.eventLoop.now
         let wait =
@@ -115,10 +115,10 @@ final class ClientConnection: HTTP2Connection {
             ?? (lastRead + TimeAmount(interval) - now)
         // The interval may already have elapsed on a connection without calls. Check again after a full interval.
         let next = now + (wait > .zero ? wait : TimeAmount(interval))
-        alarm = context.eventLoop.assumeIsolated().scheduleTask(deadline: next) { self.alarmRang(context) }
+        alarm = context.eventLoop.assumeIsolated().scheduleTask(deadline: next) { self.timerFired(context) }
     }
 
-    private func alarmRang(_ context: ChannelHandlerContext) {
+    private func timerFired(_ context: ChannelHandlerContext) {
         guard let interval = configuration.keepaliveInterval, !isShutDown else { return }
         let now = context.eventLoop.now
         if let pingSent {
@@ -131,7 +131,7 @@ final class ClientConnection: HTTP2Connection {
             writePing(1)
             flush()
         }
-        setAlarm(context)
+        scheduleTimer(context)
     }
 
     // MARK: Sending
@@ -140,16 +140,16 @@ final class ClientConnection: HTTP2Connection {
         guard let context else { return stream.ended(refusal ?? GRPCStatus(.unavailable, "connection closed")) }
         if let refusal { return stream.ended(refusal) }
         guard !ids.keys.contains(ObjectIdentifier(stream)), !stream.hasEnded else { return }
-        guard streams.count < configuration.callsMax else {
+        guard streams.count < configuration.maxCalls else {
             return stream.ended(
                 GRPCStatus(.resourceExhausted, "\(streams.count) calls are already in flight on this connection"))
         }
         let id = nextID
         // Stream IDs run out after 2^30 calls.
         nextID += 2
-        if nextID > Self.windowMax { refusal = GRPCStatus(.unavailable, "connection has run out of stream IDs") }
+        if nextID > Self.maxWindow { refusal = GRPCStatus(.unavailable, "connection has run out of stream IDs") }
         let call = Call(
-            id: id, stream: stream, reader: MessageReader(bytesMax: configuration.messageBytesMax, encoding: nil))
+            id: id, stream: stream, reader: MessageReader(bytesMax: configuration.maxMessageBytes, encoding: nil))
         if let timeout = head.timeout {
             call.deadline = context.eventLoop.assumeIsolated().scheduleTask(in: TimeAmount(timeout)) {
                 self.end(stream, .deadlinePassed)
@@ -227,10 +227,10 @@ final class ClientConnection: HTTP2Connection {
             (idleFrames, idleFramesSince) = (0, lastRead)
         }
         idleFrames += 1
-        if idleFrames > Self.idleFramesMax { goAway(.enhanceYourCalm, "too many empty frames") }
+        if idleFrames > Self.maxIdleFrames { goAway(.enhanceYourCalm, "too many empty frames") }
     }
 
-    override func wentAway(_ code: HTTP2Code, _ text: String) {
+    override func receivedGoAway(_ code: HTTP2Code, _ text: String) {
         let reason = text.isEmpty ? "" : " \(text)"
         refusal = refusal ?? GRPCStatus(.unavailable, "the server is closing the connection: \(code)\(reason)")
         leaveSoon()
@@ -248,7 +248,7 @@ final class ClientConnection: HTTP2Connection {
             if !isLast, http.utf8.count == 3, http.hasPrefix("1") { return received(nil) }
             call.hasHead = true
             let type = fields.first(name: "content-type")
-            if fields.first(name: "grpc-status") == nil, http != "200" || CallFields.answerType(to: type) == nil {
+            if fields.first(name: "grpc-status") == nil, http != "200" || CallHeaders.responseContentType(to: type) == nil {
                 return refuse(call, ClientStatus.of(http: http, contentType: type))
             }
         }
@@ -289,7 +289,7 @@ final class ClientConnection: HTTP2Connection {
     /// Replenishes the stream's window after its reader has caught up.
     func refill(_ stream: GRPCClientStream) {
         guard let call = call(of: stream) else { return }
-        giveWindow(to: call)
+        replenishWindow(to: call)
         flushSoon()
     }
 

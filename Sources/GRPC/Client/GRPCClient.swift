@@ -43,12 +43,12 @@ package final class GRPCClient: Sendable {
             }
             try await client.begin(by: deadline)
         } catch {
-            guard !Task.isCancelled else { throw .cancelledHere }
+            guard !Task.isCancelled else { throw .cancelledLocally }
             throw GRPCStatus(.unavailable, "connection to \(place): \(ClientStatus.reason(of: error))")
         }
         guard !Task.isCancelled else {
             await client.close()
-            throw .cancelledHere
+            throw .cancelledLocally
         }
         return client
     }
@@ -143,6 +143,6 @@ package final class GRPCClient: Sendable {
 }
 
 extension GRPCStatus {
-    static let cancelledHere = GRPCStatus(.cancelled, "context canceled")
+    static let cancelledLocally = GRPCStatus(.cancelled, "context canceled")
     static let deadlinePassed = GRPCStatus(.deadlineExceeded, "context deadline exceeded")
 }

@@ -5,9 +5,9 @@ package struct GRPCClientConfiguration: Sendable {
     /// The timeout for name resolution, connecting, any TLS handshake and the server's first frame combined.
     package var connectTimeout: Duration = .seconds(2)
     /// The maximum size of a received message, in bytes.
-    package var messageBytesMax = 4_194_304
+    package var maxMessageBytes = 4_194_304
     /// The maximum number of concurrent calls. Further calls fail with `ResourceExhausted`.
-    package var callsMax = 1000
+    package var maxCalls = 1000
     /// The receive window of each stream in bytes, which limits how much is buffered for a slow reader.
     package var streamWindow = 1_048_576
     /// The number of unsent bytes on a stream at which `send` suspends.

@@ -3,13 +3,13 @@ import Synchronization
 
 /// The request headers and timeout of a call.
 struct ClientCallHead: Sendable {
-    let fields: FieldBlock
+    let fields: HeaderBlock
     let timeout: Duration?
 
     init(path: String, metadata: [(String, String)], timeout: Duration?, configuration: GRPCClientConfiguration) {
-        var fields = FieldBlock([
+        var fields = HeaderBlock([
             (":method", "POST"), (":scheme", configuration.scheme), (":path", path),
-            (":authority", configuration.authority ?? ""), ("content-type", CallFields.contentType),
+            (":authority", configuration.authority ?? ""), ("content-type", CallHeaders.contentType),
             ("te", "trailers"), ("user-agent", configuration.userAgent),
         ])
         if let timeout {
@@ -36,7 +36,7 @@ package final class GRPCClientStream: Sendable {
         var sender: CheckedContinuation<Void, Never>?
     }
 
-    private static let messagesInARow = 64
+    private static let messagesPerYield = 64
 
     private let connection: NIOLoopBound<ClientConnection>
     private let eventLoop: any EventLoop
@@ -128,12 +128,12 @@ package final class GRPCClientStream: Sendable {
         }
         if refill { onLoop { stream, connection in connection.refill(stream) } }
         // Yield now and then, so that a busy stream does not starve the actor's other work.
-        if number.isMultiple(of: Self.messagesInARow) { await Task.yield() }
+        if number.isMultiple(of: Self.messagesPerYield) { await Task.yield() }
         return message
     }
 
     /// Cancels the call. Does nothing if it has already ended.
-    package func cancel() { onLoop { stream, connection in connection.end(stream, .cancelledHere) } }
+    package func cancel() { onLoop { stream, connection in connection.end(stream, .cancelledLocally) } }
 
     // MARK: Called by the connection
 

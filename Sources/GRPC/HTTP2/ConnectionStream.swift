@@ -5,14 +5,14 @@ class ConnectionStream {
     /// A pending write of data or headers.
     struct Piece {
         var data = ByteBuffer()
-        var fields: FieldBlock?
+        var fields: HeaderBlock?
         var isLast: Bool
         /// Called with whether the data was sent, possibly after the stream has closed.
-        var whenTaken: ((Bool) -> Void)?
+        var onWritten: ((Bool) -> Void)?
     }
 
     /// New data is appended to the previous pending write if that is at most this large.
-    static let joinedBytesMax = 16_384
+    static let maxCoalescedBytes = 16_384
 
     final let id: UInt32
     /// Whether the peer has sent END_STREAM.
@@ -28,13 +28,13 @@ class ConnectionStream {
     final var bodyLeft: Int?
     final var pieces: [Piece] = []
     /// Whether the stream is in the round-robin send queue.
-    final var isInTurn = false
+    final var isQueued = false
 
     init(id: UInt32) { self.id = id }
 
     final func wait(_ piece: Piece) {
-        if piece.fields == nil, piece.whenTaken == nil, let last = pieces.indices.last, pieces[last].fields == nil,
-            pieces[last].whenTaken == nil, pieces[last].data.readableBytes <= Self.joinedBytesMax
+        if piece.fields == nil, piece.onWritten == nil, let last = pieces.indices.last, pieces[last].fields == nil,
+            pieces[last].onWritten == nil, pieces[last].data.readableBytes <= Self.maxCoalescedBytes
         {
             pieces[last].data.writeImmutableBuffer(piece.data)
             pieces[last].isLast = piece.isLast

@@ -1,6 +1,6 @@
 /// An HPACK-encoded header block (RFC 7541). It uses only literals without indexing, so it can be encoded once and sent
 /// on any connection.
-struct FieldBlock: Sendable {
+struct HeaderBlock: Sendable {
     private(set) var bytes: [UInt8] = []
 
     /// - Parameter fields: Headers with lowercase names, pseudo-headers first.

@@ -22,7 +22,7 @@ extension HTTP2Connection {
             if hasPreface { bytes.moveReaderIndex(forwardBy: start.count) }
         }
         while hasPreface, !isOver, !isServer || context?.channel.isWritable != false, let head = FrameHead(bytes) {
-            guard head.length <= Self.frameBytesMax else {
+            guard head.length <= Self.maxFrameBytes else {
                 return goAway(.frameSizeError, "frame too large: \(head.length) bytes")
             }
             guard bytes.readableBytes >= FrameHead.bytes + head.length else { break }
@@ -111,11 +111,11 @@ extension HTTP2Connection {
         stream.remoteEnded = isLast
         received(data, isLast: isLast, on: stream)
         closeWhenDone(stream)
-        giveWindow(to: stream)
+        replenishWindow(to: stream)
     }
 
     /// Sends WINDOW_UPDATE for a stream once more than half of its window has been consumed.
-    func giveWindow(to stream: ConnectionStream) {
+    func replenishWindow(to stream: ConnectionStream) {
         guard !isOver, !stream.isClosed, !stream.remoteEnded, stream.receiveWindow < streamWindow / 2,
             wantsMore(of: stream)
         else { return }
@@ -145,7 +145,7 @@ extension HTTP2Connection {
         self.block = nil
         block.frames += 1
         // The header list limit counts decoded size plus overhead, so it also serves as a limit on the encoded block.
-        guard block.frames <= Self.continuationsMax,
+        guard block.frames <= Self.maxContinuations,
             block.bytes.readableBytes + payload.readableBytes <= decoder.maxHeaderListSize
         else { return goAway(.enhanceYourCalm, "too many CONTINUATION frames") }
         block.bytes.writeImmutableBuffer(payload)
@@ -178,11 +178,11 @@ extension HTTP2Connection {
     }
 
     /// Decodes a header block. On failure, sends GOAWAY and returns nil.
-    private func read(_ bytes: inout ByteBuffer) -> ReceivedFields? {
+    private func read(_ bytes: inout ByteBuffer) -> ReceivedHeaders? {
         if let last, last.isSame(as: bytes) { return last }
         let octets = bytes
         do {
-            let block = ReceivedFields(try decoder.decodeHeaders(from: &bytes), from: octets)
+            let block = ReceivedHeaders(try decoder.decodeHeaders(from: &bytes), from: octets)
             last = block
             return block
         } catch is NIOHPACKErrors.MaxHeaderListSizeViolation {
@@ -208,19 +208,19 @@ extension HTTP2Connection {
 
     private func receiveSettings(_ head: FrameHead, _ payload: ByteBuffer) {
         guard head.stream == 0 else { return goAway(.protocolError, "SETTINGS on a stream other than 0") }
-        let isAnswer = head.has(FrameHead.ack)
-        guard isAnswer ? head.length == 0 : head.length % 6 == 0 else {
+        let isAck = head.has(FrameHead.ack)
+        guard isAck ? head.length == 0 : head.length % 6 == 0 else {
             return goAway(.frameSizeError, "SETTINGS of \(head.length) bytes")
         }
         var rest = payload
-        let window = firstWindow
+        let window = initialWindow
         while let (number, value) = rest.readMultipleIntegers(as: (UInt16, UInt32).self) {
             guard take(SettingName(rawValue: number), Int(value)) else { return }
         }
         // Apply only the final value, because this visits every stream.
-        if firstWindow != window { widenAll(by: firstWindow - window) }
+        if initialWindow != window { widenAll(by: initialWindow - window) }
         guard !isOver else { return }
-        if !isAnswer { writeHead(.settings, flags: FrameHead.ack, length: 0) }
+        if !isAck { writeHead(.settings, flags: FrameHead.ack, length: 0) }
         if !hasBegun {
             hasBegun = true
             begun()
@@ -231,18 +231,18 @@ extension HTTP2Connection {
     /// Applies one setting. Returns false if that caused a connection error.
     private func take(_ name: SettingName?, _ value: Int) -> Bool {
         switch name {
-        case .headerTableSize: owesTableSize = owesTableSize || value < HPACKDecoder.maxDynamicTableSize
-        case .enablePush where value > 1, .maxFrameSize where value < Self.frameBytesMax || value > 0xff_ffff:
+        case .headerTableSize: needsTableSizeUpdate = needsTableSizeUpdate || value < HPACKDecoder.maxDynamicTableSize
+        case .enablePush where value > 1, .maxFrameSize where value < Self.maxFrameBytes || value > 0xff_ffff:
             goAway(.protocolError, "invalid setting value \(value)")
         case .maxConcurrentStreams:
-            streamsMax = value
+            maxStreams = value
             openMore()
         case .initialWindowSize:
-            guard value <= Self.windowMax else {
+            guard value <= Self.maxWindow else {
                 goAway(.flowControlError, "invalid initial window size \(value)")
                 return false
             }
-            firstWindow = value
+            initialWindow = value
         default: break
         }
         return !isOver
@@ -253,7 +253,7 @@ extension HTTP2Connection {
         guard head.length == 8, let content = payload.getInteger(at: payload.readerIndex, as: UInt64.self) else {
             return goAway(.frameSizeError, "PING of \(head.length) bytes")
         }
-        if !head.has(FrameHead.ack) { writePing(content, isAnswer: true) }
+        if !head.has(FrameHead.ack) { writePing(content, isAck: true) }
         received(.ping)
     }
 
@@ -263,7 +263,7 @@ extension HTTP2Connection {
             return goAway(.protocolError, "GOAWAY on a stream other than 0 or truncated")
         }
         received(.goAway)
-        wentAway(HTTP2Code(number: code), String(buffer: rest))
+        receivedGoAway(HTTP2Code(number: code), String(buffer: rest))
         // The server will not process streams above the last stream ID.
         guard !isServer else { return }
         for stream in Array(streams.values) where stream.id > last & 0x7fff_ffff { close(stream, .refusedStream) }
@@ -277,30 +277,30 @@ extension HTTP2Connection {
         if head.stream == 0 {
             guard bytes > 0 else { return goAway(.protocolError, "WINDOW_UPDATE with an increment of 0") }
             sendWindow += bytes
-            guard sendWindow <= Self.windowMax else { return goAway(.flowControlError, "flow-control window overflow") }
+            guard sendWindow <= Self.maxWindow else { return goAway(.flowControlError, "flow-control window overflow") }
         } else if let stream = streams[head.stream] {
             if bytes > 0 { widen(stream, by: bytes) } else { breakOff(stream.id, .protocolError) }
         } else if head.stream > lastStreamID {
             return goAway(.protocolError, "WINDOW_UPDATE on an idle stream")
         }
-        takeTurns()
+        sendRoundRobin()
         received(.windowUpdate)
     }
 
     private func widenAll(by bytes: Int) {
-        guard !streams.values.contains(where: { $0.sendWindow + bytes > Self.windowMax }) else {
+        guard !streams.values.contains(where: { $0.sendWindow + bytes > Self.maxWindow }) else {
             return goAway(.flowControlError, "flow-control window overflow")
         }
         for stream in streams.values {
             stream.sendWindow += bytes
             queue(stream)
         }
-        takeTurns()
+        sendRoundRobin()
     }
 
     private func widen(_ stream: ConnectionStream, by bytes: Int) {
         stream.sendWindow += bytes
-        guard stream.sendWindow <= Self.windowMax else { return breakOff(stream.id, .flowControlError) }
+        guard stream.sendWindow <= Self.maxWindow else { return breakOff(stream.id, .flowControlError) }
         queue(stream)
     }
 }

@@ -4,22 +4,22 @@ import NIOCore
 extension HTTP2Connection {
     /// Registers a stream and initializes its windows.
     func add(_ stream: ConnectionStream) {
-        stream.sendWindow = firstWindow
+        stream.sendWindow = initialWindow
         stream.receiveWindow = streamWindow
         streams[stream.id] = stream
     }
 
     /// Opens a client stream, or queues it if the server's concurrent stream limit is reached.
-    func open(_ stream: ConnectionStream, _ fields: FieldBlock) {
+    func open(_ stream: ConnectionStream, _ fields: HeaderBlock) {
         add(stream)
         lastStreamID = stream.id
-        stream.isOpen = unopened.isEmpty && streams.count <= streamsMax
+        stream.isOpen = unopened.isEmpty && streams.count <= maxStreams
         if !stream.isOpen { unopened.append(stream) }
         sendFields(fields, on: stream)
     }
 
     func openMore() {
-        while let stream = unopened.first, streams.count - unopened.count < streamsMax {
+        while let stream = unopened.first, streams.count - unopened.count < maxStreams {
             unopened.removeFirst()
             stream.isOpen = true
             advance(stream)
@@ -27,7 +27,7 @@ extension HTTP2Connection {
         }
     }
 
-    func sendFields(_ fields: FieldBlock, isLast: Bool = false, on stream: ConnectionStream) {
+    func sendFields(_ fields: HeaderBlock, isLast: Bool = false, on stream: ConnectionStream) {
         guard !stream.isClosed else { return }
         if stream.pieces.isEmpty, stream.isOpen {
             write(fields, isLast: isLast, on: stream)
@@ -36,24 +36,24 @@ extension HTTP2Connection {
         }
     }
 
-    /// - Parameter whenTaken: Called with true when the data has been written to the socket, or false if it never will
+    /// - Parameter onWritten: Called with true when the data has been written to the socket, or false if it never will
     ///   be.
     func sendData(
-        _ data: ByteBuffer, isLast: Bool = false, on stream: ConnectionStream, whenTaken: ((Bool) -> Void)? = nil
+        _ data: ByteBuffer, isLast: Bool = false, on stream: ConnectionStream, onWritten: ((Bool) -> Void)? = nil
     ) {
-        guard !stream.isClosed, !isOver else { return whenTaken?(false) ?? () }
+        guard !stream.isClosed, !isOver else { return onWritten?(false) ?? () }
         if isFree(stream, for: data.readableBytes) {
-            if let whenTaken { taken.append(whenTaken) }
+            if let onWritten { taken.append(onWritten) }
             return write(data, isLast: isLast, on: stream)
         }
-        stream.wait(.init(data: data, isLast: isLast, whenTaken: whenTaken))
+        stream.wait(.init(data: data, isLast: isLast, onWritten: onWritten))
         queue(stream)
-        takeTurns()
+        sendRoundRobin()
     }
 
     /// Writes a one-byte and a four-byte prefix and the data as one frame. Returns false without writing if the frame
     /// would have to be queued.
-    func sendAtOnce(_ octet: UInt8, _ number: UInt32, _ data: ByteBuffer, on stream: ConnectionStream) -> Bool {
+    func trySendImmediately(_ octet: UInt8, _ number: UInt32, _ data: ByteBuffer, on stream: ConnectionStream) -> Bool {
         let count = 5 + data.readableBytes
         guard !stream.isClosed, !isOver, isFree(stream, for: count) else { return false }
         writeHead(.data, on: stream.id, length: count)
@@ -68,7 +68,7 @@ extension HTTP2Connection {
     private func isFree(_ stream: ConnectionStream, for count: Int) -> Bool {
         guard stream.pieces.isEmpty, stream.isOpen else { return false }
         return count == 0
-            || turns.isEmpty && count <= min(Self.frameBytesMax, stream.sendWindow, sendWindow)
+            || turns.isEmpty && count <= min(Self.maxFrameBytes, stream.sendWindow, sendWindow)
                 && context?.channel.isWritable == true
     }
 
@@ -99,17 +99,17 @@ extension HTTP2Connection {
 
     /// Adds a stream to the send queue if it has pending writes and an open window.
     func queue(_ stream: ConnectionStream) {
-        guard !stream.isInTurn, stream.isOpen, stream.sendWindow > 0, !stream.pieces.isEmpty else { return }
-        stream.isInTurn = true
+        guard !stream.isQueued, stream.isOpen, stream.sendWindow > 0, !stream.pieces.isEmpty else { return }
+        stream.isQueued = true
         // Prune closed streams, which would otherwise accumulate while the connection window is exhausted.
         if turns.count > 2 * streams.count + 16 { turns.removeAll { $0.isClosed } }
         turns.append(stream)
     }
 
     /// Sends as much as flow control allows, one frame per stream in rotation.
-    func takeTurns() {
+    func sendRoundRobin() {
         while sendWindow > 0, context?.channel.isWritable == true, let stream = turns.popFirst() {
-            stream.isInTurn = false
+            stream.isQueued = false
             advance(stream)
             queue(stream)
         }
@@ -121,7 +121,7 @@ extension HTTP2Connection {
         while let piece = stream.pieces.first, !isOver {
             let length = piece.data.readableBytes
             if length > 0 {
-                let count = min(length, Self.frameBytesMax, stream.sendWindow, sendWindow)
+                let count = min(length, Self.maxFrameBytes, stream.sendWindow, sendWindow)
                 guard !hasSentData, count > 0 else { return }
                 hasSentData = true
                 if count < length, let part = stream.pieces[0].data.readSlice(length: count) {
@@ -130,7 +130,7 @@ extension HTTP2Connection {
                 }
             }
             stream.pieces.removeFirst()
-            if let whenTaken = piece.whenTaken { taken.append(whenTaken) }
+            if let onWritten = piece.onWritten { taken.append(onWritten) }
             if let fields = piece.fields {
                 write(fields, isLast: piece.isLast, on: stream)
             } else {
@@ -154,17 +154,17 @@ extension HTTP2Connection {
         wrote(count, isLast: isLast, on: stream)
     }
 
-    private func write(_ fields: FieldBlock, isLast: Bool, on stream: ConnectionStream) {
+    private func write(_ fields: HeaderBlock, isLast: Bool, on stream: ConnectionStream) {
         var bytes = fields.bytes[...]
-        if owesTableSize {
+        if needsTableSizeUpdate {
             // Start the block with a dynamic table size update to 0 (RFC 7541 §4.2, §6.3).
             bytes = [0x20] + bytes
-            owesTableSize = false
+            needsTableSizeUpdate = false
         }
         var kind = FrameKind.headers
         var flags = isLast ? FrameHead.endStream : 0
         repeat {
-            let part = bytes.prefix(Self.frameBytesMax)
+            let part = bytes.prefix(Self.maxFrameBytes)
             bytes = bytes.dropFirst(part.count)
             if bytes.isEmpty { flags |= FrameHead.endHeaders }
             writeHead(kind, flags: flags, on: stream.id, length: part.count)

@@ -16,13 +16,13 @@ class HTTP2Connection: ChannelDuplexHandler {
 
     static let preface = Array("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".utf8)
     /// The protocol's default maximum frame size.
-    static let frameBytesMax = 16_384
-    static let usualWindow = 65_535
-    static let windowMax = 0x7fff_ffff
+    static let maxFrameBytes = 16_384
+    static let defaultWindow = 65_535
+    static let maxWindow = 0x7fff_ffff
     /// The maximum number of CONTINUATION frames in one header block.
-    static let continuationsMax = 5
+    static let maxContinuations = 5
     /// The size at which the output buffer is written to the channel.
-    private static let gatheredBytesMax = 65_536
+    private static let maxBufferedOutputBytes = 65_536
 
     final let isServer: Bool
     /// The receive windows advertised to the peer.
@@ -44,7 +44,7 @@ class HTTP2Connection: ChannelDuplexHandler {
     final var hasBegun = false
     final var decoder: HPACKDecoder
     /// The most recently decoded header block, reused if the next one is identical.
-    final var last: ReceivedFields?
+    final var last: ReceivedHeaders?
     /// A header block that is waiting for CONTINUATION frames.
     final var block: (stream: UInt32, isLast: Bool, bytes: ByteBuffer, frames: Int)?
     final var receiveWindow: Int
@@ -54,11 +54,11 @@ class HTTP2Connection: ChannelDuplexHandler {
     final var unwritableSince: NIODeadline?
 
     // Sending.
-    final var sendWindow = usualWindow
-    final var firstWindow = usualWindow
-    final var streamsMax = Int.max
+    final var sendWindow = defaultWindow
+    final var initialWindow = defaultWindow
+    final var maxStreams = Int.max
     /// Whether the peer reduced its HPACK table size, so the next header block must start with a size update.
-    final var owesTableSize = false
+    final var needsTableSizeUpdate = false
     /// The round-robin queue of streams that are ready to send.
     final var turns = CircularBuffer<ConnectionStream>()
     /// Streams queued behind the peer's concurrent stream limit.
@@ -76,7 +76,7 @@ class HTTP2Connection: ChannelDuplexHandler {
     init(isServer: Bool, streamWindow: Int, connectionWindow: Int, fieldBytesMax: Int, settings: [(SettingName, Int)]) {
         self.isServer = isServer
         // The peer may use the whole default window before it receives our SETTINGS.
-        self.streamWindow = max(streamWindow, Self.usualWindow)
+        self.streamWindow = max(streamWindow, Self.defaultWindow)
         self.connectionWindow = connectionWindow
         self.settings = settings + [(.initialWindowSize, self.streamWindow), (.maxHeaderListSize, fieldBytesMax)]
         hasPreface = !isServer
@@ -93,13 +93,13 @@ class HTTP2Connection: ChannelDuplexHandler {
     /// Called when the peer's initial SETTINGS frame arrives.
     func begun() {}
     /// Called when a client opens a stream.
-    func opened(_ id: UInt32, _ fields: ReceivedFields, isLast: Bool) {}
+    func opened(_ id: UInt32, _ fields: ReceivedHeaders, isLast: Bool) {}
     func received(_ fields: HPACKHeaders, isLast: Bool, on stream: ConnectionStream) {}
     func received(_ data: ByteBuffer, isLast: Bool, on stream: ConnectionStream) {}
     /// Called for a control frame, or with nil for an unknown or useless frame.
     func received(_ kind: FrameKind?) {}
     func receivedReset() {}
-    func wentAway(_ code: HTTP2Code, _ text: String) {}
+    func receivedGoAway(_ code: HTTP2Code, _ text: String) {}
     /// Returns whether to replenish the stream's receive window.
     func wantsMore(of stream: ConnectionStream) -> Bool { true }
     /// Called when data or END_STREAM has passed flow control.
@@ -139,7 +139,7 @@ class HTTP2Connection: ChannelDuplexHandler {
         for (name, value) in settings {
             output.writeMultipleIntegers(name.rawValue, UInt32(truncatingIfNeeded: value))
         }
-        writeWindowUpdate(connectionWindow - Self.usualWindow, on: 0)
+        writeWindowUpdate(connectionWindow - Self.defaultWindow, on: 0)
         flush()
         started(context)
     }
@@ -185,7 +185,7 @@ class HTTP2Connection: ChannelDuplexHandler {
         stream.isClosed = true
         let pieces = stream.pieces
         stream.pieces = []
-        for piece in pieces { piece.whenTaken?(false) }
+        for piece in pieces { piece.onWritten?(false) }
     }
 
     // MARK: Reading
@@ -199,7 +199,7 @@ class HTTP2Connection: ChannelDuplexHandler {
     func channelWritabilityChanged(context: ChannelHandlerContext) {
         if context.channel.isWritable {
             unwritableSince = nil
-            takeTurns()
+            sendRoundRobin()
             takeRest()
             if isReadHeldBack {
                 isReadHeldBack = false
@@ -284,7 +284,7 @@ class HTTP2Connection: ChannelDuplexHandler {
     final func writeHead(_ kind: FrameKind, flags: UInt8 = 0, on stream: UInt32 = 0, length: Int) {
         if output.readableBytes == 0 {
             output.reserveCapacity(usualBytes)
-        } else if output.readableBytes >= Self.gatheredBytesMax {
+        } else if output.readableBytes >= Self.maxBufferedOutputBytes {
             handOver()
         }
         // Two integer writes cost half as much as writing each field separately.
@@ -306,8 +306,8 @@ class HTTP2Connection: ChannelDuplexHandler {
         output.writeString(reason)
     }
 
-    final func writePing(_ content: UInt64, isAnswer: Bool = false) {
-        writeHead(.ping, flags: isAnswer ? FrameHead.ack : 0, length: 8)
+    final func writePing(_ content: UInt64, isAck: Bool = false) {
+        writeHead(.ping, flags: isAck ? FrameHead.ack : 0, length: 8)
         output.writeInteger(content)
     }
 }

@@ -2,10 +2,10 @@ import NIOCore
 import NIOHPACK
 
 /// A decoded header block, reused when a client sends identical headers in consecutive requests.
-final class ReceivedFields {
+final class ReceivedHeaders {
     let fields: HPACKHeaders
     /// The block parsed as request headers, or nil if it is malformed.
-    lazy var request = RequestFields(fields)
+    lazy var request = RequestHeaders(fields)
     /// The encoded block, or nil if it modifies the dynamic table and therefore cannot be reused.
     private let octets: ByteBuffer?
 

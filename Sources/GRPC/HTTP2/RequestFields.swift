@@ -1,7 +1,7 @@
 import NIOHPACK
 
 /// The request headers that HTTP/2 and gRPC interpret. Consecutive requests with identical headers share one instance.
-final class RequestFields {
+final class RequestHeaders {
     private(set) var method = ""
     private(set) var scheme = ""
     private(set) var authority: String?

@@ -5,13 +5,13 @@ package import NIOCore
 package struct GRPCServer: Sendable {
     let routes: GRPCRoutes
     let configuration: GRPCServerConfiguration
-    let held: HeldBytes
+    let held: MemoryBudget
     package let metrics = GRPCMetrics()
 
     /// - Parameters:
     ///   - routes: The methods to serve. Any other call fails with `Unimplemented`.
     ///   - held: The memory budget for requests and responses, shared by all connections.
-    package init(routes: GRPCRoutes, configuration: GRPCServerConfiguration, held: HeldBytes) {
+    package init(routes: GRPCRoutes, configuration: GRPCServerConfiguration, held: MemoryBudget) {
         self.routes = routes
         self.configuration = configuration
         self.held = held
@@ -27,7 +27,7 @@ package struct GRPCServer: Sendable {
     ///   - farewell: Closes the connection gracefully after GOAWAY has been flushed, because a plain close could
     ///     discard that frame. Called at most once, on the event loop.
     package func configure(
-        _ channel: any Channel, requests: (any HTTP2Requests)? = nil, farewell: @escaping (any Channel) -> Void
+        _ channel: any Channel, requests: (any HTTP2RequestHandlerFactory)? = nil, farewell: @escaping (any Channel) -> Void
     ) throws {
         try channel.pipeline.syncOperations.addHandler(
             ServerConnection(server: self, channel: channel, requests: requests, farewell: farewell))

@@ -5,10 +5,10 @@ extension ServerConnection {
     // MARK: Requests
 
     /// Starts a call. Invalid calls are rejected with the same messages as in grpc-go.
-    func begin(_ fields: RequestFields, _ headers: HPACKHeaders, isEnd: Bool, id: UInt32) {
+    func begin(_ fields: RequestHeaders, _ headers: HPACKHeaders, isEnd: Bool, id: UInt32) {
         guard let context else { return }
-        let answerType = CallFields.answerType(to: fields.contentType)
-        if answerType == nil, let requests { return begin(fields, headers, isEnd: isEnd, id: id, for: requests) }
+        let responseContentType = CallHeaders.responseContentType(to: fields.contentType)
+        if responseContentType == nil, let requests { return begin(fields, headers, isEnd: isEnd, id: id, for: requests) }
         let ownBytes = max(ServerStream.ownBytes, fields.bytes)
         guard held.hold(ownBytes) else {
             metrics.count { $0.memoryOverLimit += 1 }
@@ -16,13 +16,13 @@ extension ServerConnection {
         }
         metrics.count { $0.callsOpen += 1 }
         let stream = ServerStream(
-            id: id, answerType: answerType ?? CallFields.contentType,
-            reader: MessageReader(bytesMax: configuration.messageBytesMax, encoding: fields.encoding),
+            id: id, responseContentType: responseContentType ?? CallHeaders.contentType,
+            reader: MessageReader(bytesMax: configuration.maxMessageBytes, encoding: fields.encoding),
             connection: self, eventLoop: context.eventLoop, ownBytes: ownBytes)
         stream.remoteEnded = isEnd
         stream.bodyLeft = fields.bodyLength
         add(stream)
-        if answerType == nil {
+        if responseContentType == nil {
             let type = fields.contentType ?? ""
             return refuse(stream, 415, .init(.invalidArgument, "invalid gRPC request content-type \"\(type)\""))
         }
@@ -49,9 +49,9 @@ extension ServerConnection {
     private static let outOfMemory = GRPCStatus(
         .resourceExhausted, "etcdserver: the memory limit for in-flight requests and responses was reached")
 
-    private func begin(_ stream: ServerStream, _ fields: RequestFields, _ headers: HPACKHeaders) {
+    private func begin(_ stream: ServerStream, _ fields: RequestHeaders, _ headers: HPACKHeaders) {
         guard let method = fields.handler ?? server.routes.method(fields.path) else {
-            return finish(stream, server.routes.whyNot(fields.path))
+            return finish(stream, server.routes.unknownMethodStatus(fields.path))
         }
         fields.handler = method
         let call = GRPCCall(path: fields.path, fields: headers, peer: peer, arrival: arrival)
@@ -222,10 +222,10 @@ extension ServerConnection {
         }
     }
 
-    func mayTakeMore(of stream: ServerStream) -> Bool {
+    func canAcceptWrites(of stream: ServerStream) -> Bool {
         guard stream.unsentBytes < configuration.unsentBytesHigh else { return false }
         guard unsentBytes < Self.connectionUnsentHigh else {
-            isBlockedAsAWhole = true
+            isConnectionBlocked = true
             return false
         }
         return true
@@ -236,7 +236,7 @@ extension ServerConnection {
         guard let context else { return }
         let length = message.readableBytes
         send(MessageFraming.prefixBytes + length, messages: 1, on: stream) {
-            guard !sendAtOnce(0, UInt32(truncatingIfNeeded: length), message, on: stream) else { return }
+            guard !trySendImmediately(0, UInt32(truncatingIfNeeded: length), message, on: stream) else { return }
             let (first, rest) = MessageFraming.frames(of: message, allocator: context.channel.allocator)
             sendData(first, on: stream)
             if let rest { sendData(rest, on: stream) }
@@ -251,7 +251,7 @@ extension ServerConnection {
             var bytes = 0
             let together = rest.prefix { message in
                 bytes += MessageFraming.prefixBytes + message.readableBytes
-                return bytes <= Self.togetherBytesMax
+                return bytes <= Self.maxBatchBytes
             }
             if together.count < 2 {
                 send(next, on: stream)
@@ -265,7 +265,7 @@ extension ServerConnection {
     }
 
     /// HTTP/2's default maximum frame size.
-    private static let togetherBytesMax = 16_384
+    private static let maxBatchBytes = 16_384
 
     /// Charges `count` bytes to the memory budget, sends the response headers if needed, and then calls `send`.
     private func send(_ count: Int, messages: Int, on stream: ServerStream, _ send: () -> Void) {
@@ -276,7 +276,7 @@ extension ServerConnection {
         }
         if !stream.headSent {
             stream.headSent = true
-            sendFields(CallFields.responseHead(contentType: stream.answerType), on: stream)
+            sendFields(CallHeaders.responseHead(contentType: stream.responseContentType), on: stream)
         }
         let hadNothing = stream.unsentBytes == 0
         stream.unsentBytes += count
@@ -292,9 +292,9 @@ extension ServerConnection {
     func finish(_ stream: ServerStream, _ status: GRPCStatus, offersEncodings: Bool = false) {
         guard !stream.isFinished else { return }
         if stream.headSent {
-            finish(stream, status, CallFields.trailers(status))
+            finish(stream, status, CallHeaders.trailers(status))
         } else {
-            var fields = CallFields.trailersOnly(status, contentType: stream.answerType)
+            var fields = CallHeaders.trailersOnly(status, contentType: stream.responseContentType)
             if offersEncodings { fields.add("grpc-accept-encoding", "identity") }
             finish(stream, status, fields)
         }
@@ -303,10 +303,10 @@ extension ServerConnection {
     /// Rejects a request that is not a gRPC call.
     private func refuse(_ stream: ServerStream, _ http: Int, _ status: GRPCStatus) {
         metrics.count { $0.notCalls += 1 }
-        finish(stream, status, CallFields.trailersOnly(status, contentType: CallFields.contentType, http: http))
+        finish(stream, status, CallHeaders.trailersOnly(status, contentType: CallHeaders.contentType, http: http))
     }
 
-    private func finish(_ stream: ServerStream, _ status: GRPCStatus, _ trailers: FieldBlock) {
+    private func finish(_ stream: ServerStream, _ status: GRPCStatus, _ trailers: HeaderBlock) {
         if case .answering(let task) = stream.work { task.cancel() }
         stream.work = .finished
         stream.status = status.code
@@ -329,7 +329,7 @@ extension GRPCRoutes {
     }
 
     /// Returns grpc-go's status for a path that matches no method.
-    func whyNot(_ path: String) -> GRPCStatus {
+    func unknownMethodStatus(_ path: String) -> GRPCStatus {
         let name = path.utf8.first == UInt8(ascii: "/") ? path.dropFirst() : path[...]
         guard let slash = name.lastIndex(of: "/") else {
             return GRPCStatus(.resourceExhausted, "malformed method name: \"\(path)\"")

@@ -6,11 +6,11 @@ import NIOHPACK
 extension ServerConnection {
     /// How long a client may keep sending after the response is complete, before its stream is reset. Some clients,
     /// such as curl 7.88, discard a response that they read together with the reset.
-    static let unwantedTime = TimeAmount.milliseconds(100)
+    static let resetDelay = TimeAmount.milliseconds(100)
 
     /// Creates the stream for a plain request and passes it to `requests`.
     func begin(
-        _ fields: RequestFields, _ headers: HPACKHeaders, isEnd: Bool, id: UInt32, for requests: any HTTP2Requests
+        _ fields: RequestHeaders, _ headers: HPACKHeaders, isEnd: Bool, id: UInt32, for requests: any HTTP2RequestHandlerFactory
     ) {
         var head = HTTP2Head(
             method: fields.method, scheme: fields.scheme, authority: fields.authority, path: fields.path, isWhole: isEnd
@@ -46,16 +46,16 @@ extension ServerConnection {
         guard !stream.isFinished, stream.request != nil else { return }
         stream.isFinished = isLast
         sendFields(
-            FieldBlock([(":status", String(status))] + fields.map { ($0.name, $0.value) }), isLast: isLast, on: stream)
+            HeaderBlock([(":status", String(status))] + fields.map { ($0.name, $0.value) }), isLast: isLast, on: stream)
         flushSoon()
     }
 
-    func send(_ octets: [UInt8], isLast: Bool, on stream: PlainStream, whenTaken: @escaping (Bool) -> Void) {
-        guard !stream.isFinished, stream.request != nil, let context else { return whenTaken(false) }
+    func send(_ octets: [UInt8], isLast: Bool, on stream: PlainStream, onWritten: @escaping (Bool) -> Void) {
+        guard !stream.isFinished, stream.request != nil, let context else { return onWritten(false) }
         stream.isFinished = isLast
         if stream.unsentBytes == 0 { stream.unsentSince = context.eventLoop.now }
         stream.unsentBytes += octets.count
-        sendData(ByteBuffer(bytes: octets), isLast: isLast, on: stream, whenTaken: whenTaken)
+        sendData(ByteBuffer(bytes: octets), isLast: isLast, on: stream, onWritten: onWritten)
         flushSoon()
     }
 
@@ -89,7 +89,7 @@ extension ServerConnection {
         stream.unsentBytes -= count
         stream.unsentSince = context.eventLoop.now
         guard isLast, !stream.remoteEnded else { return }
-        context.eventLoop.assumeIsolated().scheduleTask(in: Self.unwantedTime) { self.endRequest(of: stream) }
+        context.eventLoop.assumeIsolated().scheduleTask(in: Self.resetDelay) { self.endRequest(of: stream) }
     }
 
     /// Stops a client that is still sending after the response is complete (RFC 9113 §8.1).

@@ -28,11 +28,11 @@ final class ServerConnection: HTTP2Connection {
 
     private(set) var phase = Phase.serving
     /// Handles requests that are not gRPC calls. If nil, they are rejected.
-    let requests: (any HTTP2Requests)?
-    var held: HeldHere
+    let requests: (any HTTP2RequestHandlerFactory)?
+    var held: ConnectionMemoryBudget
     var unsentBytes = 0
     /// Whether a stream became unwritable because of the connection-wide limit on unsent bytes.
-    var isBlockedAsAWhole = false
+    var isConnectionBlocked = false
     private var budget: ControlBudget
     private var resets = 0
     private var resetsSince: NIODeadline
@@ -49,7 +49,7 @@ final class ServerConnection: HTTP2Connection {
     var check: Scheduled<Void>?
 
     init(
-        server: GRPCServer, channel: any Channel, requests: (any HTTP2Requests)?,
+        server: GRPCServer, channel: any Channel, requests: (any HTTP2RequestHandlerFactory)?,
         farewell: @escaping (any Channel) -> Void
     ) {
         self.server = server
@@ -57,16 +57,16 @@ final class ServerConnection: HTTP2Connection {
         self.farewell = farewell
         peer = channel.remoteAddress.map { "\($0.ipAddress ?? "?"):\($0.port ?? 0)" } ?? ""
         arrival = channel.localAddress
-        held = HeldHere(shared: server.held, bound: server.configuration.connectionHeldBytesMax)
+        held = ConnectionMemoryBudget(shared: server.held, bound: server.configuration.maxConnectionBytes)
         let now = channel.eventLoop.now
         resetsSince = now
         budget = ControlBudget(
-            bound: server.configuration.controlFramesMax, perSecond: server.configuration.controlFramesPerSecond,
+            bound: server.configuration.maxControlFrames, perSecond: server.configuration.controlFramesPerSecond,
             now: now)
         super.init(
             isServer: true, streamWindow: 262_144, connectionWindow: 1_048_576,
             fieldBytesMax: server.configuration.headerBytesMax,
-            settings: [(.maxConcurrentStreams, server.configuration.streamsMax)])
+            settings: [(.maxConcurrentStreams, server.configuration.maxStreams)])
     }
 
     // MARK: Lifecycle
@@ -89,7 +89,7 @@ final class ServerConnection: HTTP2Connection {
         check?.cancel()
         check = nil
         for stream in takeStreams() { closed(stream, nil) }
-        held.letGoOfAll()
+        held.releaseAll()
         ready = []
         ended = []
         unblocked = []
@@ -130,10 +130,10 @@ final class ServerConnection: HTTP2Connection {
             default: counters.connectionsMalformed += 1
             }
         }
-        sayFarewell()
+        closeGracefully()
     }
 
-    private func sayFarewell() {
+    private func closeGracefully() {
         guard phase != .ended, let context else { return }
         end()
         farewell(context.channel)
@@ -165,12 +165,12 @@ final class ServerConnection: HTTP2Connection {
     override func receivedReset() {
         if lastRead - resetsSince > .seconds(10) { (resets, resetsSince) = (0, lastRead) }
         resets += 1
-        if resets > configuration.resetsMax { goAway(.enhanceYourCalm, "too many resets") }
+        if resets > configuration.maxResets { goAway(.enhanceYourCalm, "too many resets") }
     }
 
-    override func opened(_ id: UInt32, _ fields: ReceivedFields, isLast: Bool) {
+    override func opened(_ id: UInt32, _ fields: ReceivedHeaders, isLast: Bool) {
         guard phase == .serving else { return writeReset(id, .refusedStream) }
-        guard streams.count < configuration.streamsMax else {
+        guard streams.count < configuration.maxStreams else {
             writeReset(id, .refusedStream)
             return spend("too many streams")
         }
@@ -234,8 +234,8 @@ final class ServerConnection: HTTP2Connection {
     /// Runs the work that was deferred during writes.
     override func settle() {
         guard phase != .ended else { return }
-        if isBlockedAsAWhole, unsentBytes <= Self.connectionUnsentHigh / 2 {
-            isBlockedAsAWhole = false
+        if isConnectionBlocked, unsentBytes <= Self.connectionUnsentHigh / 2 {
+            isConnectionBlocked = false
             unblocked += streams.values.compactMap { $0 as? ServerStream }
                 .filter { $0.isBlocked && $0.unsentBytes <= configuration.unsentBytesLow }
         }
@@ -252,7 +252,7 @@ final class ServerConnection: HTTP2Connection {
             callClosed()
             flush()
         }
-        if phase == .draining && streams.isEmpty { sayFarewell() }
+        if phase == .draining && streams.isEmpty { closeGracefully() }
     }
 
     private func callClosed() {

@@ -20,7 +20,7 @@ final class ServerStream: ConnectionStream, GRPCServerStream {
     /// The estimated memory overhead of a call with typical headers, in bytes.
     static let ownBytes = 512
 
-    let answerType: String
+    let responseContentType: String
     private weak var connection: ServerConnection?
     let eventLoop: any EventLoop
 
@@ -47,11 +47,11 @@ final class ServerStream: ConnectionStream, GRPCServerStream {
     var deadline: Scheduled<Void>?
 
     init(
-        id: UInt32, answerType: String, reader: MessageReader, connection: ServerConnection,
+        id: UInt32, responseContentType: String, reader: MessageReader, connection: ServerConnection,
         eventLoop: any EventLoop, ownBytes: Int
     ) {
         self.ownBytes = ownBytes
-        self.answerType = answerType
+        self.responseContentType = responseContentType
         self.reader = reader
         self.connection = connection
         self.eventLoop = eventLoop
@@ -64,7 +64,7 @@ final class ServerStream: ConnectionStream, GRPCServerStream {
 
     var isWritable: Bool {
         guard let connection, !isFinished else { return false }
-        let isWritable = connection.mayTakeMore(of: self)
+        let isWritable = connection.canAcceptWrites(of: self)
         if !isWritable { isBlocked = true }
         return isWritable
     }

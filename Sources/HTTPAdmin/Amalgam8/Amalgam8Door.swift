@@ -2,7 +2,7 @@ package import HTTPServer
 package import RegistryStore
 
 /// The HTTP API: Amalgam8's registry API v1 with regdns extensions.
-package struct Amalgam8Door: Sendable {
+package struct Amalgam8API: Sendable {
     private let registry: Registry
     private let writer: any RegistryWriter
     private let leases: LeasePolicy
@@ -26,16 +26,16 @@ package struct Amalgam8Door: Sendable {
     package func addRoutes(to routes: inout RouteTable<Operation>) {
         func add(
             _ method: RequestMethod, _ pattern: String, _ name: String,
-            _ handle: @escaping @Sendable (Invocation) async throws(APIError) -> HTTPAnswer
+            _ handle: @escaping @Sendable (Invocation) async throws(APIError) -> HTTPResponse
         ) {
             routes.add(method, pattern, Operation(name, access: .tenant, handle: handle))
         }
         add(.post, "/api/v1/instances", "Register") { invocation throws(APIError) in try await register(invocation) }
         func addList(
             _ pattern: String, _ name: String,
-            _ handle: @escaping @Sendable (Invocation) async throws(APIError) -> HTTPAnswer
+            _ handle: @escaping @Sendable (Invocation) async throws(APIError) -> HTTPResponse
         ) {
-            routes.add(.get, pattern, Operation(name, access: .tenant, handle: handle).unlessGone)
+            routes.add(.get, pattern, Operation(name, access: .tenant, handle: handle).cancelOnDisconnect)
         }
         addList("/api/v1/instances", "ListInstances") { invocation throws(APIError) in try await list(invocation) }
         add(.get, "/api/v1/instances/{id}", "GetInstance") { invocation throws(APIError) in
@@ -46,12 +46,12 @@ package struct Amalgam8Door: Sendable {
             try await deregister(invocation)
         }
         let renewal = Operation("Renew", access: .tenant) { invocation throws(APIError) in
-            try renewAtOnce(invocation)
+            try tryRenew(invocation)
         } handle: { invocation throws(APIError) in
             try await renew(invocation)
         }
         routes.add(.put, "/api/v1/instances/{id}/heartbeat", renewal)
-        let heartbeats = HeartbeatList(writer: writer)
+        let heartbeats = BatchHeartbeatHandler(writer: writer)
         add(.post, "/api/v1/heartbeats", "RenewMany") { invocation throws(APIError) in
             try await heartbeats.answer(invocation)
         }
@@ -67,7 +67,7 @@ package struct Amalgam8Door: Sendable {
 
     // MARK: Writing
 
-    private func register(_ invocation: Invocation) async throws(APIError) -> HTTPAnswer {
+    private func register(_ invocation: Invocation) async throws(APIError) -> HTTPResponse {
         let body = try RegistrationBody(parsing: invocation.call.body)
         let id = body.id
         let lease = leases.milliseconds(for: body.lease)
@@ -81,7 +81,7 @@ package struct Amalgam8Door: Sendable {
 
     /// Replaces an existing instance. Instances written through the etcd API are rejected, because etcd clients would
     /// not expect their value to change.
-    private func update(_ invocation: Invocation) async throws(APIError) -> HTTPAnswer {
+    private func update(_ invocation: Invocation) async throws(APIError) -> HTTPResponse {
         let body = try RegistrationBody(parsing: invocation.call.body)
         let id = invocation.parameters[0]
         if let stated = body.instanceID, stated != id {
@@ -110,7 +110,7 @@ package struct Amalgam8Door: Sendable {
         return granted(id: id, lease: lease, links: links(to: id, for: invocation), status: .ok)
     }
 
-    private func deregister(_ invocation: Invocation) async throws(APIError) -> HTTPAnswer {
+    private func deregister(_ invocation: Invocation) async throws(APIError) -> HTTPResponse {
         let failure = "Failed to deregister instance"
         guard let entry = try await find(invocation.parameters[0], in: invocation.namespace, failing: failure) else {
             throw APIError(.gone, failure, detail: APIError.nobody)
@@ -119,24 +119,24 @@ package struct Amalgam8Door: Sendable {
         if let origin = entry.catalogOrigin { throw APIError(.gone, failure, detail: APIError.kept(by: origin)) }
         let intent = Intent.delete(namespace: invocation.namespace, key: entry.key, preconditions: [.exists])
         try await apply([intent], failing: failure)
-        return HTTPAnswer(status: .ok)
+        return HTTPResponse(status: .ok)
     }
 
-    private func renew(_ invocation: Invocation) async throws(APIError) -> HTTPAnswer {
+    private func renew(_ invocation: Invocation) async throws(APIError) -> HTTPResponse {
         do throws(RegistryError) {
             try await writer.renew(namespace: invocation.namespace, id: invocation.parameters[0])
         } catch {
             throw APIError(error, failing: Self.renewalFailure)
         }
-        return HTTPAnswer(status: .ok)
+        return HTTPResponse(status: .ok)
     }
 
     /// The fast path for heartbeats, which usually find the store unlocked. Returns nil if the renewal would have to
     /// wait.
-    private func renewAtOnce(_ invocation: Invocation) throws(APIError) -> HTTPAnswer? {
+    private func tryRenew(_ invocation: Invocation) throws(APIError) -> HTTPResponse? {
         do throws(RegistryError) {
-            let isDone = try writer.renewAtOnce(namespace: invocation.namespace, id: invocation.parameters[0])
-            return isDone ? HTTPAnswer(status: .ok) : nil
+            let isDone = try writer.tryRenew(namespace: invocation.namespace, id: invocation.parameters[0])
+            return isDone ? HTTPResponse(status: .ok) : nil
         } catch {
             throw APIError(error, failing: Self.renewalFailure)
         }
@@ -177,7 +177,7 @@ package struct Amalgam8Door: Sendable {
 
     // MARK: Reading
 
-    private func list(_ invocation: Invocation) async throws(APIError) -> HTTPAnswer {
+    private func list(_ invocation: Invocation) async throws(APIError) -> HTTPResponse {
         let filter = try InstanceFilter(query: invocation.call.query)
         try writer.checkContent(failing: "Failed to list instances")
         let namespace = invocation.namespace
@@ -187,7 +187,7 @@ package struct Amalgam8Door: Sendable {
             } else {
                 registry.instances(namespace: namespace, service: filter.service)
             }
-        return try await LongLists.shared.write(of: entries.count) { () async throws(APIError) in
+        return try await LargeListLimiter.shared.write(of: entries.count) { () async throws(APIError) in
             var json = JSONOutput()
             json.beginObject()
             json.name("instances")
@@ -197,7 +197,7 @@ package struct Amalgam8Door: Sendable {
         }
     }
 
-    private func get(_ invocation: Invocation) async throws(APIError) -> HTTPAnswer {
+    private func get(_ invocation: Invocation) async throws(APIError) -> HTTPResponse {
         let filter = try InstanceFilter(query: invocation.call.query)
         let failure = "Instance not found"
         guard let entry = try await find(invocation.parameters[0], in: invocation.namespace, failing: failure),
@@ -208,7 +208,7 @@ package struct Amalgam8Door: Sendable {
         return .json(.ok, json)
     }
 
-    private func listServices(_ invocation: Invocation) async throws(APIError) -> HTTPAnswer {
+    private func listServices(_ invocation: Invocation) async throws(APIError) -> HTTPResponse {
         try writer.checkContent(failing: "Failed to list services")
         var json = JSONOutput()
         json.beginObject()
@@ -216,7 +216,7 @@ package struct Amalgam8Door: Sendable {
         json.beginArray()
         let services = registry.serviceNames(namespace: invocation.namespace)
         for (index, name) in services.enumerated() {
-            if Self.isPause(index) { await Task.yield() }
+            if Self.shouldYield(index) { await Task.yield() }
             json.string(name)
             try ResponseLimit.check(json.bytes.count)
         }
@@ -224,7 +224,7 @@ package struct Amalgam8Door: Sendable {
         if let names, names.hasDomain(invocation.namespace) {
             var others: [(service: String, names: [String])] = []
             for (index, service) in services.enumerated() {
-                if Self.isPause(index) { await Task.yield() }
+                if Self.shouldYield(index) { await Task.yield() }
                 let answering = names.ofService(service, invocation.namespace)
                 if !DNSNames.isExpected(answering, of: service) { others.append((service, answering)) }
             }
@@ -242,7 +242,7 @@ package struct Amalgam8Door: Sendable {
         return .json(.ok, json)
     }
 
-    private func listService(_ invocation: Invocation) async throws(APIError) -> HTTPAnswer {
+    private func listService(_ invocation: Invocation) async throws(APIError) -> HTTPResponse {
         let name = invocation.parameters[0]
         try writer.checkContent(failing: "Failed to enumerate service names")
         let entries = registry.instances(namespace: invocation.namespace, service: name)
@@ -250,7 +250,7 @@ package struct Amalgam8Door: Sendable {
             throw APIError(
                 .notFound, "Failed to enumerate service names", detail: "service \"\(name)\" has no instances")
         }
-        return try await LongLists.shared.write(of: entries.count) { () async throws(APIError) in
+        return try await LargeListLimiter.shared.write(of: entries.count) { () async throws(APIError) in
             var json = JSONOutput()
             json.beginObject()
             json.member("service_name", name)
@@ -262,7 +262,7 @@ package struct Amalgam8Door: Sendable {
     }
 
     /// Lists the tenant's keys whose values are not valid service records, to help debug a name that does not resolve.
-    private func listSkipped(_ namespace: Namespace) -> HTTPAnswer {
+    private func listSkipped(_ namespace: Namespace) -> HTTPResponse {
         .json(.ok) { json in
             json.name("skipped")
             json.beginArray()
@@ -282,7 +282,7 @@ package struct Amalgam8Door: Sendable {
     ) async throws(APIError) {
         json.beginArray()
         for (index, entry) in entries.enumerated() {
-            if Self.isPause(index) { await Task.yield() }
+            if Self.shouldYield(index) { await Task.yield() }
             guard let instance = InstanceView(entry, in: registry, names: names), isWanted(instance) else { continue }
             instance.write(fields, into: &json)
             try ResponseLimit.check(json.bytes.count)
@@ -291,7 +291,7 @@ package struct Amalgam8Door: Sendable {
     }
 
     /// Whether to yield before this item, so that a long list does not delay short requests.
-    private static func isPause(_ index: Int) -> Bool { index % 256 == 255 }
+    private static func shouldYield(_ index: Int) -> Bool { index % 256 == 255 }
 
     // MARK: Links
 
@@ -305,7 +305,7 @@ package struct Amalgam8Door: Sendable {
     private func links(to id: String, for invocation: Invocation) -> Links {
         let call = invocation.call
         let this =
-            "\(call.saysHTTPS ? "https" : "http")://\(call.authority)/api/v1/instances/"
+            "\(call.claimsHTTPS ? "https" : "http")://\(call.authority)/api/v1/instances/"
             + URLText.encodePathSegment(id)
         let entry = names == nil ? nil : registry.entry(namespace: invocation.namespace, id: id)
         return Links(
@@ -313,7 +313,7 @@ package struct Amalgam8Door: Sendable {
             instance: entry.flatMap { InstanceView($0, in: registry, names: names) })
     }
 
-    private func granted(id: String, lease: Int64?, links: Links, status: HTTPStatus) -> HTTPAnswer {
+    private func granted(id: String, lease: Int64?, links: Links, status: HTTPStatus) -> HTTPResponse {
         .json(status) { json in
             json.member("id", id)
             if let lease { json.member("ttl", LeasePolicy.shownSeconds(lease)) }

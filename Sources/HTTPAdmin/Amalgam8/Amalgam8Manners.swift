@@ -3,7 +3,7 @@ package import RegistryStore
 
 /// The dialect of the HTTP API. Error messages match Amalgam8's, because its clients compare them. The specific reason
 /// is added in the body and in the `Error-Detail` header.
-package struct Amalgam8Manners: DoorManners {
+package struct Amalgam8Dialect: APIDialect {
     private let requestIDs: RequestIDs
 
     package init(clock: RegistryClock = .system) { requestIDs = RequestIDs(clock: clock) }
@@ -14,8 +14,8 @@ package struct Amalgam8Manners: DoorManners {
 
     package func takes(contentType: String?) -> Bool { HeaderText.isJSON(contentType: contentType) }
 
-    package func answer(to error: APIError) -> HTTPAnswer {
-        var answer = HTTPAnswer.json(error.status) { json in
+    package func answer(to error: APIError) -> HTTPResponse {
+        var answer = HTTPResponse.json(error.status) { json in
             json.member("Error", error.message)
             json.member("detail", error.detail)
         }
@@ -25,9 +25,9 @@ package struct Amalgam8Manners: DoorManners {
         return answer
     }
 
-    package func complete(_ answer: inout HTTPAnswer, to call: HTTPCall) {
+    package func complete(_ answer: inout HTTPResponse, to call: HTTPCall) {
         let id = requestIDs.next()
-        if answer.headers[.contentType] == nil { answer.headers.append(.contentType, HTTPAnswer.jsonType) }
+        if answer.headers[.contentType] == nil { answer.headers.append(.contentType, HTTPResponse.jsonType) }
         answer.headers.append(.vary, "Accept-Encoding")
         answer.headers.append(.requestID, id)
         answer.headers.append(.legacyRequestID, id)
@@ -40,7 +40,7 @@ package struct Amalgam8Manners: DoorManners {
     }
 
     // Errors never echo the path or the token, because either may contain a secret.
-    package func error(for fault: RequestFault) -> APIError {
+    package func error(for fault: RequestRejection) -> APIError {
         let malformed = "Malformed request"
         return switch fault {
         case .malformed(let expected): APIError(.badRequest, malformed, detail: "expected \(expected)")
@@ -91,7 +91,7 @@ package struct Amalgam8Manners: DoorManners {
             APIError(
                 .unauthorized, "Authorization failure, invalid token",
                 detail: "Authorization: the token is invalid or expired, or this server does not use tokens")
-        case .issuerAway:
+        case .issuerUnavailable:
             APIError(
                 .serviceUnavailable, "Authorization failure, unable to validate token with issuer",
                 detail: "the server is too busy to verify credentials; retry later")
@@ -101,7 +101,7 @@ package struct Amalgam8Manners: DoorManners {
                 detail: hasToken
                     ? "Authorization: expected the operator token (--operator-token-file)"
                     : "the server has no --operator-token-file, so only local clients can use this route")
-        case .quotaUsedUp(let seconds):
+        case .quotaExceeded(let seconds):
             APIError(
                 .tooManyRequests, "Too many requests",
                 detail: "the namespace has exceeded its rate limit (--namespace-rate)",
@@ -110,7 +110,7 @@ package struct Amalgam8Manners: DoorManners {
     }
 }
 
-extension FieldName {
+extension HeaderName {
     /// The request ID header that Amalgam8's Go client reads.
-    static let legacyRequestID = FieldName("Sd-Request-Id")
+    static let legacyRequestID = HeaderName("Sd-Request-Id")
 }

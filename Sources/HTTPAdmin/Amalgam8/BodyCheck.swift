@@ -1,7 +1,7 @@
 import HTTPServer
 
 /// Runs the server's body validation, so that clients can check a body before sending it.
-package enum BodyCheck {
+package enum BodyValidator {
     /// Returns why a registration would be rejected, or nil if it is valid.
     package static func refusal(ofInstance body: [UInt8]) -> String? {
         reason { () throws(APIError) in _ = try RegistrationBody(parsing: body) }

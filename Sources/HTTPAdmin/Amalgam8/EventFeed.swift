@@ -36,7 +36,7 @@ package struct EventFeed: Sendable {
         share = TenantShare(registry.limits)
     }
 
-    func answer(_ invocation: Invocation) throws(APIError) -> HTTPAnswer {
+    func answer(_ invocation: Invocation) throws(APIError) -> HTTPResponse {
         let service = try Self.service(invocation.call.query)
         var revision = registry.revision
         var isResumed = false
@@ -56,11 +56,11 @@ package struct EventFeed: Sendable {
                 .serviceUnavailable, "Too many event streams",
                 detail: "this namespace has used its share of the node's \(settings.streams) streams; close one first")
         }
-        let place = try StreamPlace(counters, bound: settings.streams)
+        let place = try StreamSlot(counters, bound: settings.streams)
         let (start, resumed) = (revision, isResumed)
-        return HTTPAnswer(
+        return HTTPResponse(
             status: .ok,
-            headers: EventText.headers,
+            headers: EventEncoder.headers,
             body: .stream { send in
                 try await run(invocation.namespace, service, from: start, isResumed: resumed, send: send)
                 withExtendedLifetime((place, slot)) {}
@@ -68,10 +68,10 @@ package struct EventFeed: Sendable {
     }
 
     private func run(
-        _ namespace: Namespace, _ service: String?, from start: Int64, isResumed: Bool, send: HTTPAnswer.Send
+        _ namespace: Namespace, _ service: String?, from start: Int64, isResumed: Bool, send: HTTPResponse.Send
     ) async throws {
         var revision = start
-        if !isResumed { try await send(EventText.event("ready", id: revision) { $0.member("revision", revision) }) }
+        if !isResumed { try await send(EventEncoder.event("ready", id: revision) { $0.member("revision", revision) }) }
         var lastSent = ContinuousClock.now
         while !Task.isCancelled {
             var text: [UInt8] = []
@@ -83,7 +83,7 @@ package struct EventFeed: Sendable {
                 if !hasMoved { await waitForChange(after: revision, since: lastSent) }
             } else {
                 revision = registry.revision
-                text = EventText.event("compacted", id: revision) { $0.member("revision", revision) }
+                text = EventEncoder.event("compacted", id: revision) { $0.member("revision", revision) }
             }
             if text.isEmpty, ContinuousClock.now - lastSent >= settings.heartbeat {
                 // This also advances the client's ID past changes that were filtered out.
@@ -123,7 +123,7 @@ package struct EventFeed: Sendable {
         var text: [UInt8] = []
         for (index, (kind, instance)) in visible.enumerated() {
             let id = index == visible.count - 1 ? batch.revision : nil
-            text += EventText.event(kind, id: id) { json in
+            text += EventEncoder.event(kind, id: id) { json in
                 json.member("revision", batch.revision)
                 json.name("instance")
                 instance.write(.standard, into: &json)
@@ -152,6 +152,6 @@ package struct EventFeed: Sendable {
     }
 }
 
-extension FieldName {
-    static let lastEventID = FieldName("Last-Event-ID")
+extension HeaderName {
+    static let lastEventID = HeaderName("Last-Event-ID")
 }

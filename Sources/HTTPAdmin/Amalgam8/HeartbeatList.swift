@@ -2,13 +2,13 @@ import HTTPServer
 import RegistryStore
 
 /// `POST /api/v1/heartbeats`: renews many instances in one request.
-struct HeartbeatList: Sendable {
+struct BatchHeartbeatHandler: Sendable {
     let writer: any RegistryWriter
 
     /// The maximum number of IDs per request. At the maximum ID length they fill a quarter of the body limit.
-    static let idsMax = 1000
+    static let maxIDs = 1000
     /// The number of IDs processed between yields.
-    private static let idsAtOnce = 128
+    private static let idsPerYield = 128
     /// The maximum number of concurrent renewals per request that wait for an external store or the registry's lock.
     private static let lanes = 32
 
@@ -17,12 +17,12 @@ struct HeartbeatList: Sendable {
 
     /// Renews the known IDs and reports the unknown ones. The request fails only if the store rejects renewals, and can
     /// then be retried as a whole.
-    func answer(_ invocation: Invocation) async throws(APIError) -> HTTPAnswer {
+    func answer(_ invocation: Invocation) async throws(APIError) -> HTTPResponse {
         guard let ids = try JSONMembers(parsing: invocation.call.body, failure: Self.failed).strings("ids") else {
             throw Self.failed
         }
-        guard ids.count <= Self.idsMax else {
-            throw Self.failed.with(detail: "ids: expected at most \(Self.idsMax), got \(ids.count)")
+        guard ids.count <= Self.maxIDs else {
+            throw Self.failed.with(detail: "ids: expected at most \(Self.maxIDs), got \(ids.count)")
         }
         let gone: [String]
         do throws(RegistryError) {
@@ -41,9 +41,9 @@ struct HeartbeatList: Sendable {
         var gone: [Int] = []
         var waiting: [Int] = []
         for place in ids.indices {
-            if place % Self.idsAtOnce == Self.idsAtOnce - 1 { await Task.yield() }
+            if place % Self.idsPerYield == Self.idsPerYield - 1 { await Task.yield() }
             do throws(RegistryError) {
-                if try !writer.renewAtOnce(namespace: namespace, id: ids[place]) { waiting.append(place) }
+                if try !writer.tryRenew(namespace: namespace, id: ids[place]) { waiting.append(place) }
             } catch .notFound {
                 gone.append(place)
             }

@@ -11,7 +11,7 @@ struct InstanceView {
     private let registration: Registration
     private let lease: LeaseInfo?
     /// The lease length in seconds, if an external registry owns the lease.
-    private let elsewhere: Int64?
+    private let externalLeaseSeconds: Int64?
     private let isStatic: Bool
     private let names: DNSNames?
 
@@ -28,8 +28,8 @@ struct InstanceView {
         status = registration.instance.map(\.status) ?? "UP"
         // Discovered instances have no heartbeats unless they mirror another registry. Their local lease is an
         // implementation detail and is not shown.
-        elsewhere = entry.leaseSecondsElsewhere
-        isStatic = entry.lease == nil || entry.isFromCatalog && elsewhere == nil
+        externalLeaseSeconds = entry.leaseSecondsElsewhere
+        isStatic = entry.lease == nil || entry.isFromCatalog && externalLeaseSeconds == nil
         lease = isStatic ? nil : registry.leaseInfo(of: entry)
     }
 
@@ -47,7 +47,7 @@ struct InstanceView {
         json.member("value", endpoint)
         json.endObject()
         if fields.wants(.ttl), let lease {
-            json.member("ttl", elsewhere ?? LeasePolicy.shownSeconds(lease.lengthMilliseconds))
+            json.member("ttl", externalLeaseSeconds ?? LeasePolicy.shownSeconds(lease.lengthMilliseconds))
         }
         if fields.wants(.status), !status.isEmpty { json.member("status", status) }
         if fields.wants(.metadata), let metadata = registration.instance?.metadata {

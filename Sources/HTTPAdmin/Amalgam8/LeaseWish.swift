@@ -3,7 +3,7 @@ import HTTPServer
 import JSON
 
 /// The lease that a registration requests.
-enum LeaseWish: Hashable, Sendable {
+enum LeaseSpec: Hashable, Sendable {
     /// The `ttl` field or else the `lease` field; 0 selects the default.
     case seconds(UInt32)
     /// `"lease":"never"`: the instance stays until it is deleted. `ttl` and the lease limits do not apply.
@@ -31,9 +31,9 @@ enum LeaseWish: Hashable, Sendable {
 
 extension LeasePolicy {
     /// Returns the lease to grant, or nil for a permanent instance.
-    func milliseconds(for wish: LeaseWish) -> Int64? {
+    func milliseconds(for wish: LeaseSpec) -> Int64? {
         switch wish {
-        case .seconds(let seconds): milliseconds(askedSeconds: seconds)
+        case .seconds(let seconds): milliseconds(requestedSeconds: seconds)
         case .never: nil
         }
     }

@@ -7,7 +7,7 @@ struct RegistrationBody: Sendable {
     let service: String
     let endpointType: String
     let endpoint: String
-    let lease: LeaseWish
+    let lease: LeaseSpec
     /// Upper case and never empty, except under `Rules.exactImport`.
     let status: String
     let tags: [String]
@@ -38,7 +38,7 @@ struct RegistrationBody: Sendable {
         let endpoint = try members.object("endpoint")
         let endpointType = try endpoint?.string("type") ?? ""
         let endpointValue = try endpoint?.string("value") ?? ""
-        lease = try LeaseWish(members)
+        lease = try LeaseSpec(members)
         let status = try members.string("status") ?? ""
         tags = try members.strings("tags") ?? []
         instanceID = try members.string("instance_id").flatMap { $0.isEmpty ? nil : $0 }

@@ -5,7 +5,7 @@ import RegistryStore
 /// `/api/v1/cluster/…`: cluster membership, replication state and administration.
 ///
 /// On a multi-tenant server these routes require operator access. Without gossip they all return 409.
-package struct ClusterDoor: Sendable {
+package struct ClusterAPI: Sendable {
     package struct Settings: Sendable {
         /// The maximum number of addresses in one join.
         package var addresses = 64
@@ -28,7 +28,7 @@ package struct ClusterDoor: Sendable {
     package func addRoutes(to routes: inout RouteTable<Operation>) {
         func add(
             _ method: RequestMethod, _ path: String, _ name: String,
-            _ handle: @escaping @Sendable (Invocation) async throws(APIError) -> HTTPAnswer
+            _ handle: @escaping @Sendable (Invocation) async throws(APIError) -> HTTPResponse
         ) {
             let operation = Operation("Cluster\(name)", access: .tenant) { invocation throws(APIError) in
                 try check(invocation)
@@ -70,7 +70,7 @@ package struct ClusterDoor: Sendable {
 
     // MARK: Members
 
-    private func members() async throws(APIError) -> HTTPAnswer {
+    private func members() async throws(APIError) -> HTTPResponse {
         let members = try await ask { control throws(ClusterError) in try await control.members() }
         return .json(.ok) { json in
             json.name("members")
@@ -84,7 +84,7 @@ package struct ClusterDoor: Sendable {
         }
     }
 
-    private func join(_ call: HTTPCall) async throws(APIError) -> HTTPAnswer {
+    private func join(_ call: HTTPCall) async throws(APIError) -> HTTPResponse {
         let body = try JSONMembers(parsing: call.body, failure: Self.malformed)
         let addresses = try body.strings("addresses") ?? []
         guard (1...settings.addresses).contains(addresses.count) else {
@@ -103,31 +103,31 @@ package struct ClusterDoor: Sendable {
         }
     }
 
-    private func leave() async throws(APIError) -> HTTPAnswer {
+    private func leave() async throws(APIError) -> HTTPResponse {
         try await ask { control throws(ClusterError) in try await control.leave() }
         return Self.done
     }
 
-    private func forceLeave(_ name: String) async throws(APIError) -> HTTPAnswer {
+    private func forceLeave(_ name: String) async throws(APIError) -> HTTPResponse {
         try await ask { control throws(ClusterError) in try await control.forceLeave(name) }
         return Self.done
     }
 
-    private func events() async throws(APIError) -> HTTPAnswer {
-        let place = try StreamPlace(counters, bound: settings.feed.streams)
+    private func events() async throws(APIError) -> HTTPResponse {
+        let place = try StreamSlot(counters, bound: settings.feed.streams)
         let events = try await ask { control throws(ClusterError) in try await control.events() }
         let heartbeat = settings.feed.heartbeat
-        return HTTPAnswer(
-            status: .ok, headers: EventText.headers,
+        return HTTPResponse(
+            status: .ok, headers: EventEncoder.headers,
             body: .stream { send in
                 // No event is missed after this one, so a client can now safely list the members.
-                try await send(EventText.event("ready", id: nil) { _ in })
+                try await send(EventEncoder.event("ready", id: nil) { _ in })
                 try await withThrowingTaskGroup(of: Void.self) { group in
                     group.addTask { for await event in events { try await send(Self.text(event)) } }
                     group.addTask {
                         while true {
                             try await Task.sleep(for: heartbeat)
-                            try await send(EventText.heartbeat)
+                            try await send(EventEncoder.heartbeat)
                         }
                     }
                     defer { group.cancelAll() }
@@ -138,7 +138,7 @@ package struct ClusterDoor: Sendable {
     }
 
     private static func text(_ event: ClusterEvent) -> [UInt8] {
-        EventText.event(event.name, id: nil) { json in
+        EventEncoder.event(event.name, id: nil) { json in
             json.member("node", event.node)
             if !event.detail.isEmpty { json.member("detail", event.detail) }
             guard let member = event.member else { return }
@@ -151,7 +151,7 @@ package struct ClusterDoor: Sendable {
 
     // MARK: Keys
 
-    private func keys() async throws(APIError) -> HTTPAnswer {
+    private func keys() async throws(APIError) -> HTTPResponse {
         let keys = try await ask { control throws(ClusterError) in try await control.keys() }
         return .json(.ok) { json in
             json.name("encrypted")
@@ -182,29 +182,29 @@ package struct ClusterDoor: Sendable {
         return key
     }
 
-    private func change(_ change: ClusterKeyChange) async throws(APIError) -> HTTPAnswer {
+    private func change(_ change: ClusterKeyChange) async throws(APIError) -> HTTPResponse {
         try await ask { control throws(ClusterError) in try await control.changeKeys(change) }
         return try await keys()
     }
 
-    private func rotate() async throws(APIError) -> HTTPAnswer {
+    private func rotate() async throws(APIError) -> HTTPResponse {
         let epoch = try await ask { control throws(ClusterError) in try await control.rotateKeys() }
         return .json(.ok) { $0.member("epoch", Int64(epoch)) }
     }
 
     // MARK: Replication
 
-    private func sync() async throws(APIError) -> HTTPAnswer {
+    private func sync() async throws(APIError) -> HTTPResponse {
         let sync = try await ask { control throws(ClusterError) in try await control.sync() }
         return .json(.ok) { sync.write(into: &$0) }
     }
 
-    private func verify() async throws(APIError) -> HTTPAnswer {
+    private func verify() async throws(APIError) -> HTTPResponse {
         let result = try await ask { control throws(ClusterError) in try await control.verify() }
         return .json(.ok) { result.write(into: &$0) }
     }
 
-    private func preserves() async throws(APIError) -> HTTPAnswer {
+    private func preserves() async throws(APIError) -> HTTPResponse {
         let isOn = try await ask { control throws(ClusterError) in try await control.preserves() }
         return .json(.ok) { json in
             json.name("on")
@@ -212,7 +212,7 @@ package struct ClusterDoor: Sendable {
         }
     }
 
-    private func preserve(_ call: HTTPCall) async throws(APIError) -> HTTPAnswer {
+    private func preserve(_ call: HTTPCall) async throws(APIError) -> HTTPResponse {
         let body = try JSONMembers(parsing: call.body, failure: Self.malformed)
         guard let isOn = try body.bool("on") else {
             throw Self.malformed.with(detail: "on: missing; expected true or false")
@@ -224,7 +224,7 @@ package struct ClusterDoor: Sendable {
     // MARK: Errors
 
     private static let malformed = APIError(.badRequest, "Malformed request", detail: "body: not a valid request")
-    private static let done = HTTPAnswer.json(.ok) { _ in }
+    private static let done = HTTPResponse.json(.ok) { _ in }
 
     private func ask<Value: Sendable>(
         _ question: @Sendable (any ClusterControl) async throws(ClusterError) -> Value

@@ -7,15 +7,15 @@ enum DefinitionBody {
     static let failed = APIError(.badRequest, "Failed to define the service", detail: "body: not a valid definition")
 
     /// The same limit as for service names in registrations.
-    private static let nameOctetsMax = 64
+    private static let maxNameBytes = 64
 
     static func check(service: String) throws(APIError) {
         guard !service.isEmpty, !service.utf8.contains(0) else {
             throw failed.with(detail: "service name: expected a non-empty string without NUL bytes")
         }
-        guard service.utf8.count <= nameOctetsMax else {
+        guard service.utf8.count <= maxNameBytes else {
             throw failed.with(
-                detail: "service name: \(service.utf8.count) bytes, expected at most \(nameOctetsMax)")
+                detail: "service name: \(service.utf8.count) bytes, expected at most \(maxNameBytes)")
         }
     }
 
@@ -36,7 +36,7 @@ enum DefinitionBody {
     /// Returns the JSON object without surrounding whitespace or byte order mark, so that it can be embedded in another
     /// document. Returns nil if the text is not a JSON object.
     static func object(in text: [UInt8]) -> [UInt8]? {
-        var reader = JSONReader(text, ignoresMark: true)
+        var reader = JSONReader(text, skipsByteOrderMark: true)
         guard reader.peek() == UInt8(ascii: "{") else { return nil }
         let start = reader.offset
         guard (try? reader.readValue()) != nil else { return nil }

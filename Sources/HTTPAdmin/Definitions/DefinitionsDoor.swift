@@ -3,7 +3,7 @@ package import RegistryStore
 
 /// `/api/v1/definitions`: service definitions, which describe a service independently of its instances. Each is a JSON
 /// object stored byte for byte under the service's name until it is deleted.
-package struct DefinitionsDoor: Sendable {
+package struct DefinitionsAPI: Sendable {
     private let registry: Registry
     private let writer: any RegistryWriter
 
@@ -11,8 +11,8 @@ package struct DefinitionsDoor: Sendable {
     package static let unknown = "Definition not found"
 
     /// The page size of a list, in definitions and in bytes.
-    static let listCountMax = 1000
-    static let listOctetsMax = 4 << 20
+    static let maxListCount = 1000
+    static let maxListBytes = 4 << 20
 
     /// - Parameter writer: The target of writes: the registry, or the external store that it mirrors.
     package init(registry: Registry, writer: any RegistryWriter) {
@@ -23,7 +23,7 @@ package struct DefinitionsDoor: Sendable {
     package func addRoutes(to routes: inout RouteTable<Operation>) {
         func add(
             _ method: RequestMethod, _ pattern: String, _ name: String,
-            _ handle: @escaping @Sendable (Invocation) async throws(APIError) -> HTTPAnswer
+            _ handle: @escaping @Sendable (Invocation) async throws(APIError) -> HTTPResponse
         ) {
             routes.add(method, pattern, Operation(name, access: .tenant, handle: handle))
         }
@@ -48,7 +48,7 @@ package struct DefinitionsDoor: Sendable {
 
     // MARK: Writing
 
-    private func define(_ invocation: Invocation) async throws(APIError) -> HTTPAnswer {
+    private func define(_ invocation: Invocation) async throws(APIError) -> HTTPResponse {
         let service = invocation.parameters[0]
         let body = invocation.call.body
         try DefinitionBody.check(service: service)
@@ -65,7 +65,7 @@ package struct DefinitionsDoor: Sendable {
         return .json(isReplaced ? .ok : .created) { $0.member("service_name", service) }
     }
 
-    private func undefine(_ invocation: Invocation) async throws(APIError) -> HTTPAnswer {
+    private func undefine(_ invocation: Invocation) async throws(APIError) -> HTTPResponse {
         let service = invocation.parameters[0]
         let failure = "Failed to delete the definition"
         guard try await find(service, for: invocation, failing: failure) != nil else { throw Self.nothing(of: service) }
@@ -77,7 +77,7 @@ package struct DefinitionsDoor: Sendable {
         } catch {
             throw APIError(error, failing: failure)
         }
-        return HTTPAnswer(status: .ok)
+        return HTTPResponse(status: .ok)
     }
 
     private static func nothing(of service: String) -> APIError {
@@ -97,29 +97,29 @@ package struct DefinitionsDoor: Sendable {
         return registry.entry(namespace: namespace, key: key)
     }
 
-    private func get(_ invocation: Invocation) async throws(APIError) -> HTTPAnswer {
+    private func get(_ invocation: Invocation) async throws(APIError) -> HTTPResponse {
         let service = invocation.parameters[0]
         guard let entry = try await find(service, for: invocation, failing: Self.unknown) else {
             throw Self.nothing(of: service)
         }
-        return HTTPAnswer(
-            status: .ok, headers: [.contentType: HTTPAnswer.jsonType], body: .bytes(registry.value(of: entry)))
+        return HTTPResponse(
+            status: .ok, headers: [.contentType: HTTPResponse.jsonType], body: .bytes(registry.value(of: entry)))
     }
 
     /// Lists the tenant's definitions in key order. If there is another page, `next` holds the name to pass as
     /// `?after=`.
-    private func list(_ invocation: Invocation) throws(APIError) -> HTTPAnswer {
+    private func list(_ invocation: Invocation) throws(APIError) -> HTTPResponse {
         let after = try Self.after(invocation.call.query)
         try writer.checkContent(failing: "Failed to list definitions")
         let (namespace, key) = Self.place(of: after ?? "", for: invocation)
         let found = registry.range(
-            namespace: namespace, lower: after == nil ? [] : key + [0], upper: nil, limit: Self.listCountMax)
+            namespace: namespace, lower: after == nil ? [] : key + [0], upper: nil, limit: Self.maxListCount)
         var json = JSONOutput()
         json.beginObject()
         json.name("definitions")
         json.beginObject()
         var (listed, octets, last) = (0, 0, "")
-        for entry in found.entries where octets < Self.listOctetsMax {
+        for entry in found.entries where octets < Self.maxListBytes {
             last = KeyLayout.decode(entry.key)
             listed += 1
             // A value written directly to an external store may be invalid.

@@ -2,7 +2,7 @@ package import HTTPServer
 import RegistryStore
 
 /// Serves the OpenAPI document at `/openapi.json`, without authentication.
-package struct DescriptionDoor: Sendable {
+package struct OpenAPIHandler: Sendable {
     private static let text = Array(DescriptionText.whole.utf8)
     /// A weak ETag, because the document is also served compressed.
     private static let tag = "W/\"\(SHA256.hex(text, digits: 16))\""
@@ -16,19 +16,19 @@ package struct DescriptionDoor: Sendable {
         for method in [RequestMethod.get, .head] { routes.add(method, "/openapi.json", operation) }
     }
 
-    private static func answer(to call: HTTPCall) -> HTTPAnswer {
+    private static func answer(to call: HTTPCall) -> HTTPResponse {
         let headers: HTTPFields = [.eTag: tag, .cacheControl: "no-cache"]
         let known = call.headers[.ifNoneMatch] ?? ""
         // The tag matches regardless of the content encoding.
         let isKnown = known == "*" || known.split(separator: ",").contains { HeaderText.trimmed($0) == tag }
-        if isKnown { return HTTPAnswer(status: .notModified, headers: headers) }
-        var answer = HTTPAnswer(status: .ok, headers: headers, body: .bytes(text))
-        answer.headers[.contentType] = HTTPAnswer.jsonType
+        if isKnown { return HTTPResponse(status: .notModified, headers: headers) }
+        var answer = HTTPResponse(status: .ok, headers: headers, body: .bytes(text))
+        answer.headers[.contentType] = HTTPResponse.jsonType
         return answer
     }
 }
 
-extension FieldName {
-    fileprivate static let eTag = FieldName("ETag")
-    fileprivate static let ifNoneMatch = FieldName("If-None-Match")
+extension HeaderName {
+    fileprivate static let eTag = HeaderName("ETag")
+    fileprivate static let ifNoneMatch = HeaderName("If-None-Match")
 }

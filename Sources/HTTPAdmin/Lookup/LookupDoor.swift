@@ -3,7 +3,7 @@ package import JSON
 package import RegistryStore
 
 /// `GET /api/v1/lookup`: explains how the DNS server answers a query.
-package struct LookupDoor: Sendable {
+package struct LookupAPI: Sendable {
     /// Returns the explanation for a name and record type as the client wrote them, given the namespace and the
     /// client's address. A nil type means address records.
     package typealias Explain =

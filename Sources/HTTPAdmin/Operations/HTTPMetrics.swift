@@ -46,7 +46,7 @@ extension HTTPCounters {
             MetricFamily(
                 "regdns_http_waiting_lists", .gauge,
                 help: "Large list requests that are queued because of the concurrency limit.",
-                value: LongLists.shared.waitingCount),
+                value: LargeListLimiter.shared.waitingCount),
             MetricFamily(
                 "regdns_http_event_streams", .gauge,
                 help: "Open server-sent event streams.", value: counts.openStreams),

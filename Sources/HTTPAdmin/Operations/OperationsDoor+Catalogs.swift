@@ -1,7 +1,7 @@
 import HTTPServer
 import RegistryStore
 
-extension OperationsDoor {
+extension OperationsAPI {
     /// The status of a discovery source.
     package struct Catalog: Sendable {
         let source: String
@@ -61,7 +61,7 @@ extension OperationsDoor {
         }
     }
 
-    func catalogs() -> HTTPAnswer {
+    func catalogs() -> HTTPResponse {
         .json(.ok) { json in
             json.name("sources")
             json.beginArray()

@@ -2,7 +2,7 @@ package import HTTPServer
 package import RegistryStore
 
 /// Serves health and readiness to everyone, and metrics and status to operators.
-package struct OperationsDoor: Sendable {
+package struct OperationsAPI: Sendable {
     /// Build information, shown by `/uptime` and `/api/v1/status`.
     package struct Build: Sendable {
         package var version: String
@@ -68,7 +68,7 @@ package struct OperationsDoor: Sendable {
     package func addRoutes(to routes: inout RouteTable<Operation>) {
         func add(
             _ pattern: String, _ name: String, head: Bool, forOperators: Bool = false,
-            _ answer: @escaping @Sendable () -> HTTPAnswer
+            _ answer: @escaping @Sendable () -> HTTPResponse
         ) {
             var operation = Operation(name, access: .open) { _ in answer() }
             if forOperators { operation = operation.forOperators }
@@ -88,13 +88,13 @@ package struct OperationsDoor: Sendable {
     }
 
     /// Returns an empty 200 as Amalgam8 does, but redirects browsers to the dashboard.
-    private static func root(_ call: HTTPCall) -> HTTPAnswer {
+    private static func root(_ call: HTTPCall) -> HTTPResponse {
         let isBrowser = call.headers[.accept]?.lowercased().contains("text/html") == true
-        return isBrowser ? .see("/ui/") : HTTPAnswer(status: .ok)
+        return isBrowser ? .see("/ui/") : HTTPResponse(status: .ok)
     }
 
     /// Returns Amalgam8's health page.
-    private func uptime() -> HTTPAnswer {
+    private func uptime() -> HTTPResponse {
         let loads = providers.loadAverages()
         return .json(.ok) { json in
             json.name("UPTIME")
@@ -119,7 +119,7 @@ package struct OperationsDoor: Sendable {
     }
 
     /// Returns 200 with informational facts while all components are alive, and 503 otherwise.
-    private func health() -> HTTPAnswer {
+    private func health() -> HTTPResponse {
         if let answer = hanging() { return answer }
         return .json(.ok) { json in
             json.member("status", "alive")
@@ -134,7 +134,7 @@ package struct OperationsDoor: Sendable {
     }
 
     /// Returns a 503 that lists the hung components, or nil if all are alive. Never blocks.
-    private func hanging() -> HTTPAnswer? {
+    private func hanging() -> HTTPResponse? {
         let reasons = providers.notAlive()
         if reasons.isEmpty { return nil }
         return .json(.serviceUnavailable) { json in
@@ -147,7 +147,7 @@ package struct OperationsDoor: Sendable {
         }
     }
 
-    private func readiness() -> HTTPAnswer {
+    private func readiness() -> HTTPResponse {
         let reasons = providers.notReady()
         return .json(reasons.isEmpty ? .ok : .serviceUnavailable) { json in
             json.name("ready")
@@ -158,16 +158,16 @@ package struct OperationsDoor: Sendable {
         }
     }
 
-    private func metrics() -> HTTPAnswer { Self.page(providers.metrics.flatMap { $0() }) }
+    private func metrics() -> HTTPResponse { Self.page(providers.metrics.flatMap { $0() }) }
 
     /// Returns the metrics in the Prometheus text format.
-    package static func page(_ families: [MetricFamily]) -> HTTPAnswer {
-        HTTPAnswer(
+    package static func page(_ families: [MetricFamily]) -> HTTPResponse {
+        HTTPResponse(
             status: .ok, headers: [.contentType: MetricText.contentType], body: .bytes(MetricText.render(families)))
     }
 
     /// Everything the CLI's `status` shows on one screen.
-    private func status() -> HTTPAnswer {
+    private func status() -> HTTPResponse {
         let reasons = providers.notReady()
         let degradations = providers.degradations()
         return .json(.ok) { json in

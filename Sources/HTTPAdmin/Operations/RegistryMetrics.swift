@@ -9,19 +9,19 @@ package enum RegistryMetrics {
     }
 
     /// The maximum number of services with their own series, which keeps scrapes small.
-    static let servicesShown = 1000
+    static let maxServiceSeries = 1000
 
     private static func serviceInstances(_ registry: Registry) -> MetricFamily {
         var samples: [MetricSample] = []
-        for namespace in registry.namespaces() where samples.count < servicesShown {
-            let services = registry.serviceSizes(namespace: namespace, limit: servicesShown - samples.count)
+        for namespace in registry.namespaces() where samples.count < maxServiceSeries {
+            let services = registry.serviceSizes(namespace: namespace, limit: maxServiceSeries - samples.count)
             samples += services.map {
                 MetricSample($0.instances, labels: [("namespace", namespace.tenant), ("service", $0.name)])
             }
         }
         return MetricFamily(
             "regdns_registry_service_instances", .gauge,
-            help: "Instances per service, in any status. Limited to the first \(servicesShown) services by name.",
+            help: "Instances per service, in any status. Limited to the first \(maxServiceSeries) services by name.",
             samples: samples)
     }
 
@@ -29,8 +29,8 @@ package enum RegistryMetrics {
         MetricFamily(
             "regdns_registry_namespace_skipped_values", .gauge,
             help: "Stored values that do not resolve because they are not valid service records, by namespace. "
-                + "Limited to \(servicesShown) namespaces.",
-            samples: registry.skippedCounts(limit: servicesShown).map {
+                + "Limited to \(maxServiceSeries) namespaces.",
+            samples: registry.skippedCounts(limit: maxServiceSeries).map {
                 MetricSample($0.count, labels: [("namespace", $0.namespace.tenant)])
             })
     }

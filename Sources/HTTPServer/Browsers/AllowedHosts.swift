@@ -45,7 +45,7 @@ package struct AllowedHosts: Sendable {
     }
 
     private static func matches(_ text: [UInt8], _ authority: Span<UInt8>, at start: Int) -> Bool {
-        for index in text.indices where Octets.lower(text[index]) != Octets.lower(authority[start + index]) {
+        for index in text.indices where HeaderBytes.lower(text[index]) != HeaderBytes.lower(authority[start + index]) {
             return false
         }
         return true

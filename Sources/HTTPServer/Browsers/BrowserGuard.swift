@@ -5,16 +5,16 @@
 package final class BrowserGuard: Sendable {
     private let cors: CORSPolicy
     private let hosts: AllowedHosts
-    private let verify: @Sendable (Credentials) -> Answering<Bool>
-    private let onRejection: @Sendable (RequestFault) -> Void
+    private let verify: @Sendable (Credentials) -> Deferred<Bool>
+    private let onRejection: @Sendable (RequestRejection) -> Void
 
     /// - Parameters:
     ///   - verify: whether credentials prove knowledge of a secret. Such requests may use any `Host`.
     ///   - onRejection: called for each rejected request, usually on an event loop.
     package init(
         cors: CORSPolicy = CORSPolicy(), hosts: AllowedHosts = AllowedHosts(),
-        verify: @escaping @Sendable (Credentials) -> Answering<Bool> = { _ in .now(false) },
-        onRejection: @escaping @Sendable (RequestFault) -> Void = { _ in }
+        verify: @escaping @Sendable (Credentials) -> Deferred<Bool> = { _ in .now(false) },
+        onRejection: @escaping @Sendable (RequestRejection) -> Void = { _ in }
     ) {
         self.cors = cors
         self.hosts = hosts
@@ -25,7 +25,7 @@ package final class BrowserGuard: Sendable {
     /// Checks a request, and passes it to the responder if it is allowed.
     func plan(
         _ call: HTTPCall, checksOrigin: Bool, checksHost: Bool, responder: any HTTPResponder
-    ) -> Result<HTTPPlan, RequestFault> {
+    ) -> Result<HTTPPlan, RequestRejection> {
         switch checksOrigin ? cors.verdict(on: call) : .unrestricted {
         case .rejected: return .failure(reported(.crossOrigin(origin: call.headers[.origin])))
         case .unrestricted: return plan(call, checksHost: checksHost, responder)
@@ -41,7 +41,7 @@ package final class BrowserGuard: Sendable {
     }
 
     /// Sets the CORS headers of an error response that the listener sends on its own.
-    func applyingCORS(to response: HTTPAnswer, for call: HTTPCall) -> HTTPAnswer {
+    func applyingCORS(to response: HTTPResponse, for call: HTTPCall) -> HTTPResponse {
         switch cors.verdict(on: call) {
         case .unrestricted: response
         case .allowed(let origin): CORSPolicy.restrict(response, to: origin)
@@ -51,31 +51,31 @@ package final class BrowserGuard: Sendable {
 
     private func plan(
         _ call: HTTPCall, checksHost: Bool, _ responder: any HTTPResponder
-    ) -> Result<HTTPPlan, RequestFault> {
+    ) -> Result<HTTPPlan, RequestRejection> {
         guard checksHost, !hosts.allows(call) else { return .success(responder.plan(call)) }
-        let fault = RequestFault.foreignHost(call.authority)
+        let fault = RequestRejection.foreignHost(call.authority)
         switch verify(responder.credentials(of: call)) {
         case .now(let isVerified): return isVerified ? .success(responder.plan(call)) : .failure(reported(fault))
-        case .later(let wait), .whileThere(let wait), .unlessGone(let wait):
+        case .later(let wait), .longPoll(let wait), .cancelOnDisconnect(let wait):
             // Hashing a password is slow, so the body is read in the meantime.
             return .success(
                 .read { [self] call in
-                    .whileThere { [self] in
+                    .longPoll { [self] in
                         if await wait() { return await responder.respond(to: call) }
-                        return responder.answer(to: reported(fault), of: call) ?? HTTPAnswer(status: .forbidden)
+                        return responder.answer(to: reported(fault), of: call) ?? HTTPResponse(status: .forbidden)
                     }
                 })
         }
     }
 
-    private func reported(_ fault: RequestFault) -> RequestFault {
+    private func reported(_ fault: RequestRejection) -> RequestRejection {
         onRejection(fault)
         return fault
     }
 }
 
 extension APIError {
-    /// The error for `RequestFault.crossOrigin`.
+    /// The error for `RequestRejection.crossOrigin`.
     package static func crossOrigin(_ origin: String?) -> APIError {
         let problem =
             origin.map { "Origin: \"\(HeaderText.fieldValue($0, limit: 200))\" is not allowed" }
@@ -83,7 +83,7 @@ extension APIError {
         return APIError(.forbidden, "Cross-origin request rejected", detail: "\(problem); allow the origin with --cors")
     }
 
-    /// The error for `RequestFault.foreignHost`.
+    /// The error for `RequestRejection.foreignHost`.
     package static func foreignHost(_ host: String) -> APIError {
         APIError(
             .forbidden, "Host not allowed",

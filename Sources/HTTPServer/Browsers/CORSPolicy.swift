@@ -55,9 +55,9 @@ package struct CORSPolicy: Sendable {
     // MARK: Response headers
 
     /// The response to a preflight from an allowed origin, or nil if the request is not a preflight.
-    static func preflightResponse(to call: HTTPCall, origin: String) -> HTTPAnswer? {
+    static func preflightResponse(to call: HTTPCall, origin: String) -> HTTPResponse? {
         guard call.method == .options, call.headers[.requestMethod] != nil else { return nil }
-        var response = HTTPAnswer(
+        var response = HTTPResponse(
             status: .ok,
             headers: [
                 .allowOrigin: origin, .allowMethods: "GET, HEAD, POST, PUT, PATCH, DELETE, OPTIONS", .maxAge: "600",
@@ -69,7 +69,7 @@ package struct CORSPolicy: Sendable {
     }
 
     /// Replaces the wildcard that etcd responses carry: only `origin` may read the response, or no origin if it is nil.
-    static func restrict(_ response: HTTPAnswer, to origin: String?) -> HTTPAnswer {
+    static func restrict(_ response: HTTPResponse, to origin: String?) -> HTTPResponse {
         var response = response
         response.headers[.allowOrigin] = origin
         guard origin != nil else { return response }
@@ -79,16 +79,16 @@ package struct CORSPolicy: Sendable {
     }
 }
 
-extension FieldName {
-    fileprivate static let secFetchMode = FieldName("Sec-Fetch-Mode")
-    fileprivate static let secFetchDest = FieldName("Sec-Fetch-Dest")
-    fileprivate static let requestMethod = FieldName("Access-Control-Request-Method")
-    fileprivate static let requestHeaders = FieldName("Access-Control-Request-Headers")
-    fileprivate static let requestPrivateNetwork = FieldName("Access-Control-Request-Private-Network")
-    fileprivate static let allowOrigin = FieldName("Access-Control-Allow-Origin")
-    fileprivate static let allowMethods = FieldName("Access-Control-Allow-Methods")
-    fileprivate static let allowHeaders = FieldName("Access-Control-Allow-Headers")
-    fileprivate static let allowPrivateNetwork = FieldName("Access-Control-Allow-Private-Network")
-    fileprivate static let exposeHeaders = FieldName("Access-Control-Expose-Headers")
-    fileprivate static let maxAge = FieldName("Access-Control-Max-Age")
+extension HeaderName {
+    fileprivate static let secFetchMode = HeaderName("Sec-Fetch-Mode")
+    fileprivate static let secFetchDest = HeaderName("Sec-Fetch-Dest")
+    fileprivate static let requestMethod = HeaderName("Access-Control-Request-Method")
+    fileprivate static let requestHeaders = HeaderName("Access-Control-Request-Headers")
+    fileprivate static let requestPrivateNetwork = HeaderName("Access-Control-Request-Private-Network")
+    fileprivate static let allowOrigin = HeaderName("Access-Control-Allow-Origin")
+    fileprivate static let allowMethods = HeaderName("Access-Control-Allow-Methods")
+    fileprivate static let allowHeaders = HeaderName("Access-Control-Allow-Headers")
+    fileprivate static let allowPrivateNetwork = HeaderName("Access-Control-Allow-Private-Network")
+    fileprivate static let exposeHeaders = HeaderName("Access-Control-Expose-Headers")
+    fileprivate static let maxAge = HeaderName("Access-Control-Max-Age")
 }

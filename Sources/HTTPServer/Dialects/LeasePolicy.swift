@@ -30,7 +30,7 @@ package final class LeasePolicy: Sendable {
     package func use(_ bounds: Bounds) { self.bounds.withLock { $0 = bounds } }
 
     /// Returns the lease to grant for a requested length. 0 selects the default, which is not clamped, as in Amalgam8.
-    package func milliseconds(askedSeconds seconds: UInt32) -> Int64 {
+    package func milliseconds(requestedSeconds seconds: UInt32) -> Int64 {
         let bounds = bounds.withLock { $0 }
         if seconds == 0 { return bounds.usual }
         return max(bounds.shortest, min(Int64(seconds) * 1000, bounds.longest))

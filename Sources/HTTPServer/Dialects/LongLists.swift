@@ -5,15 +5,15 @@ import NIOCore
 ///
 /// This leaves CPU for other requests and limits the memory used before a response is charged to the budget. A client
 /// that disconnects while queued costs only its queue entry.
-package final class LongLists: Sendable {
+package final class LargeListLimiter: Sendable {
     /// The process-wide instance.
-    package static let shared = LongLists()
+    package static let shared = LargeListLimiter()
     /// The item count from which a list counts as large. Such a list takes a few milliseconds to build.
     package static let items = 1_000
 
-    private let turns: Turns
+    private let turns: AsyncSemaphore
 
-    init(_ count: Int = min(System.coreCount / 2, 4)) { turns = Turns(count) }
+    init(_ count: Int = min(System.coreCount / 2, 4)) { turns = AsyncSemaphore(count) }
 
     /// The number of queued requests.
     package var waitingCount: Int { turns.waitingCount }
@@ -26,7 +26,7 @@ package final class LongLists: Sendable {
         of count: Int, _ write: () async throws(APIError) -> List
     ) async throws(APIError) -> List {
         guard count >= Self.items else { return try await write() }
-        guard let list = try await turns.takeIfWanted(write) else {
+        guard let list = try await turns.takeUnlessCancelled(write) else {
             throw APIError(
                 .serviceUnavailable, "List request cancelled",
                 detail: "the client closed the connection while the request was queued behind other large lists")

@@ -7,11 +7,11 @@ struct Exchange {
     var keepsAlive = false
 
     /// Returns the body bytes to send: none for HEAD or for a status that has no body.
-    func body(of answer: HTTPAnswer) -> [UInt8] { isHead || !answer.status.mayHaveBody ? [] : answer.bytes }
+    func body(of answer: HTTPResponse) -> [UInt8] { isHead || !answer.status.mayHaveBody ? [] : answer.bytes }
 }
 
 /// Serializes HTTP/1.1 responses (RFC 9112 section 4).
-struct AnswerWriter {
+struct HTTP1ResponseWriter {
     private var date = HTTPDateField()
 
     static let goOn = "HTTP/1.1 100 Continue\r\n\r\n"
@@ -24,7 +24,7 @@ struct AnswerWriter {
     ///
     /// - Parameter keepsAlive: Whether the connection stays open after this response.
     mutating func write(
-        _ answer: HTTPAnswer, to exchange: Exchange, keepsAlive: Bool, withBody: Bool = true,
+        _ answer: HTTPResponse, to exchange: Exchange, keepsAlive: Bool, withBody: Bool = true,
         into output: inout ByteBuffer
     ) {
         let date = date.value

@@ -15,12 +15,12 @@ struct BodyReader {
     }
 
     /// The size limits for a chunk size line and for all trailers together, in bytes.
-    private static let lineMax = 4_096
-    private static let trailerMax = 16_384
+    private static let maxLineBytes = 4_096
+    private static let maxTrailerBytes = 16_384
 
     private var part: Part
     private let isChunked: Bool
-    private var trailerOctets = 0
+    private var trailerBytes = 0
 
     init(_ length: HTTPCall.BodyLength) {
         switch length {
@@ -48,7 +48,7 @@ struct BodyReader {
                 part = left > 0 ? .data(left) : isChunked ? .chunkEnd : .done
                 return octets
             case .size:
-                guard let line = try line(&input, max: Self.lineMax) else { return nil }
+                guard let line = try line(&input, max: Self.maxLineBytes) else { return nil }
                 let size = try ChunkLine.size(line.readableBytesUInt8Span)
                 part = size > 0 ? .data(size) : .trailer
             case .chunkEnd:
@@ -56,8 +56,8 @@ struct BodyReader {
                 guard line.readableBytes == 0 else { throw .malformed(expected: "CRLF after the chunk data") }
                 part = .size
             case .trailer:
-                guard let line = try line(&input, max: Self.trailerMax - trailerOctets) else { return nil }
-                trailerOctets += line.readableBytes + 2
+                guard let line = try line(&input, max: Self.maxTrailerBytes - trailerBytes) else { return nil }
+                trailerBytes += line.readableBytes + 2
                 if line.readableBytes == 0 {
                     part = .done
                 } else {

@@ -3,7 +3,7 @@ enum ChunkLine {
     /// Returns the chunk size. Extensions are ignored, but must be well-formed: a proxy might end the line elsewhere.
     static func size(_ line: Span<UInt8>) throws(RequestError) -> Int {
         var (size, index) = (0, 0)
-        while index < line.count, let digit = Octets.hexValue(line[index]) {
+        while index < line.count, let digit = HeaderBytes.hexValue(line[index]) {
             guard size < 1 << 56 else { throw .malformed(expected: "a chunk size of at most 15 significant digits") }
             size = size << 4 | digit
             index += 1
@@ -29,23 +29,23 @@ enum ChunkLine {
     /// Returns the index after a delimiter and the whitespace around it, or nil if the delimiter is not next.
     private static func skip(_ delimiter: UInt8, in line: Span<UInt8>, from start: Int) -> Int? {
         var index = start
-        while index < line.count, Octets.isBlank(line[index]) { index += 1 }
+        while index < line.count, HeaderBytes.isBlank(line[index]) { index += 1 }
         guard index < line.count, line[index] == delimiter else { return nil }
         index += 1
-        while index < line.count, Octets.isBlank(line[index]) { index += 1 }
+        while index < line.count, HeaderBytes.isBlank(line[index]) { index += 1 }
         return index
     }
 
     private static func endOfToken(_ line: Span<UInt8>, from start: Int) -> Int? {
         var index = start
-        while index < line.count, Octets.isToken(line[index]) { index += 1 }
+        while index < line.count, HeaderBytes.isToken(line[index]) { index += 1 }
         return index > start ? index : nil
     }
 
     private static func endOfQuotedString(_ line: Span<UInt8>, from start: Int) -> Int? {
         guard start < line.count, line[start] == UInt8(ascii: "\"") else { return nil }
         var (index, isEscaped) = (start + 1, false)
-        while index < line.count, !Octets.isControl(line[index]) {
+        while index < line.count, !HeaderBytes.isControl(line[index]) {
             if !isEscaped, line[index] == UInt8(ascii: "\"") { return index + 1 }
             isEscaped = !isEscaped && line[index] == UInt8(ascii: "\\")
             index += 1

@@ -30,7 +30,7 @@ final class ConnectionGuard: ChannelInboundHandler {
     }
 
     /// A timer that fires later than this indicates a stalled server rather than a slow client.
-    private static let latenessMax = TimeAmount.milliseconds(50)
+    private static let maxTimerDelay = TimeAmount.milliseconds(50)
 
     private let limits: HTTPLimits
     /// The two timeouts that every request uses, converted once.
@@ -45,27 +45,27 @@ final class ConnectionGuard: ChannelInboundHandler {
     /// Whether the last response has been completely written to the socket.
     private var isFlushed = false
     /// Called on shutdown before later handlers are notified, to cancel a response that would never end on its own.
-    var whenQuiescing: (() -> Void)?
+    var onQuiesce: (() -> Void)?
     /// Called when the body times out. Returns true if it sends an error response and closes the connection itself.
-    var whenBodyIsLate: (() -> Bool)?
+    var onBodyTimeout: (() -> Bool)?
     /// Whether batched responses are still being written. The quiesce event is held back until they are, because later
     /// handlers consider them done and would close the connection as idle.
-    var isSendingAhead = false {
+    var isSendingBatch = false {
         didSet {
-            guard !isSendingAhead, isQuiescing else { return }
+            guard !isSendingBatch, isQuiescing else { return }
             isQuiescing = false
             context?.fireUserInboundEventTriggered(ChannelShouldQuiesceEvent())
         }
     }
     private var isQuiescing = false
-    private let tls: TLSFront?
-    private var isShakingHands = false
+    private let tls: TLSHooks?
+    private var isHandshaking = false
     /// Whether the client has sent any handshake bytes.
-    private var hasHeardClient = false
+    private var hasReceivedBytes = false
     /// The client's address, saved because it is unavailable after the connection closes.
     private var peer: String?
 
-    init(limits: HTTPLimits, counters: HTTPCounters, tls: TLSFront? = nil) {
+    init(limits: HTTPLimits, counters: HTTPCounters, tls: TLSHooks? = nil) {
         self.limits = limits
         idleTime = TimeAmount(limits.idleTimeout)
         headTime = TimeAmount(limits.headTimeout)
@@ -75,16 +75,16 @@ final class ConnectionGuard: ChannelInboundHandler {
 
     /// Reserves a TLS handshake slot. Returns false and counts the rejection if none is free.
     func beginHandshake() -> Bool {
-        isShakingHands = counters.beginHandshake(bound: limits.handshakes)
+        isHandshaking = counters.beginHandshake(bound: limits.handshakes)
         peer = context?.remoteAddress?.ipAddress
-        if isShakingHands { enter(.handshake) }
-        return isShakingHands
+        if isHandshaking { enter(.handshake) }
+        return isHandshaking
     }
 
     /// Releases the handshake slot, if this connection holds one.
     func endHandshake() {
-        guard isShakingHands else { return }
-        isShakingHands = false
+        guard isHandshaking else { return }
+        isHandshaking = false
         counters.endHandshake()
     }
 
@@ -95,8 +95,8 @@ final class ConnectionGuard: ChannelInboundHandler {
         alarm?.task.cancel()
         alarm = nil
         deadline = nil
-        whenQuiescing = nil
-        whenBodyIsLate = nil
+        onQuiesce = nil
+        onBodyTimeout = nil
         self.context = nil
     }
 
@@ -110,7 +110,7 @@ final class ConnectionGuard: ChannelInboundHandler {
         let deadline = context.eventLoop.now + time
         self.deadline = deadline
         // Keep an earlier timer, which reschedules itself when it fires. Most phases end long before their deadline.
-        if alarm.map({ $0.at > deadline }) ?? true { setAlarm(deadline, on: context.eventLoop) }
+        if alarm.map({ $0.at > deadline }) ?? true { scheduleTimer(deadline, on: context.eventLoop) }
     }
 
     private func time(for phase: Phase) -> TimeAmount? {
@@ -126,22 +126,22 @@ final class ConnectionGuard: ChannelInboundHandler {
         }
     }
 
-    private func setAlarm(_ deadline: NIODeadline, on eventLoop: any EventLoop) {
+    private func scheduleTimer(_ deadline: NIODeadline, on eventLoop: any EventLoop) {
         alarm?.task.cancel()
-        alarm = (deadline, eventLoop.assumeIsolated().scheduleTask(deadline: deadline) { self.alarmRang() })
+        alarm = (deadline, eventLoop.assumeIsolated().scheduleTask(deadline: deadline) { self.timerFired() })
     }
 
-    private func alarmRang() {
+    private func timerFired() {
         alarm = nil
         guard let deadline, let context else { return }
         let now = context.eventLoop.now
-        guard now >= deadline else { return setAlarm(deadline, on: context.eventLoop) }
+        guard now >= deadline else { return scheduleTimer(deadline, on: context.eventLoop) }
         // If the event loop stalled, timely input may still be unread, so extend the deadline by the length of the
         // stall.
         let lateness = now - deadline
-        guard lateness < Self.latenessMax else {
+        guard lateness < Self.maxTimerDelay else {
             self.deadline = now + lateness
-            return setAlarm(now + lateness, on: context.eventLoop)
+            return scheduleTimer(now + lateness, on: context.eventLoop)
         }
         switch phase {
         case .handshake: counters.count(.handshakeTimeout)
@@ -151,7 +151,7 @@ final class ConnectionGuard: ChannelInboundHandler {
         case .sending: counters.count(.writeTimeout)
         case .body:
             counters.count(.bodyTimeout)
-            if whenBodyIsLate?() ?? false { return }
+            if onBodyTimeout?() ?? false { return }
         case .answering, .lingering: break
         }
         context.close(promise: nil)
@@ -180,14 +180,14 @@ final class ConnectionGuard: ChannelInboundHandler {
             enter(.head)
             context.fireChannelRead(data)
         case .handshake, .undecided, .head, .body, .answering, .sending:
-            hasHeardClient = true
+            hasReceivedBytes = true
             context.fireChannelRead(data)
         }
     }
 
     func errorCaught(context: ChannelHandlerContext, error: any Error) {
         // A port probe that connects and resets without sending anything is not a failed handshake.
-        if isShakingHands, hasHeardClient {
+        if isHandshaking, hasReceivedBytes {
             // One failure can produce several errors; count only the first.
             endHandshake()
             counters.count(.handshakeFailed)
@@ -197,14 +197,14 @@ final class ConnectionGuard: ChannelInboundHandler {
     }
 
     func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
-        if isShakingHands, let tls, tls.isAgreement(event) {
+        if isHandshaking, let tls, tls.isHandshakeComplete(event) {
             endHandshake()
             counters.count(.tls)
             enter(.undecided)
         }
         if event is ChannelShouldQuiesceEvent {
-            whenQuiescing?()
-            isQuiescing = isSendingAhead
+            onQuiesce?()
+            isQuiescing = isSendingBatch
             if isQuiescing { return }
         }
         if phase == .lingering, event as? ChannelEvent == .inputClosed {

@@ -6,11 +6,11 @@ struct ConnectionSetup: Sendable {
     let responder: any HTTPResponder
     let limits: HTTPLimits
     let counters: HTTPCounters
-    let held: HeldBytes
+    let held: MemoryBudget
     let hangReport: HangReport
     let connections: ConnectionSet
     /// Nil if the listener does not use TLS.
-    let tls: TLSFront?
+    let tls: TLSHooks?
     /// Nil if the listener supports only HTTP/1.
     let http2: HTTP2Setup?
     var browserGuard = BrowserGuard()
@@ -19,7 +19,7 @@ struct ConnectionSetup: Sendable {
 
     /// Adds the handlers of a new connection. Must be called on its event loop.
     func configure(_ channel: any Channel) throws {
-        var refusal: HTTPAnswer?
+        var refusal: HTTPResponse?
         switch connections.admit(channel) {
         case .admitted: counters.count(.accepted)
         case .closing: return channel.close(promise: nil)
@@ -61,7 +61,7 @@ struct ConnectionSetup: Sendable {
     }
 
     private func addHTTP1(
-        _ channel: any Channel, _ connectionGuard: ConnectionGuard, refusal: HTTPAnswer? = nil
+        _ channel: any Channel, _ connectionGuard: ConnectionGuard, refusal: HTTPResponse? = nil
     ) throws {
         try channel.pipeline.syncOperations.addHandler(
             HTTPConnection(connectionGuard: connectionGuard, setup: self, refusal: refusal))
@@ -80,14 +80,14 @@ struct ConnectionSetup: Sendable {
     }
 
     /// The decision made from a request head.
-    enum Beginning {
+    enum HeadOutcome {
         case taken(HTTPCall, HTTPPlan)
-        case refused(RequestFault, HTTPCall?)
+        case refused(RequestRejection, HTTPCall?)
     }
 
-    func plan(_ head: RequestHead, from origin: HTTPCall.Origin) -> Beginning {
+    func plan(_ head: RequestHead, from origin: HTTPCall.Origin) -> HeadOutcome {
         guard head.hosts == 1 || head.hosts == 0 && head.isHTTP10 else { return .refused(.hosts(head.hosts), nil) }
-        guard !head.expectsWonders else { return .refused(.expectation, nil) }
+        guard !head.hasUnsupportedExpectation else { return .refused(.expectation, nil) }
         let call = HTTPCall(
             method: head.method, target: head.target, headers: head.fields, bodyLength: head.bodyLength, origin: origin)
         if case .known(let length) = call.bodyLength, length > limits.bodyLimit(of: call) {
@@ -102,7 +102,7 @@ struct ConnectionSetup: Sendable {
     }
 
     /// The response to a request that the listener rejects, or nil to close the connection without one.
-    func response(to fault: RequestFault, of call: HTTPCall?) -> HTTPAnswer? {
+    func response(to fault: RequestRejection, of call: HTTPCall?) -> HTTPResponse? {
         guard let response = responder.answer(to: fault, of: call) else { return nil }
         return call.map { browserGuard.applyingCORS(to: response, for: $0) } ?? response
     }
@@ -114,5 +114,5 @@ struct ConnectionSetup: Sendable {
 /// frame has been flushed, because a plain close could discard that frame.
 package typealias HTTP2Setup =
     @Sendable (
-        _ channel: any Channel, _ requests: any HTTP2Requests, _ farewell: @escaping (any Channel) -> Void
+        _ channel: any Channel, _ requests: any HTTP2RequestHandlerFactory, _ farewell: @escaping (any Channel) -> Void
     ) throws -> Void

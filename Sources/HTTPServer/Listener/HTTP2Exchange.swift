@@ -3,7 +3,7 @@ import NIOCore
 
 /// Serves the plain requests of one HTTP/2 connection through the same path as HTTP/1.1. Confined to the connection's
 /// event loop.
-final class HTTP2Exchanges: HTTP2Requests {
+final class HTTP2Exchanges: HTTP2RequestHandlerFactory {
     let setup: ConnectionSetup
     let origin: HTTPCall.Origin
     let eventLoop: any EventLoop
@@ -31,20 +31,20 @@ final class HTTP2Exchanges: HTTP2Requests {
 
     /// The total bytes of large responses that the client has not read yet.
     private var answers = 0
-    private static let longAnswer = 1 << 16
+    private static let largeResponseBytes = 1 << 16
 
     /// Reserves memory for a response. The per-connection limit ignores small responses and always admits one large
     /// one.
-    func reserve(ofAnswer octets: Int) -> Bool {
-        guard octets > Self.longAnswer else { return setup.held.reserve(octets) }
-        guard answers == 0 || answers + octets <= setup.limits.connectionAnswerBytes, setup.held.reserve(octets) else {
+    func reserve(ofResponse octets: Int) -> Bool {
+        guard octets > Self.largeResponseBytes else { return setup.held.reserve(octets) }
+        guard answers == 0 || answers + octets <= setup.limits.connectionResponseBytes, setup.held.reserve(octets) else {
             return false
         }
         answers += octets
         return true
     }
 
-    func forget(ofAnswer octets: Int) { if octets > Self.longAnswer { answers -= octets } }
+    func forget(ofResponse octets: Int) { if octets > Self.largeResponseBytes { answers -= octets } }
 }
 
 /// One HTTP/2 request and its response.
@@ -67,17 +67,17 @@ final class HTTP2Exchange: HTTP2Request {
     private var request: (call: HTTPCall, plan: HTTPPlan)?
     /// The body received so far.
     private var body: [UInt8] = []
-    private var bodyOctets = 0
+    private var bodyByteCount = 0
     /// The size of a buffered response that the client has not read yet.
-    private var answerOctets = 0
-    private var heldHere = 0
+    private var responseByteCount = 0
+    private var reservedBytes = 0
     /// Whether the server is shutting down, in which case long polls are cancelled immediately.
     private var isStopping = false
     /// The body timeout, later reused for the hang check.
     private var timer: Scheduled<Void>?
     /// Cancels the task that is producing or streaming the response.
-    private var whenGone: (@Sendable () -> Void)?
-    private var endsAtStop = true
+    private var cancelWork: (@Sendable () -> Void)?
+    private var cancelsOnShutdown = true
 
     init(_ connection: HTTP2Exchanges, _ stream: any HTTP2Stream) {
         self.connection = connection
@@ -117,8 +117,8 @@ final class HTTP2Exchange: HTTP2Request {
         guard connection.reserve(ofBody: octets.count) else {
             return refuse(.noMemory(octets: octets.count), of: request?.call)
         }
-        heldHere += octets.count
-        bodyOctets += octets.count
+        reservedBytes += octets.count
+        bodyByteCount += octets.count
         body += octets
     }
 
@@ -131,8 +131,8 @@ final class HTTP2Exchange: HTTP2Request {
         state = .answering
         request = nil
         swap(&call.body, &body)
-        let taker = BoundTaker(self, on: connection.eventLoop)
-        setup.submit(HTTPJob(call: call, handle: handle, taker: taker))
+        let sink = LoopBoundSink(self, on: connection.eventLoop)
+        setup.submit(HTTPJob(call: call, handle: handle, sink: sink))
         if case .answering = state, setup.hangReport.covers(call.target) { checkHealth() }
     }
 
@@ -149,13 +149,13 @@ final class HTTP2Exchange: HTTP2Request {
 
     func serverStops() {
         isStopping = true
-        if endsAtStop { whenGone?() }
+        if cancelsOnShutdown { cancelWork?() }
     }
 
     func closed(isUnread: Bool) {
         if isUnread { setup.counters.count(.writeTimeout) }
         finish()
-        release(heldHere)
+        release(reservedBytes)
     }
 
     /// Marks the request as finished, and cancels its timer and task.
@@ -165,22 +165,22 @@ final class HTTP2Exchange: HTTP2Request {
         timer = nil
         request = nil
         body = []
-        connection.forget(ofBody: bodyOctets)
-        bodyOctets = 0
-        let whenGone = whenGone
-        self.whenGone = nil
-        whenGone?()
+        connection.forget(ofBody: bodyByteCount)
+        bodyByteCount = 0
+        let cancelWork = cancelWork
+        self.cancelWork = nil
+        cancelWork?()
     }
 
     private func release(_ bytes: Int) {
-        connection.forget(ofAnswer: answerOctets)
-        answerOctets = 0
-        let released = min(bytes, heldHere)
+        connection.forget(ofResponse: responseByteCount)
+        responseByteCount = 0
+        let released = min(bytes, reservedBytes)
         setup.held.release(released)
-        heldHere -= released
+        reservedBytes -= released
     }
 
-    private func refuse(_ fault: RequestFault, of call: HTTPCall? = nil) {
+    private func refuse(_ fault: RequestRejection, of call: HTTPCall? = nil) {
         setup.counters.count(fault)
         if let answer = setup.response(to: fault, of: call) { return send(answer) }
         finish()
@@ -190,12 +190,12 @@ final class HTTP2Exchange: HTTP2Request {
     // MARK: Response
 
     /// Sends a buffered response.
-    private func send(_ answer: HTTPAnswer) {
+    private func send(_ answer: HTTPResponse) {
         finish()
-        release(heldHere)
+        release(reservedBytes)
         let octets = isHead || !answer.status.mayHaveBody ? [] : answer.bytes
         if !octets.isEmpty {
-            guard connection.reserve(ofAnswer: octets.count) else {
+            guard connection.reserve(ofResponse: octets.count) else {
                 setup.counters.count(.answerRefused)
                 guard let refusal = setup.responder.answer(to: .noMemory(octets: octets.count), of: nil) else {
                     return stream.breakOff()
@@ -204,18 +204,18 @@ final class HTTP2Exchange: HTTP2Request {
                 sendHead(of: refusal, isLast: false)
                 return sendBody(refusal.bytes)
             }
-            (heldHere, answerOctets) = (octets.count, octets.count)
+            (reservedBytes, responseByteCount) = (octets.count, octets.count)
         }
         sendHead(of: answer, isLast: octets.isEmpty)
         if !octets.isEmpty { sendBody(octets) }
     }
 
     private func sendBody(_ octets: [UInt8]) {
-        stream.send(octets, isLast: true) { _ in self.release(self.heldHere) }
+        stream.send(octets, isLast: true) { _ in self.release(self.reservedBytes) }
     }
 
-    private func sendHead(of answer: HTTPAnswer, isLast: Bool) {
-        var fields = answer.headers.written.map { (name: $0.name.lowercased(), value: AnswerWriter.safe($0.value)) }
+    private func sendHead(of answer: HTTPResponse, isLast: Bool) {
+        var fields = answer.headers.written.map { (name: $0.name.lowercased(), value: HTTP1ResponseWriter.safe($0.value)) }
         if answer.status.mayHaveBody, case .bytes(let bytes) = answer.body {
             fields.append(("content-length", String(bytes.count)))
         }
@@ -224,18 +224,18 @@ final class HTTP2Exchange: HTTP2Request {
     }
 }
 
-extension HTTP2Exchange: AnswerTaker {
-    func wait(endsAtStop: Bool, whenGone: @escaping @Sendable () -> Void) {
-        guard !isStopping || !endsAtStop else { return whenGone() }
+extension HTTP2Exchange: ResponseSink {
+    func wait(cancelsOnShutdown: Bool, cancelWork: @escaping @Sendable () -> Void) {
+        guard !isStopping || !cancelsOnShutdown else { return cancelWork() }
         switch state {
-        case .answering, .streaming: (self.whenGone, self.endsAtStop) = (whenGone, endsAtStop)
-        case .receiving, .finished: whenGone()
+        case .answering, .streaming: (self.cancelWork, self.cancelsOnShutdown) = (cancelWork, cancelsOnShutdown)
+        case .receiving, .finished: cancelWork()
         }
     }
 
-    func answered(_ answer: HTTPAnswer) {
+    func answered(_ answer: HTTPResponse) {
         guard case .answering = state else { return }
-        whenGone = nil
+        cancelWork = nil
         send(answer)
     }
 
@@ -244,7 +244,7 @@ extension HTTP2Exchange: AnswerTaker {
         case (.head(let answer), .answering):
             state = .streaming
             timer?.cancel()
-            release(heldHere)
+            release(reservedBytes)
             sendHead(of: answer, isLast: false)
             done(true)
         case (.piece(let octets), .streaming):
@@ -254,13 +254,13 @@ extension HTTP2Exchange: AnswerTaker {
                 stream.breakOff()
                 return done(false)
             }
-            heldHere += octets.count
+            reservedBytes += octets.count
             stream.send(octets, isLast: false) { isTaken in
                 self.release(octets.count)
                 done(isTaken)
             }
         case (.end, .streaming):
-            whenGone = nil
+            cancelWork = nil
             finish()
             stream.send([], isLast: true) { _ in }
             done(true)

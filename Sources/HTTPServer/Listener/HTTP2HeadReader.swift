@@ -55,7 +55,7 @@ struct HTTP2HeadReader {
             switch name {
             case "host":
                 if let authority = request.authority {
-                    guard Octets.isSame(authority.utf8Span.span, value.utf8Span.span) else {
+                    guard HeaderBytes.isSame(authority.utf8Span.span, value.utf8Span.span) else {
                         throw .malformed(expected: "the same host in :authority and Host")
                     }
                     continue
@@ -67,7 +67,7 @@ struct HTTP2HeadReader {
                 if value.lowercased() == "100-continue" {
                     head.wantsContinue = true
                 } else {
-                    head.expectsWonders = true
+                    head.hasUnsupportedExpectation = true
                 }
             case "content-length":
                 guard !hasLength, let length = HeadReader.number(value.utf8Span.span) else {
@@ -77,7 +77,7 @@ struct HTTP2HeadReader {
                 if !request.isWhole { head.bodyLength = length > 0 ? .known(length) : .none }
             default: break
             }
-            fields.append(FieldName(name), value)
+            fields.append(HeaderName(name), value)
         }
     }
 
@@ -90,7 +90,7 @@ struct HTTP2HeadReader {
 
     private static func isValue(_ octets: Span<UInt8>) -> Bool {
         guard octets.count > 0 else { return true }
-        for place in 0..<octets.count where Octets.isControl(octets[place]) { return false }
-        return !Octets.isBlank(octets[0]) && !Octets.isBlank(octets[octets.count - 1])
+        for place in 0..<octets.count where HeaderBytes.isControl(octets[place]) { return false }
+        return !HeaderBytes.isBlank(octets[0]) && !HeaderBytes.isBlank(octets[octets.count - 1])
     }
 }

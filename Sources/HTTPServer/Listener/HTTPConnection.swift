@@ -15,10 +15,10 @@ final class HTTPConnection: ChannelDuplexHandler {
     static let pieceBytes = 262_144
     /// The maximum size of a batch of responses. Batching matters because a system call costs more than the rest of a
     /// small response. A response that does not fit is sent on its own, and the next request waits for it.
-    static let aheadBytes = 65_536
+    static let maxBatchBytes = 65_536
     /// How many bytes of bodiless responses may be written without a promise. A write promise costs as much as such a
     /// response.
-    private static let unheardBytes = 32_768
+    private static let maxUnconfirmedBytes = 32_768
     /// The assumed size of a response head, for the two limits above.
     private static let headBytes = 512
     /// How much input is buffered while a request is being handled, before reading pauses.
@@ -27,7 +27,7 @@ final class HTTPConnection: ChannelDuplexHandler {
     private let connectionGuard: ConnectionGuard
     private let setup: ConnectionSetup
     /// If set, the response to the first request, after which the connection closes.
-    private let refusal: HTTPAnswer?
+    private let refusal: HTTPResponse?
     private var state = HTTPConnectionState.idle
     private var requests: RequestReader
     /// The current request. `exchange` holds what affects its response, and `request` holds the call and its plan.
@@ -35,39 +35,39 @@ final class HTTPConnection: ChannelDuplexHandler {
     private var request: PlannedRequest?
     /// The body received so far.
     private var body: [UInt8] = []
-    private var heldHere = 0
+    private var reservedBytes = 0
 
-    private var writer = AnswerWriter()
+    private var writer = HTTP1ResponseWriter()
     /// Responses that have been serialized but not yet written to the channel.
     private var output = ByteBuffer()
-    /// The batched responses that the socket has not accepted yet: their size, and their share of `heldHere`.
-    private var ahead = (bytes: 0, held: 0)
+    /// The batched responses that the socket has not accepted yet: their size, and their share of `reservedBytes`.
+    private var batch = (bytes: 0, held: 0)
     /// The bytes written without a promise since the last confirmed write.
-    private var unheard = 0
+    private var unconfirmedBytes = 0
     /// Whether request processing is paused until the flushed batch has been written.
-    private var isHeldUp = false
+    private var isWaitingForWrite = false
 
     /// Whether a read is in progress, so `channelReadComplete` will follow.
     private var isReading = false
     /// Whether the request processing loop is running. Prevents reentrancy.
-    private var isGoingOn = false
+    private var isProcessing = false
     /// Whether a `read` was suppressed for backpressure and must be issued later.
-    private var owesRead = false
+    private var hasPendingRead = false
     private var inputClosed = false
     /// Whether the connection is known to be closed. Cached because querying the channel costs more.
     private var isClosed = false
     /// Whether the server is shutting down, so the connection closes after the requests already received.
     private var isStopping = false
     /// A handle to this connection for other threads. Nil after the handler is removed.
-    private var bound: BoundTaker?
+    private var bound: LoopBoundSink?
     private var origin = HTTPCall.Origin()
     private var healthCheck: Scheduled<Void>?
     /// Cancels the task that is producing or streaming the current response.
-    private var whenGone: (@Sendable () -> Void)?
-    private var endsAtStop = true
+    private var cancelWork: (@Sendable () -> Void)?
+    private var cancelsOnShutdown = true
 
     /// - Parameter refusal: The error response for a connection that is over the limit or lacks required TLS.
-    init(connectionGuard: ConnectionGuard, setup: ConnectionSetup, refusal: HTTPAnswer? = nil) {
+    init(connectionGuard: ConnectionGuard, setup: ConnectionSetup, refusal: HTTPResponse? = nil) {
         self.connectionGuard = connectionGuard
         self.setup = setup
         self.refusal = refusal
@@ -77,22 +77,22 @@ final class HTTPConnection: ChannelDuplexHandler {
     // MARK: Channel events
 
     func handlerAdded(context: ChannelHandlerContext) {
-        connectionGuard.whenQuiescing = { [weak self] in
+        connectionGuard.onQuiesce = { [weak self] in
             self?.isStopping = true
-            if self?.endsAtStop == true { self?.whenGone?() }
+            if self?.cancelsOnShutdown == true { self?.cancelWork?() }
         }
-        connectionGuard.whenBodyIsLate = { [weak self] in
+        connectionGuard.onBodyTimeout = { [weak self] in
             guard let self, case .receiving = state else { return false }
             return refuse(.bodyTooSlow, context: context)
         }
-        bound = BoundTaker(Taker(self, context), on: context.eventLoop)
+        bound = LoopBoundSink(Sink(self, context), on: context.eventLoop)
         origin = setup.origin(of: context.channel)
     }
 
     func handlerRemoved(context: ChannelHandlerContext) {
-        release(heldHere)
-        whenGone?()
-        whenGone = nil
+        release(reservedBytes)
+        cancelWork?()
+        cancelWork = nil
         bound = nil
         healthCheck?.cancel()
     }
@@ -106,7 +106,7 @@ final class HTTPConnection: ChannelDuplexHandler {
 
     func channelReadComplete(context: ChannelHandlerContext) {
         isReading = false
-        flushAhead(context)
+        flushBatch(context)
         context.fireChannelReadComplete()
     }
 
@@ -116,21 +116,21 @@ final class HTTPConnection: ChannelDuplexHandler {
     }
 
     func read(context: ChannelHandlerContext) {
-        owesRead = requests.unread > Self.unreadBytes && (isHeldUp || state != .idle && state != .receiving)
-        if !owesRead { context.read() }
+        hasPendingRead = requests.unread > Self.unreadBytes && (isWaitingForWrite || state != .idle && state != .receiving)
+        if !hasPendingRead { context.read() }
     }
 
     func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
         if event is ChannelShouldQuiesceEvent {
             isStopping = true
-            if case .idle = state, !requests.hasBegun, ahead.bytes == 0 { closeWhenTaken(context) }
+            if case .idle = state, !requests.hasBegun, batch.bytes == 0 { closeAfterWrites(context) }
         } else if event as? ChannelEvent == .inputClosed {
             inputClosed = true
             switch state {
             case .idle, .receiving:
                 goOn(context)
-                flushAhead(context)
-            case .streaming, .answering: whenGone?()
+                flushBatch(context)
+            case .streaming, .answering: cancelWork?()
             case .sending, .finished: break
             }
         } else {
@@ -146,8 +146,8 @@ final class HTTPConnection: ChannelDuplexHandler {
     }
 
     /// Closes the connection after all pending writes have completed.
-    private func closeWhenTaken(_ context: ChannelHandlerContext) {
-        guard unheard > 0 else { return close(context) }
+    private func closeAfterWrites(_ context: ChannelHandlerContext) {
+        guard unconfirmedBytes > 0 else { return close(context) }
         context.writeAndFlush(wrapOutboundOut(ByteBuffer())).assumeIsolated().whenComplete { _ in self.close(context) }
     }
 
@@ -158,10 +158,10 @@ final class HTTPConnection: ChannelDuplexHandler {
     /// After a synchronous response, this loop continues with the next request. Recursing instead would overflow the
     /// stack on a long pipeline.
     private func goOn(_ context: ChannelHandlerContext) {
-        guard !isGoingOn else { return }
-        isGoingOn = true
+        guard !isProcessing else { return }
+        isProcessing = true
         var hasAnswered = false
-        while !isHeldUp, !isClosed {
+        while !isWaitingForWrite, !isClosed {
             do throws(RequestError) {
                 if case .idle = state {
                     guard let head = try requests.nextHead() else { break }
@@ -177,12 +177,12 @@ final class HTTPConnection: ChannelDuplexHandler {
                 refuse(error, context)
             }
         }
-        isGoingOn = false
+        isProcessing = false
         requests.rest()
-        guard !isHeldUp, !isClosed, state == .idle || state == .receiving else { return }
+        guard !isWaitingForWrite, !isClosed, state == .idle || state == .receiving else { return }
         if inputClosed { return endOfInput(context) }
         if hasAnswered, state == .idle { connectionGuard.enter(requests.hasBegun ? .head : .idle) }
-        if owesRead { read(context: context) }
+        if hasPendingRead { read(context: context) }
     }
 
     /// Whether more requests are buffered or may still arrive.
@@ -192,8 +192,8 @@ final class HTTPConnection: ChannelDuplexHandler {
     private func endOfInput(_ context: ChannelHandlerContext) {
         if state == .receiving || requests.hasBegun {
             refuse(.malformed(expected: "a complete request"), context: context)
-        } else if ahead.bytes == 0 {
-            closeWhenTaken(context)
+        } else if batch.bytes == 0 {
+            closeAfterWrites(context)
         }
     }
 
@@ -218,7 +218,7 @@ final class HTTPConnection: ChannelDuplexHandler {
         case .taken(let taken, let itsPlan): (call, plan) = (taken, itsPlan)
         }
         let wantsContinue = head.wantsContinue && !head.isHTTP10 && call.bodyLength != .none
-        if case .answer(let answer) = plan, !call.bodyLength.isReadAway(wantsContinue: wantsContinue) {
+        if case .answer(let answer) = plan, !call.bodyLength.shouldDiscard(wantsContinue: wantsContinue) {
             return last(answer, context: context)
         }
         state = .receiving
@@ -226,7 +226,7 @@ final class HTTPConnection: ChannelDuplexHandler {
         if call.bodyLength != .none { connectionGuard.enter(.body) }
         if wantsContinue {
             // Queue it after the responses to earlier requests.
-            output.writeString(AnswerWriter.goOn)
+            output.writeString(HTTP1ResponseWriter.goOn)
         }
     }
 
@@ -243,7 +243,7 @@ final class HTTPConnection: ChannelDuplexHandler {
                 refuse(.noMemory(octets: octets.readableBytes), of: request?.call, context: context)
                 return false
             }
-            heldHere += octets.readableBytes
+            reservedBytes += octets.readableBytes
             body.append(contentsOf: octets.readableBytesView)
         }
         return requests.isWhole
@@ -255,7 +255,7 @@ final class HTTPConnection: ChannelDuplexHandler {
         swap(&request.call.body, &body)
         switch request.plan {
         case .answer(let answer): return answered(answer, context: context)
-        case .read(let handle): setup.submit(HTTPJob(call: request.call, handle: handle, taker: bound))
+        case .read(let handle): setup.submit(HTTPJob(call: request.call, handle: handle, sink: bound))
         }
         guard case .answering = state else { return }
         connectionGuard.enter(.answering)
@@ -274,8 +274,8 @@ final class HTTPConnection: ChannelDuplexHandler {
 
     // MARK: Responses
 
-    /// Adapts the connection to `AnswerTaker`.
-    private final class Taker: AnswerTaker {
+    /// Adapts the connection to `ResponseSink`.
+    private final class Sink: ResponseSink {
         let connection: HTTPConnection
         let context: ChannelHandlerContext
 
@@ -284,60 +284,60 @@ final class HTTPConnection: ChannelDuplexHandler {
             self.context = context
         }
 
-        func wait(endsAtStop: Bool, whenGone: @escaping @Sendable () -> Void) {
-            connection.wait(endsAtStop, context, whenGone)
+        func wait(cancelsOnShutdown: Bool, cancelWork: @escaping @Sendable () -> Void) {
+            connection.wait(cancelsOnShutdown, context, cancelWork)
         }
-        func answered(_ answer: HTTPAnswer) { connection.answered(answer, context: context) }
+        func answered(_ answer: HTTPResponse) { connection.answered(answer, context: context) }
         func stream(_ part: HTTPJob.Part, done: @escaping (Bool) -> Void) {
             connection.stream(part, context: context, done: done)
         }
     }
 
-    private func wait(_ atStop: Bool, _ context: ChannelHandlerContext, _ whenGone: @escaping @Sendable () -> Void) {
-        guard context.channel.isActive, !inputClosed, !isStopping || !atStop else { return whenGone() }
+    private func wait(_ atStop: Bool, _ context: ChannelHandlerContext, _ cancelWork: @escaping @Sendable () -> Void) {
+        guard context.channel.isActive, !inputClosed, !isStopping || !atStop else { return cancelWork() }
         switch state {
-        case .answering, .streaming: (self.whenGone, self.endsAtStop) = (whenGone, atStop)
-        case .idle, .receiving, .sending, .finished: whenGone()
+        case .answering, .streaming: (self.cancelWork, self.cancelsOnShutdown) = (cancelWork, atStop)
+        case .idle, .receiving, .sending, .finished: cancelWork()
         }
     }
 
-    private func answered(_ answer: HTTPAnswer, context: ChannelHandlerContext) {
-        guard case .answering = state, !isClosed, isGoingOn || context.channel.isActive else { return }
-        whenGone = nil
+    private func answered(_ answer: HTTPResponse, context: ChannelHandlerContext) {
+        guard case .answering = state, !isClosed, isProcessing || context.channel.isActive else { return }
+        cancelWork = nil
         healthCheck?.cancel()
         healthCheck = nil
         // A response to HEAD has no body.
         let size = exchange.isHead ? 0 : answer.bytes.count
         // Release the request body's memory.
-        if heldHere > ahead.held { release(heldHere - ahead.held) }
+        if reservedBytes > batch.held { release(reservedBytes - batch.held) }
         if size > 0 {
             guard setup.held.reserve(size) else {
                 refuse(.noMemory(octets: size), context: context)
                 return
             }
-            heldHere += size
+            reservedBytes += size
         }
         let keepsAlive = exchange.keepsAlive && hasMoreRequests && !isStopping
-        guard keepsAlive, ahead.bytes + Self.headBytes + size <= Self.aheadBytes else {
+        guard keepsAlive, batch.bytes + Self.headBytes + size <= Self.maxBatchBytes else {
             state = keepsAlive ? .sending : .finished
             return send(answer, keepsAlive: keepsAlive, context)
         }
         writer.write(answer, to: exchange, keepsAlive: true, into: &output)
-        ahead = (ahead.bytes + Self.headBytes + size, ahead.held + size)
+        batch = (batch.bytes + Self.headBytes + size, batch.held + size)
         state = .idle
-        guard !isGoingOn else { return }
+        guard !isProcessing else { return }
         connectionGuard.enter(.idle)
         goOn(context)
-        if !isReading { flushAhead(context) }
+        if !isReading { flushBatch(context) }
     }
 
     /// Flushes the batched responses. If the socket does not accept them immediately, pauses request processing.
-    private func flushAhead(_ context: ChannelHandlerContext) {
+    private func flushBatch(_ context: ChannelHandlerContext) {
         guard output.readableBytes > 0 else { return }
-        let (bytes, held) = ahead
-        if held == 0, !isHeldUp, unheard + bytes <= Self.unheardBytes {
-            unheard += bytes
-            ahead.bytes = 0
+        let (bytes, held) = batch
+        if held == 0, !isWaitingForWrite, unconfirmedBytes + bytes <= Self.maxUnconfirmedBytes {
+            unconfirmedBytes += bytes
+            batch.bytes = 0
             context.writeAndFlush(wrapOutboundOut(takeOutput()), promise: nil)
             if inputClosed, state == .idle { endOfInput(context) }
             return
@@ -345,9 +345,9 @@ final class HTTPConnection: ChannelDuplexHandler {
         let sent = context.eventLoop.makePromise(of: Void.self)
         sent.futureResult.assumeIsolated().whenSuccess { self.taken(bytes, held: held, context) }
         context.writeAndFlush(wrapOutboundOut(takeOutput()), promise: sent)
-        guard ahead.bytes > 0, !isHeldUp else { return }
-        isHeldUp = true
-        connectionGuard.isSendingAhead = true
+        guard batch.bytes > 0, !isWaitingForWrite else { return }
+        isWaitingForWrite = true
+        connectionGuard.isSendingBatch = true
         connectionGuard.enter(.sending)
     }
 
@@ -358,15 +358,15 @@ final class HTTPConnection: ChannelDuplexHandler {
 
     /// Handles the completed write of a batch.
     private func taken(_ bytes: Int, held: Int, _ context: ChannelHandlerContext) {
-        ahead = (ahead.bytes - bytes, ahead.held - held)
-        unheard = 0
+        batch = (batch.bytes - bytes, batch.held - held)
+        unconfirmedBytes = 0
         release(held)
-        guard ahead.bytes == 0 else { return }
-        guard isHeldUp else {
+        guard batch.bytes == 0 else { return }
+        guard isWaitingForWrite else {
             if inputClosed, state == .idle { endOfInput(context) }
             return
         }
-        isHeldUp = false
+        isWaitingForWrite = false
         switch state {
         case .idle: connectionGuard.enter(requests.hasBegun ? .head : .idle)
         case .receiving: connectionGuard.enter(.body)
@@ -374,15 +374,15 @@ final class HTTPConnection: ChannelDuplexHandler {
         // These states manage their own timeout.
         case .sending, .streaming, .finished: break
         }
-        connectionGuard.isSendingAhead = false
+        connectionGuard.isSendingBatch = false
         goOn(context)
-        if !isReading { flushAhead(context) }
+        if !isReading { flushBatch(context) }
     }
 
     private func stream(_ part: HTTPJob.Part, context: ChannelHandlerContext, done: @escaping (Bool) -> Void) {
         switch (part, state) {
         case (.head(let answer), .answering) where context.channel.isActive && !inputClosed:
-            flushAhead(context)
+            flushBatch(context)
             state = .streaming
             // HTTP/1.0 has no chunked encoding, so closing the connection ends the body.
             if exchange.isHTTP10 { exchange.keepsAlive = false }
@@ -395,12 +395,12 @@ final class HTTPConnection: ChannelDuplexHandler {
                 close(context)
                 return done(false)
             }
-            heldHere += bytes.count
-            if exchange.isHTTP10 { output.writeBytes(bytes) } else { AnswerWriter.writeChunk(bytes, into: &output) }
+            reservedBytes += bytes.count
+            if exchange.isHTTP10 { output.writeBytes(bytes) } else { HTTP1ResponseWriter.writeChunk(bytes, into: &output) }
             sendPiece(held: bytes.count, context, done)
         case (.end, .streaming):
-            whenGone = nil
-            if !exchange.isHead, !exchange.isHTTP10 { output.writeString(AnswerWriter.lastChunk) }
+            cancelWork = nil
+            if !exchange.isHead, !exchange.isHTTP10 { output.writeString(HTTP1ResponseWriter.lastChunk) }
             state = exchange.keepsAlive ? .sending : .finished
             sendLastPiece(takeOutput(), keepsAlive: exchange.keepsAlive, context)
             done(true)
@@ -427,8 +427,8 @@ final class HTTPConnection: ChannelDuplexHandler {
     }
 
     /// Sends a response on its own, after any batched ones.
-    private func send(_ answer: HTTPAnswer, keepsAlive: Bool, _ context: ChannelHandlerContext) {
-        flushAhead(context)
+    private func send(_ answer: HTTPResponse, keepsAlive: Bool, _ context: ChannelHandlerContext) {
+        flushBatch(context)
         connectionGuard.enter(.sending)
         writer.write(answer, to: exchange, keepsAlive: keepsAlive, withBody: false, into: &output)
         var piece = takeOutput()
@@ -450,7 +450,7 @@ final class HTTPConnection: ChannelDuplexHandler {
     /// Handles the completed write of an unbatched response. Only now is the next request processed, so that a client
     /// that pipelines without reading cannot make responses pile up.
     private func sent(keepsAlive: Bool, _ context: ChannelHandlerContext) {
-        release(heldHere - ahead.held)
+        release(reservedBytes - batch.held)
         guard context.channel.isActive else { return }
         if isStopping { return close(context) }
         guard keepsAlive, hasMoreRequests else {
@@ -460,15 +460,15 @@ final class HTTPConnection: ChannelDuplexHandler {
         state = .idle
         connectionGuard.enter(.idle)
         goOn(context)
-        if !isReading { flushAhead(context) }
+        if !isReading { flushBatch(context) }
     }
 
     private func release(_ bytes: Int) {
         // The memory was already released if the connection has closed.
-        let released = min(bytes, heldHere)
+        let released = min(bytes, reservedBytes)
         guard released > 0 else { return }
         setup.held.release(released)
-        heldHere -= released
+        reservedBytes -= released
     }
 
     // MARK: Errors
@@ -477,7 +477,7 @@ final class HTTPConnection: ChannelDuplexHandler {
     ///
     /// - Returns: False if the responder has no error response, in which case the connection is closed immediately.
     @discardableResult
-    private func refuse(_ fault: RequestFault, of call: HTTPCall? = nil, context: ChannelHandlerContext) -> Bool {
+    private func refuse(_ fault: RequestRejection, of call: HTTPCall? = nil, context: ChannelHandlerContext) -> Bool {
         setup.counters.count(fault)
         guard let answer = setup.response(to: fault, of: call) else {
             close(context)
@@ -488,10 +488,10 @@ final class HTTPConnection: ChannelDuplexHandler {
     }
 
     /// Sends a response and then closes the connection.
-    private func last(_ answer: HTTPAnswer, context: ChannelHandlerContext) {
+    private func last(_ answer: HTTPResponse, context: ChannelHandlerContext) {
         state = .finished
-        whenGone?()
-        whenGone = nil
+        cancelWork?()
+        cancelWork = nil
         request = nil
         body = []
         requests.drop()

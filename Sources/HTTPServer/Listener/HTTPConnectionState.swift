@@ -24,7 +24,7 @@ extension HTTPCall.BodyLength {
     private static let unwantedBytes = 65_536
 
     /// Returns whether to read and discard an unneeded body rather than close the connection.
-    func isReadAway(wantsContinue: Bool) -> Bool {
+    func shouldDiscard(wantsContinue: Bool) -> Bool {
         switch self {
         case .none: true
         case .chunked: false

@@ -69,7 +69,7 @@ package final class HTTPCounters: Sendable {
     ]
 
     private let state = Mutex(Snapshot())
-    private let held = Mutex<HeldBytes?>(nil)
+    private let held = Mutex<MemoryBudget?>(nil)
 
     package init() {}
 
@@ -80,14 +80,14 @@ package final class HTTPCounters: Sendable {
     }
 
     /// Sets the memory budget whose usage `snapshot` reports.
-    func follow(_ held: HeldBytes) { self.held.withLock { $0 = held } }
+    func follow(_ held: MemoryBudget) { self.held.withLock { $0 = held } }
 
     package func count(_ event: Event) {
         state.withLock { $0.events[event, default: 0] += 1 }
     }
 
     /// Counts a request that the listener rejects.
-    func count(_ fault: RequestFault) {
+    func count(_ fault: RequestRejection) {
         switch fault {
         case .headTooLong: count(.headTooLarge)
         case .bodyTooLong: count(.bodyTooLarge)

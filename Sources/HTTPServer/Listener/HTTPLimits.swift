@@ -1,6 +1,6 @@
 /// The limits and timeouts of a listener. `HTTPCounters` counts each time one is reached.
 package struct HTTPLimits: Sendable {
-    /// The maximum number of open connections across all addresses (see `RequestFault.tooManyConnections`).
+    /// The maximum number of open connections across all addresses (see `RequestRejection.tooManyConnections`).
     package var connections = 4096
     /// The maximum size of one header line or of the request line.
     package var headerFieldBytes = 16 << 10
@@ -16,7 +16,7 @@ package struct HTTPLimits: Sendable {
     /// The share of that budget that one HTTP/2 connection may use for request bodies.
     package var connectionBodyBytes = 64 << 20
     /// The share of that budget that one HTTP/2 connection may use for large responses.
-    package var connectionAnswerBytes = 64 << 20
+    package var connectionResponseBytes = 64 << 20
     /// The maximum number of concurrent TLS handshakes. Further connections are closed.
     package var handshakes = 1024
     /// The time allowed from accepting a connection to the end of its TLS handshake.

@@ -48,19 +48,19 @@ package final class HTTPListener: Service {
     /// - Throws: `ListenError` if any address cannot be bound. All sockets are then closed.
     package static func bind(
         _ addresses: [ListenAddress], responder: any HTTPResponder, limits: HTTPLimits = HTTPLimits(),
-        counters: HTTPCounters, held: HeldBytes? = nil, hangReport: HangReport = HangReport(),
-        tls: TLSFront? = nil, http2: HTTP2Setup? = nil, browserGuard: BrowserGuard = BrowserGuard(),
+        counters: HTTPCounters, held: MemoryBudget? = nil, hangReport: HangReport = HangReport(),
+        tls: TLSHooks? = nil, http2: HTTP2Setup? = nil, browserGuard: BrowserGuard = BrowserGuard(),
         eventLoopGroup: any EventLoopGroup = MultiThreadedEventLoopGroup.singleton
     ) async throws(ListenError) -> HTTPListener {
         let queue = WorkQueue()
-        let held = held ?? HeldBytes(bound: limits.heldBytes)
+        let held = held ?? MemoryBudget(bound: limits.heldBytes)
         counters.follow(held)
         let setup = ConnectionSetup(
             responder: responder, limits: limits, counters: counters, held: held, hangReport: hangReport,
             connections: ConnectionSet(bound: limits.connections), tls: tls, http2: http2, browserGuard: browserGuard,
             submit: { queue.submit($0) })
         // Accepted connections inherit the listening socket's TCP keepalive options.
-        let watched = PeerProbes.options.reduce(
+        let watched = TCPKeepAlive.options.reduce(
             ServerBootstrap(group: eventLoopGroup).serverChannelOption(.socketOption(.so_keepalive), value: 1)
         ) { $0.serverChannelOption(.tcpOption(NIOBSDSocket.Option(rawValue: $1.name)), value: $1.value) }
         let bootstrap =

@@ -4,9 +4,9 @@ package struct HangReport: Sendable {
     package var paths: [String]
     /// Returns a buffered response if the server has hung, or nil otherwise. Called on an event loop, so it must not
     /// block.
-    package var answer: @Sendable () -> HTTPAnswer?
+    package var answer: @Sendable () -> HTTPResponse?
 
-    package init(paths: [String] = [], answer: @escaping @Sendable () -> HTTPAnswer? = { nil }) {
+    package init(paths: [String] = [], answer: @escaping @Sendable () -> HTTPResponse? = { nil }) {
         self.paths = paths
         self.answer = answer
     }

@@ -7,7 +7,7 @@ enum RequestError: Error {
     case unsupportedTransferCoding
 
     /// Returns the error to report to the client.
-    func fault(_ limits: HTTPLimits) -> RequestFault {
+    func fault(_ limits: HTTPLimits) -> RequestRejection {
         switch self {
         case .malformed(let expected): .malformed(expected: expected)
         case .tooLong: .headTooLong(bound: limits.headerBytes)
@@ -28,7 +28,7 @@ struct RequestHead {
     var keepsAlive = true
     var wantsContinue = false
     /// Whether `Expect` has a value other than `100-continue`.
-    var expectsWonders = false
+    var hasUnsupportedExpectation = false
     var asksForUpgrade = false
     /// Whether it addresses the server by a domain name, which DNS rebinding needs.
     var usesDomainName = false
@@ -223,15 +223,15 @@ struct HeadReader {
     @inline(__always)
     static func field(_ octets: Span<UInt8>, _ line: Range<Int>) throws(RequestError) -> HTTPFields.Place {
         var end = line.lowerBound
-        while end < line.upperBound, Octets.isToken(octets[end]) { end &+= 1 }
+        while end < line.upperBound, HeaderBytes.isToken(octets[end]) { end &+= 1 }
         guard end > line.lowerBound, end < line.upperBound, octets[end] == UInt8(ascii: ":") else {
             throw .malformed(expected: "headers in the form NAME: VALUE")
         }
         let name = line.lowerBound..<end
         var value = (end + 1)..<line.upperBound
-        while let first = value.first, Octets.isBlank(octets[first]) { value.removeFirst() }
-        while let last = value.last, Octets.isBlank(octets[last]) { value.removeLast() }
-        for place in value where Octets.isControl(octets[place]) {
+        while let first = value.first, HeaderBytes.isBlank(octets[first]) { value.removeFirst() }
+        while let last = value.last, HeaderBytes.isBlank(octets[last]) { value.removeLast() }
+        for place in value where HeaderBytes.isControl(octets[place]) {
             throw .malformed(expected: "header values without control characters")
         }
         return HTTPFields.Place(name: name, value: value)
@@ -246,7 +246,7 @@ struct HeadReader {
         case 6 where Self.isNamed(name, "origin"), 14 where Self.isNamed(name, "sec-fetch-site"):
             head.isFromBrowser = true
         case 6 where Self.isNamed(name, "expect"):
-            if Self.isNamed(value, "100-continue") { head.wantsContinue = true } else { head.expectsWonders = true }
+            if Self.isNamed(value, "100-continue") { head.wantsContinue = true } else { head.hasUnsupportedExpectation = true }
         case 7 where Self.isNamed(name, "upgrade"): head.asksForUpgrade = true
         case 10 where Self.isNamed(name, "connection"):
             var start = 0
@@ -287,13 +287,13 @@ struct HeadReader {
         while end < list.count, list[end] != UInt8(ascii: ",") { end &+= 1 }
         var element = start..<end
         start = end + 1
-        while let first = element.first, Octets.isBlank(list[first]) { element.removeFirst() }
-        while let last = element.last, Octets.isBlank(list[last]) { element.removeLast() }
+        while let first = element.first, HeaderBytes.isBlank(list[first]) { element.removeFirst() }
+        while let last = element.last, HeaderBytes.isBlank(list[last]) { element.removeLast() }
         return element
     }
 
     private static func isNamed(_ octets: Span<UInt8>, _ name: String) -> Bool {
-        Octets.isSame(octets, name.utf8Span.span)
+        HeaderBytes.isSame(octets, name.utf8Span.span)
     }
 
     /// Parses a decimal number, or returns nil. Overflow yields `Int.max`, which exceeds every limit.

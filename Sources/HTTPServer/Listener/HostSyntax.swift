@@ -16,11 +16,11 @@ enum HostSyntax {
             if byte == UInt8(ascii: ".") {
                 dots &+= 1
             } else if byte == UInt8(ascii: "%") {
-                guard end + 2 < authority.count, Octets.hexValue(authority[end + 1]) != nil,
-                    Octets.hexValue(authority[end + 2]) != nil
+                guard end + 2 < authority.count, HeaderBytes.hexValue(authority[end + 1]) != nil,
+                    HeaderBytes.hexValue(authority[end + 2]) != nil
                 else { return nil }
                 hasEscape = true
-            } else if !Octets.isDigit(byte) {
+            } else if !HeaderBytes.isDigit(byte) {
                 guard isNameByte(byte) else { return nil }
                 isNumeric = false
             }
@@ -46,10 +46,10 @@ enum HostSyntax {
             if byte == UInt8(ascii: "%") {
                 isInZone = true
             } else if isInZone {
-                guard Octets.isDigit(byte) || byte == UInt8(ascii: ".") || isNameByte(byte) else { return false }
+                guard HeaderBytes.isDigit(byte) || byte == UInt8(ascii: ".") || isNameByte(byte) else { return false }
             } else if byte == UInt8(ascii: ":") {
                 colons &+= 1
-            } else if byte != UInt8(ascii: "."), Octets.hexValue(byte) == nil {
+            } else if byte != UInt8(ascii: "."), HeaderBytes.hexValue(byte) == nil {
                 return false
             }
             end &+= 1
@@ -61,7 +61,7 @@ enum HostSyntax {
     private static func isPort(_ authority: Span<UInt8>, from start: Int) -> Bool {
         guard start < authority.count else { return true }
         guard authority[start] == UInt8(ascii: ":") else { return false }
-        for index in (start + 1)..<authority.count where !Octets.isDigit(authority[index]) { return false }
+        for index in (start + 1)..<authority.count where !HeaderBytes.isDigit(authority[index]) { return false }
         return true
     }
 

@@ -14,7 +14,7 @@ final class ProtocolSniffer: ChannelInboundHandler, RemovableChannelHandler {
 
     static let preface = Array("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".utf8)
     /// How long a connected client has to start its request during shutdown, so that it is not dropped unserved.
-    private static let patienceAtEnd = TimeAmount.milliseconds(250)
+    private static let shutdownGracePeriod = TimeAmount.milliseconds(250)
     /// The content type of a TLS handshake record (RFC 8446 §5.1).
     private static let handshakeRecord: UInt8 = 22
 
@@ -79,7 +79,7 @@ final class ProtocolSniffer: ChannelInboundHandler, RemovableChannelHandler {
         if !isDecided, event is ChannelShouldQuiesceEvent {
             guard !isQuiescing else { return }
             isQuiescing = true
-            context.eventLoop.assumeIsolated().scheduleTask(in: Self.patienceAtEnd) {
+            context.eventLoop.assumeIsolated().scheduleTask(in: Self.shutdownGracePeriod) {
                 if !self.isDecided { context.close(promise: nil) }
             }
         } else if !isDecided, event as? ChannelEvent == .inputClosed {

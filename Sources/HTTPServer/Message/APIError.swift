@@ -1,5 +1,5 @@
 /// An API error. `message` matches the text of the emulated server, because its clients compare it, and `detail` gives
-/// the specific reason: field, value and what was expected. Each API's `DoorManners` encodes it.
+/// the specific reason: field, value and what was expected. Each API's `APIDialect` encodes it.
 package struct APIError: Error, Sendable {
     package let status: HTTPStatus
     package let message: String

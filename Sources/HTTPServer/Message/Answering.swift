@@ -1,20 +1,20 @@
 /// A result that is either available immediately or produced asynchronously.
-package enum Answering<Answer: Sendable>: Sendable {
+package enum Deferred<Answer: Sendable>: Sendable {
     case now(Answer)
     case later(@Sendable () async -> Answer)
     /// A long poll. Its task is cancelled when the client disconnects or the server shuts down.
-    case whileThere(@Sendable () async -> Answer)
+    case longPoll(@Sendable () async -> Answer)
     /// Slow work. Its task is cancelled when the client disconnects, but may finish during shutdown.
-    case unlessGone(@Sendable () async -> Answer)
+    case cancelOnDisconnect(@Sendable () async -> Answer)
 }
 
-extension Answering {
-    package func map<Other: Sendable>(_ change: @escaping @Sendable (Answer) -> Other) -> Answering<Other> {
+extension Deferred {
+    package func map<Other: Sendable>(_ change: @escaping @Sendable (Answer) -> Other) -> Deferred<Other> {
         switch self {
         case .now(let answer): .now(change(answer))
         case .later(let wait): .later { change(await wait()) }
-        case .whileThere(let wait): .whileThere { change(await wait()) }
-        case .unlessGone(let wait): .unlessGone { change(await wait()) }
+        case .longPoll(let wait): .longPoll { change(await wait()) }
+        case .cancelOnDisconnect(let wait): .cancelOnDisconnect { change(await wait()) }
         }
     }
 }

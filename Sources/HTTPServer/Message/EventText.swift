@@ -1,5 +1,5 @@
 /// Encodes server-sent events (WHATWG HTML, section 9.2).
-package enum EventText {
+package enum EventEncoder {
     package static let headers: HTTPFields = [
         .contentType: "text/event-stream; charset=utf-8", .cacheControl: "no-store",
     ]
@@ -20,7 +20,7 @@ package enum EventText {
 }
 
 /// Holds one of the limited event stream slots. It is released on deinit, so also if the stream never starts.
-package final class StreamPlace: Sendable {
+package final class StreamSlot: Sendable {
     private let counters: HTTPCounters
 
     package init(_ counters: HTTPCounters, bound: Int) throws(APIError) {

@@ -1,12 +1,13 @@
 /// An API's response, before the listener adds framing headers and `Date`.
-package struct HTTPAnswer: Sendable {
+package struct HTTPResponse: Sendable {
     /// Sends one chunk of a streamed body and waits until it is written. Throws if the client has disconnected.
     package typealias Send = @Sendable ([UInt8]) async throws -> Void
 
     package enum Body: Sendable {
         case bytes([UInt8])
         /// A body that is streamed until the closure returns. Its task is cancelled when the client disconnects or the
-        /// server shuts down. `CancellationError` ends the body normally; any other error aborts it (see `BrokenOff`).
+        /// server shuts down. `CancellationError` ends the body normally; any other error aborts it (see
+        /// `StreamAbortedError`).
         case stream(@Sendable (@escaping Send) async throws -> Void)
     }
 
@@ -21,8 +22,8 @@ package struct HTTPAnswer: Sendable {
     }
 
     /// Returns a 303 redirect to a path on this server (RFC 9110 section 15.4.4).
-    package static func see(_ place: String) -> HTTPAnswer {
-        HTTPAnswer(status: .seeOther, headers: [.location: place])
+    package static func see(_ place: String) -> HTTPResponse {
+        HTTPResponse(status: .seeOther, headers: [.location: place])
     }
 
     /// The bytes of a body that is not streamed; empty for streams.
@@ -33,6 +34,6 @@ package struct HTTPAnswer: Sendable {
 }
 
 /// Thrown by a streamed body to abort the response midway, so that the client retries.
-package struct BrokenOff: Error {
+package struct StreamAbortedError: Error {
     package init() {}
 }

@@ -1,30 +1,30 @@
 import NIOCore
 
 /// An HTTP header name. It is written as spelled here and looked up case-insensitively.
-package struct FieldName: Hashable, Sendable {
+package struct HeaderName: Hashable, Sendable {
     let text: String
 
     package init(_ text: String) { self.text = text }
 }
 
-extension FieldName {
-    package static let accept = FieldName("Accept")
-    package static let acceptEncoding = FieldName("Accept-Encoding")
-    package static let allow = FieldName("Allow")
-    package static let authorization = FieldName("Authorization")
-    package static let cacheControl = FieldName("Cache-Control")
-    package static let contentEncoding = FieldName("Content-Encoding")
-    package static let contentType = FieldName("Content-Type")
-    package static let cookie = FieldName("Cookie")
-    package static let forwardedHost = FieldName("X-Forwarded-Host")
-    package static let host = FieldName("Host")
-    package static let location = FieldName("Location")
-    package static let origin = FieldName("Origin")
-    package static let retryAfter = FieldName("Retry-After")
-    package static let secFetchSite = FieldName("Sec-Fetch-Site")
-    package static let server = FieldName("Server")
-    package static let vary = FieldName("Vary")
-    package static let xContentTypeOptions = FieldName("X-Content-Type-Options")
+extension HeaderName {
+    package static let accept = HeaderName("Accept")
+    package static let acceptEncoding = HeaderName("Accept-Encoding")
+    package static let allow = HeaderName("Allow")
+    package static let authorization = HeaderName("Authorization")
+    package static let cacheControl = HeaderName("Cache-Control")
+    package static let contentEncoding = HeaderName("Content-Encoding")
+    package static let contentType = HeaderName("Content-Type")
+    package static let cookie = HeaderName("Cookie")
+    package static let forwardedHost = HeaderName("X-Forwarded-Host")
+    package static let host = HeaderName("Host")
+    package static let location = HeaderName("Location")
+    package static let origin = HeaderName("Origin")
+    package static let retryAfter = HeaderName("Retry-After")
+    package static let secFetchSite = HeaderName("Sec-Fetch-Site")
+    package static let server = HeaderName("Server")
+    package static let vary = HeaderName("Vary")
+    package static let xContentTypeOptions = HeaderName("X-Content-Type-Options")
 }
 
 /// The headers of a request or response.
@@ -57,9 +57,9 @@ package struct HTTPFields: Equatable, Sendable, ExpressibleByDictionaryLiteral {
             self.places = places
         }
 
-        func isNamed(_ name: FieldName, _ place: Place) -> Bool {
+        func isNamed(_ name: HeaderName, _ place: Place) -> Bool {
             let octets = octets
-            return Octets.isSame(octets.readableBytesUInt8Span.extracting(place.name), name.text.utf8Span.span)
+            return HeaderBytes.isSame(octets.readableBytesUInt8Span.extracting(place.name), name.text.utf8Span.span)
         }
 
         func text(_ place: Range<Int>) -> String {
@@ -69,7 +69,7 @@ package struct HTTPFields: Equatable, Sendable, ExpressibleByDictionaryLiteral {
 
     package init() { written = [] }
 
-    package init(dictionaryLiteral fields: (FieldName, String)...) {
+    package init(dictionaryLiteral fields: (HeaderName, String)...) {
         written = fields.map { Field(name: $0.0.text, value: $0.1) }
     }
 
@@ -80,10 +80,10 @@ package struct HTTPFields: Equatable, Sendable, ExpressibleByDictionaryLiteral {
     }
 
     /// The value of a header. Repeated headers are joined with commas.
-    package subscript(_ name: FieldName) -> String? {
+    package subscript(_ name: HeaderName) -> String? {
         get {
             var found: String?
-            for field in written where Octets.isSame(field.name.utf8Span.span, name.text.utf8Span.span) {
+            for field in written where HeaderBytes.isSame(field.name.utf8Span.span, name.text.utf8Span.span) {
                 found = found.map { "\($0), \(field.value)" } ?? field.value
             }
             guard let received else { return found }
@@ -96,14 +96,14 @@ package struct HTTPFields: Equatable, Sendable, ExpressibleByDictionaryLiteral {
         }
         set {
             if received != nil { self = HTTPFields(all) }
-            written.removeAll { Octets.isSame($0.name.utf8Span.span, name.text.utf8Span.span) }
+            written.removeAll { HeaderBytes.isSame($0.name.utf8Span.span, name.text.utf8Span.span) }
             if let newValue { append(name, newValue) }
         }
     }
 
     /// Tests the bytes of the first header with this name, without creating a string. Returns false if there is none.
-    func first(_ name: FieldName, satisfies test: (Span<UInt8>) -> Bool) -> Bool {
-        for field in written where Octets.isSame(field.name.utf8Span.span, name.text.utf8Span.span) {
+    func first(_ name: HeaderName, satisfies test: (Span<UInt8>) -> Bool) -> Bool {
+        for field in written where HeaderBytes.isSame(field.name.utf8Span.span, name.text.utf8Span.span) {
             return test(field.value.utf8Span.span)
         }
         guard let received, let place = received.places.first(where: { received.isNamed(name, $0) }) else {
@@ -114,7 +114,7 @@ package struct HTTPFields: Equatable, Sendable, ExpressibleByDictionaryLiteral {
     }
 
     /// Appends a header without replacing others of the same name.
-    package mutating func append(_ name: FieldName, _ value: String) {
+    package mutating func append(_ name: HeaderName, _ value: String) {
         // A response has about five headers, so reserve space to avoid repeated growth.
         if written.count == written.capacity { written.reserveCapacity(max(8, 2 * written.count)) }
         written.append(Field(name: name.text, value: value))
@@ -136,7 +136,7 @@ package struct HTTPFields: Equatable, Sendable, ExpressibleByDictionaryLiteral {
 }
 
 /// ASCII helpers for parsing request heads.
-enum Octets {
+enum HeaderBytes {
     /// Compares two byte sequences, ignoring ASCII case.
     static func isSame(_ a: Span<UInt8>, _ b: Span<UInt8>) -> Bool {
         guard a.count == b.count else { return false }

@@ -51,7 +51,7 @@ package struct JSONMembers: Sendable {
     }
 
     private static func read(_ body: [UInt8]) throws(JSONError) -> [Member] {
-        var reader = JSONReader(body, ignoresMark: true)
+        var reader = JSONReader(body, skipsByteOrderMark: true)
         var members: [Member] = []
         if reader.peek() == UInt8(ascii: "n") {
             // Go leaves the struct as it is when the whole body is null.

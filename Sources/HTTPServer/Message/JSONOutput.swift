@@ -101,21 +101,21 @@ package struct JSONOutput {
     }
 }
 
-extension HTTPAnswer {
+extension HTTPResponse {
     package static let jsonType = "application/json; charset=utf-8"
 
-    package static func json(_ status: HTTPStatus, _ json: JSONOutput) -> HTTPAnswer {
-        HTTPAnswer(status: status, headers: [.contentType: jsonType], body: .bytes(json.bytes))
+    package static func json(_ status: HTTPStatus, _ json: JSONOutput) -> HTTPResponse {
+        HTTPResponse(status: status, headers: [.contentType: jsonType], body: .bytes(json.bytes))
     }
 
-    package static func json(_ status: HTTPStatus, _ value: JSONValue) -> HTTPAnswer {
-        HTTPAnswer(status: status, headers: [.contentType: jsonType], body: .bytes(value.serialized()))
+    package static func json(_ status: HTTPStatus, _ value: JSONValue) -> HTTPResponse {
+        HTTPResponse(status: status, headers: [.contentType: jsonType], body: .bytes(value.serialized()))
     }
 
     /// Returns a response with a JSON object whose fields the closure writes.
     package static func json(
         _ status: HTTPStatus, _ members: (inout JSONOutput) -> Void
-    ) -> HTTPAnswer {
+    ) -> HTTPResponse {
         var json = JSONOutput()
         json.beginObject()
         members(&json)

@@ -18,7 +18,7 @@ package enum AuthenticationVerdict: Sendable {
 
 /// Maps credentials to a namespace. There is one implementation per `--auth` mode, and they can be chained.
 package protocol Authenticator: Sendable {
-    func authenticate(_ credentials: Credentials) -> Answering<AuthenticationVerdict>
+    func authenticate(_ credentials: Credentials) -> Deferred<AuthenticationVerdict>
 }
 
 /// Mode `none`: every request uses the namespace `default`. Any other token is not recognized, so that a misconfigured
@@ -26,7 +26,7 @@ package protocol Authenticator: Sendable {
 package struct OpenAuthenticator: Authenticator {
     package init() {}
 
-    package func authenticate(_ credentials: Credentials) -> Answering<AuthenticationVerdict> {
+    package func authenticate(_ credentials: Credentials) -> Deferred<AuthenticationVerdict> {
         guard case .token(let token) = credentials, !token.isEmpty, token != Namespace.default.tenant else {
             return .now(.namespace(.default))
         }
@@ -38,7 +38,7 @@ package struct OpenAuthenticator: Authenticator {
 package struct TrustingAuthenticator: Authenticator {
     package init() {}
 
-    package func authenticate(_ credentials: Credentials) -> Answering<AuthenticationVerdict> {
+    package func authenticate(_ credentials: Credentials) -> Deferred<AuthenticationVerdict> {
         switch credentials {
         case .none: .now(.missing)
         case .token(let token): .now(token.isEmpty ? .missing : .namespace(Namespace(token)))
@@ -53,24 +53,24 @@ package struct AuthenticatorChain: Authenticator {
 
     package init(_ links: [any Authenticator]) { self.links = links }
 
-    package func authenticate(_ credentials: Credentials) -> Answering<AuthenticationVerdict> {
+    package func authenticate(_ credentials: Credentials) -> Deferred<AuthenticationVerdict> {
         Self.ask(links[...], credentials)
     }
 
     private static func ask(
         _ links: ArraySlice<any Authenticator>, _ credentials: Credentials
-    ) -> Answering<AuthenticationVerdict> {
+    ) -> Deferred<AuthenticationVerdict> {
         guard let link = links.first else { return .now(.notRecognised) }
         switch link.authenticate(credentials) {
         case .now(.notRecognised): return ask(links.dropFirst(), credentials)
         case .now(let verdict): return .now(verdict)
-        case .later(let wait), .whileThere(let wait), .unlessGone(let wait):
+        case .later(let wait), .longPoll(let wait), .cancelOnDisconnect(let wait):
             return .later {
                 let verdict = await wait()
                 guard case .notRecognised = verdict else { return verdict }
                 switch ask(links.dropFirst(), credentials) {
                 case .now(let verdict): return verdict
-                case .later(let wait), .whileThere(let wait), .unlessGone(let wait): return await wait()
+                case .later(let wait), .longPoll(let wait), .cancelOnDisconnect(let wait): return await wait()
                 }
             }
         }

@@ -11,7 +11,7 @@ package enum Credentials: Hashable, Sendable {
     /// `Authorization: Bearer TOKEN` (RFC 6750 section 2.1). The scheme is case-insensitive.
     package static func bearer(in headers: HTTPFields) -> Credentials {
         guard let (scheme, text) = parts(of: headers) else { return .none }
-        return !text.isEmpty && Octets.isSame(scheme.utf8Span.span, bearerScheme.utf8Span.span)
+        return !text.isEmpty && HeaderBytes.isSame(scheme.utf8Span.span, bearerScheme.utf8Span.span)
             ? .token(String(text)) : .malformed
     }
 

@@ -1,16 +1,16 @@
 /// The conventions of one API: where its clients put credentials, which content types it accepts, and how it encodes
 /// errors. Compatible APIs match the server that they emulate.
-package protocol DoorManners: Sendable {
+package protocol APIDialect: Sendable {
     /// Extracts the credentials from a request's headers, path or query.
     func credentials(of call: HTTPCall, _ parameters: PathParameters) -> Credentials
 
     /// Returns whether the API accepts a body with this content type.
     func takes(contentType: String?) -> Bool
 
-    func error(for fault: RequestFault) -> APIError
+    func error(for fault: RequestRejection) -> APIError
 
-    func answer(to error: APIError) -> HTTPAnswer
+    func answer(to error: APIError) -> HTTPResponse
 
     /// Adds the headers and encoding that all of the API's responses share.
-    func complete(_ answer: inout HTTPAnswer, to call: HTTPCall)
+    func complete(_ answer: inout HTTPResponse, to call: HTTPCall)
 }

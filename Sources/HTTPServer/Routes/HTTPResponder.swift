@@ -7,7 +7,7 @@ package protocol HTTPResponder: Sendable {
     /// closed.
     ///
     /// - Parameter call: Nil if the request could not be parsed or has not arrived.
-    func answer(to fault: RequestFault, of call: HTTPCall?) -> HTTPAnswer?
+    func answer(to fault: RequestRejection, of call: HTTPCall?) -> HTTPResponse?
 
     /// The credentials of a request, from wherever its API carries them. The default reads `Authorization`.
     func credentials(of call: HTTPCall) -> Credentials
@@ -17,13 +17,13 @@ extension HTTPResponder {
     package func credentials(of call: HTTPCall) -> Credentials { .authorization(in: call.headers) }
 
     /// Responds to a request whose body has already been read.
-    package func respond(to call: HTTPCall) async -> HTTPAnswer {
+    package func respond(to call: HTTPCall) async -> HTTPResponse {
         switch plan(call) {
         case .answer(let answer): answer
         case .read(let handle):
             switch handle(call) {
             case .now(let answer): answer
-            case .later(let wait), .whileThere(let wait), .unlessGone(let wait): await wait()
+            case .later(let wait), .longPoll(let wait), .cancelOnDisconnect(let wait): await wait()
             }
         }
     }
@@ -32,12 +32,12 @@ extension HTTPResponder {
 /// How to handle a request, decided from its head.
 package enum HTTPPlan: Sendable {
     /// Send this response; the body is not needed.
-    case answer(HTTPAnswer)
+    case answer(HTTPResponse)
     /// Read the body, then call this handler on the event loop.
-    case read(@Sendable (HTTPCall) -> Answering<HTTPAnswer>)
+    case read(@Sendable (HTTPCall) -> Deferred<HTTPResponse>)
 
     /// The same plan with a transformed response.
-    func map(_ transform: @escaping @Sendable (HTTPAnswer) -> HTTPAnswer) -> HTTPPlan {
+    func map(_ transform: @escaping @Sendable (HTTPResponse) -> HTTPResponse) -> HTTPPlan {
         switch self {
         case .answer(let answer): .answer(transform(answer))
         case .read(let handle): .read { handle($0).map(transform) }

@@ -24,7 +24,7 @@ package final class InitialLoad: Sendable {
 }
 
 extension APIError {
-    /// The error for `RequestFault.notReady`.
+    /// The error for `RequestRejection.notReady`.
     package static let notReady = APIError(
         .serviceUnavailable, "The registry is not ready",
         detail: "this node has not loaded its initial state yet; retry or use another node", retryAfterSeconds: 1)

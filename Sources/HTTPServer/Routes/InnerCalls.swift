@@ -2,7 +2,7 @@ package import RegistryStore
 
 /// Calls operations in-process, for an API that builds on other APIs' responses. The caller is responsible for
 /// authentication and authorization.
-package struct InnerCalls: Sendable {
+package struct InternalDispatcher: Sendable {
     private let routes: RouteTable<Operation>
 
     /// - Parameter routes: The routes that can be called. The table is copied, so routes added later are not visible.
@@ -14,7 +14,7 @@ package struct InnerCalls: Sendable {
     package func ask(
         _ method: RequestMethod, _ target: String, in namespace: Namespace, headers: HTTPFields = [:],
         body: [UInt8] = [], from origin: HTTPCall.Origin = HTTPCall.Origin()
-    ) async throws(APIError) -> HTTPAnswer {
+    ) async throws(APIError) -> HTTPResponse {
         let call = HTTPCall(method: method, target: target, headers: headers, body: body, origin: origin)
         guard case .found(let operation, let parameters) = routes.match(method, path: call.path) else {
             throw APIError(.notFound, "Resource not found", detail: "\(method) \(call.path): no such route")
@@ -22,7 +22,7 @@ package struct InnerCalls: Sendable {
         let invocation = Invocation(call: call, namespace: namespace, parameters: parameters)
         switch operation.answer(invocation) {
         case .now(let outcome): return try outcome.get()
-        case .later(let wait), .whileThere(let wait), .unlessGone(let wait): return try await wait().get()
+        case .later(let wait), .longPoll(let wait), .cancelOnDisconnect(let wait): return try await wait().get()
         }
     }
 }

@@ -2,7 +2,7 @@ import RegistryStore
 
 /// The `X-Regdns-Namespace` request header. An operator selects a namespace with it. A tenant may only repeat its own.
 package enum NamespaceHeader {
-    package static let name = FieldName("X-Regdns-Namespace")
+    package static let name = HeaderName("X-Regdns-Namespace")
 
     /// The namespace that the request names, or nil if it does not have the header.
     static func value(in headers: HTTPFields) throws(APIError) -> Namespace? {

@@ -3,7 +3,7 @@ package import RegistryStore
 /// A routed and authenticated request.
 package struct Invocation: Sendable {
     /// What the caller may see besides its own namespace. Set only for operations marked `alsoForOperators`.
-    package enum Sight: Sendable {
+    package enum Visibility: Sendable {
         case tenant
         /// Also server-wide data: members, sources and statistics.
         case server
@@ -14,10 +14,10 @@ package struct Invocation: Sendable {
     package let call: HTTPCall
     package let namespace: Namespace
     package let parameters: PathParameters
-    package let sight: Sight
+    package let sight: Visibility
 
     package init(
-        call: HTTPCall, namespace: Namespace, parameters: PathParameters = PathParameters(), sight: Sight = .tenant
+        call: HTTPCall, namespace: Namespace, parameters: PathParameters = PathParameters(), sight: Visibility = .tenant
     ) {
         self.call = call
         self.namespace = namespace
@@ -37,7 +37,7 @@ package final class Operation: Sendable {
         case tenant
     }
 
-    package typealias Outcome = Result<HTTPAnswer, APIError>
+    package typealias Outcome = Result<HTTPResponse, APIError>
 
     /// The name used in metrics and logs, such as `Register` or `ListInstances`.
     package let name: String
@@ -45,15 +45,15 @@ package final class Operation: Sendable {
     /// Whether the operation affects all tenants, so that a multi-tenant server restricts it to `Operators`. On a
     /// single-tenant server, `access` applies.
     package var isForOperators: Bool { traits.isForOperators }
-    /// Whether operators may call it as well as tenants (see `Invocation.Sight`).
+    /// Whether operators may call it as well as tenants (see `Invocation.Visibility`).
     var admitsOperators: Bool { traits.admitsOperators }
     /// Whether it is rejected with 503 until the node has loaded its initial state.
     package var needsState: Bool { access == .tenant && !traits.isOperational }
     /// The API's dialect, or nil to use the router's.
-    let manners: (any DoorManners)?
-    let answer: @Sendable (Invocation) -> Answering<Outcome>
+    let manners: (any APIDialect)?
+    let answer: @Sendable (Invocation) -> Deferred<Outcome>
     /// Whether the handler is cancelled when the client disconnects.
-    var isUnlessGone: Bool { traits.isUnlessGone }
+    var cancelsOnDisconnect: Bool { traits.cancelsOnDisconnect }
     private let traits: Traits
 
     /// The properties that the modifiers below change.
@@ -61,21 +61,21 @@ package final class Operation: Sendable {
         var isForOperators = false
         var operatorCondition: (@Sendable (HTTPCall) -> Bool)?
         var admitsOperators = false
-        var isUnlessGone = false
+        var cancelsOnDisconnect = false
         var isOperational = false
     }
 
     /// - Parameter answer: The handler. It is called on the connection's event loop and must not block.
     package convenience init(
-        _ name: String, access: Access, manners: (any DoorManners)? = nil,
-        answer: @escaping @Sendable (Invocation) -> Answering<Outcome>
+        _ name: String, access: Access, manners: (any APIDialect)? = nil,
+        answer: @escaping @Sendable (Invocation) -> Deferred<Outcome>
     ) {
         self.init(name, access, Traits(), manners, answer)
     }
 
     private init(
-        _ name: String, _ access: Access, _ traits: Traits, _ manners: (any DoorManners)?,
-        _ answer: @escaping @Sendable (Invocation) -> Answering<Outcome>
+        _ name: String, _ access: Access, _ traits: Traits, _ manners: (any APIDialect)?,
+        _ answer: @escaping @Sendable (Invocation) -> Deferred<Outcome>
     ) {
         self.name = name
         self.access = access
@@ -85,7 +85,7 @@ package final class Operation: Sendable {
     }
 
     private func with(
-        answer: (@Sendable (Invocation) -> Answering<Outcome>)? = nil, _ change: (inout Traits) -> Void
+        answer: (@Sendable (Invocation) -> Deferred<Outcome>)? = nil, _ change: (inout Traits) -> Void
     ) -> Operation {
         var traits = traits
         change(&traits)
@@ -111,19 +111,19 @@ package final class Operation: Sendable {
     package var operational: Operation { with { $0.isOperational = true } }
 
     /// A copy of this operation that is cancelled when the client disconnects. Use it for slow, read-only operations.
-    package var unlessGone: Operation {
-        let cancellable: @Sendable (Invocation) -> Answering<Outcome> = { [answer] invocation in
+    package var cancelOnDisconnect: Operation {
+        let cancellable: @Sendable (Invocation) -> Deferred<Outcome> = { [answer] invocation in
             switch answer(invocation) {
-            case .later(let wait): .unlessGone(wait)
+            case .later(let wait): .cancelOnDisconnect(wait)
             case let other: other
             }
         }
-        return with(answer: cancellable) { $0.isUnlessGone = true }
+        return with(answer: cancellable) { $0.cancelsOnDisconnect = true }
     }
 
     /// Returns a copy of this operation that first tries `other` and uses its response if there is one. `other` must
     /// not block.
-    package func unless(_ other: @escaping @Sendable (Invocation) -> HTTPAnswer?) -> Operation {
+    package func unless(_ other: @escaping @Sendable (Invocation) -> HTTPResponse?) -> Operation {
         Operation(name, access, traits, manners) { [answer] invocation in
             other(invocation).map { .now(.success($0)) } ?? answer(invocation)
         }
@@ -133,9 +133,9 @@ package final class Operation: Sendable {
     ///
     /// - Parameter atOnce: A synchronous fast path that avoids starting a task. If it returns nil, `handle` runs.
     package convenience init(
-        _ name: String, access: Access, manners: (any DoorManners)? = nil,
-        atOnce: @escaping @Sendable (Invocation) throws(APIError) -> HTTPAnswer? = { _ in nil },
-        handle: @escaping @Sendable (Invocation) async throws(APIError) -> HTTPAnswer
+        _ name: String, access: Access, manners: (any APIDialect)? = nil,
+        atOnce: @escaping @Sendable (Invocation) throws(APIError) -> HTTPResponse? = { _ in nil },
+        handle: @escaping @Sendable (Invocation) async throws(APIError) -> HTTPResponse
     ) {
         self.init(name, access: access, manners: manners) { invocation in
             do throws(APIError) {

@@ -1,5 +1,5 @@
 /// The reason that a request is rejected before it reaches its operation.
-package enum RequestFault: Error {
+package enum RequestRejection: Error {
     // Detected by the listener.
 
     /// The request is not valid HTTP, or its framing is ambiguous.
@@ -36,11 +36,11 @@ package enum RequestFault: Error {
     case malformedCredentials
     case refusedCredentials
     /// The credentials cannot be verified right now.
-    case issuerAway
+    case issuerUnavailable
     /// The operation requires an operator. If the server has no operator token, only local clients are operators.
     case operatorsOnly(hasToken: Bool)
     /// The `X-Regdns-Namespace` header is invalid, or names a namespace that the client may not use.
     case namespaceRejected(APIError)
     /// The tenant has exceeded its rate limit.
-    case quotaUsedUp(retryAfterSeconds: Int)
+    case quotaExceeded(retryAfterSeconds: Int)
 }

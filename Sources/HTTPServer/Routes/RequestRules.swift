@@ -15,19 +15,19 @@ package struct RequestRules: Sendable {
     }
 
     /// Returns a redirect if the request must use HTTPS but does not, or nil otherwise.
-    func redirection(of call: HTTPCall, to operation: Operation) -> HTTPAnswer? {
-        guard requiresHTTPS, operation.access == .tenant || operation.isForOperators && operators?.haveToken == true,
+    func redirection(of call: HTTPCall, to operation: Operation) -> HTTPResponse? {
+        guard requiresHTTPS, operation.access == .tenant || operation.isForOperators && operators?.hasToken == true,
             !proxies.isSecure(call)
         else { return nil }
         let place = "https://\(call.authority)\(call.path)" + (call.query.map { "?" + $0 } ?? "")
-        return HTTPAnswer(status: .movedPermanently, headers: [.location: place])
+        return HTTPResponse(status: .movedPermanently, headers: [.location: place])
     }
 
     /// Returns what the caller may see besides its own namespace.
-    func sight(of credentials: Credentials, _ call: HTTPCall) -> Invocation.Sight {
+    func sight(of credentials: Credentials, _ call: HTTPCall) -> Invocation.Visibility {
         guard let operators else { return .server }
         guard operators.refusal(of: credentials, call) == nil else { return .tenant }
-        return operators.haveToken ? .all : .server
+        return operators.hasToken ? .all : .server
     }
 }
 
@@ -40,14 +40,14 @@ package struct TrustedProxies: Sendable {
 
     /// Returns whether the client used HTTPS, either directly or according to a trusted proxy.
     package func isSecure(_ call: HTTPCall) -> Bool {
-        call.origin.isTLS || call.saysHTTPS && call.origin.peer.map(includes) ?? false
+        call.origin.isTLS || call.claimsHTTPS && call.origin.peer.map(includes) ?? false
     }
 }
 
 extension HTTPCall {
     /// Whether the connection uses TLS or a header claims that the client used HTTPS. The header is not verified, which
     /// is safe for links in the response: a client that lies affects only itself.
-    package var saysHTTPS: Bool {
+    package var claimsHTTPS: Bool {
         origin.isTLS || headers[.forwardedProto] == "https" || headers[.secureMark] == "https"
     }
 }
@@ -65,7 +65,7 @@ package enum PeerText {
     /// Returns whether a request comes from this machine. Requests forwarded by a local proxy do not count.
     ///
     /// - Parameter field: Looks up a request header by its lowercase name.
-    package static func isFromHere(_ peer: String?, field: (_ name: String) -> String?) -> Bool {
+    package static func isLocalRequest(_ peer: String?, field: (_ name: String) -> String?) -> Bool {
         let isForwarded = ["x-forwarded-for", "x-forwarded-proto", "forwarded", "via"].contains { field($0) != nil }
         return !isForwarded && (peer.map(isLoopback) ?? false)
     }
@@ -78,10 +78,10 @@ package struct Operators: Sendable {
     /// - Parameter owns: Returns whether a token is the operator token. Nil if none is configured.
     package init(owns: (@Sendable (_ token: String) -> Bool)?) { self.owns = owns }
 
-    var haveToken: Bool { owns != nil }
+    var hasToken: Bool { owns != nil }
 
     /// Returns why a request is rejected, or nil if it comes from an operator.
-    func refusal(of credentials: Credentials, _ call: HTTPCall) -> RequestFault? {
+    func refusal(of credentials: Credentials, _ call: HTTPCall) -> RequestRejection? {
         if let owns {
             switch credentials {
             case .none: return .noCredentials
@@ -91,12 +91,12 @@ package struct Operators: Sendable {
             default: return .operatorsOnly(hasToken: true)
             }
         }
-        let isFromHere = PeerText.isFromHere(call.origin.peer) { call.headers[FieldName($0)] }
-        return isFromHere ? nil : .operatorsOnly(hasToken: false)
+        let isLocalRequest = PeerText.isLocalRequest(call.origin.peer) { call.headers[HeaderName($0)] }
+        return isLocalRequest ? nil : .operatorsOnly(hasToken: false)
     }
 }
 
-extension FieldName {
-    fileprivate static let forwardedProto = FieldName("X-Forwarded-Proto")
-    fileprivate static let secureMark = FieldName("$WSSC")
+extension HeaderName {
+    fileprivate static let forwardedProto = HeaderName("X-Forwarded-Proto")
+    fileprivate static let secureMark = HeaderName("$WSSC")
 }

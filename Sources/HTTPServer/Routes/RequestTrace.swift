@@ -17,7 +17,7 @@ package final class RequestTrace: Sendable {
     @TaskLocal package static var current: RequestTrace?
 
     /// The maximum number of waits per request. Further ones are dropped.
-    private static let waitsMax = 16
+    private static let maxWaits = 16
 
     package let trace: UInt128
     /// The ID of this request's span. `parent` is the ID of the caller's span.
@@ -47,7 +47,7 @@ package final class RequestTrace: Sendable {
 
     package var waits: [Wait] { waited.withLock { $0 } }
 
-    package func add(_ wait: Wait) { waited.withLock { if $0.count < Self.waitsMax { $0.append(wait) } } }
+    package func add(_ wait: Wait) { waited.withLock { if $0.count < Self.maxWaits { $0.append(wait) } } }
 }
 
 extension RequestTrace.Wait {
@@ -125,7 +125,7 @@ struct RequestStart: Sendable {
     }
 }
 
-extension FieldName {
-    package static let traceParent = FieldName("traceparent")
-    package static let traceState = FieldName("tracestate")
+extension HeaderName {
+    package static let traceParent = HeaderName("traceparent")
+    package static let traceState = HeaderName("tracestate")
 }

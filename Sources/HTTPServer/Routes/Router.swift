@@ -8,7 +8,7 @@ import RegistryStore
 /// It is a class so that deferred handlers capture one reference instead of all its properties.
 package final class Router: HTTPResponder {
     private let routes: RouteTable<Operation>
-    private let manners: any DoorManners
+    private let manners: any APIDialect
     private let authenticator: any Authenticator
     private let rules: RequestRules
     private let counters: HTTPCounters
@@ -20,7 +20,7 @@ package final class Router: HTTPResponder {
     ///   - manners: The dialect for unmatched requests and for operations without their own.
     ///   - tracer: Nil disables tracing.
     package init(
-        routes: RouteTable<Operation>, manners: any DoorManners, authenticator: any Authenticator,
+        routes: RouteTable<Operation>, manners: any APIDialect, authenticator: any Authenticator,
         rules: RequestRules = RequestRules(), counters: HTTPCounters, warnings: WarningLimiter,
         tracer: (any RequestTracer)? = nil, logger: Logger
     ) {
@@ -49,7 +49,7 @@ package final class Router: HTTPResponder {
             return plan(operation, parameters, head, start)
         case .methodNotAllowed(let allowed, let other):
             // Use the dialect of the API that owns the path.
-            let fault = RequestFault.wrongMethod(allowed: allowed)
+            let fault = RequestRejection.wrongMethod(allowed: allowed)
             return .answer(refusal(fault, of: head, "MethodNotAllowed", start, other.manners))
         case .malformed:
             return .answer(refusal(.malformedPath, of: head, "MalformedPath", start))
@@ -94,36 +94,36 @@ package final class Router: HTTPResponder {
             case .success(let namespace): return plan(operation, for: namespace, parameters, start, sight)
             case .failure(let refusal): return .answer(self.refusal(refusal.fault, of: head, operation, start))
             }
-        case .later(let wait), .whileThere(let wait), .unlessGone(let wait):
+        case .later(let wait), .longPoll(let wait), .cancelOnDisconnect(let wait):
             // Read the body in the meantime: it is small, and verification may be slow.
             return .read { [self] call in
-                let answer: @Sendable () async -> HTTPAnswer = { [self] in
+                let answer: @Sendable () async -> HTTPResponse = { [self] in
                     switch namespace(await wait(), call) {
                     case .success(let namespace):
                         let invocation = Invocation(
                             call: call, namespace: namespace, parameters: parameters, sight: sight)
                         switch run(operation, invocation, start) {
                         case .now(let answer): return answer
-                        case .later(let wait), .whileThere(let wait), .unlessGone(let wait): return await wait()
+                        case .later(let wait), .longPoll(let wait), .cancelOnDisconnect(let wait): return await wait()
                         }
                     case .failure(let refusal): return self.refusal(refusal.fault, of: call, operation, start)
                     }
                 }
-                return operation.isUnlessGone ? .unlessGone(answer) : .later(answer)
+                return operation.cancelsOnDisconnect ? .cancelOnDisconnect(answer) : .later(answer)
             }
         }
     }
 
     private func plan(
         _ operation: Operation, for namespace: Namespace, _ parameters: PathParameters, _ start: RequestStart,
-        _ sight: Invocation.Sight = .tenant
+        _ sight: Invocation.Visibility = .tenant
     ) -> HTTPPlan {
         .read { [self] call in
             run(operation, Invocation(call: call, namespace: namespace, parameters: parameters, sight: sight), start)
         }
     }
 
-    private struct Refusal: Error { let fault: RequestFault }
+    private struct Refusal: Error { let fault: RequestRejection }
 
     private func namespace(_ verdict: AuthenticationVerdict, _ call: HTTPCall) -> Result<Namespace, Refusal> {
         switch verdict {
@@ -141,16 +141,16 @@ package final class Router: HTTPResponder {
                 return .failure(Refusal(fault: .namespaceRejected(error)))
             }
             guard let quota = rules.quota, !quota.admits(namespace) else { return .success(namespace) }
-            return .failure(Refusal(fault: .quotaUsedUp(retryAfterSeconds: 1)))
+            return .failure(Refusal(fault: .quotaExceeded(retryAfterSeconds: 1)))
         case .missing: return .failure(Refusal(fault: .noCredentials))
         case .refused, .notRecognised: return .failure(Refusal(fault: .refusedCredentials))
-        case .unavailable: return .failure(Refusal(fault: .issuerAway))
+        case .unavailable: return .failure(Refusal(fault: .issuerUnavailable))
         }
     }
 
     private func run(
         _ operation: Operation, _ invocation: Invocation, _ start: RequestStart
-    ) -> Answering<HTTPAnswer> {
+    ) -> Deferred<HTTPResponse> {
         if operation.needsState, !rules.initialLoad.isComplete {
             return .now(refusal(.notReady, of: invocation.call, operation, start))
         }
@@ -161,12 +161,12 @@ package final class Router: HTTPResponder {
             .later { [self] in
                 finish(await start.inside(wait), invocation.call, operation, start, namespace)
             }
-        case .whileThere(let wait):
-            .whileThere { [self] in
+        case .longPoll(let wait):
+            .longPoll { [self] in
                 finish(await start.inside(wait), invocation.call, operation, start, namespace)
             }
-        case .unlessGone(let wait):
-            .unlessGone { [self] in
+        case .cancelOnDisconnect(let wait):
+            .cancelOnDisconnect { [self] in
                 finish(await start.inside(wait), invocation.call, operation, start, namespace)
             }
         }
@@ -177,9 +177,9 @@ package final class Router: HTTPResponder {
     private func finish(
         _ outcome: Operation.Outcome, _ call: HTTPCall, _ operation: Operation, _ start: RequestStart,
         _ namespace: Namespace? = nil
-    ) -> HTTPAnswer {
+    ) -> HTTPResponse {
         let manners = operation.manners ?? manners
-        var answer: HTTPAnswer
+        var answer: HTTPResponse
         switch outcome {
         case .success(let success): answer = success
         case .failure(let error): answer = manners.answer(to: error)
@@ -194,16 +194,16 @@ package final class Router: HTTPResponder {
     }
 
     private func refusal(
-        _ fault: RequestFault, of call: HTTPCall, _ operation: Operation, _ start: RequestStart
-    ) -> HTTPAnswer {
+        _ fault: RequestRejection, of call: HTTPCall, _ operation: Operation, _ start: RequestStart
+    ) -> HTTPResponse {
         finish(.failure((operation.manners ?? manners).error(for: fault)), call, operation, start)
     }
 
     /// Returns the error response for a request that matched no operation.
     private func refusal(
-        _ fault: RequestFault, of call: HTTPCall, _ name: String, _ start: RequestStart,
-        _ own: (any DoorManners)? = nil
-    ) -> HTTPAnswer {
+        _ fault: RequestRejection, of call: HTTPCall, _ name: String, _ start: RequestStart,
+        _ own: (any APIDialect)? = nil
+    ) -> HTTPResponse {
         let manners = own ?? manners
         var answer = manners.answer(to: manners.error(for: fault))
         manners.complete(&answer, to: call)
@@ -211,7 +211,7 @@ package final class Router: HTTPResponder {
         return answer
     }
 
-    package func answer(to fault: RequestFault, of call: HTTPCall?) -> HTTPAnswer? {
+    package func answer(to fault: RequestRejection, of call: HTTPCall?) -> HTTPResponse? {
         switch fault {
         case .tooManyConnections:
             warnings.warn(logger, "connections", "HTTP connection rejected: connection limit reached")
@@ -234,7 +234,7 @@ package final class Router: HTTPResponder {
     /// Records metrics, the trace and a debug-level access log line. The query is never logged, because it may contain
     /// a token.
     private func note(
-        _ operation: String, _ answer: HTTPAnswer, _ call: HTTPCall, _ start: RequestStart,
+        _ operation: String, _ answer: HTTPResponse, _ call: HTTPCall, _ start: RequestStart,
         _ namespace: Namespace? = nil
     ) {
         let elapsed = NIODeadline.now() - start.time
@@ -259,9 +259,9 @@ package final class Router: HTTPResponder {
     }
 }
 
-extension FieldName {
+extension HeaderName {
     /// The request's ID, for finding it in the log.
-    package static let requestID = FieldName("Request_id")
+    package static let requestID = HeaderName("Request_id")
     /// The specific reason for an error, for clients that log only headers.
-    package static let errorDetail = FieldName("Error-Detail")
+    package static let errorDetail = HeaderName("Error-Detail")
 }

@@ -8,9 +8,9 @@ package enum CoreEvent: Hashable, Sendable {
     /// A message on an inbound stream.
     case streamRequest(StreamMessage, stream: UInt64, from: GossipAddress)
     /// The result of `dialPing`: whether an ack with the ping's sequence number arrived in time.
-    case pingAnswer(dial: UInt64, isAcked: Bool)
+    case pingResult(dial: UInt64, isAcked: Bool)
     /// The result of `dialPushPull`. The state is nil if none arrived in time.
-    case pushPullAnswer(dial: UInt64, state: PushPull?)
+    case pushPullResult(dial: UInt64, state: PushPull?)
     /// Joins the cluster at these addresses and remembers them as seeds.
     case join([GossipAddress])
     /// Like `join`, but does not remember the addresses.
@@ -41,14 +41,14 @@ package enum CoreEvent: Hashable, Sendable {
 /// An action that `MembershipCore` asks its driver to perform.
 package enum CoreEffect: Hashable, Sendable {
     case send(OutgoingPacket)
-    /// Opens a stream, sends the ping and waits for the matching ack. The driver reports `pingAnswer` by `deadline`.
+    /// Opens a stream, sends the ping and waits for the matching ack. The driver reports `pingResult` by `deadline`.
     case dialPing(dial: UInt64, to: GossipAddress, ping: Ping, deadline: Milliseconds)
-    /// Opens a stream, sends the state and waits for the peer's. The driver reports `pushPullAnswer` by `deadline`.
+    /// Opens a stream, sends the state and waits for the peer's. The driver reports `pushPullResult` by `deadline`.
     case dialPushPull(dial: UInt64, to: GossipAddress, state: PushPull, deadline: Milliseconds)
     /// Writes the message to the stream, then closes the stream.
     case answer(stream: UInt64, StreamMessage)
     case close(stream: UInt64)
-    case notify(CoreNotice)
+    case notify(CoreNotification)
     /// Schedules a `timer` event for this time, replacing the previous one.
     case wake(at: Milliseconds)
 }
@@ -67,7 +67,7 @@ package struct OutgoingPacket: Hashable, Sendable {
 }
 
 /// A notification for the application.
-package enum CoreNotice: Hashable, Sendable {
+package enum CoreNotification: Hashable, Sendable {
     case joined(Member)
     /// The member's metadata or address changed.
     case updated(Member)
@@ -85,16 +85,16 @@ package enum CoreNotice: Hashable, Sendable {
     case userState([UInt8], isJoin: Bool)
     case ackPayload([UInt8], from: NodeName)
     /// One dial of a `join` has finished.
-    case joinAnswered(GossipAddress, isMerged: Bool)
+    case joinCompleted(GossipAddress, isMerged: Bool)
     /// A peer's state was rejected because the members' protocol versions are incompatible.
-    case mergeRefused(VersionClash)
+    case mergeRefused(VersionMismatch)
     /// A member acked only over a stream, so UDP packets to or from it are being lost.
-    case answersByStreamOnly(NodeName)
+    case reachableByStreamOnly(NodeName)
     case leaveDone
 }
 
 /// A member whose protocol version is not supported by all other members.
-package struct VersionClash: Hashable, Sendable {
+package struct VersionMismatch: Hashable, Sendable {
     package let name: NodeName
     package let versions: ProtocolVersions
     /// The version range that all members support. It is empty if the minimum exceeds the maximum.

@@ -35,7 +35,7 @@ package struct CoreLimits: Hashable, Sendable {
 /// The configuration of a `MembershipCore`.
 package struct CoreSettings: Hashable, Sendable {
     /// memberlist's limit for metadata.
-    package static let maxMetaOctets = 512
+    package static let maxMetaBytes = 512
 
     package let name: NodeName
     /// The address advertised to other nodes.
@@ -72,7 +72,7 @@ package struct CoreSettings: Hashable, Sendable {
     ) {
         self.name = name
         self.address = address
-        self.meta = Array(meta.prefix(Self.maxMetaOctets))
+        self.meta = Array(meta.prefix(Self.maxMetaBytes))
         self.dialect = dialect
         self.timing = timing
     }

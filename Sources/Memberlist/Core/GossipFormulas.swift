@@ -15,7 +15,7 @@ package enum GossipFormulas {
     }
 
     /// Returns the minimum suspicion timeout.
-    package static func suspicionMin(_ timing: GossipTiming, nodes: Int) -> Milliseconds {
+    package static func minSuspicionTimeout(_ timing: GossipTiming, nodes: Int) -> Milliseconds {
         let scale = max(1, log10(max(1, Double(nodes))))
         return Milliseconds(timing.suspicionMultiplier) * Milliseconds(scale * 1_000) * timing.probeInterval / 1_000
     }

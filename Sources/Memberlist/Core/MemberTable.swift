@@ -1,28 +1,28 @@
 /// All known members, including this node, in probe order.
 struct MemberTable: Sendable {
     private(set) var members: [Member] = []
-    private var places: [NodeName: Int] = [:]
+    private var indexByName: [NodeName: Int] = [:]
 
     var count: Int { members.count }
 
-    subscript(name: NodeName) -> Member? { places[name].map { members[$0] } }
+    subscript(name: NodeName) -> Member? { indexByName[name].map { members[$0] } }
 
     /// Modifies a member, if it exists.
     mutating func update(_ name: NodeName, _ change: (inout Member) -> Void) {
-        guard let place = places[name] else { return }
+        guard let place = indexByName[name] else { return }
         change(&members[place])
     }
 
     /// Inserts a new member at a random index.
     mutating func insert(_ member: Member, _ random: inout some RandomNumberGenerator) {
-        guard places[member.name] == nil else { return }
+        guard indexByName[member.name] == nil else { return }
         members.append(member)
-        places[member.name] = members.count - 1
+        indexByName[member.name] = members.count - 1
         let other = Int.random(in: 0..<members.count, using: &random)
         guard other != members.count - 1 else { return }
         members.swapAt(other, members.count - 1)
-        places[members[other].name] = other
-        places[members[members.count - 1].name] = members.count - 1
+        indexByName[members[other].name] = other
+        indexByName[members[members.count - 1].name] = members.count - 1
     }
 
     /// Removes the members that match `isForgotten` and shuffles the rest.
@@ -34,8 +34,8 @@ struct MemberTable: Sendable {
         let dropped = members.filter(isForgotten)
         if !dropped.isEmpty { members.removeAll(where: isForgotten) }
         members.shuffle(using: &random)
-        places.removeAll(keepingCapacity: true)
-        for (place, member) in members.enumerated() { places[member.name] = place }
+        indexByName.removeAll(keepingCapacity: true)
+        for (place, member) in members.enumerated() { indexByName[member.name] = place }
         return dropped
     }
 

@@ -29,7 +29,7 @@ extension MembershipCore {
     mutating func gossipTick() {
         guard !broadcasts.isEmpty || !userBroadcasts.isEmpty else { return }
         let (own, now, gossipToDead) = (name, now, timing.gossipToDead)
-        let targets = table.pick(timing.gossipNodes, &dice) { member in
+        let targets = table.pick(timing.gossipNodes, &generator) { member in
             switch member.state {
             case .alive, .suspect: member.name != own
             case .dead: now - member.since < gossipToDead
@@ -91,7 +91,7 @@ extension MembershipCore {
             broadcastLeaveIntent(of: name)
             phase = .announcingLeave(until: now + SerfState.leaveDelay)
         } else {
-            sayLeave()
+            sendLeave()
         }
     }
 
@@ -112,7 +112,7 @@ extension MembershipCore {
     /// resurrect members that have since gone. The next join provides a current one.
     mutating func comeBack(meta new: [UInt8]) {
         guard phase == .left else { return }
-        guard new.count <= CoreSettings.maxMetaOctets else {
+        guard new.count <= CoreSettings.maxMetaBytes else {
             counters.invalidMembers += 1
             return
         }
@@ -128,11 +128,11 @@ extension MembershipCore {
 
     private mutating func forgetOthers() {
         let own = name
-        _ = table.renew(&dice) { $0.name != own }
+        _ = table.renew(&generator) { $0.name != own }
         suspects = []
         probe = nil
-        probePlace = 0
-        lastTurn = nil
+        probeIndex = 0
+        lastProbeRound = nil
         quickPulls = QuickPulls()
         broadcasts.removeAll()
         userBroadcasts.removeAll()
@@ -146,15 +146,15 @@ extension MembershipCore {
         if settings.dialect == .serf { broadcastLeaveIntent(of: name) }
     }
 
-    mutating func sayLeave() {
+    mutating func sendLeave() {
         phase = .leaving(until: now + settings.leaveTimeout)
-        bury(Accusation(incarnation: incarnation, node: name, from: name))
+        markDead(Accusation(incarnation: incarnation, node: name, from: name))
     }
 
     /// Advances a leave once its message has been fully transmitted or its timeout has passed.
     mutating func continueLeave() {
         switch phase {
-        case .announcingLeave(let until) where until <= now: sayLeave()
+        case .announcingLeave(let until) where until <= now: sendLeave()
         case .leaving(let until) where until <= now || peerCount == 0 || !broadcasts.contains(name):
             phase = .left
             notify(.leaveDone)

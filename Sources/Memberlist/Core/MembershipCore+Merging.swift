@@ -12,7 +12,7 @@ extension MembershipCore {
         guard let versions = alive.versions, versions.isUsable,
             let address = GossipAddress(ip: alive.address ?? [], port: alive.port), address.port > 0,
             (1...NodeName.maxOctets).contains(alive.node.octets.count),
-            alive.meta?.count ?? 0 <= CoreSettings.maxMetaOctets, settings.admits(address)
+            alive.meta?.count ?? 0 <= CoreSettings.maxMetaBytes, settings.admits(address)
         else {
             counters.invalidMembers += 1
             return
@@ -33,9 +33,9 @@ extension MembershipCore {
         let member = Member(
             name: alive.node, address: address, meta: alive.meta ?? [], versions: versions,
             incarnation: alive.incarnation, state: .alive, since: now)
-        table.insert(member, &dice)
+        table.insert(member, &generator)
         gossip(.alive(alive), about: alive.node)
-        hasCome(member)
+        recordAlive(member)
         notify(.joined(member))
     }
 
@@ -72,7 +72,7 @@ extension MembershipCore {
         suspects.removeAll { $0 == alive.node }
         gossip(.alive(alive), about: alive.node)
         guard let member = table[alive.node] else { return }
-        hasCome(member)
+        recordAlive(member)
         if known.state.isGone {
             notify(.joined(member))
         } else if known.meta != member.meta || moves {
@@ -86,7 +86,7 @@ extension MembershipCore {
             || member.state == .dead && settings.reclaimAfter > 0 && now - member.since > settings.reclaimAfter
     }
 
-    private mutating func hasCome(_ member: Member) {
+    private mutating func recordAlive(_ member: Member) {
         learned += 1
         viewHasChanged()
         candidates.note(member.name, at: member.address, now: now)
@@ -109,7 +109,7 @@ extension MembershipCore {
             return
         }
         gossip(.suspect(accusation), about: known.name)
-        let shortest = GossipFormulas.suspicionMin(timing, nodes: table.count)
+        let shortest = GossipFormulas.minSuspicionTimeout(timing, nodes: table.count)
         let wanted = timing.suspicionMultiplier - 2
         let suspicion = Suspicion(
             by: accusation.from, start: now, shortest: shortest,
@@ -133,7 +133,7 @@ extension MembershipCore {
             guard let member = table[name], let suspicion = member.suspicion, suspicion.deadline <= now else {
                 continue
             }
-            bury(Accusation(incarnation: member.incarnation, node: name, from: self.name))
+            markDead(Accusation(incarnation: member.incarnation, node: name, from: self.name))
         }
     }
 
@@ -141,7 +141,7 @@ extension MembershipCore {
 
     // MARK: Dead
 
-    mutating func bury(_ accusation: Accusation) {
+    mutating func markDead(_ accusation: Accusation) {
         guard let known = table[accusation.node], accusation.incarnation >= known.incarnation,
             !known.state.isGone
         else { return }
@@ -209,7 +209,7 @@ extension MembershipCore {
     }
 
     mutating func update(meta new: [UInt8]) {
-        guard new.count <= CoreSettings.maxMetaOctets, !hasBegunToLeave else {
+        guard new.count <= CoreSettings.maxMetaBytes, !hasBegunToLeave else {
             counters.invalidMembers += 1
             return
         }

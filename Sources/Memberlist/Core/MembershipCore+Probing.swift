@@ -8,7 +8,7 @@ struct Probe: Sendable {
     let indirectAt: Milliseconds
     /// When the probe fails if no ack has arrived.
     var deadline: Milliseconds
-    var hasAskedOthers = false
+    var hasProbedIndirectly = false
     var expectedNacks = 0
     var nacks = 0
     var dial: UInt64?
@@ -18,8 +18,8 @@ struct Probe: Sendable {
 /// An indirect ping sent on behalf of another node.
 struct Relay: Sendable {
     let sequence: UInt32
-    let askerSequence: UInt32
-    let asker: GossipAddress
+    let requesterSequence: UInt32
+    let requester: GossipAddress
     /// Whether the requester still expects a nack if no ack arrives.
     var owesNack: Bool
     let nackAt: Milliseconds
@@ -57,32 +57,32 @@ extension MembershipCore {
     }
 
     private mutating func nextToProbe() -> Member? {
-        guard let unixOffset = settings.unixOffset else { return nextOfList() }
+        guard let unixOffset = settings.unixOffset else { return nextInList() }
         // The timer already points to the next round. It keeps its phase however late it fires, so derive the round
         // from it.
         let turn = max(timers.probe &- timing.probeInterval &+ unixOffset, 0) / max(timing.probeInterval, 1)
-        defer { lastTurn = turn }
+        defer { lastProbeRound = turn }
         // A failed probe spans several rounds. Use the list after skipped rounds, or this node could miss the same
         // targets in every cycle.
-        if let last = lastTurn, turn != last + 1 { return nextOfList() }
+        if let last = lastProbeRound, turn != last + 1 { return nextInList() }
         if turn % Milliseconds(table.count) == 0 {
-            probePlace = 0
+            probeIndex = 0
             forgetDead()
         }
-        return next(ofTurn: turn)
+        return next(inRound: turn)
     }
 
     /// Returns the next target in list order. As in memberlist, each pass ends by forgetting long-dead members and
     /// shuffling.
-    private mutating func nextOfList() -> Member? {
+    private mutating func nextInList() -> Member? {
         for _ in 0...table.count {
-            if probePlace >= table.count {
-                probePlace = 0
+            if probeIndex >= table.count {
+                probeIndex = 0
                 forgetDead()
             }
-            guard probePlace < table.count else { return nil }
-            let member = table.members[probePlace]
-            probePlace += 1
+            guard probeIndex < table.count else { return nil }
+            let member = table.members[probeIndex]
+            probeIndex += 1
             if !member.state.isGone, !isOwn(member.name) { return member }
         }
         return nil
@@ -94,7 +94,7 @@ extension MembershipCore {
     /// is probed once per round, and by every peer once per cycle. Random order leaves a member unprobed in a round
     /// with probability 1/e, and occasionally for five rounds. If member lists or clocks differ, some members are
     /// probed twice in a round and others not at all, as with random order.
-    private func next(ofTurn turn: Milliseconds) -> Member? {
+    private func next(inRound turn: Milliseconds) -> Member? {
         // Order by hash, because nodes with similar names often fail together.
         var ring: [(hash: UInt64, member: Member)] = []
         for member in table.members where !member.state.isGone { ring.append((member.name.octets.mixedHash, member)) }
@@ -106,19 +106,19 @@ extension MembershipCore {
 
     private mutating func forgetDead() {
         let (own, now, gossipToDead) = (name, now, timing.gossipToDead)
-        _ = table.renew(&dice) { member in
+        _ = table.renew(&generator) { member in
             member.state.isGone && now - member.since > gossipToDead && member.name != own
         }
     }
 
     /// Sends the indirect pings and the fallback ping over a stream.
-    mutating func askOthers() {
-        guard var running = probe, !running.hasAskedOthers else { return }
-        running.hasAskedOthers = true
+    mutating func probeIndirectly() {
+        guard var running = probe, !running.hasProbedIndirectly else { return }
+        running.hasProbedIndirectly = true
         defer { probe = running }
         guard let target = table[running.node] else { return }
         let own = name
-        let helpers = table.pick(timing.indirectHelpers, &dice) {
+        let helpers = table.pick(timing.indirectHelpers, &generator) {
             $0.state == .alive && $0.name != own && $0.name != target.name
         }
         for helper in helpers {
@@ -145,7 +145,7 @@ extension MembershipCore {
         probe = nil
         if ended.isAckedByStream {
             changeHealth(by: -1)
-            notify(.answersByStreamOnly(ended.node))
+            notify(.reachableByStreamOnly(ended.node))
             return
         }
         counters.failedProbes += 1
@@ -165,7 +165,7 @@ extension MembershipCore {
             if !payload.isEmpty { notify(.ackPayload(payload, from: running.node)) }
         } else if let place = relays.firstIndex(where: { $0.sequence == ack.sequence }) {
             let relay = relays.remove(at: place)
-            send(.ack(Ack(sequence: relay.askerSequence)), to: relay.asker)
+            send(.ack(Ack(sequence: relay.requesterSequence)), to: relay.requester)
         }
     }
 
@@ -174,7 +174,7 @@ extension MembershipCore {
         probe?.nacks += 1
     }
 
-    mutating func pingAnswered(_ id: UInt64, _ isAcked: Bool) {
+    mutating func pingCompleted(_ id: UInt64, _ isAcked: Bool) {
         guard endDial(id) != nil, isAcked, probe?.dial == id else { return }
         probe?.isAckedByStream = true
     }
@@ -186,7 +186,7 @@ extension MembershipCore {
     mutating func answer(_ ping: Ping, from sender: GossipAddress) {
         guard isForThisNode(ping) else { return }
         send(
-            .ack(Ack(sequence: ping.sequence, payload: ownAckPayload())), to: ping.source.answerAddress ?? sender)
+            .ack(Ack(sequence: ping.sequence, payload: ownAckPayload())), to: ping.source.replyAddress ?? sender)
     }
 
     mutating func answer(_ ping: Ping, stream: UInt64) {
@@ -204,7 +204,7 @@ extension MembershipCore {
             return
         }
         let relay = Relay(
-            sequence: nextSequence(), askerSequence: ping.sequence, asker: ping.source.answerAddress ?? sender,
+            sequence: nextSequence(), requesterSequence: ping.sequence, requester: ping.source.replyAddress ?? sender,
             owesNack: ping.wantsNack, nackAt: now + timing.probeTimeout * 4 / 5,
             deadline: now + timing.probeTimeout)
         relays.append(relay)
@@ -217,7 +217,7 @@ extension MembershipCore {
     mutating func expireRelays() {
         for place in relays.indices where relays[place].owesNack && relays[place].nackAt <= now {
             relays[place].owesNack = false
-            send(.nack(Nack(sequence: relays[place].askerSequence)), to: relays[place].asker)
+            send(.nack(Nack(sequence: relays[place].requesterSequence)), to: relays[place].requester)
         }
         relays.removeAll { $0.deadline <= now }
     }

@@ -24,7 +24,7 @@ struct QuickPulls: Sendable {
     static let atOnce = 2
     static let interval: Milliseconds = 2_000
     /// The burst ends after this many consecutive push/pulls without new information.
-    static let quietEnough = 2
+    static let maxQuietRounds = 2
 
     /// When the next push/pull is due, or nil if no burst is running.
     var next: Milliseconds?
@@ -58,8 +58,8 @@ extension MembershipCore {
     mutating func expireDials() {
         for dial in dials.filter({ $0.deadline + Self.dialGrace <= now }) {
             switch dial.purpose {
-            case .ping: pingAnswered(dial.id, false)
-            default: pushPullAnswered(dial.id, nil)
+            case .ping: pingCompleted(dial.id, false)
+            default: pushPullCompleted(dial.id, nil)
             }
         }
     }
@@ -89,7 +89,7 @@ extension MembershipCore {
     /// Returns random live peers.
     private mutating func randomPeers(_ count: Int, besides address: GossipAddress? = nil) -> [Member] {
         let own = name
-        return table.pick(count, &dice) { $0.state == .alive && $0.name != own && $0.address != address }
+        return table.pick(count, &generator) { $0.state == .alive && $0.name != own && $0.address != address }
     }
 
     // MARK: Joining
@@ -134,7 +134,7 @@ extension MembershipCore {
         candidates.forgetOld(now: now)
         peak.note(peerCount, now: now)
         let missing = candidates.missing(in: table, own: settings.address)
-        guard let address = missing.randomElement(using: &dice) else { return }
+        guard let address = missing.randomElement(using: &generator) else { return }
         pushPull(with: address, .rejoin, isJoin: true)
     }
 
@@ -143,21 +143,21 @@ extension MembershipCore {
 
     // MARK: Responses
 
-    mutating func pushPullAnswered(_ id: UInt64, _ state: PushPull?) {
+    mutating func pushPullCompleted(_ id: UInt64, _ state: PushPull?) {
         guard let dial = endDial(id), dial.purpose != .ping else { return }
         let before = learned
         let isMerged = state.map { merge($0) } ?? false
         if !isMerged { counters.failedPushPulls += 1 }
         switch dial.purpose {
         case .join(let address):
-            notify(.joinAnswered(address, isMerged: isMerged))
+            notify(.joinCompleted(address, isMerged: isMerged))
             if isMerged { startQuickPulls(besides: address) }
         case .rejoin:
             if isMerged, learned != before { startQuickPulls(besides: nil) }
         case .quickPull:
             quickPulls.quiet = learned == before && isMerged ? quickPulls.quiet + 1 : 0
-            if quickPulls.quiet >= QuickPulls.quietEnough { quickPulls.next = nil }
-        case .viewRepair: viewIsRepaired(bringsNews: learned != before)
+            if quickPulls.quiet >= QuickPulls.maxQuietRounds { quickPulls.next = nil }
+        case .viewRepair: viewIsRepaired(hadUpdates: learned != before)
         case .repair, .ping: break
         }
     }
@@ -183,7 +183,7 @@ extension MembershipCore {
     ///
     /// - Returns: False if the state was rejected.
     private mutating func merge(_ view: PushPull) -> Bool {
-        if let clash = versionClash(with: view.nodes) {
+        if let clash = versionMismatch(with: view.nodes) {
             counters.refusedMerges += 1
             notify(.mergeRefused(clash))
             return false
@@ -205,7 +205,7 @@ extension MembershipCore {
                 Alive(
                     incarnation: node.incarnation, node: node.name, address: node.address, port: node.port,
                     meta: node.meta, versions: node.versions))
-        case .left: bury(Accusation(incarnation: node.incarnation, node: node.name, from: node.name))
+        case .left: markDead(Accusation(incarnation: node.incarnation, node: node.name, from: node.name))
         // Treat a peer's dead state as a suspicion, so that the member can still refute it.
         case .dead, .suspect:
             noteClaim(node)
@@ -225,7 +225,7 @@ extension MembershipCore {
     }
 
     /// Returns the first local or remote live member whose protocol version is not supported by all live members.
-    private func versionClash(with nodes: [PushPullNode]) -> VersionClash? {
+    private func versionMismatch(with nodes: [PushPullNode]) -> VersionMismatch? {
         let remote = nodes.compactMap { node in
             node.state == .alive ? node.versions.map { (node.name, $0) } : nil
         }
@@ -240,7 +240,7 @@ extension MembershipCore {
                 || versions.delegateNow < delegateMin || versions.delegateNow > delegateMax
         }
         return clashing.map { name, versions in
-            VersionClash(
+            VersionMismatch(
                 name: name, versions: versions, protocolMin: protocolMin, protocolMax: protocolMax,
                 delegateMin: delegateMin, delegateMax: delegateMax)
         }

@@ -22,7 +22,7 @@ extension MembershipCore {
     }
 
     private mutating func offset(_ period: Milliseconds) -> Milliseconds {
-        Milliseconds.random(in: 0..<max(period, 1), using: &dice)
+        Milliseconds.random(in: 0..<max(period, 1), using: &generator)
     }
 
     private var repairInterval: Milliseconds {
@@ -40,7 +40,7 @@ extension MembershipCore {
         expireRelays()
         expireDials()
         if let running = probe, running.deadline <= now { endProbe() }
-        if let running = probe, running.indirectAt <= now { askOthers() }
+        if let running = probe, running.indirectAt <= now { probeIndirectly() }
         if !hasBegunToLeave { runOwnTimers() }
         if isDue(&timers.gossip, timing.gossipInterval) { gossipTick() }
         continueLeave()
@@ -73,7 +73,7 @@ extension MembershipCore {
             if let next = quickPulls.next { times.append(next) }
             if probe == nil { times.append(timers.probe) }
         }
-        if let running = probe { times.append(running.hasAskedOthers ? running.deadline : running.indirectAt) }
+        if let running = probe { times.append(running.hasProbedIndirectly ? running.deadline : running.indirectAt) }
         switch phase {
         case .announcingLeave(let until), .leaving(let until): times.append(until)
         case .created, .running, .left: break
@@ -90,7 +90,7 @@ extension MembershipCore {
 
     /// Detects a process stall, during which no messages were received. Extends the suspicions by its length and
     /// abandons the current probe.
-    mutating func forgivePause() {
+    mutating func compensateForStall() {
         guard let planned = plannedWake else { return }
         let late = now - planned
         guard late > max(timing.probeTimeout, timing.gossipInterval * 2) else { return }

@@ -7,17 +7,17 @@ import Basics
 struct ViewRepair: Sendable {
     /// The prefix of the digest in an ack. No serf payload starts with it.
     static let mark: [UInt8] = [0xd0, 0x01]
-    static let digestOctets = 8
+    static let digestBytes = 8
     /// How long the member list must be stable first. While it changes, gossip is still in flight.
     static let settleTime: Milliseconds = 1_000
-    static let shortestWait: Milliseconds = 2_000
+    static let minBackoff: Milliseconds = 2_000
     /// The maximum backoff. Member lists can differ for a long time, as in a partial partition, and push/pulls do not
     /// help then.
-    static let longestWait: Milliseconds = 30_000
+    static let maxBackoff: Milliseconds = 30_000
 
     var lastChange: Milliseconds = 0
     var notBefore: Milliseconds = 0
-    var wait = Self.shortestWait
+    var wait = Self.minBackoff
     /// The cached digest of the member list.
     var digest: UInt64?
 }
@@ -37,7 +37,7 @@ extension MembershipCore {
         let digest = table.members.reduce(0 as UInt64) { sum, member in
             guard !member.state.isGone else { return sum }
             // Mix each hash, so that similar names do not cancel out in the sum.
-            return sum &+ (member.name.octets + [0] + member.incarnation.bigEndianOctets).mixedHash
+            return sum &+ (member.name.octets + [0] + member.incarnation.bigEndianBytes).mixedHash
         }
         viewRepair.digest = digest
         return digest
@@ -48,7 +48,7 @@ extension MembershipCore {
         guard settings.dialect == .plain else { return nil }
         guard sharesView else { return ackPayload }
         let digest = viewDigest()
-        let octets = (0..<ViewRepair.digestOctets).map { UInt8(truncatingIfNeeded: digest >> UInt64(8 * $0)) }
+        let octets = (0..<ViewRepair.digestBytes).map { UInt8(truncatingIfNeeded: digest >> UInt64(8 * $0)) }
         return ViewRepair.mark + octets + (ackPayload ?? [])
     }
 
@@ -56,7 +56,7 @@ extension MembershipCore {
     ///
     /// - Returns: The application's part of the payload.
     mutating func takeDigest(of payload: [UInt8], from name: NodeName) -> [UInt8] {
-        let head = ViewRepair.mark.count + ViewRepair.digestOctets
+        let head = ViewRepair.mark.count + ViewRepair.digestBytes
         guard sharesView, payload.starts(with: ViewRepair.mark), payload.count >= head else { return payload }
         let digest = payload[ViewRepair.mark.count..<head].reversed().reduce(0 as UInt64) { $0 << 8 | UInt64($1) }
         if digest != viewDigest() { repairView(with: name) }
@@ -73,8 +73,8 @@ extension MembershipCore {
     }
 
     /// Doubles the backoff after a push/pull that brought nothing new, and otherwise resets it.
-    mutating func viewIsRepaired(bringsNews: Bool) {
-        viewRepair.wait = bringsNews ? ViewRepair.shortestWait : min(viewRepair.wait * 2, ViewRepair.longestWait)
+    mutating func viewIsRepaired(hadUpdates: Bool) {
+        viewRepair.wait = hadUpdates ? ViewRepair.minBackoff : min(viewRepair.wait * 2, ViewRepair.maxBackoff)
         viewRepair.notBefore = now + viewRepair.wait
     }
 }
@@ -82,7 +82,7 @@ extension MembershipCore {
 extension [UInt8] {
     /// A hash that is identical on all nodes: FNV-1a followed by a mixing step.
     var mixedHash: UInt64 {
-        var dice = SplitMix64(seed: FNV1a(self).value)
-        return dice.next()
+        var generator = SplitMix64(seed: FNV1a(self).value)
+        return generator.next()
     }
 }

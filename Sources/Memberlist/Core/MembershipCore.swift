@@ -11,7 +11,7 @@ package struct MembershipCore: Sendable {
 
     // The time, generator and effects of the current step.
     var now: Milliseconds = 0
-    var dice = SplitMix64(seed: 0)
+    var generator = SplitMix64(seed: 0)
     var effects: [CoreEffect] = []
 
     var table = MemberTable()
@@ -30,9 +30,9 @@ package struct MembershipCore: Sendable {
 
     var sequence: UInt32 = 0
     var probe: Probe?
-    var probePlace = 0
+    var probeIndex = 0
     /// The round of the last probe, when probes follow the shared clock.
-    var lastTurn: Milliseconds?
+    var lastProbeRound: Milliseconds?
     var relays: [Relay] = []
 
     var lastDial: UInt64 = 0
@@ -101,12 +101,12 @@ package struct MembershipCore: Sendable {
         _ event: CoreEvent, now: Milliseconds, random: inout some RandomNumberGenerator
     ) -> [CoreEffect] {
         self.now = max(now, self.now)
-        dice = SplitMix64(seed: random.next())
+        generator = SplitMix64(seed: random.next())
         if phase == .created {
             guard event == .start else { return [] }
             start()
         } else {
-            forgivePause()
+            compensateForStall()
             handle(event)
         }
         runTimers()
@@ -120,8 +120,8 @@ package struct MembershipCore: Sendable {
         case .start, .timer: break
         case .packet(let messages, let sender): for message in messages { receive(message, from: sender) }
         case .streamRequest(let message, let stream, let sender): receive(message, stream: stream, from: sender)
-        case .pingAnswer(let dial, let isAcked): pingAnswered(dial, isAcked)
-        case .pushPullAnswer(let dial, let state): pushPullAnswered(dial, state)
+        case .pingResult(let dial, let isAcked): pingCompleted(dial, isAcked)
+        case .pushPullResult(let dial, let state): pushPullCompleted(dial, state)
         case .join(let addresses): join(addresses)
         case .exchange(let addresses): exchange(with: addresses)
         case .leave: leave()
@@ -145,7 +145,7 @@ package struct MembershipCore: Sendable {
         case .nack(let nack): take(nack)
         case .suspect(let accusation): suspect(accusation)
         case .alive(let alive): take(alive)
-        case .dead(let accusation): bury(accusation)
+        case .dead(let accusation): markDead(accusation)
         case .user(let bytes): receive(user: bytes, from: sender)
         }
     }
@@ -155,7 +155,7 @@ package struct MembershipCore: Sendable {
         let own = Member(
             name: name, address: settings.address, meta: meta, versions: settings.dialect.versions,
             incarnation: incarnation, state: .alive, since: now)
-        table.insert(own, &dice)
+        table.insert(own, &generator)
         broadcastOwnAlive()
         startTimers()
         notify(.joined(own))
@@ -163,5 +163,5 @@ package struct MembershipCore: Sendable {
 
     func isOwn(_ name: NodeName) -> Bool { name == settings.name }
 
-    mutating func notify(_ notice: CoreNotice) { effects.append(.notify(notice)) }
+    mutating func notify(_ notice: CoreNotification) { effects.append(.notify(notice)) }
 }

@@ -1,6 +1,6 @@
 /// The label and encryption settings applied to every packet and stream.
 package struct GossipSecurity: Hashable, Sendable {
-    package static let maxLabelOctets = 255
+    package static let maxLabelBytes = 255
 
     package var keys: KeyRing
     /// Empty for no label, as in serf and in memberlist before 0.3.0.
@@ -20,7 +20,7 @@ package struct GossipSecurity: Hashable, Sendable {
         keys: KeyRing = KeyRing(), label: [UInt8] = [], verifiesIncoming: Bool = true, sealsOutgoing: Bool = true,
         sealVersion: Sealing.Version = .plain, skipsInboundLabelCheck: Bool = false
     ) {
-        guard label.count <= Self.maxLabelOctets else { return nil }
+        guard label.count <= Self.maxLabelBytes else { return nil }
         self.keys = keys
         self.label = label
         self.verifiesIncoming = verifiesIncoming

@@ -8,7 +8,7 @@ package struct GossipKey: Hashable, Sendable {
 
     /// Returns nil unless the key has 16, 24 or 32 bytes.
     package init?(octets: [UInt8]) {
-        guard let cipher = try? AESGCM(key: SecretOctets(octets)) else { return nil }
+        guard let cipher = try? AESGCM(key: SecretBytes(octets)) else { return nil }
         self.octets = octets
         self.cipher = cipher
     }

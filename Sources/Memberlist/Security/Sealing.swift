@@ -2,8 +2,8 @@ import Cryptography
 
 /// AES-GCM as memberlist uses it: version, nonce, ciphertext, tag.
 package enum Sealing {
-    static let nonceOctets = AESGCM.nonceOctets
-    static let tagOctets = AESGCM.tagOctets
+    static let nonceBytes = AESGCM.nonceBytes
+    static let tagBytes = AESGCM.tagBytes
     private static let block = 16
 
     /// The encryption format. Version 0 always adds PKCS7 padding, and only nodes configured for protocol 1 send it.
@@ -12,12 +12,12 @@ package enum Sealing {
         case plain = 1
 
         /// The maximum bytes that encryption adds.
-        package var overhead: Int { 1 + nonceOctets + tagOctets + (self == .padded ? block : 0) }
+        package var overhead: Int { 1 + nonceBytes + tagBytes + (self == .padded ? block : 0) }
     }
 
     /// Returns the encrypted size of `count` bytes.
     static func sealedCount(_ count: Int, _ version: Version) -> Int {
-        count + 1 + nonceOctets + tagOctets + (version == .padded ? block - count % block : 0)
+        count + 1 + nonceBytes + tagBytes + (version == .padded ? block - count % block : 0)
     }
 
     /// Encrypts a message.
@@ -33,7 +33,7 @@ package enum Sealing {
             let count = block - plain.count % block
             text += [UInt8](repeating: UInt8(count), count: count)
         }
-        let nonce = (0..<nonceOctets).map { _ in UInt8.random(in: .min ... .max, using: &random) }
+        let nonce = (0..<nonceBytes).map { _ in UInt8.random(in: .min ... .max, using: &random) }
         do {
             return try key.cipher.seal(text, nonce: nonce, authenticating: data, after: [version.rawValue] + nonce)
         } catch {
@@ -47,9 +47,9 @@ package enum Sealing {
     ) throws(GossipWireError) -> (plain: [UInt8], version: Version) {
         guard let first = sealed.first else { throw .empty }
         guard let version = Version(rawValue: first) else { throw .unknownSealVersion(first) }
-        guard sealed.count >= 1 + nonceOctets + tagOctets else { throw .sealTooShort }
-        let nonce = Array(sealed.dropFirst().prefix(nonceOctets))
-        let text = sealed.dropFirst(1 + nonceOctets)
+        guard sealed.count >= 1 + nonceBytes + tagBytes else { throw .sealTooShort }
+        let nonce = Array(sealed.dropFirst().prefix(nonceBytes))
+        let text = sealed.dropFirst(1 + nonceBytes)
         for key in keys.keys {
             guard let opened = try? key.cipher.open(text, nonce: nonce, authenticating: data) else { continue }
             return (version == .padded ? try unpad(opened) : opened, version)

@@ -48,7 +48,7 @@ package enum GossipWireError: Error, Hashable, Sendable {
     case sealFailed
 
     /// Whether this error is typical of two nodes that have no key in common.
-    package var isOfKeys: Bool {
+    package var isKeyMismatch: Bool {
         switch self {
         case .noKeyOpens, .plainRefused, .sealedWithoutKeys, .unknownSealVersion, .sealTooShort, .badPadding: true
         default: false

@@ -31,7 +31,7 @@ extension LZW {
             if code == high, last != noCode {
                 // The KwKwK case: this step defines the code as the previous expansion plus its first byte.
                 walk = last
-                text.append(firstOctet(of: walk, prefix))
+                text.append(firstByte(of: walk, prefix))
             }
             // Every entry points to a smaller code, so the walk ends.
             while walk > end {
@@ -61,7 +61,7 @@ extension LZW {
         }
     }
 
-    private static func firstOctet(of code: Int, _ prefix: [UInt16]) -> UInt8 {
+    private static func firstByte(of code: Int, _ prefix: [UInt16]) -> UInt8 {
         var walk = code
         while walk > end { walk = Int(prefix[walk]) }
         return UInt8(truncatingIfNeeded: walk)

@@ -166,13 +166,13 @@ struct MessagePackReader {
         switch try head() {
         case .text(let octets): return Array(octets)
         case .none: return nil
-        case .array(let count): return try octetArray(count, field, start)
+        case .array(let count): return try byteArray(count, field, start)
         default: throw .wrongKind(field, offset: start)
         }
     }
 
     /// Reads bytes that were encoded as an array of integers.
-    private mutating func octetArray(_ count: Int, _ field: Field, _ start: Int) throws(GossipWireError) -> [UInt8] {
+    private mutating func byteArray(_ count: Int, _ field: Field, _ start: Int) throws(GossipWireError) -> [UInt8] {
         var octets: [UInt8] = []
         for _ in 0..<count {
             guard case .unsigned(let value) = try head() else { throw .wrongKind(field, offset: start) }

@@ -141,7 +141,7 @@ extension StreamMessage {
             writer.field(.error, text: reason)
             return writer.bytes
         case .own(let type, let body):
-            return [type] + UInt32(clamping: body.count).bigEndianOctets + body
+            return [type] + UInt32(clamping: body.count).bigEndianBytes + body
         }
     }
 }

@@ -12,7 +12,7 @@ package struct PingSource: Hashable, Sendable {
     }
 
     /// The address to reply to, or nil to use the packet's source address.
-    package var answerAddress: GossipAddress? { port == 0 ? nil : GossipAddress(ip: address, port: port) }
+    package var replyAddress: GossipAddress? { port == 0 ? nil : GossipAddress(ip: address, port: port) }
 }
 
 /// A liveness probe for `node`, which responds with an ack that has the same sequence number.

@@ -57,6 +57,6 @@ package enum StreamMessage: Hashable, Sendable {
     case user([UInt8])
     /// The response to an undecodable request, with the reason.
     case error([UInt8])
-    /// A custom message type (`StreamLimits.ownTypes`): the type byte, a four-byte length and the body.
+    /// A custom message type (`StreamLimits.customTypes`): the type byte, a four-byte length and the body.
     case own(type: UInt8, body: [UInt8])
 }

@@ -96,7 +96,7 @@ package struct StreamDecoder: Sendable {
     /// Decrypts the message, or throws `truncated` if it is incomplete.
     private mutating func unseal() throws(GossipWireError) -> [UInt8] {
         let head = input.prefix(5)
-        guard let length = UInt32(bigEndianOctets: head.dropFirst()) else { throw .truncated(needed: 5) }
+        guard let length = UInt32(bigEndianBytes: head.dropFirst()) else { throw .truncated(needed: 5) }
         guard length <= StreamLimits.sealedBytes else {
             throw .tooMuch(.sealedBytes, limit: StreamLimits.sealedBytes)
         }
@@ -138,8 +138,8 @@ package struct StreamDecoder: Sendable {
             defer { collector = whole ? nil : state }
             return .pushPull(try state.collect(bytes, limits))
         default:
-            guard limits.ownTypes.contains(type) else { throw .unknownType(type) }
-            let body = try ownBody(bytes)
+            guard limits.customTypes.contains(type) else { throw .unknownType(type) }
+            let body = try customBody(bytes)
             if !whole { end = 5 + body.count }
             return .own(type: type, body: body)
         }
@@ -162,8 +162,8 @@ package struct StreamDecoder: Sendable {
         return try reader.rawBytes(count)
     }
 
-    private func ownBody(_ bytes: [UInt8]) throws(GossipWireError) -> [UInt8] {
-        guard let count = UInt32(bigEndianOctets: bytes.dropFirst().prefix(4)) else { throw .truncated(needed: 5) }
+    private func customBody(_ bytes: [UInt8]) throws(GossipWireError) -> [UInt8] {
+        guard let count = UInt32(bigEndianBytes: bytes.dropFirst().prefix(4)) else { throw .truncated(needed: 5) }
         guard count <= limits.userBytes else { throw .tooMuch(.userBytes, limit: limits.userBytes) }
         guard bytes.count >= 5 + Int(count) else { throw .truncated(needed: 5 + Int(count)) }
         return Array(bytes[5..<5 + Int(count)])

@@ -24,7 +24,7 @@ package struct StreamEncoder: Sendable {
     ) throws(GossipWireError) -> [UInt8] {
         let count = Sealing.sealedCount(bytes.count, security.sealVersion)
         guard count <= StreamLimits.sealedBytes else { throw .tooMuch(.sealedBytes, limit: StreamLimits.sealedBytes) }
-        let head = [MessageType.encrypt.rawValue] + UInt32(count).bigEndianOctets
+        let head = [MessageType.encrypt.rawValue] + UInt32(count).bigEndianBytes
         return head
             + (try Sealing.seal(
                 bytes, key: key, version: security.sealVersion, data: head + security.label, random: &random))
@@ -52,7 +52,7 @@ package struct StreamLimits: Hashable, Sendable {
     /// The maximum size of a message on the wire.
     package var streamBytes = 41_943_040
     /// The type bytes of custom stream messages, chosen far above the ones that memberlist uses.
-    package var ownTypes: Set<UInt8> = [208]
+    package var customTypes: Set<UInt8> = [208]
 
     package init() {}
 }

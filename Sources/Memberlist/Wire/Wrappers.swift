@@ -1,8 +1,8 @@
 extension UInt32 {
-    var bigEndianOctets: [UInt8] { [24, 16, 8, 0].map { UInt8(truncatingIfNeeded: self >> $0) } }
+    var bigEndianBytes: [UInt8] { [24, 16, 8, 0].map { UInt8(truncatingIfNeeded: self >> $0) } }
 
     /// Returns nil unless there are exactly four bytes.
-    init?(bigEndianOctets octets: ArraySlice<UInt8>) {
+    init?(bigEndianBytes octets: ArraySlice<UInt8>) {
         guard octets.count == 4 else { return nil }
         self = octets.reduce(0) { $0 << 8 | UInt32($1) }
     }
@@ -52,14 +52,14 @@ package enum Checksum {
     package static let overhead = 5
 
     package static func encode(_ bytes: [UInt8]) -> [UInt8] {
-        [MessageType.checksum.rawValue] + CRC32.of(bytes[...]).bigEndianOctets + bytes
+        [MessageType.checksum.rawValue] + CRC32.of(bytes[...]).bigEndianBytes + bytes
     }
 
     /// Verifies the checksum and returns the bytes after it, or nil if the packet has no checksum.
     static func decode(_ bytes: [UInt8]) throws(GossipWireError) -> [UInt8]? {
         guard bytes.first == MessageType.checksum.rawValue, bytes.count >= overhead else { return nil }
         let rest = bytes[overhead...]
-        guard UInt32(bigEndianOctets: bytes[1..<overhead]) == CRC32.of(rest) else { throw .badChecksum }
+        guard UInt32(bigEndianBytes: bytes[1..<overhead]) == CRC32.of(rest) else { throw .badChecksum }
         guard !rest.isEmpty else { throw .empty }
         return Array(rest)
     }

@@ -17,7 +17,7 @@ enum HistoryBytes {
     }
 
     /// Encodes batches, which must be in increasing revision order.
-    static func encode(_ batches: [KeptBatch]) -> [UInt8] {
+    static func encode(_ batches: [DurableBatch]) -> [UInt8] {
         var writer = ByteWriter()
         writer.byte(form)
         writer.varint(batches.count)
@@ -33,7 +33,7 @@ enum HistoryBytes {
     }
 
     private static func write(
-        _ change: KeptChange, at revision: Int64, _ namespace: inout Namespace, to writer: inout ByteWriter
+        _ change: DurableChange, at revision: Int64, _ namespace: inout Namespace, to writer: inout ByteWriter
     ) {
         var flags = change.kind.rawValue & Flag.kind
         if change.contentChanged { flags |= Flag.contentChanged }
@@ -60,7 +60,7 @@ enum HistoryBytes {
     }
 
     /// Decodes batches, or returns nil if the bytes are malformed.
-    static func decode(_ bytes: [UInt8]) -> [KeptBatch]? {
+    static func decode(_ bytes: [UInt8]) -> [DurableBatch]? {
         var reader = ByteReader(bytes)
         guard (try? reader.byte()) == form, let batches = try? reader.batches(), reader.isAtEnd else { return nil }
         return batches
@@ -68,21 +68,21 @@ enum HistoryBytes {
 
     fileprivate static func change(
         _ reader: inout ByteReader, at revision: Int64, _ namespace: inout Namespace
-    ) throws(ByteError) -> KeptChange {
+    ) throws(ByteError) -> DurableChange {
         let flags = try reader.byte()
         guard let kind = OperationKind(rawValue: flags & Flag.kind) else { throw reader.malformed(.change) }
         if flags & Flag.namespace != 0 { namespace = Namespace(text: try reader.text()) }
         let key = try reader.string()
         let after = flags & Flag.after != 0 ? try revisions(&reader, at: revision) : nil
-        var before: KeptChange.Before?
+        var before: DurableChange.Before?
         if flags & Flag.before != 0 {
             let revisions = try revisions(&reader, at: revision)
             let lease = Int64(bitPattern: try reader.varint())
-            before = KeptChange.Before(
+            before = DurableChange.Before(
                 revisions: revisions, lease: lease == 0 ? nil : LeaseID(lease),
                 value: flags & Flag.value != 0 ? try reader.string() : nil)
         }
-        return KeptChange(
+        return DurableChange(
             namespace: namespace, key: key, kind: kind, contentChanged: flags & Flag.contentChanged != 0,
             isRenewal: flags & Flag.renewal != 0, before: before, after: after)
     }
@@ -101,15 +101,15 @@ extension ByteField {
 }
 
 extension ByteReader {
-    fileprivate mutating func batches() throws(ByteError) -> [KeptBatch] {
+    fileprivate mutating func batches() throws(ByteError) -> [DurableBatch] {
         var revision: Int64 = 0
         var namespace = Namespace.default
-        var batches: [KeptBatch] = []
+        var batches: [DurableBatch] = []
         for _ in 0..<(try count()) {
             revision = revision &+ (try int(.change))
-            var changes: [KeptChange] = []
+            var changes: [DurableChange] = []
             for _ in 0..<(try count()) { changes.append(try HistoryBytes.change(&self, at: revision, &namespace)) }
-            batches.append(KeptBatch(revision: revision, changes: changes))
+            batches.append(DurableBatch(revision: revision, changes: changes))
         }
         return batches
     }

@@ -2,7 +2,7 @@ import RegistryStore
 
 /// The `history` table, which holds the changes that the store still retains, with one row per group commit.
 ///
-/// It covers the store's change feed plus up to `freshMax` older changes, so that rows are deleted in batches.
+/// It covers the store's change feed plus up to `pruneThreshold` older changes, so that rows are deleted in batches.
 struct HistoryTable: Sendable {
     private let put: SQLiteStatement
     private let read: SQLiteStatement
@@ -10,8 +10,8 @@ struct HistoryTable: Sendable {
     /// The latest revision in the table, or nil if it is empty.
     private(set) var through: Int64?
     /// The number of changes written since the last prune. It starts at the threshold, so that the first write prunes.
-    private var fresh = HistoryTable.freshMax
-    private static let freshMax = 4096
+    private var changesSincePrune = HistoryTable.pruneThreshold
+    private static let pruneThreshold = 4096
 
     static let schema = """
         CREATE TABLE history(revision INTEGER PRIMARY KEY, after INTEGER NOT NULL, count INTEGER NOT NULL,
@@ -29,8 +29,8 @@ struct HistoryTable: Sendable {
     mutating func forget() { through = nil }
 
     /// Writes a row of changes and returns its size in bytes.
-    mutating func add(_ changes: ChangesToKeep) throws(SQLiteError) -> Int {
-        let bytes = HistoryBytes.encode(changes.batches.map { KeptBatch($0) })
+    mutating func add(_ changes: HistoryPage) throws(SQLiteError) -> Int {
+        let bytes = HistoryBytes.encode(changes.batches.map { DurableBatch($0) })
         let count = changes.batches.reduce(0) { $0 + $1.changes.count }
         try put.bind(1, changes.through)
         try put.bind(2, changes.after)
@@ -39,7 +39,7 @@ struct HistoryTable: Sendable {
         try put.bind(5, Self.checksum(changes.through, after: changes.after, bytes))
         try put.run()
         through = changes.through
-        fresh += max(count, 1)
+        changesSincePrune += max(count, 1)
         return bytes.count
     }
 
@@ -53,24 +53,24 @@ struct HistoryTable: Sendable {
 
     /// An entry whose latest revision may have been recorded only in a deleted history row. This happens because a put
     /// of an unchanged value does not rewrite the entry's row.
-    typealias Told = (namespace: Namespace, key: [UInt8], modified: Int64)
+    typealias PrunedEntry = (namespace: Namespace, key: [UInt8], modified: Int64)
 
     /// Deletes the rows of compacted changes, once enough new changes have been written. Returns the entries whose
     /// revisions must now be written to their own rows.
-    mutating func prune(through compacted: Int64) throws(SQLiteError) -> [Told] {
-        guard fresh > Self.freshMax, let through else { return [] }
-        fresh = 0
+    mutating func prune(through compacted: Int64) throws(SQLiteError) -> [PrunedEntry] {
+        guard changesSincePrune > Self.pruneThreshold, let through else { return [] }
+        changesSincePrune = 0
         // Always retain the last row, because it records the latest revision.
         return try take(through: min(compacted, through - 1))
     }
 
     /// Deletes all rows if `changes` does not directly follow them, since the history must have no gaps.
-    func makeRoom(for changes: ChangesToKeep) throws(SQLiteError) -> [Told] {
+    func makeRoom(for changes: HistoryPage) throws(SQLiteError) -> [PrunedEntry] {
         changes.after == through ? [] : try take(through: .max)
     }
 
-    private func take(through last: Int64) throws(SQLiteError) -> [Told] {
-        var entries: [Told] = []
+    private func take(through last: Int64) throws(SQLiteError) -> [PrunedEntry] {
+        var entries: [PrunedEntry] = []
         try read.bind(1, last)
         defer { read.reset() }
         while try read.step() {

@@ -2,8 +2,8 @@ import RegistryStore
 
 extension SQLiteDatabase {
     /// Reads the persisted history, and updates the entries whose rows have older revisions than the history.
-    func readHistory(_ reading: inout FileReading) throws(SQLiteError) {
-        var batches: [KeptBatch] = []
+    func readHistory(_ reading: inout FileContents) throws(SQLiteError) {
+        var batches: [DurableBatch] = []
         var (compacted, through): (Int64?, Int64?)
         let statement = try SQLiteStatement(
             self, "SELECT revision, after, changes, checksum FROM history ORDER BY revision")
@@ -22,12 +22,12 @@ extension SQLiteDatabase {
         guard let compacted, let through else { return }
         let stretches = reading.facts.takeStretches(through: through)
         guard !stretches.isEmpty else { return }
-        reading.history = KeptHistory(revision: through, stretches: stretches, compacted: compacted, batches: batches)
+        reading.history = DurableHistory(revision: through, stretches: stretches, compacted: compacted, batches: batches)
         reading.content.correct(by: batches)
     }
 }
 
-extension KeptFacts {
+extension DatabaseMetadata {
     /// Returns the revision ranges as of `revision`. The history of later ranges is lost, so they count as reserved:
     /// clients may have seen them.
     fileprivate mutating func takeStretches(through revision: Int64) -> [RevisionStretch] {
@@ -38,9 +38,9 @@ extension KeptFacts {
     }
 }
 
-extension KeptContent {
+extension DurableContent {
     /// Updates entries with the revisions of their latest unchanged-value puts, which do not rewrite the entry's row.
-    fileprivate mutating func correct(by batches: [KeptBatch]) {
+    fileprivate mutating func correct(by batches: [DurableBatch]) {
         struct Place: Hashable {
             let namespace: Namespace
             let key: [UInt8]

@@ -2,11 +2,11 @@ import Basics
 import RegistryStore
 
 /// The contents read from a database file.
-struct FileReading: Sendable {
-    var content = KeptContent()
-    var facts = KeptFacts()
+struct FileContents: Sendable {
+    var content = DurableContent()
+    var facts = DatabaseMetadata()
     /// The changes that led to `content`, or nil if they are unknown, as in format 1.
-    var history: KeptHistory?
+    var history: DurableHistory?
     /// Per-key metadata stored by the APIs.
     var notes: [[UInt8]: [UInt8]] = [:]
     /// Human-readable descriptions of the damage found. Empty if the file is intact.
@@ -20,8 +20,8 @@ extension SQLiteDatabase {
     /// thrown.
     ///
     /// - Parameter reader: The value reader of the registry that will load the entries.
-    func readRegistry(for reader: ValueReader? = nil) throws(SQLiteError) -> FileReading {
-        var reading = FileReading()
+    func readRegistry(for reader: ValueReader? = nil) throws(SQLiteError) -> FileContents {
+        var reading = FileContents()
         try reading.attempt("metadata") { (reading) throws(SQLiteError) in try readFacts(&reading) }
         if isExclusive || !readBothEnds(&reading, reader) { try readEntries(&reading) }
         try reading.attempt("leases") { (reading) throws(SQLiteError) in try readLeases(&reading) }
@@ -38,7 +38,7 @@ extension SQLiteDatabase {
 
     private var format: Int64 { get throws(SQLiteError) { try integer("PRAGMA user_version") ?? 0 } }
 
-    private func readFacts(_ reading: inout FileReading) throws(SQLiteError) {
+    private func readFacts(_ reading: inout FileContents) throws(SQLiteError) {
         let statement = try SQLiteStatement(self, "SELECT name, value, checksum FROM facts")
         while try statement.step() {
             let (name, value) = (statement.text(0), statement.text(1))
@@ -60,12 +60,12 @@ extension SQLiteDatabase {
         }
     }
 
-    private static func clock(_ text: String) -> KeptClock? {
+    private static func clock(_ text: String) -> DurableClock? {
         let words = text.split(separator: " ")
         guard words.count == 4, let hlc = UInt64(words[0]), let origin = UInt64(words[1]),
             let sequence = UInt64(words[2]), let synced = Int64(words[3])
         else { return nil }
-        return KeptClock(hlc: hlc, origin: origin, sequence: sequence, syncedAt: synced < 0 ? nil : synced)
+        return DurableClock(hlc: hlc, origin: origin, sequence: sequence, syncedAt: synced < 0 ? nil : synced)
     }
 
     // MARK: Entries
@@ -82,10 +82,10 @@ extension SQLiteDatabase {
     ///
     /// Returns false if the table is small or anything is wrong with it. The caller then uses `readEntries`, which
     /// diagnoses the damage.
-    private func readBothEnds(_ reading: inout FileReading, _ reader: ValueReader?) -> Bool {
+    private func readBothEnds(_ reading: inout FileContents, _ reader: ValueReader?) -> Bool {
         guard let count = try? integer("SELECT count(*) FROM entries"), count >= Self.longCount else { return false }
         let reader = reader.map { SharedReader($0) }
-        let last = Ahead { [path] in
+        let last = BackgroundResult { [path] in
             Self.read(path, fromEnd: true, Int(count - count / 2), room: Int(count - count / 2), reader)
         }
         let first = Self.read(path, fromEnd: false, Int(count / 2), room: Int(count), reader)
@@ -104,8 +104,8 @@ extension SQLiteDatabase {
     /// of order.
     private static func read(
         _ path: String, fromEnd: Bool, _ count: Int, room: Int, _ reader: SharedReader?
-    ) -> KeptContent? {
-        var reading = FileReading()
+    ) -> DurableContent? {
+        var reading = FileContents()
         reading.content.entries.reserveCapacity(room)
         var isSound = true
         do throws(SQLiteError) {
@@ -122,7 +122,7 @@ extension SQLiteDatabase {
     }
 
     /// Reads the entries in key order. If a page is damaged, also reads backwards from the end to that page.
-    private func readEntries(_ reading: inout FileReading) throws(SQLiteError) {
+    private func readEntries(_ reading: inout FileContents) throws(SQLiteError) {
         var seen: Place?
         var changed = 0
         do throws(SQLiteError) {
@@ -133,7 +133,7 @@ extension SQLiteDatabase {
             }
             if !reading.isInOrder {
                 reading.problems.append("the entries table has a misplaced page")
-                reading.dropRepeated()
+                reading.removeDuplicates()
             }
         } catch {
             guard error.kind == .damaged else { throw error }
@@ -145,7 +145,7 @@ extension SQLiteDatabase {
                     return true
                 }
             }
-            reading.dropRepeated()
+            reading.removeDuplicates()
         }
         if changed > 0 { reading.problems.append("\(changed) entries or tombstones are corrupt") }
     }
@@ -161,7 +161,7 @@ extension SQLiteDatabase {
                 hlc: UInt64(bitPattern: statement.integer(5)), origin: UInt64(bitPattern: statement.integer(6)),
                 sequence: UInt64(bitPattern: statement.integer(7)), time: statement.integer(8),
                 lease: statement.integer(9), length: statement.integer(10),
-                home: statement.isNull(11) ? nil : statement.text(11),
+                ownerNode: statement.isNull(11) ? nil : statement.text(11),
                 revisions: hasRevisions ? Self.revisions(statement) : nil)
             guard body(row, row.checksum == statement.integer(12)) else { return }
         }
@@ -175,12 +175,12 @@ extension SQLiteDatabase {
 
     // MARK: Leases and origins
 
-    private func readLeases(_ reading: inout FileReading) throws(SQLiteError) {
+    private func readLeases(_ reading: inout FileContents) throws(SQLiteError) {
         let statement = try SQLiteStatement(self, "SELECT id, length, suspended, home, checksum FROM leases")
         while try statement.step() {
-            let lease = KeptLease(
+            let lease = DurableLease(
                 id: LeaseID(statement.integer(0)), milliseconds: statement.integer(1), isShared: true,
-                isSuspended: statement.integer(2) != 0, home: statement.isNull(3) ? nil : statement.text(3))
+                isSuspended: statement.integer(2) != 0, ownerNode: statement.isNull(3) ? nil : statement.text(3))
             guard RegistryFile.checksum(of: lease) == statement.integer(4), lease.id.rawValue != 0 else {
                 reading.problems.append("lease \(lease.id.rawValue) has a wrong checksum")
                 continue
@@ -192,7 +192,7 @@ extension SQLiteDatabase {
 
     /// Reads the namespaces of leases outside the default namespace. A row whose checksum does not match its lease is
     /// ignored: an older version without tenants left it behind.
-    private func readTenants(of leases: inout [KeptLease]) throws(SQLiteError) {
+    private func readTenants(of leases: inout [DurableLease]) throws(SQLiteError) {
         guard try integer("SELECT count(*) FROM sqlite_master WHERE name = 'lease_tenants'") == 1 else { return }
         let statement = try SQLiteStatement(self, "SELECT id, tenant, checksum FROM lease_tenants")
         var kept: [Int64: (tenant: Namespace, checksum: Int64)] = [:]
@@ -207,7 +207,7 @@ extension SQLiteDatabase {
         }
     }
 
-    private func readNotes(_ reading: inout FileReading) throws(SQLiteError) {
+    private func readNotes(_ reading: inout FileContents) throws(SQLiteError) {
         let statement = try SQLiteStatement(self, "SELECT key, value, checksum FROM notes")
         while try statement.step() {
             let (key, note) = (statement.bytes(0), statement.bytes(1))
@@ -219,12 +219,12 @@ extension SQLiteDatabase {
         }
     }
 
-    private func readOrigins(_ reading: inout FileReading) throws(SQLiteError) {
+    private func readOrigins(_ reading: inout FileContents) throws(SQLiteError) {
         let statement = try SQLiteStatement(self, "SELECT origin, head, gaps, floor, checksum FROM origins")
         while try statement.step() {
             let origin = UInt64(bitPattern: statement.integer(0))
             let kept = OriginText.gaps(statement.text(2)).map {
-                KeptOrigin(
+                DurableOrigin(
                     head: UInt64(bitPattern: statement.integer(1)), gaps: $0,
                     floor: UInt64(bitPattern: statement.integer(3)))
             }
@@ -237,10 +237,10 @@ extension SQLiteDatabase {
     }
 }
 
-extension FileReading {
+extension FileContents {
     /// Runs `body`, and records damage as a problem instead of throwing.
     fileprivate mutating func attempt(
-        _ part: String, _ body: (inout FileReading) throws(SQLiteError) -> Void
+        _ part: String, _ body: (inout FileContents) throws(SQLiteError) -> Void
     ) throws(SQLiteError) {
         do throws(SQLiteError) {
             try body(&self)
@@ -277,7 +277,7 @@ extension FileReading {
     }
 
     /// Removes duplicates, which occur when two corrupt pointers lead to the same page.
-    fileprivate mutating func dropRepeated() {
+    fileprivate mutating func removeDuplicates() {
         var seen: Set<[UInt8]> = []
         func isNew(_ namespace: Namespace, _ key: [UInt8]) -> Bool {
             seen.insert(Array(namespace.text.utf8) + [0] + key).inserted

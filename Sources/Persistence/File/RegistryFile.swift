@@ -1,7 +1,7 @@
 package import RegistryStore
 
 /// The metadata that the database stores in its `facts` table.
-package struct KeptFacts: Hashable, Sendable {
+package struct DatabaseMetadata: Hashable, Sendable {
     /// The highest revision that clients may have seen, or 0 if there is none.
     package var reserved: Int64 = 0
     /// The name of the node that wrote the file, which owns every lease stored without an owner. Nil in a new file.
@@ -30,7 +30,7 @@ struct RegistryFile: Sendable {
     /// The SQLite page size, which is the minimum that a change adds to the WAL.
     private static let pageBytes = 4_096
     /// How far, in milliseconds, the persisted time of the last cluster sync may lag behind.
-    private static let syncedPause: Int64 = 600_000
+    private static let maxSyncTimeLag: Int64 = 600_000
 
     let database: SQLiteDatabase
     private let begin: SQLiteStatement
@@ -50,10 +50,10 @@ struct RegistryFile: Sendable {
     private let repeatedWrites: RepeatedWriteTable
     private(set) var history: HistoryTable
     /// The metadata as currently stored in the file.
-    private(set) var facts: KeptFacts
+    private(set) var facts: DatabaseMetadata
     private var contextOrigins: [UInt64: CausalContext.Origin] = [:]
     private var floors: [UInt64: UInt64] = [:]
-    private var clock: KeptClock?
+    private var clock: DurableClock?
     private(set) var rowsWritten = 0
     /// The estimated growth of the WAL since the last checkpoint, in bytes.
     private(set) var logGrowth = 0
@@ -112,19 +112,19 @@ struct RegistryFile: Sendable {
     }
 
     /// Creates a database with the given content. It is complete and synced when the call returns.
-    static func create(path: String, content: KeptContent, facts: KeptFacts) throws(SQLiteError) {
+    static func create(path: String, content: DurableContent, facts: DatabaseMetadata) throws(SQLiteError) {
         let database = try SQLiteDatabase(path: path, creating: true)
         // Use a rollback journal and a full sync, so that the result is one durable file with no WAL.
         try database.execute("PRAGMA journal_mode = DELETE; PRAGMA synchronous = FULL; BEGIN IMMEDIATE;")
         try database.execute(schema)
-        var file = try RegistryFile(database: database, facts: KeptFacts())
+        var file = try RegistryFile(database: database, facts: DatabaseMetadata())
         try file.fill(content)
         try file.setFacts(facts)
         try database.execute("COMMIT")
     }
 
     /// - Parameter facts: The metadata currently stored in the file.
-    init(database: SQLiteDatabase, facts: KeptFacts) throws(SQLiteError) {
+    init(database: SQLiteDatabase, facts: DatabaseMetadata) throws(SQLiteError) {
         self.database = database
         self.facts = facts
         begin = try SQLiteStatement(database, "BEGIN IMMEDIATE")
@@ -155,7 +155,7 @@ struct RegistryFile: Sendable {
     ///
     /// - Parameter syncsAlways: Whether each commit is synced to disk, or only written to the page cache.
     func prepareForGroups(syncsAlways: Bool) throws(SQLiteError) {
-        // Automatic checkpoints are off: `RegistryKeeper` checkpoints after it has notified the waiting clients.
+        // Automatic checkpoints are off: `RegistryPersister` checkpoints after it has notified the waiting clients.
         try database.execute(
             """
             PRAGMA journal_mode = WAL; PRAGMA wal_autocheckpoint = 0; PRAGMA journal_size_limit = 67108864;
@@ -175,15 +175,15 @@ struct RegistryFile: Sendable {
     ///   - notes: Per-key metadata from the APIs. A nil value deletes the note.
     ///   - entries: Looks up the current state of entries, omitting those modified after the given revision.
     mutating func write(
-        _ group: KeptGroup, facts: KeptFacts, changes: [ChangesToKeep], notes: [[UInt8]: [UInt8]?],
-        entries: ([HistoryTable.Told]) -> [EntryNote]
+        _ group: DurableGroup, facts: DatabaseMetadata, changes: [HistoryPage], notes: [[UInt8]: [UInt8]?],
+        entries: ([HistoryTable.PrunedEntry]) -> [JournalRecord]
     ) throws(SQLiteError) {
         let before = (self.facts, contextOrigins, floors, clock, history)
         do throws(SQLiteError) {
             try begin.run()
             try fill(group)
-            func keep(_ told: [HistoryTable.Told]) throws(SQLiteError) {
-                for note in entries(told) { try put(LastWord(note: note, tombstone: nil), group.now) }
+            func keep(_ told: [HistoryTable.PrunedEntry]) throws(SQLiteError) {
+                for note in entries(told) { try put(FinalState(note: note, tombstone: nil), group.now) }
             }
             for part in changes {
                 try keep(try history.makeRoom(for: part))
@@ -205,32 +205,32 @@ struct RegistryFile: Sendable {
     }
 
     /// Returns whether the group or the metadata contains anything that is not yet in the file.
-    func needs(_ group: KeptGroup, _ facts: KeptFacts) -> Bool {
+    func needs(_ group: DurableGroup, _ facts: DatabaseMetadata) -> Bool {
         group.isWhole || group.changeCount > 0 || facts != self.facts || group.context.origins != contextOrigins
             || group.floors != floors || hasOldSync(group)
     }
 
     /// Returns whether the persisted time of the last cluster sync is so old that a restart would overestimate how long
     /// the node was isolated.
-    private func hasOldSync(_ group: KeptGroup) -> Bool {
+    private func hasOldSync(_ group: DurableGroup) -> Bool {
         guard let synced = group.clock.syncedAt else { return false }
-        return synced &- (clock?.syncedAt ?? 0) >= Self.syncedPause
+        return synced &- (clock?.syncedAt ?? 0) >= Self.maxSyncTimeLag
     }
 
     /// Checkpoints as much of the WAL as readers allow. With `truncating`, the WAL is empty afterwards.
-    mutating func shortenLog(truncating: Bool) throws(SQLiteError) {
+    mutating func checkpointLog(truncating: Bool) throws(SQLiteError) {
         logBytes = try database.checkpoint(truncating: truncating) * Self.pageBytes
         logGrowth = 0
     }
 
-    private mutating func fill(_ group: KeptGroup) throws(SQLiteError) {
+    private mutating func fill(_ group: DurableGroup) throws(SQLiteError) {
         if group.isWhole {
             try database.execute(
                 "DELETE FROM entries; DELETE FROM leases; DELETE FROM lease_tenants; DELETE FROM origins;")
             try database.execute("DELETE FROM repeated_writes")
             (contextOrigins, floors) = ([:], [:])
         }
-        try putWords(group)
+        try putFinalStates(group)
         try repeatedWrites.write(group.repeatedWrites)
         logGrowth += group.repeatedWrites.count * Self.pageBytes
         for tombstone in group.forgotten { try forget(tombstone) }
@@ -246,7 +246,7 @@ struct RegistryFile: Sendable {
         try put(group.clock)
     }
 
-    private mutating func fill(_ content: KeptContent) throws(SQLiteError) {
+    private mutating func fill(_ content: DurableContent) throws(SQLiteError) {
         for entry in content.entries { try put(Row(entry)) }
         for tombstone in content.tombstones { try put(Row(tombstone)) }
         try repeatedWrites.write(content.repeatedWrites)
@@ -261,34 +261,34 @@ struct RegistryFile: Sendable {
     }
 
     /// The final state of a key within a group.
-    private struct LastWord {
-        var note: EntryNote?
+    private struct FinalState {
+        var note: JournalRecord?
         var tombstone: Tombstone?
     }
 
-    private mutating func putWords(_ group: KeptGroup) throws(SQLiteError) {
+    private mutating func putFinalStates(_ group: DurableGroup) throws(SQLiteError) {
         if group.notes.count + group.tombstones.count == 1 {
             // A single change needs no deduplication.
-            return try put(LastWord(note: group.notes.first, tombstone: group.tombstones.first), group.now)
+            return try put(FinalState(note: group.notes.first, tombstone: group.tombstones.first), group.now)
         }
-        var words: [Place: LastWord] = [:]
+        var words: [Place: FinalState] = [:]
         words.reserveCapacity(group.notes.count + group.tombstones.count)
         for note in group.notes {
-            words[Place(namespace: note.entry.namespace, key: note.entry.key), default: LastWord()].note = note
+            words[Place(namespace: note.entry.namespace, key: note.entry.key), default: FinalState()].note = note
         }
         for tombstone in group.tombstones {
-            words[Place(namespace: tombstone.namespace, key: tombstone.key), default: LastWord()].tombstone = tombstone
+            words[Place(namespace: tombstone.namespace, key: tombstone.key), default: FinalState()].tombstone = tombstone
         }
         for word in words.values { try put(word, group.now) }
     }
 
-    private mutating func put(_ word: LastWord, _ now: Moment) throws(SQLiteError) {
-        if case .put(let entry, let lease)? = word.note { return try put(Row(KeptEntry(entry, ownLease: lease))) }
+    private mutating func put(_ word: FinalState, _ now: Moment) throws(SQLiteError) {
+        if case .put(let entry, let lease)? = word.note { return try put(Row(DurableEntry(entry, ownLease: lease))) }
         if let tombstone = word.tombstone, tombstone.version >= word.note?.entry.version ?? tombstone.version {
             let age = max(0, now.monotonic &- tombstone.removedAt)
             return try put(
                 Row(
-                    KeptTombstone(
+                    DurableTombstone(
                         namespace: tombstone.namespace, key: tombstone.key, version: tombstone.version,
                         removedAt: now.unix &- age, wasLeased: tombstone.wasLeased)))
         }
@@ -308,7 +308,7 @@ struct RegistryFile: Sendable {
         try putRow.bind(9, row.time)
         try putRow.bind(10, row.lease)
         try putRow.bind(11, row.length)
-        try putRow.bind(12, row.home)
+        try putRow.bind(12, row.ownerNode)
         try putRow.bind(13, row.checksum)
         try putRow.bind(14, row.revisions?.created ?? 0)
         try putRow.bind(15, row.revisions?.modified ?? 0)
@@ -337,11 +337,11 @@ struct RegistryFile: Sendable {
         rowsWritten += 1
     }
 
-    private mutating func put(_ lease: KeptLease) throws(SQLiteError) {
+    private mutating func put(_ lease: DurableLease) throws(SQLiteError) {
         try putLease.bind(1, lease.id.rawValue)
         try putLease.bind(2, lease.milliseconds)
         try putLease.bind(3, lease.isSuspended ? 1 : 0)
-        try putLease.bind(4, lease.home)
+        try putLease.bind(4, lease.ownerNode)
         try putLease.bind(5, Self.checksum(of: lease))
         try putLease.run()
         rowsWritten += 1
@@ -355,19 +355,19 @@ struct RegistryFile: Sendable {
         try putTenant.run()
     }
 
-    static func checksumWithTenant(of lease: KeptLease) -> Int64 {
+    static func checksumWithTenant(of lease: DurableLease) -> Int64 {
         var sum = Checksum()
         sum.add(checksum(of: lease))
         sum.add(lease.namespace.text)
         return sum.value
     }
 
-    static func checksum(of lease: KeptLease) -> Int64 {
+    static func checksum(of lease: DurableLease) -> Int64 {
         var sum = Checksum()
         sum.add(lease.id.rawValue)
         sum.add(lease.milliseconds)
         sum.add(lease.isSuspended ? 1 : 0)
-        sum.add(lease.home)
+        sum.add(lease.ownerNode)
         return sum.value
     }
 
@@ -394,7 +394,7 @@ struct RegistryFile: Sendable {
 
     // MARK: Origins and metadata
 
-    private mutating func putOrigins(_ group: KeptGroup) throws(SQLiteError) {
+    private mutating func putOrigins(_ group: DurableGroup) throws(SQLiteError) {
         let origins = group.context.origins
         // Dictionaries that share storage compare in O(1), so this is free while nothing is replicated from other
         // nodes.
@@ -403,7 +403,7 @@ struct RegistryFile: Sendable {
             guard origins[origin] != contextOrigins[origin] || group.floors[origin] != floors[origin] else { continue }
             try put(
                 origin,
-                KeptOrigin(
+                DurableOrigin(
                     head: origins[origin]?.head ?? 0, gaps: origins[origin]?.gaps ?? [],
                     floor: group.floors[origin] ?? 0))
         }
@@ -415,7 +415,7 @@ struct RegistryFile: Sendable {
         (contextOrigins, floors) = (origins, group.floors)
     }
 
-    private mutating func put(_ origin: UInt64, _ kept: KeptOrigin) throws(SQLiteError) {
+    private mutating func put(_ origin: UInt64, _ kept: DurableOrigin) throws(SQLiteError) {
         let gaps = OriginText.text(of: kept.gaps)
         try putOrigin.bind(1, Int64(bitPattern: origin))
         try putOrigin.bind(2, Int64(bitPattern: kept.head))
@@ -426,13 +426,13 @@ struct RegistryFile: Sendable {
         rowsWritten += 1
     }
 
-    private mutating func put(_ clock: KeptClock) throws(SQLiteError) {
+    private mutating func put(_ clock: DurableClock) throws(SQLiteError) {
         guard clock != self.clock else { return }
         try putFact("clock", "\(clock.hlc) \(clock.origin) \(clock.sequence) \(clock.syncedAt ?? -1)")
         self.clock = clock
     }
 
-    private mutating func setFacts(_ new: KeptFacts) throws(SQLiteError) {
+    private mutating func setFacts(_ new: DatabaseMetadata) throws(SQLiteError) {
         if new.reserved != facts.reserved { try putFact("reserved", String(new.reserved)) }
         if let node = new.node, node != facts.node { try putFact("node", node) }
         if let layout = new.layout, layout != facts.layout { try putFact("layout", layout) }
@@ -469,7 +469,7 @@ enum OriginText {
         return gaps
     }
 
-    static func checksum(_ origin: UInt64, _ kept: KeptOrigin) -> Int64 {
+    static func checksum(_ origin: UInt64, _ kept: DurableOrigin) -> Int64 {
         var sum = Checksum()
         sum.add(Int64(bitPattern: origin))
         sum.add(Int64(bitPattern: kept.head))

@@ -29,7 +29,7 @@ struct RepeatedWriteTable: Sendable {
         }
     }
 
-    static func read(from database: SQLiteDatabase, into reading: inout FileReading) throws(SQLiteError) {
+    static func read(from database: SQLiteDatabase, into reading: inout FileContents) throws(SQLiteError) {
         guard try database.integer("SELECT count(*) FROM sqlite_master WHERE name = 'repeated_writes'") == 1 else {
             return
         }

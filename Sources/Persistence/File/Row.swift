@@ -31,13 +31,13 @@ struct Row: Hashable, Sendable {
     /// The duration of the entry's own lease, in milliseconds.
     var length: Int64 = 0
     /// The node that owns the entry's own lease, or nil for this node.
-    var home: String?
+    var ownerNode: String?
     /// Nil in tombstones and in rows written in format 1.
     var revisions: EntryRevisions?
 
     init(
         namespace: String, key: [UInt8], kind: Int64, flags: Int64, value: [UInt8]?, hlc: UInt64, origin: UInt64,
-        sequence: UInt64, time: Int64, lease: Int64, length: Int64, home: String?, revisions: EntryRevisions?
+        sequence: UInt64, time: Int64, lease: Int64, length: Int64, ownerNode: String?, revisions: EntryRevisions?
     ) {
         self.namespace = namespace
         self.key = key
@@ -50,11 +50,11 @@ struct Row: Hashable, Sendable {
         self.time = time
         self.lease = lease
         self.length = length
-        self.home = home
+        self.ownerNode = ownerNode
         self.revisions = revisions
     }
 
-    init(_ entry: KeptEntry) {
+    init(_ entry: DurableEntry) {
         namespace = entry.namespace.text
         key = entry.key
         kind = Int64(OperationKind.write.rawValue)
@@ -71,10 +71,10 @@ struct Row: Hashable, Sendable {
         guard let own = entry.ownLease else { return }
         flags |= Flag.ownLease | (own.isSuspended ? Flag.suspended : 0)
         length = own.milliseconds
-        home = own.home
+        ownerNode = own.ownerNode
     }
 
-    init(_ tombstone: KeptTombstone) {
+    init(_ tombstone: DurableTombstone) {
         namespace = tombstone.namespace.text
         key = tombstone.key
         kind = Int64(tombstone.version.kind.rawValue)
@@ -85,33 +85,33 @@ struct Row: Hashable, Sendable {
     }
 
     /// A decoded row.
-    enum Meaning: Hashable, Sendable {
-        case entry(KeptEntry)
-        case tombstone(KeptTombstone)
+    enum Decoded: Hashable, Sendable {
+        case entry(DurableEntry)
+        case tombstone(DurableTombstone)
     }
 
     /// Decodes the row, or returns nil if it is invalid.
     ///
-    /// The parameters are passed on to the initializers of `KeptEntry`.
-    func meaning(for reader: SharedReader?, beside previous: KeptEntry?) -> Meaning? {
+    /// The parameters are passed on to the initializers of `DurableEntry`.
+    func meaning(for reader: SharedReader?, beside previous: DurableEntry?) -> Decoded? {
         guard let kind = UInt8(exactly: kind).flatMap({ OperationKind(rawValue: $0) }), !key.isEmpty else { return nil }
         let version = Version(hlc: hlc, kind: kind, origin: origin, sequence: sequence)
         guard kind == .write else {
             return .tombstone(
-                KeptTombstone(
+                DurableTombstone(
                     namespace: Namespace(text: namespace), key: key, version: version, removedAt: time,
                     wasLeased: has(Flag.wasLeased)))
         }
         guard let value, length >= 0 else { return nil }
         let id = lease == 0 ? nil : LeaseID(lease)
         let own = (has(Flag.ownLease) ? id : nil).map {
-            KeptLease(id: $0, milliseconds: length, isShared: false, isSuspended: has(Flag.suspended), home: home)
+            DurableLease(id: $0, milliseconds: length, isShared: false, isSuspended: has(Flag.suspended), ownerNode: ownerNode)
         }
         let space = Namespace(text: namespace)
         // Fast path: most registrations are nearly identical to the previous row's.
         if reader != nil, has(Flag.registration), let previous, previous.namespace == space, let revisions,
             let bytes = RegistrationBytes.reader(of: value),
-            let entry = KeptEntry(
+            let entry = DurableEntry(
                 like: previous, key: key, value: bytes, version: version, registeredAt: time, lease: id, ownLease: own,
                 revisions: revisions)
         {
@@ -119,12 +119,12 @@ struct Row: Hashable, Sendable {
         }
         guard let put = put(value, beside: previous) else { return nil }
         return .entry(
-            KeptEntry(
+            DurableEntry(
                 namespace: space, key: key, value: put, version: version, registeredAt: time, lease: id, ownLease: own,
                 revisions: revisions, reader: reader, beside: previous))
     }
 
-    private func put(_ value: [UInt8], beside previous: KeptEntry?) -> PutValue? {
+    private func put(_ value: [UInt8], beside previous: DurableEntry?) -> PutValue? {
         guard has(Flag.registration) else { return .bytes(value) }
         return RegistrationBytes.decode(value, beside: previous?.instance).map { .registration($0) }
     }
@@ -145,7 +145,7 @@ struct Row: Hashable, Sendable {
         sum.add(lease)
         sum.add(length)
         sum.add(value)
-        sum.add(home)
+        sum.add(ownerNode)
         if let revisions {
             sum.add(revisions.created)
             sum.add(revisions.modified)

@@ -28,7 +28,7 @@ import CSQLite
 
     /// Opens a file for reading without creating or growing any file. The caller must be the file's only user.
     static func readingInPlace(_ path: String) throws(SQLiteError) -> SQLiteDatabase {
-        guard FileTrace(path + "-wal") != nil else {
+        guard FileStatus(path + "-wal") != nil else {
             // An immutable database needs neither a WAL nor its index.
             let escaped = String(
                 decoding: PercentText.encode(path.utf8, where: PercentText.isUnreserved), as: UTF8.self)

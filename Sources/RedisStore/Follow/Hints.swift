@@ -3,12 +3,12 @@ import Synchronization
 
 /// The keys that keyspace events have reported as written or removed, until the follower reads them. An overflow
 /// triggers a full scan.
-final class Hints: Sendable {
+final class KeyspaceEventBuffer: Sendable {
     private struct State {
         var keys: Set<[UInt8]> = []
         var isOverflowing = false
         /// Whether a `set` event has arrived.
-        var hasNews = false
+        var hasWriteEvents = false
     }
 
     private let state = Mutex(State())
@@ -30,17 +30,17 @@ final class Hints: Sendable {
         else { return false }
         let isWrite = parts[1].string?.hasSuffix(":set") == true
         state.withLock { state in
-            if isWrite { state.hasNews = true }
+            if isWrite { state.hasWriteEvents = true }
             if state.keys.count < Self.keysMax { state.keys.insert(key) } else { state.isOverflowing = true }
         }
         return true
     }
 
     /// Returns whether a `set` event has arrived since the last call.
-    func takeHasNews() -> Bool {
+    func takeHasWriteEvents() -> Bool {
         state.withLock { state in
-            defer { state.hasNews = false }
-            return state.hasNews
+            defer { state.hasWriteEvents = false }
+            return state.hasWriteEvents
         }
     }
 

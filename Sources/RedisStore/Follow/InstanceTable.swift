@@ -66,7 +66,7 @@ final class InstanceTable: Sendable {
     private let address: StoredInstance.Address
     private let state = Mutex(State())
 
-    private static let goneMax = 100_000
+    private static let maxGone = 100_000
     /// The difference, in milliseconds, below which two readings of a deadline are considered equal.
     private static let tolerance: Int64 = 20
 
@@ -85,7 +85,7 @@ final class InstanceTable: Sendable {
     // MARK: Applying replies
 
     /// Changes that become one batch of the registry.
-    private struct News {
+    private struct PendingBatch {
         let revision: Int64
         var spaces: [Namespace: [MirrorChange]] = [:]
         /// Leases with their remaining time, to be set after their entries are in the registry.
@@ -97,7 +97,7 @@ final class InstanceTable: Sendable {
     func take(_ readings: [Reading], serial: UInt64) -> Receipt {
         state.withLock { state in
             let now = clock.now
-            var news = News(revision: registry.revision + 1)
+            var news = PendingBatch(revision: registry.revision + 1)
             for reading in readings {
                 let last = state.rows[reading.key]?.serial ?? state.gone[reading.key] ?? state.forgotten
                 guard last < serial else { continue }
@@ -109,7 +109,7 @@ final class InstanceTable: Sendable {
                 }
             }
             // Prune only after the whole reply is applied, so that its own keys are not ignored.
-            if state.gone.count > Self.goneMax, let last = state.gone.values.max() {
+            if state.gone.count > Self.maxGone, let last = state.gone.values.max() {
                 (state.gone, state.forgotten) = ([:], max(last, state.forgotten))
             }
             var receipt = Receipt(revision: news.revision - 1, changes: [])
@@ -119,13 +119,13 @@ final class InstanceTable: Sendable {
                 state.refused += mirrored.refused
                 receipt = mirrored.receipt
             }
-            for (lease, remaining) in news.leases { tell(lease, remaining) }
+            for (lease, remaining) in news.leases { updateLease(lease, remaining) }
             return receipt
         }
     }
 
     private func take(
-        _ value: [UInt8], _ reading: Reading, _ serial: UInt64, _ state: inout State, _ news: inout News, now: Moment
+        _ value: [UInt8], _ reading: Reading, _ serial: UInt64, _ state: inout State, _ news: inout PendingBatch, now: Moment
     ) {
         let hash = FNV1a(value).value
         let known = state.rows[reading.key]
@@ -149,12 +149,12 @@ final class InstanceTable: Sendable {
 
     /// Updates a row for a new or changed value.
     private func replace(
-        _ row: inout Row, by value: [UInt8], _ reading: Reading, _ state: inout State, _ news: inout News
+        _ row: inout Row, by value: [UInt8], _ reading: Reading, _ state: inout State, _ news: inout PendingBatch
     ) {
         let key = RedisKey(reading.key)
         let content: Content
-        do throws(UnusableValue) {
-            guard let key else { throw UnusableValue(description: "the key does not contain an instance ID") }
+        do throws(UnusableValueError) {
+            guard let key else { throw UnusableValueError(description: "the key does not contain an instance ID") }
             content = try self.content(value, at: key)
         } catch {
             if row.place != nil { remove(row, reading.key, &news) }
@@ -185,7 +185,7 @@ final class InstanceTable: Sendable {
         var instance: StoredInstance?
     }
 
-    private func content(_ value: [UInt8], at key: RedisKey) throws(UnusableValue) -> Content {
+    private func content(_ value: [UInt8], at key: RedisKey) throws(UnusableValueError) -> Content {
         if key.namespace.kind == .definitions { return Content(key: Array(key.id.utf8), value: value) }
         let instance = try StoredInstance(value, id: key.id, address: address)
         let service = instance.registration.instance?.service ?? ""
@@ -194,7 +194,7 @@ final class InstanceTable: Sendable {
             value: SkyDNSMessage.encode(instance.registration), instance: instance)
     }
 
-    private func remove(_ row: Row, _ key: [UInt8], _ news: inout News) {
+    private func remove(_ row: Row, _ key: [UInt8], _ news: inout PendingBatch) {
         if let place = row.place {
             news.spaces[place.namespace, default: []].append(.delete(key: place.key))
         } else {
@@ -215,7 +215,7 @@ final class InstanceTable: Sendable {
             suspendedSince: instance.isOutOfService && remaining == nil ? instance.lastRenewal : nil)
     }
 
-    private func tell(_ lease: Lease, _ remaining: Int64) {
+    private func updateLease(_ lease: Lease, _ remaining: Int64) {
         if let since = lease.suspendedSince {
             registry.suspendMirroredLease(lease.id, lengthMilliseconds: lease.milliseconds, renewedAt: since)
         } else {

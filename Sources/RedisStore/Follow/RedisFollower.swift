@@ -22,7 +22,7 @@ final class RedisFollower: Sendable {
     private let counters: RedisCounters
     private let clock: RegistryClock
     private let logger: Logger
-    private let hints = Hints()
+    private let hints = KeyspaceEventBuffer()
     private let facts: Mutex<Facts>
 
     private static let pageKeys = 500
@@ -41,7 +41,7 @@ final class RedisFollower: Sendable {
         facts = Mutex(Facts(staleSince: clock.monotonicMilliseconds()))
     }
 
-    var currentFacts: Facts { facts.withLock { $0 } }
+    var currentStatus: Facts { facts.withLock { $0 } }
 
     /// Mirrors Redis until the task is cancelled.
     func run() async {
@@ -55,7 +55,7 @@ final class RedisFollower: Sendable {
 
     private func lose(_ reason: String, _ pause: Int64) {
         counters.losses.count()
-        registry.deadlines.answerSecondsMax = configuration.staleAnswerSeconds
+        registry.deadlines.maxAnswerSeconds = configuration.staleAnswerSeconds
         let now = clock.monotonicMilliseconds()
         let isNews = facts.withLock { facts in
             defer { facts.problem = reason }
@@ -77,7 +77,7 @@ final class RedisFollower: Sendable {
         hints.reset()
         // Subscribe before the first scan, so that no change is missed in between.
         let news = try await client.another(beside: connection)
-        let subscription = Hints.subscription(database: configuration.server.database)
+        let subscription = KeyspaceEventBuffer.subscription(database: configuration.server.database)
         try await news.listen(subscription) { [hints, counters, logger] value in
             if case .refusal(let refusal) = value {
                 logger.notice(
@@ -102,11 +102,11 @@ final class RedisFollower: Sendable {
                 let isWhole = try await readAll(over: connection)
                 noteLive(connection)
                 let timings = configuration.timings
-                let pause = !isWhole ? 0 : hints.takeHasNews() ? timings.scanWithNews : timings.scan
+                let pause = !isWhole ? 0 : hints.takeHasWriteEvents() ? timings.scanWithEvents : timings.scan
                 // Jitter keeps nodes that started together from scanning together.
                 nextScan = clock.monotonicMilliseconds() + Int64.random(in: pause / 10 * 9...pause)
             }
-            if try await !readNews(over: connection) { nextScan = 0 }
+            if try await !readChangedKeys(over: connection) { nextScan = 0 }
             try await connection.checkOpen()
             guard news.isOpen else { throw .lost("the connection for keyspace events was closed") }
             // Cancellation ends the sleep early, and the loop then exits.
@@ -116,7 +116,7 @@ final class RedisFollower: Sendable {
 
     private func noteLive(_ connection: RESPConnection) {
         // Lift the TTL limit before publishing the status, because readers start serving as soon as they see it.
-        registry.deadlines.answerSecondsMax = .max
+        registry.deadlines.maxAnswerSeconds = .max
         let wasStale = facts.withLock { facts in
             defer {
                 facts.phase = "following"
@@ -146,14 +146,14 @@ final class RedisFollower: Sendable {
             else { throw .lost("the SCAN response does not contain a cursor and keys") }
             cursor = next
             try await read(keys.compactMap(\.octets), over: connection)
-            if try await !readNews(over: connection) { isWhole = false }
+            if try await !readChangedKeys(over: connection) { isWhole = false }
         } while cursor != Array("0".utf8)
         try await read(table.keys(olderThan: start), over: connection)
         return isWhole
     }
 
     /// Reads the keys named in events and those whose deadline has passed. Returns false if the events overflowed.
-    private func readNews(over connection: RESPConnection) async throws(RESPError) -> Bool {
+    private func readChangedKeys(over connection: RESPConnection) async throws(RESPError) -> Bool {
         try await read(table.due(), over: connection)
         guard let keys = hints.takeAll() else { return false }
         try await read(keys, over: connection)

@@ -21,7 +21,7 @@ struct StoredInstance {
 }
 
 /// The reason why a Redis value is not a valid instance.
-struct UnusableValue: Error, CustomStringConvertible {
+struct UnusableValueError: Error, CustomStringConvertible {
     let description: String
 }
 
@@ -29,11 +29,11 @@ struct UnusableValue: Error, CustomStringConvertible {
 
 extension StoredInstance {
     /// - Parameter id: The ID from the Redis key, which is the one that heartbeats use.
-    init(_ bytes: [UInt8], id: String, address: Address) throws(UnusableValue) {
+    init(_ bytes: [UInt8], id: String, address: Address) throws(UnusableValueError) {
         let value = try Self.parse(bytes)
         let service = try value.text("ServiceName")
         guard !service.isEmpty, !service.utf8.contains(0) else {
-            throw UnusableValue(description: "ServiceName is missing or invalid")
+            throw UnusableValueError(description: "ServiceName is missing or invalid")
         }
         let endpoint = value.member("Endpoint") ?? .null
         let further = try Extension(value.member("Extension") ?? .null)
@@ -52,21 +52,21 @@ extension StoredInstance {
         lastRenewal = CivilTime.unixMilliseconds(rfc3339: try value.text("LastRenewal")) ?? 0
     }
 
-    private static func parse(_ bytes: [UInt8]) throws(UnusableValue) -> JSONValue {
+    private static func parse(_ bytes: [UInt8]) throws(UnusableValueError) -> JSONValue {
         do throws(JSONError) {
             let value = try JSONValue.parse(bytes)
             guard case .object = value else { throw JSONError(offset: 0, expected: "an object") }
             return value
         } catch {
-            throw UnusableValue(description: error.description)
+            throw UnusableValueError(description: error.description)
         }
     }
 
-    private static func metadata(_ value: JSONValue) throws(UnusableValue) -> [UInt8]? {
+    private static func metadata(_ value: JSONValue) throws(UnusableValueError) -> [UInt8]? {
         let text = try value.text("Metadata")
         if text.isEmpty { return nil }
         guard let octets = Base64Text.decode(text.utf8), let json = try? JSONText.compact(octets) else {
-            throw UnusableValue(description: "Metadata is not Base64-encoded JSON")
+            throw UnusableValueError(description: "Metadata is not Base64-encoded JSON")
         }
         return json
     }
@@ -74,17 +74,17 @@ extension StoredInstance {
 
 extension JSONValue {
     /// Returns a string field, or an empty string if it is absent.
-    fileprivate func text(_ name: String) throws(UnusableValue) -> String {
+    fileprivate func text(_ name: String) throws(UnusableValueError) -> String {
         guard let value = member(name) else { return "" }
-        guard let text = value.stringValue else { throw UnusableValue(description: "\(name) is not a string") }
+        guard let text = value.stringValue else { throw UnusableValueError(description: "\(name) is not a string") }
         return text
     }
 
-    fileprivate func texts(_ name: String) throws(UnusableValue) -> [String] {
+    fileprivate func texts(_ name: String) throws(UnusableValueError) -> [String] {
         guard let value = member(name) else { return [] }
         let texts = value.arrayValue?.compactMap(\.stringValue)
         guard let texts, texts.count == value.arrayValue?.count else {
-            throw UnusableValue(description: "\(name) is not an array of strings")
+            throw UnusableValueError(description: "\(name) is not an array of strings")
         }
         return texts
     }
@@ -172,9 +172,9 @@ private struct Extension {
         }
     }
 
-    init(_ value: JSONValue) throws(UnusableValue) {
+    init(_ value: JSONValue) throws(UnusableValueError) {
         if case .null = value { return }
-        guard case .object = value else { throw UnusableValue(description: "Extension is not an object") }
+        guard case .object = value else { throw UnusableValueError(description: "Extension is not an object") }
         // Amalgam8 stores the Eureka instance as a string of JSON.
         if let text = value.member("eureka")?.stringValue, let json = try? JSONText.compact(Array(text.utf8)),
             json.first == UInt8(ascii: "{")

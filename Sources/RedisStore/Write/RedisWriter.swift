@@ -12,7 +12,7 @@ struct RedisWriter: Sendable {
     let hasContent: @Sendable () -> Bool
 
     /// The maximum number of attempts to renew an instance that other clients keep changing.
-    private static let attemptsMax = 8
+    private static let maxAttempts = 8
 
     private func connection() throws(RegistryError) -> RESPConnection {
         guard hasContent() else {
@@ -28,7 +28,7 @@ struct RedisWriter: Sendable {
     /// Sends commands together. Throws the first error reply.
     private func send(
         _ commands: [RESPCommand], over connection: RESPConnection
-    ) async throws(RegistryError) -> RESPAnswers {
+    ) async throws(RegistryError) -> RESPReplies {
         do throws(RESPError) {
             let answers = try await connection.send(commands)
             for case .refusal(let refusal) in answers.values { throw .refused(refusal) }
@@ -57,7 +57,7 @@ struct RedisWriter: Sendable {
         do throws(RegistryError) {
             let connection = try connection()
             let batch = try WriteBatch(intents, in: registry, now: clock.unixMilliseconds(), address: address)
-            for write in batch.writes where write.isOfVersion { try await read(write.key) }
+            for write in batch.writes where write.dependsOnVersion { try await read(write.key) }
             // Apply the built-in store's validation, as far as the mirror allows.
             _ = try registry.plan(intents)
             return try await write(batch.writes, over: connection)
@@ -121,7 +121,7 @@ struct RedisWriter: Sendable {
         let (found, serial) = try await look(at: key, over: connection)
         guard var wanted = found.value else { throw gone(key, serial) }
         var (remaining, expected) = (found.remaining, wanted)
-        for _ in 0..<Self.attemptsMax {
+        for _ in 0..<Self.maxAttempts {
             let now = clock.unixMilliseconds()
             // A value that is not a valid instance cannot be renewed, as in Amalgam8.
             guard let instance = try? StoredInstance(wanted, id: key.id, address: address),

@@ -16,7 +16,7 @@ struct WriteBatch {
         var expiry: Int64?
         var condition: Condition?
         /// Whether the intent depends on a specific version, so that the key must be read again before the write.
-        var isOfVersion = false
+        var dependsOnVersion = false
         /// The index of the intent that has the condition.
         var index: Int
 
@@ -44,24 +44,24 @@ struct WriteBatch {
                 let life = try Self.life(lease, over: registry.entry(namespace: namespace, id: key.id), in: registry)
                 let stored = StoredInstance(
                     registration: registration, leaseMilliseconds: life.milliseconds, lastRenewal: now)
-                let (condition, isOfVersion) = try Self.condition(conditions)
+                let (condition, dependsOnVersion) = try Self.condition(conditions)
                 add(
                     Write(
                         key: key, value: stored.encoded(registeredAt: now, address: address),
                         expiry: life.isRunning ? life.milliseconds : nil, condition: condition,
-                        isOfVersion: isOfVersion, index: index))
+                        dependsOnVersion: dependsOnVersion, index: index))
             case .put(let namespace, let key, .bytes(let value), .permanent, let conditions)
             where namespace.kind == .definitions:
                 guard RedisKey.canHold(namespace) else { throw .separatorInName(namespace) }
-                let (condition, isOfVersion) = try Self.condition(conditions)
+                let (condition, dependsOnVersion) = try Self.condition(conditions)
                 add(
                     Write(
                         key: RedisKey(ofDefinition: key, in: namespace), value: value, condition: condition,
-                        isOfVersion: isOfVersion, index: index))
+                        dependsOnVersion: dependsOnVersion, index: index))
             case .delete(let namespace, let key, let conditions):
-                let (condition, isOfVersion) = try Self.condition(conditions)
+                let (condition, dependsOnVersion) = try Self.condition(conditions)
                 guard let key = Self.key(of: key, in: namespace, registry) else { continue }
-                add(Write(key: key, condition: condition, isOfVersion: isOfVersion, index: index))
+                add(Write(key: key, condition: condition, dependsOnVersion: dependsOnVersion, index: index))
             case .put: throw .notForRedis
             case .renew, .reassert: throw .notForRedis
             case .deleteRange: throw .notForRedis
@@ -86,7 +86,7 @@ struct WriteBatch {
         writes[place] = write
         guard let condition = earlier.condition else { return }
         writes[place].condition = condition
-        writes[place].isOfVersion = earlier.isOfVersion
+        writes[place].dependsOnVersion = earlier.dependsOnVersion
         writes[place].index = earlier.index
     }
 
@@ -107,7 +107,7 @@ struct WriteBatch {
 
     private static func condition(
         _ conditions: [Precondition]
-    ) throws(RegistryError) -> (condition: Condition?, isOfVersion: Bool) {
+    ) throws(RegistryError) -> (condition: Condition?, dependsOnVersion: Bool) {
         guard conditions.count < 2 else { throw .notForRedis }
         return switch conditions.first {
         case nil: (nil, false)

@@ -19,7 +19,7 @@ package final class EventReader {
     private var events: ArraySlice<ServerSentEvent> = []
     /// The event ID to resume from. It is valid only on the server that issued it.
     private var lastID: String?
-    private var pauses = RetryPauses(first: 500, longest: 10_000)
+    private var pauses = RetryBackoff(first: 500, longest: 10_000)
     private var connected: Duration = .zero
     private var hasBegun = false
     /// The number of consecutive failures.
@@ -54,7 +54,7 @@ package final class EventReader {
     }
 
     /// Drops the current stream, so that the next read starts a new one without resuming.
-    func startAnew() {
+    func restart() {
         body?.finish()
         (body, lastID, events) = (nil, nil, [])
     }
@@ -62,7 +62,7 @@ package final class EventReader {
     private nonisolated(nonsending) func read() async throws(RegdnsError) {
         if body == nil { try await connect() }
         let piece: ByteBuffer?
-        do throws(HTTPFailure) {
+        do throws(HTTPRequestError) {
             piece = try await body?.next()
         } catch {
             throw link.failure(error)

@@ -30,14 +30,14 @@ extension RegdnsClient {
     /// Returns a service's definition as raw JSON, or nil if it has none.
     package func definitionText(of service: String) async throws(RegdnsError) -> [UInt8]? {
         let (reply, link) = try await servers.send(.GET, path(service))
-        return Self.saysUndefined(reply) ? nil : try link.accepted(reply).body
+        return Self.isDefinitionNotFound(reply) ? nil : try link.accepted(reply).body
     }
 
     /// Deletes a definition. Returns false if there was none.
     @discardableResult
     public func undefine(_ service: String) async throws(RegdnsError) -> Bool {
         let (reply, link) = try await servers.send(.DELETE, path(service))
-        if Self.saysUndefined(reply) { return false }
+        if Self.isDefinitionNotFound(reply) { return false }
         _ = try link.accepted(reply)
         return true
     }
@@ -60,7 +60,7 @@ extension RegdnsClient {
     }
 
     /// Distinguishes a missing definition from the 404 of an older server that lacks the route.
-    private static func saysUndefined(_ reply: HTTPReply) -> Bool {
+    private static func isDefinitionNotFound(_ reply: HTTPReply) -> Bool {
         reply.status == 404
             && (try? JSONValue.parse(reply.body))?.member("Error")?.stringValue == "Definition not found"
     }

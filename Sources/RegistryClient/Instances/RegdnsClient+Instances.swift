@@ -109,8 +109,8 @@ extension RegdnsClient {
 
     func renew(_ ids: [String], _ servers: ServerLinks) async throws(RegdnsError) -> [String] {
         var gone: [String] = []
-        for start in stride(from: 0, to: ids.count, by: Company.max) {
-            let part = Array(ids[start..<min(start + Company.max, ids.count)])
+        for start in stride(from: 0, to: ids.count, by: HeartbeatBatcher.max) {
+            let part = Array(ids[start..<min(start + HeartbeatBatcher.max, ids.count)])
             if part.count == 1 {
                 gone += try await renewSingly(part, servers)
                 continue

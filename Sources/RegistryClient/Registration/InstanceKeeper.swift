@@ -3,17 +3,17 @@ import Synchronization
 
 /// Keeps one instance registered. It sends a heartbeat within each third of the lease, re-registers a lost instance,
 /// fails over between servers, and retries while none is reachable.
-final class InstanceKeeper: Sendable {
+final class LeaseRenewer: Sendable {
     private struct State {
         var wanted: NewInstance
         var lease: Duration?
         /// When the last successful request was sent, which is the earliest time the current lease can have started.
         var renewed: Duration
         /// Whether a heartbeat is in flight.
-        var isBeating = false
+        var isHeartbeatInFlight = false
         /// Whether the last heartbeat failed. Until one succeeds, this instance is not batched, so that during an
         /// outage each retry does not carry every other ID.
-        var isAlone = false
+        var isUnbatched = false
         var isOver = false
     }
 
@@ -23,17 +23,17 @@ final class InstanceKeeper: Sendable {
     private let client: RegdnsClient
     private let state: Mutex<State>
     /// Serializes registration requests, so that an older one never overwrites a newer one.
-    private let turn = Turns(1)
+    private let turn = AsyncSemaphore(1)
 
     /// The assumed lease of a permanent instance, whose heartbeats only detect that it was lost.
     private static let watch: Duration = .seconds(30)
 
-    private init(_ client: RegdnsClient, _ wanted: NewInstance, _ made: Made) {
+    private init(_ client: RegdnsClient, _ wanted: NewInstance, _ made: RegistrationResult) {
         self.client = client
         grant = made.grant
         var wanted = wanted
         wanted.id = grant.id
-        if let lease = made.askedLease { wanted.lease = .time(lease) }
+        if let lease = made.requestedLease { wanted.lease = .time(lease) }
         state = Mutex(State(wanted: wanted, lease: grant.lease, renewed: made.sent))
     }
 
@@ -42,38 +42,38 @@ final class InstanceKeeper: Sendable {
 
     // MARK: Registering
 
-    private struct Made {
+    private struct RegistrationResult {
         let grant: RegdnsClient.Grant
         let sent: Duration
         /// The longer lease that was requested because the first was too short, if any.
-        var askedLease: Duration?
+        var requestedLease: Duration?
     }
 
     /// Registers the instance.
-    static func make(_ wanted: NewInstance, _ client: RegdnsClient) async throws(RegdnsError) -> InstanceKeeper {
-        InstanceKeeper(client, wanted, try await register(wanted, client))
+    static func make(_ wanted: NewInstance, _ client: RegdnsClient) async throws(RegdnsError) -> LeaseRenewer {
+        LeaseRenewer(client, wanted, try await register(wanted, client))
     }
 
     /// Registers an instance. If its lease is shorter than the round trip, registers it again with a lease of four
     /// round trips.
-    private static func register(_ wanted: NewInstance, _ client: RegdnsClient) async throws(RegdnsError) -> Made {
+    private static func register(_ wanted: NewInstance, _ client: RegdnsClient) async throws(RegdnsError) -> RegistrationResult {
         let sent = client.time.now()
         let grant = try await client.registerOnce(wanted)
         let way = client.time.now() - sent
-        guard let lease = grant.lease, way >= lease else { return Made(grant: grant, sent: sent) }
+        guard let lease = grant.lease, way >= lease else { return RegistrationResult(grant: grant, sent: sent) }
         client.report(RegdnsNotice(.shortLease, id: grant.id, server: client.server))
         var longer = wanted
         longer.id = grant.id
         longer.lease = .time(way * 4)
         let again = client.time.now()
-        return Made(grant: try await client.registerOnce(longer), sent: again, askedLease: way * 4)
+        return RegistrationResult(grant: try await client.registerOnce(longer), sent: again, requestedLease: way * 4)
     }
 
     private func registerAgain(_ wanted: NewInstance) async throws(RegdnsError) {
         let made = try await Self.register(wanted, client)
         state.withLock { state in
             state.wanted = wanted
-            if let lease = made.askedLease { state.wanted.lease = .time(lease) }
+            if let lease = made.requestedLease { state.wanted.lease = .time(lease) }
             (state.lease, state.renewed) = (made.grant.lease, made.sent)
         }
     }
@@ -99,8 +99,8 @@ final class InstanceKeeper: Sendable {
 
     /// Sends heartbeats until the task is cancelled.
     func hold() async {
-        client.company.join(self)
-        defer { client.company.leave(self) }
+        client.heartbeatGroup.join(self)
+        defer { client.heartbeatGroup.leave(self) }
         var failures = 0
         while await client.time.sleep(pause(after: failures)), !state.withLock({ $0.isOver }) {
             do throws(RegdnsError) {
@@ -120,10 +120,10 @@ final class InstanceKeeper: Sendable {
     /// Returns the delay until the next heartbeat, about a third of the lease. Jitter spreads out instances that
     /// started together. Retries back off up to the same interval, so that a recovering server is not overwhelmed.
     private func pause(after failures: Int) -> Duration {
-        let (lease, renewed, isBeating) = state.withLock { ($0.lease ?? Self.watch, $0.renewed, $0.isBeating) }
+        let (lease, renewed, isHeartbeatInFlight) = state.withLock { ($0.lease ?? Self.watch, $0.renewed, $0.isHeartbeatInFlight) }
         let third = lease / 3 * Double.random(in: 0.75...1)
         // Another instance's batch includes this one and may fail, so check again soon.
-        if isBeating { return third / 8 }
+        if isHeartbeatInFlight { return third / 8 }
         guard failures == 0 else {
             let soon = Duration.milliseconds(250) * (1 << min(failures, 10))
             return min(third, soon * Double.random(in: 0.5...1))
@@ -133,14 +133,14 @@ final class InstanceKeeper: Sendable {
 
     /// Marks a heartbeat as in flight if one is due, and returns whether it did.
     ///
-    /// - Parameter asCompany: Whether it joins another instance's request, which allows it to be sent earlier.
-    func begin(at now: Duration, asCompany: Bool) -> Bool {
+    /// - Parameter asPartOfBatch: Whether it joins another instance's request, which allows it to be sent earlier.
+    func begin(at now: Duration, asPartOfBatch: Bool) -> Bool {
         state.withLock { state in
-            let age = (state.lease ?? Self.watch) / (asCompany ? 8 : 5)
-            guard !state.isBeating, !state.isOver, !(asCompany && state.isAlone), now - state.renewed >= age else {
+            let age = (state.lease ?? Self.watch) / (asPartOfBatch ? 8 : 5)
+            guard !state.isHeartbeatInFlight, !state.isOver, !(asPartOfBatch && state.isUnbatched), now - state.renewed >= age else {
                 return false
             }
-            state.isBeating = true
+            state.isHeartbeatInFlight = true
             return true
         }
     }
@@ -148,36 +148,36 @@ final class InstanceKeeper: Sendable {
     /// - Parameter sent: When the successful heartbeat was sent, or nil if it failed.
     private func end(_ sent: Duration?) {
         state.withLock { state in
-            (state.isBeating, state.isAlone) = (false, sent == nil)
+            (state.isHeartbeatInFlight, state.isUnbatched) = (false, sent == nil)
             if let sent { state.renewed = max(state.renewed, sent) }
         }
     }
 
     private func renew() async throws(RegdnsError) {
         let sent = client.time.now()
-        guard begin(at: sent, asCompany: false) else { return }
-        let isAlone = state.withLock { $0.isAlone }
-        let company = isAlone ? [self] : client.company.begin(with: self, at: sent)
+        guard begin(at: sent, asPartOfBatch: false) else { return }
+        let isUnbatched = state.withLock { $0.isUnbatched }
+        let heartbeatGroup = isUnbatched ? [self] : client.heartbeatGroup.begin(with: self, at: sent)
         let gone: [String]
         do throws(RegdnsError) {
             // Leave enough time to try every server before the shortest lease expires.
-            let time = company.map { $0.lease ?? Self.watch }.min() ?? Self.watch
-            gone = try await client.renew(company.map(\.id), client.servers.answering(within: time / 3))
+            let time = heartbeatGroup.map { $0.lease ?? Self.watch }.min() ?? Self.watch
+            gone = try await client.renew(heartbeatGroup.map(\.id), client.servers.answering(within: time / 3))
         } catch {
-            for keeper in company { keeper.end(nil) }
+            for renewer in heartbeatGroup { renewer.end(nil) }
             throw error
         }
         let lost = Set(gone)
-        for keeper in company where !lost.contains(keeper.id) { keeper.end(sent) }
-        for keeper in company where keeper !== self && lost.contains(keeper.id) {
-            Task { await keeper.restoreForOther() }
+        for renewer in heartbeatGroup where !lost.contains(renewer.id) { renewer.end(sent) }
+        for renewer in heartbeatGroup where renewer !== self && lost.contains(renewer.id) {
+            Task { await renewer.restoreForOther() }
         }
         if lost.contains(id) { try await restore() }
     }
 
     /// Re-registers the instance after the server has lost it.
     private func restore() async throws(RegdnsError) {
-        defer { state.withLock { $0.isBeating = false } }
+        defer { state.withLock { $0.isHeartbeatInFlight = false } }
         try await turn.take { () async throws(RegdnsError) in
             guard !state.withLock({ $0.isOver }) else { return }
             client.report(RegdnsNotice(.registeredAgain, id: id, server: client.server))
@@ -191,7 +191,7 @@ final class InstanceKeeper: Sendable {
         do throws(RegdnsError) {
             try await client.renewals.take { () async throws(RegdnsError) in try await restore() }
         } catch {
-            state.withLock { $0.isAlone = true }
+            state.withLock { $0.isUnbatched = true }
         }
     }
 }

@@ -5,25 +5,25 @@
 /// with its lease.
 public final class KeptRegistration: Sendable {
     private let client: RegdnsClient
-    private let keeper: InstanceKeeper
+    private let renewer: LeaseRenewer
     private let holding: Task<Void, Never>
 
-    init(_ keeper: InstanceKeeper, _ client: RegdnsClient) {
+    init(_ renewer: LeaseRenewer, _ client: RegdnsClient) {
         self.client = client
-        self.keeper = keeper
-        holding = Task { await keeper.hold() }
+        self.renewer = renewer
+        holding = Task { await renewer.hold() }
     }
 
     deinit { holding.cancel() }
 
     /// The instance's id.
-    public var id: String { keeper.id }
+    public var id: String { renewer.id }
     /// The granted lease, or nil if the instance stays until it is deregistered.
-    public var lease: Duration? { keeper.lease }
+    public var lease: Duration? { renewer.lease }
     /// The result of the first registration.
-    package var grant: RegdnsClient.Grant { keeper.grant }
+    package var grant: RegdnsClient.Grant { renewer.grant }
     /// The instance as currently registered.
-    public var instance: NewInstance { keeper.wanted }
+    public var instance: NewInstance { renewer.wanted }
 
     /// Changes the status. The new status also applies to later re-registrations.
     public func setStatus(_ status: InstanceStatus) async throws(RegdnsError) {
@@ -34,18 +34,18 @@ public final class KeptRegistration: Sendable {
     ///
     /// - Throws: `gone` after ``deregister()``.
     public func update(_ change: @Sendable (inout NewInstance) -> Void) async throws(RegdnsError) {
-        try await keeper.change(change)
+        try await renewer.change(change)
     }
 
     /// Stops the heartbeats and deregisters the instance. It runs even if the calling task is cancelled, and takes at
     /// most ten seconds.
     public func deregister() async throws(RegdnsError) {
-        let (client, keeper, holding) = (client, keeper, holding)
+        let (client, renewer, holding) = (client, renewer, holding)
         let ended = Task { () async -> Result<Void, RegdnsError> in
-            await keeper.end()
+            await renewer.end()
             holding.cancel()
             do throws(RegdnsError) {
-                try await client.answering(within: ServerLinks.patience * 2).deregister(keeper.id)
+                try await client.answering(within: ServerLinks.failoverTimeout * 2).deregister(renewer.id)
                 return .success(())
             } catch {
                 return .failure(error)
@@ -83,7 +83,7 @@ extension RegdnsClient {
 
     private func attempt(_ instance: NewInstance) async -> Result<KeptRegistration, RegdnsError> {
         do throws(RegdnsError) {
-            return .success(KeptRegistration(try await InstanceKeeper.make(instance, self), self))
+            return .success(KeptRegistration(try await LeaseRenewer.make(instance, self), self))
         } catch {
             return .failure(error)
         }
@@ -92,7 +92,7 @@ extension RegdnsClient {
     /// Registers an instance. If the task is cancelled meanwhile, deregisters it before returning, because the process
     /// may be about to exit.
     private func registerForScope(_ instance: NewInstance) async throws(RegdnsError) -> KeptRegistration {
-        let client = answering(within: ServerLinks.patience * 2)
+        let client = answering(within: ServerLinks.failoverTimeout * 2)
         let registration = try await Task { await client.attempt(instance) }.value.get()
         guard Task.isCancelled else { return registration }
         await registration.endQuietly()

@@ -14,7 +14,7 @@ package struct ServerLink: Sendable {
     private let token: String?
     private let name: String
     private let agent: HTTPAgent
-    private let turns: Turns
+    private let turns: AsyncSemaphore
 
     /// - Parameters:
     ///   - token: The bearer token, if any.
@@ -32,8 +32,8 @@ package struct ServerLink: Sendable {
         self.namespace = namespace
         self.name = name
         self.deadline = deadline
-        agent = HTTPAgent(address.origin, tls: tls, settings: HTTPAgent.Settings(keptMax: max(0, connections)))
-        turns = Turns(connections > 0 ? connections : .max)
+        agent = HTTPAgent(address.origin, tls: tls, settings: HTTPAgent.Settings(maxIdleConnections: max(0, connections)))
+        turns = AsyncSemaphore(connections > 0 ? connections : .max)
     }
 
     /// Returns whether the text can be sent as a bearer token.
@@ -60,10 +60,10 @@ package struct ServerLink: Sendable {
     ) async throws(RegdnsError) -> HTTPReply {
         var request = request(method, path, body: body, type: type)
         request.isRepeatable = true
-        request.waits = HTTPWaits(answer: nil, silence: nil, whole: deadline)
+        request.waits = HTTPTimeouts(answer: nil, silence: nil, whole: deadline)
         let asked = request
         let reply: HTTPReply = try await turns.take { () async throws(RegdnsError) in
-            do throws(HTTPFailure) {
+            do throws(HTTPRequestError) {
                 return try await agent.send(asked)
             } catch {
                 throw failure(error)
@@ -82,9 +82,9 @@ package struct ServerLink: Sendable {
     ) async throws(RegdnsError) -> (HTTPResponseHead, HTTPBody) {
         var request = request(.GET, path)
         request.headers.add(contentsOf: headers)
-        request.waits = HTTPWaits(answer: deadline, silence: silence)
+        request.waits = HTTPTimeouts(answer: deadline, silence: silence)
         let response: (head: HTTPResponseHead, body: HTTPBody)
-        do throws(HTTPFailure) {
+        do throws(HTTPRequestError) {
             response = try await agent.open(request)
         } catch {
             throw failure(error)
@@ -109,7 +109,7 @@ package struct ServerLink: Sendable {
     }
 
     /// Converts an HTTP client error.
-    package func failure(_ failure: HTTPFailure) -> RegdnsError {
+    package func failure(_ failure: HTTPRequestError) -> RegdnsError {
         switch failure.kind {
         case .cancelled: self.failure(.cancelled, failure.why)
         case .time(let limit): self.failure(.unreachable, "did not respond within \(DurationText.format(limit))")

@@ -5,7 +5,7 @@ import Synchronization
 /// Fails over between the servers of one cluster. They are tried in order, starting with the last one that responded.
 package struct ServerLinks: Sendable {
     /// The timeout per server while others remain to be tried.
-    static let patience: Duration = .seconds(5)
+    static let failoverTimeout: Duration = .seconds(5)
 
     package private(set) var links: [ServerLink]
     private let report: @Sendable (RegdnsNotice) -> Void
@@ -56,7 +56,7 @@ package struct ServerLinks: Sendable {
         for index in Array(links.indices[start...]) + Array(links.indices[..<start]) {
             var link = links[index]
             let isLast = failures.count == links.count - 1
-            if !isLast { link.deadline = min(link.deadline, Self.patience) }
+            if !isLast { link.deadline = min(link.deadline, Self.failoverTimeout) }
             do throws(RegdnsError) {
                 let reply = try await link.send(method, path, json: body)
                 // On a 503 the server is hung, stopping or cut off from its store, so try the next one.

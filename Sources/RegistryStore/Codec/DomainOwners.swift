@@ -12,7 +12,7 @@ package struct DomainOwners: Sendable {
     @usableFromInline let only: (name: [UInt8], owner: Int)?
     private let numbers: [Namespace: Int]
     /// The label count of the deepest domain.
-    private let labelsMax: Int
+    private let maxLabelCount: Int
 
     /// - Parameter tenants: The domains of each namespace. No namespace or domain may appear twice.
     package init(_ tenants: [(namespace: Namespace, domains: [OwnerName])]) {
@@ -26,7 +26,7 @@ package struct DomainOwners: Sendable {
         self.owners = owners
         self.numbers = numbers
         only = owners.count == 1 ? owners.first.map { (Array($0.key), $0.value) } : nil
-        labelsMax = tenants.flatMap(\.domains).map(\.labelCount).max() ?? 0
+        maxLabelCount = tenants.flatMap(\.domains).map(\.labelCount).max() ?? 0
     }
 
     var isOneDomain: Bool { only != nil }
@@ -60,7 +60,7 @@ package struct DomainOwners: Sendable {
     func closest(ofKey key: [UInt8], from pathStart: Int) -> (end: Int, owner: Int)? {
         var labels: [ArraySlice<UInt8>] = []
         var start = pathStart
-        while labels.count < labelsMax, start < key.count {
+        while labels.count < maxLabelCount, start < key.count {
             let end = key[start...].firstIndex(of: UInt8(ascii: "/")) ?? key.count
             guard (1...63).contains(end - start) else { break }
             labels.append(key[start..<end])

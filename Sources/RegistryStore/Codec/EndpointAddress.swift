@@ -59,7 +59,7 @@ package enum EndpointAddress: Equatable, Sendable {
         }
         if host.isEmpty { return .unusable(reason: "no host before the port") }
         if let address = address(host) { return .understood(host: address, port: number) }
-        if let fault = hostNameFault(host) { return .unusable(reason: fault) }
+        if let fault = hostNameError(host) { return .unusable(reason: fault) }
         return .understood(host: .name(String(host)), port: number)
     }
 
@@ -73,14 +73,14 @@ package enum EndpointAddress: Equatable, Sendable {
 
     /// Returns why `text` is not a valid host name (RFC 1123 section 2.1, with underscores allowed), or nil if it is
     /// valid.
-    private static func hostNameFault(_ text: Substring) -> String? {
+    private static func hostNameError(_ text: Substring) -> String? {
         if text.isEmpty { return "no host" }
         let name = text.hasSuffix(".") ? text.dropLast() : text
         let labels = name.utf8.split(separator: UInt8(ascii: "."), omittingEmptySubsequences: false)
         guard name.utf8.count <= 253, labels.allSatisfy({ (1...63).contains($0.count) }) else {
             return "a host name must be at most 253 bytes long, with labels of 1 to 63 bytes"
         }
-        guard labels.allSatisfy({ $0.allSatisfy(isHostOctet) }) else {
+        guard labels.allSatisfy({ $0.allSatisfy(isHostByte) }) else {
             return "a host name can contain only letters, digits, \"-\" and \"_\""
         }
         guard let last = labels.last, !last.allSatisfy(isDigit) else {
@@ -89,7 +89,7 @@ package enum EndpointAddress: Equatable, Sendable {
         return nil
     }
 
-    private static func isHostOctet(_ octet: UInt8) -> Bool {
+    private static func isHostByte(_ octet: UInt8) -> Bool {
         switch octet {
         case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"), UInt8(ascii: "-"),
             UInt8(ascii: "_"):
@@ -101,9 +101,9 @@ package enum EndpointAddress: Equatable, Sendable {
     private static func isDigit(_ octet: UInt8) -> Bool { (UInt8(ascii: "0")...UInt8(ascii: "9")).contains(octet) }
 
     private static func isScheme(_ text: Substring) -> Bool {
-        guard let first = text.utf8.first, isHostOctet(first), !isDigit(first) else { return false }
+        guard let first = text.utf8.first, isHostByte(first), !isDigit(first) else { return false }
         return text.utf8.allSatisfy { octet in
-            octet == UInt8(ascii: "+") || octet == UInt8(ascii: ".") || octet != UInt8(ascii: "_") && isHostOctet(octet)
+            octet == UInt8(ascii: "+") || octet == UInt8(ascii: ".") || octet != UInt8(ascii: "_") && isHostByte(octet)
         }
     }
 

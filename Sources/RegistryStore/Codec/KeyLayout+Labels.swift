@@ -4,7 +4,7 @@
 /// Conversion of service names, IDs and tags to DNS labels.
 extension KeyLayout {
     /// The maximum length of a label in bytes (RFC 1035 section 2.3.4).
-    private static let labelMax = 63
+    private static let maxLabelBytes = 63
     private static let hyphen = UInt8(ascii: "-")
 
     /// Converts an arbitrary name to a DNS label.
@@ -23,9 +23,9 @@ extension KeyLayout {
     package static func asciiLabel(_ lower: some Collection<UInt8>) -> [UInt8] {
         var label: [UInt8] = []
         for byte in lower {
-            let mapped = isLabelOctet(byte) ? byte : hyphen
+            let mapped = isLabelByte(byte) ? byte : hyphen
             if mapped == hyphen, label.last == mapped { continue }
-            guard label.count < labelMax else { break }
+            guard label.count < maxLabelBytes else { break }
             label.append(mapped)
         }
         return label
@@ -33,16 +33,16 @@ extension KeyLayout {
 
     /// Returns whether `name` is already a valid label in lowercase, the form in which queries are looked up.
     package static func isLabel(_ name: ArraySlice<UInt8>) -> Bool {
-        !name.isEmpty && name.count <= labelMax && name.allSatisfy(isLabelOctet)
+        !name.isEmpty && name.count <= maxLabelBytes && name.allSatisfy(isLabelByte)
     }
 
     package static func isLabel(_ name: Span<UInt8>) -> Bool {
-        !name.isEmpty && name.count <= labelMax && name.indices.allSatisfy { isLabelOctet(name[$0]) }
+        !name.isEmpty && name.count <= maxLabelBytes && name.indices.allSatisfy { isLabelByte(name[$0]) }
     }
 
     package static func isLabel(_ name: some Collection<UInt8>) -> Bool { isLabel(Array(name)[...]) }
 
-    private static func isLabelOctet(_ byte: UInt8) -> Bool {
+    private static func isLabelByte(_ byte: UInt8) -> Bool {
         switch byte {
         case 0x61...0x7a, 0x30...0x39, hyphen, UInt8(ascii: "_"): true
         default: false
@@ -58,7 +58,7 @@ extension KeyLayout {
             // An A-label cannot contain an underscore, or start or end with a hyphen.
             let mapped = isWordScalar(scalar) ? scalar : hyphen
             if mapped == hyphen, scalars.last ?? hyphen == hyphen { continue }
-            guard scalars.count < labelMax else { break }
+            guard scalars.count < maxLabelBytes else { break }
             scalars.append(mapped)
         }
         guard scalars.contains(where: { !$0.isASCII }) else { return nil }
@@ -78,12 +78,12 @@ extension KeyLayout {
         // Truncation may leave only ASCII, which needs no encoding.
         if scalars.allSatisfy(\.isASCII) { return scalars.map { UInt8(truncatingIfNeeded: $0.value) } }
         let prefix = Array("xn--".utf8)
-        return Punycode.encode(scalars, octetsMax: labelMax - prefix.count).map { prefix + $0 }
+        return Punycode.encode(scalars, octetsMax: maxLabelBytes - prefix.count).map { prefix + $0 }
     }
 
     /// Returns whether the scalar is a letter, a digit or a combining mark.
     private static func isWordScalar(_ scalar: Unicode.Scalar) -> Bool {
-        if scalar.isASCII { return scalar != "_" && isLabelOctet(UInt8(truncatingIfNeeded: scalar.value)) }
+        if scalar.isASCII { return scalar != "_" && isLabelByte(UInt8(truncatingIfNeeded: scalar.value)) }
         switch scalar.properties.generalCategory {
         case .uppercaseLetter, .lowercaseLetter, .titlecaseLetter, .modifierLetter, .otherLetter, .nonspacingMark,
             .spacingMark, .decimalNumber:

@@ -173,7 +173,7 @@ package struct KeyLayout: Sendable {
     package func isServiceKey(_ key: [UInt8], in namespace: Namespace = .default) -> Bool {
         if servicePath(ofKey: key, in: namespace) != nil { return true }
         guard mayHoldService(key), key.count > domainBytes.count, key.starts(with: domainBytes) else { return false }
-        return isOfServices(key, from: domainBytes.count)
+        return isOutsideReservedPaths(key, from: domainBytes.count)
     }
 
     /// Returns the part of a service key after the domain. As in DNS resolution, the closest enclosing domain must
@@ -183,7 +183,7 @@ package struct KeyLayout: Sendable {
         if key.starts(with: hiddenBytes) {
             return namespace == .default && key.count > hiddenBytes.count ? key[hiddenBytes.count...] : nil
         }
-        guard let end = endOfDomain(of: namespace, in: key), end < key.count, isOfServices(key, from: end) else {
+        guard let end = endOfDomain(of: namespace, in: key), end < key.count, isOutsideReservedPaths(key, from: end) else {
             return nil
         }
         return key[end...]
@@ -201,7 +201,7 @@ package struct KeyLayout: Sendable {
     }
 
     /// Returns false for keys that SkyDNS reserves: `arpa`, and `dns/` below the domain that ends at offset `end`.
-    private func isOfServices(_ key: [UInt8], from end: Int) -> Bool {
+    private func isOutsideReservedPaths(_ key: [UInt8], from end: Int) -> Bool {
         if key[end...].starts(with: "dns/".utf8) { return false }
         let path = key[prefixBytes.count...]
         return !path.starts(with: "arpa/".utf8) && !path.elementsEqual("arpa".utf8)

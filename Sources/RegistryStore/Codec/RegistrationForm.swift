@@ -1,7 +1,7 @@
 /// The lossless binary encodings of a registration.
 ///
 /// Other versions of regdns read both formats, so neither may change. Adding a field requires a new format.
-package enum RegistrationForm: Sendable {
+package enum RegistrationFormat: Sendable {
     /// Version 1 of the persisted row format.
     case row
     /// Version 1 of the replication frame format.
@@ -35,7 +35,7 @@ private struct Flags: OptionSet {
 
     init(rawValue: UInt8) { self.rawValue = rawValue }
 
-    init(_ registration: Registration, _ form: RegistrationForm) {
+    init(_ registration: Registration, _ form: RegistrationFormat) {
         self = registration.mail ? .mail : []
         if registration.instance != nil { insert(.instance) }
         guard form == .frame else { return }
@@ -45,7 +45,7 @@ private struct Flags: OptionSet {
 }
 
 extension ByteWriter {
-    package mutating func registration(_ registration: Registration, as form: RegistrationForm) {
+    package mutating func registration(_ registration: Registration, as form: RegistrationFormat) {
         for part in form.order {
             switch part {
             case .flags: byte(Flags(registration, form).rawValue)
@@ -66,7 +66,7 @@ extension ByteWriter {
     }
 
     private mutating func part(
-        _ part: RegistrationForm.Part, of instance: InstanceAttributes, _ form: RegistrationForm
+        _ part: RegistrationFormat.Part, of instance: InstanceAttributes, _ form: RegistrationFormat
     ) {
         switch part {
         case .names:
@@ -87,12 +87,12 @@ extension ByteWriter {
         }
     }
 
-    private mutating func document(_ document: [UInt8]?, _ form: RegistrationForm) {
+    private mutating func document(_ document: [UInt8]?, _ form: RegistrationFormat) {
         if form == .row { byte(document == nil ? 0 : 1) }
         if let document { string(document) }
     }
 
-    private mutating func host(_ host: ServiceHost, _ form: RegistrationForm) {
+    private mutating func host(_ host: ServiceHost, _ form: RegistrationFormat) {
         switch (host, form) {
         case (.none, _): byte(0)
         case (.ipv4(let address), .row):
@@ -119,7 +119,7 @@ extension ByteWriter {
 extension ByteReader {
     /// - Parameter neighbour: An instance whose common attributes are shared with the result if they are equal.
     package mutating func registration(
-        as form: RegistrationForm, beside neighbour: InstanceAttributes? = nil
+        as form: RegistrationFormat, beside neighbour: InstanceAttributes? = nil
     ) throws(ByteError) -> Registration {
         var registration = Registration(host: .none)
         var flags: Flags = []
@@ -165,7 +165,7 @@ extension ByteReader {
     ///
     /// - Parameter neighbour: The attributes of an instance that has an address and no other strings.
     mutating func twin(
-        of neighbour: CommonAttributes, as form: RegistrationForm
+        of neighbour: CommonAttributes, as form: RegistrationFormat
     ) throws(ByteError) -> (id: String, address: PackedAddress)? {
         var (host, port, id) = (ServiceHost.none, 0, "")
         var address: PackedAddress?
@@ -204,7 +204,7 @@ extension ByteReader {
         return true
     }
 
-    private mutating func registrationFlags(_ form: RegistrationForm) throws(ByteError) -> Flags {
+    private mutating func registrationFlags(_ form: RegistrationFormat) throws(ByteError) -> Flags {
         let flags = Flags(rawValue: try byte())
         let known: Flags =
             form == .frame && flags.contains(.instance) ? [.mail, .instance, .metadata, .extra] : [.mail, .instance]
@@ -212,7 +212,7 @@ extension ByteReader {
         return flags
     }
 
-    private mutating func document(isThere: Bool, _ form: RegistrationForm) throws(ByteError) -> [UInt8]? {
+    private mutating func document(isThere: Bool, _ form: RegistrationFormat) throws(ByteError) -> [UInt8]? {
         guard form == .row else { return isThere ? try string() : nil }
         switch try byte() {
         case 0: return nil
@@ -221,7 +221,7 @@ extension ByteReader {
         }
     }
 
-    private mutating func host(_ form: RegistrationForm) throws(ByteError) -> ServiceHost {
+    private mutating func host(_ form: RegistrationFormat) throws(ByteError) -> ServiceHost {
         switch (try byte(), form) {
         case (0, _): return .none
         case (1, .row): return .ipv4(UInt32(try int(.registration, max: Int64(UInt32.max))))

@@ -43,12 +43,12 @@ package struct CausalContext: Hashable, Sendable {
     }
 
     package private(set) var origins: [UInt64: Origin] = [:]
-    private let originsMax: Int
-    private let gapsMax: Int
+    private let maxOriginCount: Int
+    private let maxGaps: Int
 
     package init(limits: RegistryLimits) {
-        originsMax = limits.maxOrigins
-        gapsMax = limits.maxGapsPerOrigin
+        maxOriginCount = limits.maxOrigins
+        maxGaps = limits.maxGapsPerOrigin
     }
 
     /// Returns whether the operation has been applied. O(log gaps).
@@ -63,16 +63,16 @@ package struct CausalContext: Hashable, Sendable {
     mutating func insert(origin: UInt64, sequence: UInt64) -> Bool {
         guard sequence > 0 else { return false }
         guard origins[origin] != nil else {
-            guard origins.count < originsMax else { return false }
+            guard origins.count < maxOriginCount else { return false }
             origins[origin] = Origin(head: sequence, gaps: sequence > 1 ? [1...(sequence - 1)] : [])
             return true
         }
-        return origins[origin]?.insert(sequence, gapsMax: gapsMax) ?? false
+        return origins[origin]?.insert(sequence, maxGaps: maxGaps) ?? false
     }
 
     /// Restores an origin's persisted state, dropping invalid gaps.
     mutating func restore(origin: UInt64, head: UInt64, gaps: [ClosedRange<UInt64>]) {
-        guard head > 0, origins.count < originsMax || origins[origin] != nil else { return }
+        guard head > 0, origins.count < maxOriginCount || origins[origin] != nil else { return }
         var kept: [ClosedRange<UInt64>] = []
         for gap in gaps where gap.lowerBound > (kept.last?.upperBound ?? 0) && gap.upperBound < head {
             kept.append(gap)
@@ -82,7 +82,7 @@ package struct CausalContext: Hashable, Sendable {
 
     /// Records all of an origin's operations through `head`. Used for this process's own origin.
     mutating func setAll(origin: UInt64, through head: UInt64) {
-        guard head > 0, origins[origin] != nil || origins.count < originsMax else { return }
+        guard head > 0, origins[origin] != nil || origins.count < maxOriginCount else { return }
         origins[origin] = Origin(head: head, gaps: [])
     }
 
@@ -94,10 +94,10 @@ package struct CausalContext: Hashable, Sendable {
     mutating func join(_ origin: UInt64, _ other: Origin) {
         guard other.head > 0 else { return }
         guard let known = origins[origin] else {
-            if origins.count < originsMax { origins[origin] = other.bounded(gapsMax: gapsMax) }
+            if origins.count < maxOriginCount { origins[origin] = other.bounded(maxGaps: maxGaps) }
             return
         }
-        origins[origin] = known.union(other).bounded(gapsMax: gapsMax)
+        origins[origin] = known.union(other).bounded(maxGaps: maxGaps)
     }
 
     mutating func join(_ other: CausalContext) {
@@ -135,10 +135,10 @@ package struct CausalContext: Hashable, Sendable {
 
 extension CausalContext.Origin {
     /// Records one sequence number. Returns false if that would create too many gaps.
-    fileprivate mutating func insert(_ sequence: UInt64, gapsMax: Int) -> Bool {
+    fileprivate mutating func insert(_ sequence: UInt64, maxGaps: Int) -> Bool {
         if sequence > head {
             if sequence - head > 1 {
-                guard gaps.count < gapsMax else { return false }
+                guard gaps.count < maxGaps else { return false }
                 gaps.append((head + 1)...(sequence - 1))
             }
             head = sequence
@@ -152,7 +152,7 @@ extension CausalContext.Origin {
         case (true, false): gaps[index] = gap.lowerBound...(sequence - 1)
         case (false, true): gaps[index] = (sequence + 1)...gap.upperBound
         case (true, true):
-            guard gaps.count < gapsMax else { return false }
+            guard gaps.count < maxGaps else { return false }
             gaps[index] = gap.lowerBound...(sequence - 1)
             gaps.insert((sequence + 1)...gap.upperBound, at: index + 1)
         }
@@ -180,8 +180,8 @@ extension CausalContext.Origin {
         head < other ? gaps + [(head + 1)...other] : gaps
     }
 
-    fileprivate func bounded(gapsMax: Int) -> Self {
-        guard gaps.count > gapsMax else { return self }
-        return Self(head: gaps[gapsMax].lowerBound - 1, gaps: Array(gaps[..<gapsMax]))
+    fileprivate func bounded(maxGaps: Int) -> Self {
+        guard gaps.count > maxGaps else { return self }
+        return Self(head: gaps[maxGaps].lowerBound - 1, gaps: Array(gaps[..<maxGaps]))
     }
 }

@@ -38,18 +38,18 @@ struct ChangeFeed {
     private(set) var dropped = 0
     /// Equal puts (writes that left the content unchanged) that were evicted before being persisted. The persister has
     /// no other way to learn of them.
-    private var unkeptPuts: [Entry] = []
-    /// Whether `unkeptPuts` overflowed.
+    private var unpersistedPuts: [Entry] = []
+    /// Whether `unpersistedPuts` overflowed.
     private(set) var hasLostPuts = false
-    private var keptThrough = Int64.max
-    private let eventsMax: Int
+    private var persistedThrough = Int64.max
+    private let maxEvents: Int
     private let bytesMax: Int
 
     init(limits: RegistryLimits) {
-        eventsMax = max(0, limits.feedEvents)
+        maxEvents = max(0, limits.feedEvents)
         bytesMax = max(0, limits.feedBytes)
         // Untouched pages cost nothing, and reserving up front means that the ring is never copied.
-        events.reserveCapacity(eventsMax)
+        events.reserveCapacity(maxEvents)
     }
 
     var count: Int { events.count }
@@ -71,7 +71,7 @@ struct ChangeFeed {
             let removal = changes[index].current == nil ? Removal(changes[index].version) : nil
             let cost = 48 + (changes[index].previous?.cost ?? 0)
             // Evict first, so that the ring never grows beyond its limit.
-            drop(until: eventsMax - 1, bytesMax - cost)
+            drop(until: maxEvents - 1, bytesMax - cost)
             events.append(
                 Event(
                     revision: batch.revision, previous: changes[index].previous, current: changes[index].current,
@@ -81,7 +81,7 @@ struct ChangeFeed {
         }
         // A batch larger than the feed has evicted its own start. Drop the incomplete remainder.
         if let first = events.first, first.revision <= compactedRevision { compact(through: first.revision) }
-        drop(until: eventsMax, bytesMax)
+        drop(until: maxEvents, bytesMax)
         return gone
     }
 
@@ -113,21 +113,21 @@ struct ChangeFeed {
             let first = events.removeFirst()
             bytes -= Int(first.cost)
             dropped += 1
-            if first.revision > keptThrough, !first.contentChanged, let entry = first.current { noteUnkept(entry) }
+            if first.revision > persistedThrough, !first.contentChanged, let entry = first.current { recordUnpersisted(entry) }
             gone?.append(first)
         }
         return true
     }
 
-    private mutating func noteUnkept(_ entry: Entry) {
-        if unkeptPuts.count < eventsMax { unkeptPuts.append(entry) } else { hasLostPuts = true }
+    private mutating func recordUnpersisted(_ entry: Entry) {
+        if unpersistedPuts.count < maxEvents { unpersistedPuts.append(entry) } else { hasLostPuts = true }
     }
 
     /// Records that changes through `revision` are persisted, and returns the equal puts evicted since the last call.
     /// From now on, equal puts that are evicted before being persisted are collected.
-    mutating func takeUnkeptPuts(keptThrough revision: Int64) -> [Entry] {
-        defer { (unkeptPuts, hasLostPuts, keptThrough) = ([], false, revision) }
-        return unkeptPuts
+    mutating func takeUnpersistedPuts(persistedThrough revision: Int64) -> [Entry] {
+        defer { (unpersistedPuts, hasLostPuts, persistedThrough) = ([], false, revision) }
+        return unpersistedPuts
     }
 
     /// Returns whole batches after `revision`, in order, until `limit` changes are reached. Returns at least one batch

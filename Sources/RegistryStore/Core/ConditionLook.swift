@@ -1,5 +1,5 @@
 /// The result of evaluating a transaction condition outside the store's lock.
-struct ConditionFinding: Sendable {
+struct ConditionResult: Sendable {
     /// The store revision at which the condition was evaluated.
     let revision: Int64
     let holds: Bool
@@ -8,28 +8,28 @@ struct ConditionFinding: Sendable {
 }
 
 /// Condition results, keyed by `StepCondition.identity`.
-typealias ConditionFindings = [ObjectIdentifier: ConditionFinding]
+typealias ConditionResults = [ObjectIdentifier: ConditionResult]
 
 /// A snapshot of the key indexes, for evaluating conditions over many keys without holding the store's lock.
-struct ConditionLook: Sendable {
+struct ConditionSnapshot: Sendable {
     let keys: [Namespace: OrderedTree<KeyOrder>]
     let revision: Int64
     /// The maximum number of entries to read (the `transaction_reads` limit).
-    let readsMax: Int
+    let maxReads: Int
 
     /// The number of entries passed to a condition per call.
     private static let pageEntries = 512
 
     /// Evaluates the conditions on the branches that `steps` would take.
-    func findings(for steps: [Step]) throws(RegistryError) -> ConditionFindings {
-        var findings: ConditionFindings = [:]
+    func findings(for steps: [Step]) throws(RegistryError) -> ConditionResults {
+        var findings: ConditionResults = [:]
         var reads = 0
         try look(at: steps, &findings, &reads)
         return findings
     }
 
     private func look(
-        at steps: [Step], _ findings: inout ConditionFindings, _ reads: inout Int
+        at steps: [Step], _ findings: inout ConditionResults, _ reads: inout Int
     ) throws(RegistryError) {
         for case .branch(let conditions, let then, let otherwise) in steps {
             var holds = true
@@ -42,30 +42,30 @@ struct ConditionLook: Sendable {
         }
     }
 
-    private func look(at condition: StepCondition, _ reads: inout Int) throws(RegistryError) -> ConditionFinding {
+    private func look(at condition: StepCondition, _ reads: inout Int) throws(RegistryError) -> ConditionResult {
         let keys = keys[condition.namespace] ?? OrderedTree()
         var lower = condition.lower
         repeat {
             let page = keys.range(lower, condition.upper, limit: Self.pageEntries, revision: revision)
             reads += page.entries.count
-            try Validation.bound("transaction_reads", reads, readsMax)
+            try Validation.bound("transaction_reads", reads, maxReads)
             if !condition.holds(page.entries) {
                 let witness = page.entries.first { !condition.holds([$0]) }
-                return ConditionFinding(revision: revision, holds: false, witness: witness?.key)
+                return ConditionResult(revision: revision, holds: false, witness: witness?.key)
             }
             guard page.more, let last = page.entries.last else { break }
             lower = last.key + [0]
         } while true
-        return ConditionFinding(revision: revision, holds: true)
+        return ConditionResult(revision: revision, holds: true)
     }
 }
 
 extension StoreCore {
     /// Takes a snapshot for evaluating the conditions in `steps`.
-    func conditionLook(at steps: [Step]) -> ConditionLook {
+    func conditionSnapshot(at steps: [Step]) -> ConditionSnapshot {
         var keys: [Namespace: OrderedTree<KeyOrder>] = [:]
         for namespace in Self.namespacesOfConditions(in: steps) { keys[namespace] = namespaces[namespace]?.byKey }
-        return ConditionLook(keys: keys, revision: revision, readsMax: limits.maxReadsPerTransaction)
+        return ConditionSnapshot(keys: keys, revision: revision, maxReads: limits.maxReadsPerTransaction)
     }
 
     private static func namespacesOfConditions(in steps: [Step]) -> Set<Namespace> {
@@ -82,7 +82,7 @@ extension StoreCore {
     /// must be evaluated again.
     ///
     /// - Parameter stepsLeft: The remaining number of changes that may be examined.
-    func holds(_ condition: StepCondition, _ finding: ConditionFinding, _ stepsLeft: inout Int) -> Bool? {
+    func holds(_ condition: StepCondition, _ finding: ConditionResult, _ stepsLeft: inout Int) -> Bool? {
         guard finding.revision != revision else { return finding.holds }
         guard finding.holds else {
             guard let key = finding.witness, let entry = entry(condition.namespace, key: key),

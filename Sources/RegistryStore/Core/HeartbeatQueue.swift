@@ -2,25 +2,25 @@
 package struct ForwardedHeartbeat: Hashable, Sendable {
     package var id: LeaseID
     /// The name of the node that owns the lease.
-    package var home: String
+    package var ownerNode: String
     /// The time of receipt, in monotonic milliseconds.
     package var at: Int64
 
-    package init(id: LeaseID, home: String, at: Int64) {
+    package init(id: LeaseID, ownerNode: String, at: Int64) {
         self.id = id
-        self.home = home
+        self.ownerNode = ownerNode
         self.at = at
     }
 }
 
-/// Heartbeats waiting to be forwarded to their leases' owners: at most one per lease and `heartbeatsMax` in total.
+/// Heartbeats waiting to be forwarded to their leases' owners: at most one per lease and `maxHeartbeats` in total.
 ///
 /// If the queue is full, this node takes ownership of the lease instead, which costs a write but loses nothing.
 struct HeartbeatQueue {
     private(set) var waiting: [LeaseID: ForwardedHeartbeat] = [:]
-    let heartbeatsMax: Int
+    let maxHeartbeats: Int
 
-    func hasRoom(for id: LeaseID) -> Bool { waiting.count < heartbeatsMax || waiting[id] != nil }
+    func hasRoom(for id: LeaseID) -> Bool { waiting.count < maxHeartbeats || waiting[id] != nil }
 
     mutating func add(_ heartbeat: ForwardedHeartbeat) { waiting[heartbeat.id] = heartbeat }
 
@@ -34,7 +34,7 @@ struct HeartbeatQueue {
 extension StoreCore {
     /// Returns whether a heartbeat for this lease can be forwarded to its owner.
     func canForward(_ slot: UInt32) -> Bool {
-        guard let forwarding, !leases.isHome(slot), !leases.isMirrored(slot), !leases.isSuspended(slot) else {
+        guard let forwarding, !leases.isOwnedLocally(slot), !leases.isMirrored(slot), !leases.isSuspended(slot) else {
             return false
         }
         return forwarding.hasRoom(for: leases.id(slot))
@@ -47,7 +47,7 @@ extension StoreCore {
         // The batch that renewed the lease may also have ended it.
         guard id.rawValue != 0 else { return false }
         leases.noteHeartbeat(slot, now: now)
-        forwarding?.add(ForwardedHeartbeat(id: id, home: leases.homeName(slot), at: now.monotonic))
+        forwarding?.add(ForwardedHeartbeat(id: id, ownerNode: leases.ownerNodeName(slot), at: now.monotonic))
         return true
     }
 
@@ -57,7 +57,7 @@ extension StoreCore {
     /// node's clock made them look old, and the new version does not depend on the clock.
     mutating func adopt(_ id: LeaseID, now: Moment) throws(RegistryError) -> Outcome? {
         guard let slot = leases.slot(of: id) else { throw .unknownLease(id) }
-        guard !leases.isHome(slot) else { return nil }
+        guard !leases.isOwnedLocally(slot) else { return nil }
         var batch = beginBatch()
         adopt(slot, &batch, now: now)
         return commit(batch, now: now)

@@ -1,5 +1,5 @@
 /// Interns the names of lease owner nodes as two-byte numbers. Number 0 is this node.
-struct HomeNames {
+struct OwnerNodeNames {
     private(set) var names: [String]
     private var numbers: [ExactName: UInt16] = [:]
     /// The maximum number of distinct names.

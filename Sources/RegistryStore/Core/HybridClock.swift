@@ -1,7 +1,7 @@
 /// A hybrid logical clock that issues this process's versions, each with a timestamp and the next dot of its origin.
 struct HybridClock: Sendable {
     /// How far a remote time may pull this clock ahead of the wall clock, in milliseconds.
-    static let leadMax: Int64 = 10_000
+    static let maxLead: Int64 = 10_000
 
     let origin: UInt64
     /// The highest timestamp issued or observed so far.
@@ -68,8 +68,8 @@ struct HybridClock: Sendable {
     /// Advances the clock to the highest timestamp persisted before a restart.
     mutating func restore(_ hlc: UInt64) { last = max(last, hlc) }
 
-    /// Advances the clock to a remote operation's timestamp, but at most `leadMax` ahead of the wall clock.
+    /// Advances the clock to a remote operation's timestamp, but at most `maxLead` ahead of the wall clock.
     mutating func observe(_ hlc: UInt64, unix: Int64) {
-        last = max(last, min(hlc, Self.pack(unix &+ Self.leadMax)))
+        last = max(last, min(hlc, Self.pack(unix &+ Self.maxLead)))
     }
 }

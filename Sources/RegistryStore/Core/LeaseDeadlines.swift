@@ -47,12 +47,12 @@ package final class LeaseDeadlines: @unchecked Sendable {
         unsafe directory.deallocate()
     }
 
-    /// The storage for `answerSecondsMax`. `UInt32.max` means no limit.
+    /// The storage for `maxAnswerSeconds`. `UInt32.max` means no limit.
     private let answerBound = Atomic<UInt32>(.max)
 
     /// A cap on the TTL of all registry answers, in seconds. Lowered, for example, while an external store is
     /// unreachable. Thread-safe.
-    package var answerSecondsMax: UInt32 {
+    package var maxAnswerSeconds: UInt32 {
         get { answerBound.load(ordering: .relaxed) }
         set { answerBound.store(newValue, ordering: .relaxed) }
     }

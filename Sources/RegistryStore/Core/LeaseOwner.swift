@@ -1,5 +1,5 @@
 /// The entries attached to a lease.
-enum LeaseOwner: Sendable {
+enum LeaseEntries: Sendable {
     case nobody
     case one(Entry)
     /// Two or more keys, which only a granted (etcd v3) lease can have. The tree is copy-on-write.

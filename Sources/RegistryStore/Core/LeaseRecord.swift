@@ -4,7 +4,7 @@ struct LeaseRecord {
     let length: Int64
     let renewedAt: Int64
     let deadline: Int64
-    let home: UInt16
+    let ownerNode: UInt16
     let isSuspended: Bool
-    let homeVersion: Version?
+    let ownerVersion: Version?
 }

@@ -1,7 +1,7 @@
 extension LeaseTable {
     /// Preallocates slots for persisted leases, so that each single-entry lease gets the slot encoded in its ID and
     /// needs no dictionary entry.
-    mutating func beginRestoring(_ content: KeptContent) {
+    mutating func beginRestoring(_ content: DurableContent) {
         var (slots, own) = (0, 0)
         let entries = content.entries.span
         for index in entries.indices {
@@ -10,7 +10,7 @@ extension LeaseTable {
             own += 1
         }
         // Skip this if the slots would be mostly empty, or if leases whose slot is taken might not find another one.
-        guard ids.count == 0, slots <= 4 * own, slots + own + content.leases.count <= slotsMax else { return }
+        guard ids.count == 0, slots <= 4 * own, slots + own + content.leases.count <= maxSlots else { return }
         isRestoring = true
         while ids.count < slots { grow() }
     }

@@ -12,12 +12,12 @@ struct LeaseTable {
     var ids = Column<Int64>()
     private var lengths = Column<Int64>()
     private var renewals = Column<Int64>()
-    private var owners = Column<LeaseOwner>()
+    private var owners = Column<LeaseEntries>()
     /// The interned name of the owner node. The top bit marks a granted lease, and the next bit a suspended one.
-    private var homes = Column<UInt16>()
+    private var ownerNodes = Column<UInt16>()
     /// For each granted lease, the version of the operation that set its owner. Operations on different keys can name
     /// different owners.
-    private var homeVersions: [UInt32: Version] = [:]
+    private var ownerVersions: [UInt32: Version] = [:]
     /// For leases that another node owns, when this node last received a heartbeat, in monotonic milliseconds.
     private var heartbeats: [UInt32: Int64] = [:]
     private var wheel = LeaseWheel()
@@ -29,9 +29,9 @@ struct LeaseTable {
     /// The tenant of each granted lease. A single-entry lease belongs to the tenant of its entry.
     private(set) var tenants = LeaseTenants()
     /// The names of the owner nodes. The first is this node.
-    private var homeNames: HomeNames
+    private var ownerNodeNames: OwnerNodeNames
     private var nextSerial: UInt64
-    let slotsMax: Int
+    let maxSlots: Int
     /// The number of leases that this node owns, including suspended ones.
     private(set) var ownCount = 0
     /// The slots of expired, preserved leases: those that this node owns, and those whose owner has failed.
@@ -43,21 +43,21 @@ struct LeaseTable {
     private static let sharedMark = UInt16(1) << 15
     private static let suspendedMark = UInt16(1) << 14
     /// The owner number of leases that an external store manages.
-    private static let mirrorHome = suspendedMark - 1
+    private static let mirrorOwner = suspendedMark - 1
     private static let ownMark = Int64(1) << 62
     private static let serialMask = (UInt64(1) << 38) - 1
     /// The maximum number of leases examined in one expiry pass.
-    private static let looksMax = 4_096
+    private static let maxChecks = 4_096
 
-    init(node: String, origin: UInt64, slotsMax: Int) {
-        self.slotsMax = min(slotsMax, 1 << 24)
-        deadlines = LeaseDeadlines(capacity: self.slotsMax)
-        homeNames = HomeNames(node: node, capacity: Int(Self.mirrorHome))
+    init(node: String, origin: UInt64, maxSlots: Int) {
+        self.maxSlots = min(maxSlots, 1 << 24)
+        deadlines = LeaseDeadlines(capacity: self.maxSlots)
+        ownerNodeNames = OwnerNodeNames(node: node, capacity: Int(Self.mirrorOwner))
         nextSerial = origin & Self.serialMask
     }
 
     var count: Int { ids.count - free.count }
-    var isFull: Bool { free.isEmpty && ids.count >= slotsMax }
+    var isFull: Bool { free.isEmpty && ids.count >= maxSlots }
 
     // MARK: Reading
 
@@ -84,26 +84,26 @@ struct LeaseTable {
     }
 
     /// The name of this node.
-    var node: String { homeNames.names[0] }
+    var node: String { ownerNodeNames.names[0] }
 
     func id(_ slot: UInt32) -> LeaseID { LeaseID(ids[Int(slot)]) }
-    func owner(_ slot: UInt32) -> LeaseOwner { owners[Int(slot)] }
+    func owner(_ slot: UInt32) -> LeaseEntries { owners[Int(slot)] }
     func length(_ slot: UInt32) -> Int64 { lengths[Int(slot)] }
     /// Returns whether the lease is suspended (does not count down), whichever node owns it.
-    func isSuspended(_ slot: UInt32) -> Bool { homes[Int(slot)] & Self.suspendedMark != 0 }
+    func isSuspended(_ slot: UInt32) -> Bool { ownerNodes[Int(slot)] & Self.suspendedMark != 0 }
     /// Returns whether this node owns the lease.
-    func isHome(_ slot: UInt32) -> Bool { home(slot) == 0 }
-    func homeName(_ slot: UInt32) -> String { isMirrored(slot) ? "" : homeNames.names[Int(home(slot))] }
+    func isOwnedLocally(_ slot: UInt32) -> Bool { ownerNode(slot) == 0 }
+    func ownerNodeName(_ slot: UInt32) -> String { isMirrored(slot) ? "" : ownerNodeNames.names[Int(ownerNode(slot))] }
     /// Returns whether an external store manages the lease.
-    func isMirrored(_ slot: UInt32) -> Bool { home(slot) == Self.mirrorHome }
+    func isMirrored(_ slot: UInt32) -> Bool { ownerNode(slot) == Self.mirrorOwner }
     /// Returns whether the lease's duration is known. A mirrored lease is created before its duration has been fetched.
     func hasLength(_ slot: UInt32) -> Bool { lengths[Int(slot)] >= 0 }
-    private func home(_ slot: UInt32) -> UInt16 {
-        homes[Int(slot)] & ~(Self.sharedMark | Self.suspendedMark)
+    private func ownerNode(_ slot: UInt32) -> UInt16 {
+        ownerNodes[Int(slot)] & ~(Self.sharedMark | Self.suspendedMark)
     }
 
     /// Returns whether this is a granted lease, which exists independently of its keys and may have many.
-    func isShared(_ slot: UInt32) -> Bool { homes[Int(slot)] & Self.sharedMark != 0 }
+    func isShared(_ slot: UInt32) -> Bool { ownerNodes[Int(slot)] & Self.sharedMark != 0 }
 
     func info(_ slot: UInt32, now: Int64) -> LeaseInfo {
         let deadline = deadlines.deadline(slot)
@@ -113,7 +113,7 @@ struct LeaseTable {
         let remaining = isElsewhere ? length(slot) : max(0, deadline &- now)
         return LeaseInfo(
             id: id(slot), lengthMilliseconds: length(slot), remainingMilliseconds: isSuspended ? nil : remaining,
-            renewedAt: renewals[Int(slot)], home: homeName(slot), isSuspended: isSuspended, namespace: namespace(slot))
+            renewedAt: renewals[Int(slot)], ownerNode: ownerNodeName(slot), isSuspended: isSuspended, namespace: namespace(slot))
     }
 
     /// The number of slots, including free ones.
@@ -136,7 +136,7 @@ struct LeaseTable {
     /// next event.
     func nextDeadline() -> Int64? {
         var earliest: Int64?
-        for slot in ids.indices where ids[slot] != 0 && isHome(UInt32(slot)) {
+        for slot in ids.indices where ids[slot] != 0 && isOwnedLocally(UInt32(slot)) {
             let deadline = deadlines.deadline(UInt32(slot))
             if deadline >= 0, deadline < earliest ?? .max { earliest = deadline }
         }
@@ -146,8 +146,8 @@ struct LeaseTable {
     func record(_ slot: UInt32) -> LeaseRecord {
         LeaseRecord(
             slot: slot, length: lengths[Int(slot)], renewedAt: renewals[Int(slot)],
-            deadline: deadlines.deadline(slot), home: home(slot), isSuspended: isSuspended(slot),
-            homeVersion: homeVersions[slot])
+            deadline: deadlines.deadline(slot), ownerNode: ownerNode(slot), isSuspended: isSuspended(slot),
+            ownerVersion: ownerVersions[slot])
     }
 
     // MARK: Writing
@@ -165,7 +165,7 @@ struct LeaseTable {
     ///
     /// - Parameter namespace: A namespace of the tenant that the lease is granted to.
     mutating func allocate(
-        id: LeaseID?, shared: Bool, length: Int64, home: UInt16 = 0, of namespace: Namespace = .default
+        id: LeaseID?, shared: Bool, length: Int64, ownerNode: UInt16 = 0, of namespace: Namespace = .default
     ) -> UInt32? {
         let slot: UInt32
         let old = id.flatMap { isRestoring && !shared ? Self.ownSlot(of: $0) : nil }
@@ -175,7 +175,7 @@ struct LeaseTable {
         } else if let reused = free.popFirst() {
             slot = reused
         } else {
-            guard ids.count < slotsMax else { return nil }
+            guard ids.count < maxSlots else { return nil }
             slot = UInt32(ids.count)
             grow()
         }
@@ -183,8 +183,8 @@ struct LeaseTable {
         let chosen = id?.rawValue ?? freshID(slot: slot)
         ids[index] = chosen
         lengths[index] = length
-        homes[index] = home | (shared ? Self.sharedMark : 0)
-        if home == 0 { ownCount += 1 }
+        ownerNodes[index] = ownerNode | (shared ? Self.sharedMark : 0)
+        if ownerNode == 0 { ownCount += 1 }
         owners[index] = .nobody
         if shared || id != nil && !isOldPlace { granted[chosen] = slot }
         if shared { touched?.insert(chosen) }
@@ -197,7 +197,7 @@ struct LeaseTable {
         lengths.append(0)
         renewals.append(0)
         owners.append(.nobody)
-        homes.append(0)
+        ownerNodes.append(0)
         wheel.grow()
     }
 
@@ -213,7 +213,7 @@ struct LeaseTable {
         guard ids[index] != 0 else { return }
         wheel.cancel(slot)
         if deadlines.isPreserved(slot) { setDeadline(slot, 0) }
-        if isHome(slot) { ownCount -= 1 }
+        if isOwnedLocally(slot) { ownCount -= 1 }
         if isShared(slot) {
             touched?.insert(ids[index])
             tenants.remove(id(slot))
@@ -221,7 +221,7 @@ struct LeaseTable {
         if granted[ids[index]] == slot { granted[ids[index]] = nil }
         ids[index] = 0
         owners[index] = .nobody
-        homeVersions[slot] = nil
+        ownerVersions[slot] = nil
         heartbeats[slot] = nil
         free.append(slot)
     }
@@ -232,7 +232,7 @@ struct LeaseTable {
     /// For a lease that another node owns, returns the milliseconds since this node last received a heartbeat, or nil
     /// if there was none within the lease's duration.
     func heartbeatAge(_ slot: UInt32, now: Moment) -> Int64? {
-        guard let last = heartbeats[slot], !isHome(slot), !isSuspended(slot) else { return nil }
+        guard let last = heartbeats[slot], !isOwnedLocally(slot), !isSuspended(slot) else { return nil }
         let age = now.monotonic &- last
         return age < lengths[Int(slot)] ? age : nil
     }
@@ -247,7 +247,7 @@ struct LeaseTable {
         lengths[index] = length
         renewals[index] = now.unix &- age
         mark(slot, suspended: suspended)
-        if !isHome(slot) {
+        if !isOwnedLocally(slot) {
             setDeadline(slot, LeaseDeadlines.elsewhere(lengthMilliseconds: length))
             wheel.cancel(slot)
         } else if suspended {
@@ -268,7 +268,7 @@ struct LeaseTable {
 
     private mutating func mark(_ slot: UInt32, suspended: Bool) {
         let index = Int(slot)
-        homes[index] = suspended ? homes[index] | Self.suspendedMark : homes[index] & ~Self.suspendedMark
+        ownerNodes[index] = suspended ? ownerNodes[index] | Self.suspendedMark : ownerNodes[index] & ~Self.suspendedMark
     }
 
     /// Restarts a lease with its current duration. A suspended lease stays suspended.
@@ -278,7 +278,7 @@ struct LeaseTable {
 
     /// Restarts a lease as of `age` milliseconds ago, unless its deadline is already later.
     mutating func renew(_ slot: UInt32, age: Int64, now: Moment) {
-        guard isHome(slot), !isSuspended(slot) else { return }
+        guard isOwnedLocally(slot), !isSuspended(slot) else { return }
         let age = min(max(age, 0), lengths[Int(slot)])
         let deadline = now.monotonic &+ lengths[Int(slot)] &- age
         renewals[Int(slot)] = max(renewals[Int(slot)], now.unix &- age)
@@ -288,7 +288,7 @@ struct LeaseTable {
     }
 
     /// Schedules an expired lease to be checked again at `time`.
-    mutating func lookAgain(_ slot: UInt32, at time: Int64, now: Int64) {
+    mutating func scheduleRecheck(_ slot: UInt32, at time: Int64, now: Int64) {
         // Otherwise `schedule` would leave it in the earlier bucket, which has just been processed.
         wheel.cancel(slot)
         wheel.schedule(slot, deadline: time, now: now)
@@ -306,12 +306,12 @@ struct LeaseTable {
     /// Returns a description of the first violated invariant, or nil if there is none. O(slots).
     func checkInvariants() -> String? {
         let used = ids.indices.filter { ids[$0] != 0 }.map { UInt32($0) }
-        if used.count(where: { isHome($0) }) != ownCount { return "the number of own leases is wrong" }
+        if used.count(where: { isOwnedLocally($0) }) != ownCount { return "the number of own leases is wrong" }
         if used.count(where: { isShared($0) }) != tenants.total { return "the number of granted leases is wrong" }
         let preserved = used.filter { deadlines.isPreserved($0) }
         let isSame =
-            Set(preserved.filter { isHome($0) }) == ownPreserved
-            && Set(preserved.filter { !isHome($0) }) == othersPreserved && preserved.count == deadlines.preservedCount
+            Set(preserved.filter { isOwnedLocally($0) }) == ownPreserved
+            && Set(preserved.filter { !isOwnedLocally($0) }) == othersPreserved && preserved.count == deadlines.preservedCount
         return isSame ? nil : "the preserved leases are not those that are marked"
     }
 
@@ -324,34 +324,34 @@ struct LeaseTable {
     /// the next check.
     mutating func preserve(_ slot: UInt32) {
         setDeadline(slot, LeaseDeadlines.overAndPreserved)
-        if isHome(slot) { ownPreserved.insert(slot) } else { othersPreserved.insert(slot) }
+        if isOwnedLocally(slot) { ownPreserved.insert(slot) } else { othersPreserved.insert(slot) }
         deadlines.preservedCount = ownPreserved.count + othersPreserved.count
     }
 
     /// Clears the preserved mark from another node's leases, because this node no longer knows whether they have
     /// expired.
-    mutating func endPreserving(countedBy home: String) {
-        for slot in othersPreserved where ByteOrder.same(homeName(slot), home) { rest(slot) }
+    mutating func endPreserving(countedBy ownerNode: String) {
+        for slot in othersPreserved where ByteOrder.same(ownerNodeName(slot), ownerNode) { rest(slot) }
     }
 
     /// Returns the names of the nodes that own the leases in a range of slots.
-    func homes(in slots: Range<Int>) -> [String] {
-        let used = homeNumbersInUse(in: slots)
-        return homeNames.names.indices.filter { used[$0] }.map { homeNames.names[$0] }
+    func ownerNodes(in slots: Range<Int>) -> [String] {
+        let used = ownerNumbersInUse(in: slots)
+        return ownerNodeNames.names.indices.filter { used[$0] }.map { ownerNodeNames.names[$0] }
     }
 
-    private func homeNumbersInUse(in slots: Range<Int>) -> [Bool] {
-        var used = [Bool](repeating: false, count: homeNames.names.count)
-        for slot in slots where ids[slot] != 0 && Int(home(UInt32(slot))) < used.count {
-            used[Int(home(UInt32(slot)))] = true
+    private func ownerNumbersInUse(in slots: Range<Int>) -> [Bool] {
+        var used = [Bool](repeating: false, count: ownerNodeNames.names.count)
+        for slot in slots where ids[slot] != 0 && Int(ownerNode(UInt32(slot))) < used.count {
+            used[Int(ownerNode(UInt32(slot)))] = true
         }
         return used
     }
 
     /// Returns the slots in the range whose leases the named node owns.
     func slots(countedBy name: String, in slots: Range<Int>) -> [UInt32] {
-        guard let number = homeNames.number(of: name) else { return [] }
-        return slots.filter { ids[$0] != 0 && home(UInt32($0)) == number }.map { UInt32($0) }
+        guard let number = ownerNodeNames.number(of: name) else { return [] }
+        return slots.filter { ids[$0] != 0 && ownerNode(UInt32($0)) == number }.map { UInt32($0) }
     }
 
     /// A read-only copy without the structures for finding and expiring leases. It is cheap to create and to retain.
@@ -360,7 +360,7 @@ struct LeaseTable {
         facts.owners = Column()
         facts.wheel = LeaseWheel()
         facts.free = Deque()
-        (facts.granted, facts.homeVersions, facts.heartbeats) = ([:], [:], [:])
+        (facts.granted, facts.ownerVersions, facts.heartbeats) = ([:], [:], [:])
         (facts.ownPreserved, facts.othersPreserved) = ([], [])
         return facts
     }
@@ -373,7 +373,7 @@ struct LeaseTable {
 
     /// Allocates a slot for an external store's lease of which only the ID is known so far. Returns nil if `isFull`.
     mutating func allocateMirrored(_ id: LeaseID, of namespace: Namespace) -> UInt32? {
-        guard let slot = allocate(id: id, shared: true, length: -1, home: Self.mirrorHome, of: namespace) else {
+        guard let slot = allocate(id: id, shared: true, length: -1, ownerNode: Self.mirrorOwner, of: namespace) else {
             return nil
         }
         setDeadline(slot, LeaseDeadlines.elsewhere(lengthMilliseconds: Self.assumedLength))
@@ -420,25 +420,25 @@ struct LeaseTable {
     }
 
     /// Sets the lease's owner node. The caller must then start the lease.
-    mutating func setHome(_ slot: UInt32, _ home: UInt16) {
+    mutating func setOwnerNode(_ slot: UInt32, _ ownerNode: UInt16) {
         if isShared(slot) { touched?.insert(ids[Int(slot)]) }
-        ownCount += (home == 0 ? 1 : 0) - (isHome(slot) ? 1 : 0)
-        homes[Int(slot)] = home | (homes[Int(slot)] & (Self.sharedMark | Self.suspendedMark))
+        ownCount += (ownerNode == 0 ? 1 : 0) - (isOwnedLocally(slot) ? 1 : 0)
+        ownerNodes[Int(slot)] = ownerNode | (ownerNodes[Int(slot)] & (Self.sharedMark | Self.suspendedMark))
     }
 
     /// Returns whether an operation with this version may set the lease's owner, and records the version if so. In
     /// whatever order a granted lease's writes arrive, the greatest version determines the owner.
-    mutating func takesHome(_ slot: UInt32, of version: Version) -> Bool {
+    mutating func claimOwnership(_ slot: UInt32, of version: Version) -> Bool {
         guard isShared(slot) else { return true }
-        if let known = homeVersions[slot], version < known { return false }
-        homeVersions[slot] = version
+        if let known = ownerVersions[slot], version < known { return false }
+        ownerVersions[slot] = version
         return true
     }
 
     /// Returns the interned number of a node name; 0 is this node. Up to 16,383 names can be distinguished at a time.
-    mutating func homeNumber(_ name: String) -> UInt16 {
-        if let number = homeNames.number(of: name) { return number }
-        return homeNames.add(name, inUse: homeNames.isFull ? homeNumbersInUse(in: ids.indices) : [])
+    mutating func ownerNodeNumber(_ name: String) -> UInt16 {
+        if let number = ownerNodeNames.number(of: name) { return number }
+        return ownerNodeNames.add(name, inUse: ownerNodeNames.isFull ? ownerNumbersInUse(in: ids.indices) : [])
     }
 
     /// Restores a lease to the state saved in `record`.
@@ -446,13 +446,13 @@ struct LeaseTable {
         let index = Int(record.slot)
         lengths[index] = record.length
         renewals[index] = record.renewedAt
-        setHome(record.slot, record.home)
+        setOwnerNode(record.slot, record.ownerNode)
         mark(record.slot, suspended: record.isSuspended)
-        homeVersions[record.slot] = record.homeVersion
+        ownerVersions[record.slot] = record.ownerVersion
         setDeadline(record.slot, record.deadline)
         if record.deadline == LeaseDeadlines.overAndPreserved {
             preserve(record.slot)
-            if isHome(record.slot) { wheel.schedule(record.slot, deadline: now, now: now) }
+            if isOwnedLocally(record.slot) { wheel.schedule(record.slot, deadline: now, now: now) }
         } else if record.deadline == .max || record.deadline < 0 {
             wheel.cancel(record.slot)
         } else {
@@ -480,7 +480,7 @@ struct LeaseTable {
         }
     }
 
-    private mutating func change(_ slot: UInt32, _ body: (inout LeaseOwner, _ isShared: Bool) -> Void) {
+    private mutating func change(_ slot: UInt32, _ body: (inout LeaseEntries, _ isShared: Bool) -> Void) {
         var owner = owners[Int(slot)]
         // Make the tree uniquely referenced, to avoid a copy on write.
         if case .many = owner { owners[Int(slot)] = .nobody }
@@ -492,7 +492,7 @@ struct LeaseTable {
     /// must release or reschedule each one before calling again.
     mutating func due(now: Int64, limit: Int, _ steps: StepCount) -> (slots: [UInt32], isAll: Bool) {
         let deadlines = deadlines
-        let found = wheel.advance(to: now, limit: limit, looksMax: Self.looksMax) { deadlines.deadline($0) }
+        let found = wheel.advance(to: now, limit: limit, maxChecks: Self.maxChecks) { deadlines.deadline($0) }
         steps.add(found.looks)
         let slots = found.due.sorted {
             (deadlines.deadline($0), ids[Int($0)]) < (deadlines.deadline($1), ids[Int($1)])

@@ -67,9 +67,9 @@ struct LeaseWheel {
     }
 
     /// Advances to `now` and returns up to `limit` slots whose deadline has passed. They stay in the wheel until they
-    /// are cancelled or rescheduled. One call covers at most one revolution and examines at most `looksMax` slots.
+    /// are cancelled or rescheduled. One call covers at most one revolution and examines at most `maxChecks` slots.
     mutating func advance(
-        to now: Int64, limit: Int, looksMax: Int = .max, deadline: (UInt32) -> Int64
+        to now: Int64, limit: Int, maxChecks: Int = .max, deadline: (UInt32) -> Int64
     ) -> Advance {
         var advance = Advance()
         let target = Self.tick(now)
@@ -80,7 +80,7 @@ struct LeaseWheel {
             self.firstTick = tick
             var slot = buckets[Self.bucket(tick)].first
             while slot != SlotLinks.none {
-                guard advance.looks < looksMax, advance.due.count < limit || deadline(slot) > now else {
+                guard advance.looks < maxChecks, advance.due.count < limit || deadline(slot) > now else {
                     // Due slots are still linked here, and the caller removes them before advancing again. Slots that
                     // are due later in this tick stay at the front and are rechecked then.
                     advance.isDone = advance.due.isEmpty && !hasMoved && tick == target

@@ -1,7 +1,7 @@
 import DequeModule
 
 /// The state of a key just before one of the changes in the feed.
-final class PastEntry: Sendable {
+final class HistoryEntry: Sendable {
     let namespace: Namespace
     let key: [UInt8]
     /// The revision of the change.
@@ -22,13 +22,13 @@ final class PastEntry: Sendable {
         entry = change.previous
         leavesEntry = change.current != nil
         self.serial = serial
-        place = PastOrder.place(change.key, revision: revision, serial: serial)
+        place = HistoryOrder.place(change.key, revision: revision, serial: serial)
     }
 }
 
 /// Orders past entries by namespace and key, then oldest first.
-enum PastOrder: TreeOrder {
-    static func sortBytes(of element: PastEntry) -> SortBytes {
+enum HistoryOrder: TreeOrder {
+    static func sortBytes(of element: HistoryEntry) -> SortBytes {
         SortBytes(element.namespace.text, then: element.place)
     }
 
@@ -69,10 +69,10 @@ enum PastOrder: TreeOrder {
 ///
 /// Writes do not add to it. Instead, a historical read first indexes the changes since the previous one, in chunks
 /// between which writers can run.
-struct PastIndex {
-    private(set) var tree = OrderedTree<PastOrder>()
+struct HistoryIndex {
+    private(set) var tree = OrderedTree<HistoryOrder>()
     /// The same entries, oldest first.
-    private var entries = Deque<PastEntry>()
+    private var entries = Deque<HistoryEntry>()
     /// The serial number of the first change in the feed that is not indexed yet.
     private var next = 0
 
@@ -84,7 +84,7 @@ struct PastIndex {
         next = Swift.max(next, feed.dropped)
         for (revision, change) in feed.changes(from: next, max: max) {
             steps.add()
-            let entry = PastEntry(change, revision: revision, serial: next)
+            let entry = HistoryEntry(change, revision: revision, serial: next)
             tree.insert(entry)
             entries.append(entry)
             next += 1
@@ -93,7 +93,7 @@ struct PastIndex {
     }
 
     /// Returns the changes after `revision`, oldest first, or nil if there are more than `max`.
-    func changes(after revision: Int64, max: Int) -> [PastEntry]? {
+    func changes(after revision: Int64, max: Int) -> [HistoryEntry]? {
         if entries.count > max, entries[entries.count - max - 1].revision > revision { return nil }
         return Array(entries.suffix(max).drop { $0.revision <= revision })
     }
@@ -107,7 +107,7 @@ struct PastIndex {
         for _ in 0..<max {
             guard let oldest = entries.first, oldest.serial < feed.dropped else { return true }
             steps.add()
-            tree.remove(PastOrder.sortBytes(of: oldest).joined)
+            tree.remove(HistoryOrder.sortBytes(of: oldest).joined)
             entries.removeFirst()
         }
         return (entries.first?.serial ?? .max) >= feed.dropped

@@ -5,7 +5,7 @@ import DNSWire
 /// It accepts one object with only SkyDNS's own fields, spelled exactly, whose values are printable ASCII strings
 /// without escapes or short integers. It gives the same result as `SkyDNSValue` in a tenth of the time. All other
 /// values are left to `SkyDNSValue`.
-enum PlainValue {
+enum SimpleValueParser {
     /// Returns nil if the value needs the full parser.
     static func read(_ bytes: [UInt8]) -> Registration? {
         var registration = Registration(host: .none)

@@ -38,11 +38,11 @@ struct RangeRead: Sendable {
     var past: Past?
 
     struct Past: Sendable {
-        let tree: OrderedTree<PastOrder>
+        let tree: OrderedTree<HistoryOrder>
         let revision: Int64
         /// All changes after the revision, oldest first, if there are few. Without this, a paginated list at a fixed
         /// revision would scan the range's whole history for each page.
-        let recent: [PastEntry]?
+        let recent: [HistoryEntry]?
     }
 
     var result: RangeResult {
@@ -59,13 +59,13 @@ struct RangeRead: Sendable {
     var pastCount: Int {
         guard let past, upper != lower + [0] else { return 0 }
         if let recent = past.recent { return recent.count }
-        let end = upper.map { PastOrder.start(namespace, $0) } ?? PastOrder.end(namespace)
-        return max(0, past.tree.rank(end) - past.tree.rank(PastOrder.start(namespace, lower)))
+        let end = upper.map { HistoryOrder.start(namespace, $0) } ?? HistoryOrder.end(namespace)
+        return max(0, past.tree.rank(end) - past.tree.rank(HistoryOrder.start(namespace, lower)))
     }
 
     /// Reads a single key, in time proportional to its own history.
-    private func one(_ past: OrderedTree<PastOrder>, after revision: Int64) -> RangeResult {
-        let next = past.first(atOrAfter: PastOrder.probe(namespace, lower, after: revision))
+    private func one(_ past: OrderedTree<HistoryOrder>, after revision: Int64) -> RangeResult {
+        let next = past.first(atOrAfter: HistoryOrder.probe(namespace, lower, after: revision))
         let isOfKey = next.map { $0.key == lower && $0.namespace == namespace } ?? false
         let entries = [isOfKey ? next?.entry : keys.find(lower)].compactMap { $0 }
         return RangeResult(
@@ -75,11 +75,11 @@ struct RangeRead: Sendable {
 
     /// Returns the earlier state of each key that has changed since, in key order, and how many more keys existed then
     /// than now.
-    private func changed(_ past: Past) -> (entries: [PastEntry], difference: Int) {
-        var changed: [PastEntry] = []
+    private func changed(_ past: Past) -> (entries: [HistoryEntry], difference: Int) {
+        var changed: [HistoryEntry] = []
         var difference = 0
         var isThere = false
-        func add(_ item: PastEntry) -> Bool {
+        func add(_ item: HistoryEntry) -> Bool {
             guard item.namespace == namespace, upper.map({ ByteOrder.compare(item.key, $0) < 0 }) ?? true else {
                 return false
             }
@@ -97,13 +97,13 @@ struct RangeRead: Sendable {
             let below = recent.filter { $0.namespace == namespace && ByteOrder.compare($0.key, lower) >= 0 }
             for item in below.sorted(by: { ByteOrder.compare($0.place, $1.place) < 0 }) where !add(item) { break }
         } else {
-            past.tree.forEach(from: PastOrder.start(namespace, lower), add)
+            past.tree.forEach(from: HistoryOrder.start(namespace, lower), add)
         }
         return (changed, isThere ? difference - 1 : difference)
     }
 
     /// Returns the current entries, with changed keys reverted to their earlier state.
-    private func merge(_ changed: [PastEntry], wanted: Int) -> [Entry] {
+    private func merge(_ changed: [HistoryEntry], wanted: Int) -> [Entry] {
         var entries: [Entry] = []
         entries.reserveCapacity(wanted)
         var rest = changed[...]

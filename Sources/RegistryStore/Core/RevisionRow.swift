@@ -1,5 +1,5 @@
 /// How a revision supplied by a client relates to this node's history.
-package enum RevisionMeaning: Hashable, Sendable {
+package enum RevisionStatus: Hashable, Sendable {
     /// This node issued the revision, and no change that it reported up to then was lost. The change feed determines
     /// whether its history is still available.
     case known
@@ -18,7 +18,7 @@ package enum RevisionMeaning: Hashable, Sendable {
 /// revisions increase across restarts even without persistence, provided that the node averages fewer than 1,000
 /// changes a second.
 ///
-/// The nodes of a gossip cluster share one number space (`CommonRevisions`). Each node picks clock-based numbers that
+/// The nodes of a gossip cluster share one number space (`ClusterRevisions`). Each node picks clock-based numbers that
 /// contain its *mark*, an 8-bit node tag. A later change thus has a higher revision on any node, and each revision
 /// identifies its node. A request with another node's revision is rejected with an error that names a higher revision,
 /// so a client that resumes from the highest revision it has seen can continue here. If necessary, the sequence *leaps*
@@ -27,7 +27,7 @@ package enum RevisionMeaning: Hashable, Sendable {
 /// The sequence also leaps after an unclean shutdown, because clients may have seen changes that were not persisted. It
 /// therefore consists of *stretches*. No change is missing within a stretch; revisions between two stretches were lost
 /// or belong to another node.
-struct RevisionRow: Sendable {
+struct RevisionSequence: Sendable {
     /// The stretches, oldest first. Empty in a mirror, whose revisions come from the external store, and before
     /// revisions have been started.
     private(set) var stretches: [RevisionStretch] = []
@@ -35,10 +35,10 @@ struct RevisionRow: Sendable {
     private var unixMilliseconds: (@Sendable () -> Int64)?
     /// The number of stretches retained. A client that has missed more restarts than this must read the current state
     /// again.
-    private static let stretchesMax = 64
+    private static let maxStretches = 64
     /// How many of the newest stretches were started for clients, and the limit on that number.
     private var clientStretches = 0
-    private static let clientStretchesMax = 4
+    private static let maxClientStretches = 4
 
     /// Whether this node issues clock-based cluster revisions.
     var followsClock: Bool { unixMilliseconds != nil }
@@ -49,23 +49,23 @@ struct RevisionRow: Sendable {
             // An external store may have reported the maximum revision. Reuse it instead of overflowing.
             return revision == .max ? .max : revision + 1
         }
-        return CommonRevisions.next(after: revision, mark: mark, unixMilliseconds: unixMilliseconds())
+        return ClusterRevisions.next(after: revision, mark: mark, unixMilliseconds: unixMilliseconds())
     }
 
     /// Classifies a client's revision, given the store's `current` revision.
-    func meaning(of number: Int64, current: Int64) -> RevisionMeaning {
+    func meaning(of number: Int64, current: Int64) -> RevisionStatus {
         guard let last = stretches.last else { return number < 0 ? .unknown : number <= current ? .known : .future }
         guard number <= current else {
             let isOurs =
                 last.mark == 0
                 // Revisions from a cluster that this node was in, or from older releases that marked theirs, differ in
                 // the high bits.
-                ? number >> CommonRevisions.markedBits == current >> CommonRevisions.markedBits
-                : number == current + 1 && CommonRevisions.mark(of: number) == last.mark
+                ? number >> ClusterRevisions.markedBits == current >> ClusterRevisions.markedBits
+                : number == current + 1 && ClusterRevisions.mark(of: number) == last.mark
             return isOurs ? .future : .unknown
         }
         guard let stretch = stretches.last(where: { $0.first <= number }), number <= stretch.last ?? current,
-            stretch.mark == 0 || CommonRevisions.mark(of: number) == stretch.mark
+            stretch.mark == 0 || ClusterRevisions.mark(of: number) == stretch.mark
         else { return .unknown }
         return .known
     }
@@ -79,7 +79,7 @@ struct RevisionRow: Sendable {
 
     /// Continues the sequence from `revision` with the given mark (0 for a standalone node), and returns the new
     /// current revision.
-    mutating func goOn(
+    mutating func continueSequence(
         from revision: Int64, mark: UInt8, unixMilliseconds: @escaping @Sendable () -> Int64
     ) -> Int64 {
         self.unixMilliseconds = mark == 0 ? nil : unixMilliseconds
@@ -87,7 +87,7 @@ struct RevisionRow: Sendable {
         if mark == 0, last.mark == 0 { return revision }
         // Other nodes issued revisions while this one was down, possibly with the same mark. Starting from the clock
         // puts the new revisions above theirs.
-        let known = CommonRevisions.byClock(like: revision, unixMilliseconds: unixMilliseconds())
+        let known = ClusterRevisions.byClock(like: revision, unixMilliseconds: unixMilliseconds())
         return begin(after: max(revision, known &- 1), last: revision, mark: mark)
     }
 
@@ -103,7 +103,7 @@ struct RevisionRow: Sendable {
     /// cannot evict the stretches that hold other clients' history. No write was lost in such a gap.
     mutating func leapForClient(above number: Int64, last: Int64) -> Int64 {
         var count = clientStretches
-        if count == Self.clientStretchesMax {
+        if count == Self.maxClientStretches {
             let oldest = stretches.count - count
             if oldest > 0 {
                 let merged = stretches.remove(at: oldest)
@@ -122,7 +122,7 @@ struct RevisionRow: Sendable {
         stretches.append(RevisionStretch(first: number, last: nil, mark: mark))
         let first = next(after: number)
         stretches[stretches.count - 1].first = first
-        if stretches.count > Self.stretchesMax { stretches.removeFirst(stretches.count - Self.stretchesMax) }
+        if stretches.count > Self.maxStretches { stretches.removeFirst(stretches.count - Self.maxStretches) }
         return first
     }
 
@@ -159,7 +159,7 @@ package struct RevisionStretch: Hashable, Sendable {
 ///
 /// A node that makes more changes in a second than fit borrows revisions from future seconds. A sustained 1,000 changes
 /// a second exhaust the space in four years, and 100 in forty; after that, revisions increase by one.
-enum CommonRevisions {
+enum ClusterRevisions {
     /// The number of bits below the constant prefix.
     static let markedBits: Int64 = 45
     private static let secondBits: Int64 = 14
@@ -200,7 +200,7 @@ enum CommonRevisions {
 
     /// Returns the highest foreign revision that is plausible: halfway between the clock and the end of the number
     /// space. A higher one cannot come from this cluster, and leaping above it would exhaust the space.
-    static func greatestBelieved(unixMilliseconds: Int64) -> Int64 {
+    static func highestPlausible(unixMilliseconds: Int64) -> Int64 {
         let second = seconds(at: unixMilliseconds)
         return start(of: second + (secondsMax - second) / 2, .max)
     }

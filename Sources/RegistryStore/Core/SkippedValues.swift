@@ -22,8 +22,8 @@ struct SkippedValues {
     private let tenantMax: Int
 
     init(limits: RegistryLimits) {
-        countMax = limits.skippedValuesKeptOfAll
-        tenantMax = limits.skippedValuesKept
+        countMax = limits.maxSkippedValues
+        tenantMax = limits.maxSkippedValuesPerTenant
     }
 
     var isEmpty: Bool { reasons.isEmpty }

@@ -8,7 +8,7 @@ extension StoreCore {
             let intents = intents.span
             for index in intents.indices { try perform(intents[index], at: index, &batch, now: now) }
             if fence != nil, batch.changes.contains(where: \.contentChanged) { try checkFence() }
-            try checkKeeping(batch)
+            try checkPersistence(batch)
         } catch {
             rollBack(batch, now: now)
             for intent in intents { dropEmpty(intent.namespace) }
@@ -77,7 +77,7 @@ extension StoreCore {
         let slot = entry.deadlineSlot
         batch.changed.append(leases.record(slot))
         batch.renewals += 1
-        if leases.isHome(slot) {
+        if leases.isOwnedLocally(slot) {
             leases.renew(slot, now: now)
         } else if canForward(slot) {
             batch.forwarded.append(slot)
@@ -90,11 +90,11 @@ extension StoreCore {
     /// Takes ownership of a lease. Restarts it as of `age` milliseconds ago and rewrites each of its entries with a
     /// version later than `hlc`.
     mutating func adopt(_ slot: UInt32, age: Int64 = 0, over hlc: UInt64 = 0, _ batch: inout Batch, now: Moment) {
-        leases.setHome(slot, 0)
+        leases.setOwnerNode(slot, 0)
         leases.start(slot, length: leases.length(slot), suspended: false, age: age, now: now)
         for entry in leases.owner(slot).entries {
             rewrite(entry, over: hlc, &batch)
-            if let version = batch.changes.last?.version { _ = leases.takesHome(slot, of: version) }
+            if let version = batch.changes.last?.version { _ = leases.claimOwnership(slot, of: version) }
         }
     }
 
@@ -162,11 +162,11 @@ extension StoreCore {
             version = clock.next(.write, over: known, now: now)
             if isEqual, lease.id != nil { batch.repeats.append((EntryKey(namespace, key), version.hlc)) }
         }
-        if !draft.isSame { draft.shareTexts(in: index, beside: neighbour) }
+        if !draft.isSame { draft.shareStrings(in: index, beside: neighbour) }
         let due =
             draft.isIDFree
-            ? DueIdentity(isFree: true)
-            : dueIdentity(
+            ? ResolvedIdentity(isFree: true)
+            : resolveIdentity(
                 of: draft.content, key: key, version: version, modRevision: batch.revision, over: previous,
                 beside: neighbour, in: index)
         let current = Entry(
@@ -229,7 +229,7 @@ extension StoreCore {
             return (nil, LeaseDeadlines.none, previous?.lease == nil)
         case .shared(let id):
             if let previous, previous.lease == id { return (id, previous.deadlineSlot, true) }
-            if batch.isRehearsal, leases.slot(of: id) == nil { try pretendLease(id, of: namespace, &batch) }
+            if batch.isDryRun, leases.slot(of: id) == nil { try allocateTemporaryLease(id, of: namespace, &batch) }
             guard let slot = leases.slot(of: id, in: namespace), leases.isShared(slot) else { throw .unknownLease(id) }
             leave(previous, &batch)
             return (id, slot, false)
@@ -260,9 +260,9 @@ extension StoreCore {
         if let previous, previous.lease != nil, !leases.isShared(previous.deadlineSlot) {
             let slot = previous.deadlineSlot
             let isSame =
-                leases.isHome(slot) && leases.length(slot) == length && leases.isSuspended(slot) == suspended
+                leases.isOwnedLocally(slot) && leases.length(slot) == length && leases.isSuspended(slot) == suspended
             batch.changed.append(leases.record(slot))
-            leases.setHome(slot, 0)
+            leases.setOwnerNode(slot, 0)
             leases.start(slot, length: length, suspended: suspended, now: now)
             return (previous.lease, slot, isSame)
         }

@@ -9,7 +9,7 @@ extension StoreCore {
     /// entry must have the identity that it would get if its ID were uncontested.
     mutating func add(all entries: [Entry], to index: NamespaceIndex, _ batch: inout Batch) {
         guard !entries.isEmpty else { return }
-        let ahead = Ahead(isLong: entries.count >= Self.longCount) { [addition = index.addition] in
+        let ahead = BackgroundResult(isLong: entries.count >= Self.longCount) { [addition = index.addition] in
             var addition = addition
             addition.add(entries)
             return addition

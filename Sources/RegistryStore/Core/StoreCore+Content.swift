@@ -65,7 +65,7 @@ extension StoreCore {
         longValues.draft(of: bytes, key: key, in: namespace) ?? reader.draft(bytes, key: key, in: namespace)
     }
 
-    var reader: ValueReader { ValueReader(layout: layout, tagsMax: limits.maxTags) }
+    var reader: ValueReader { ValueReader(layout: layout, maxTagCount: limits.maxTags) }
 }
 
 extension StoreCore.Draft {
@@ -73,14 +73,14 @@ extension StoreCore.Draft {
     /// tags and status.
     ///
     /// - Parameter neighbour: An entry that may belong to the same service.
-    mutating func shareTexts(in index: NamespaceIndex, beside neighbour: Entry? = nil) {
+    mutating func shareStrings(in index: NamespaceIndex, beside neighbour: Entry? = nil) {
         guard case .service(let registration) = content, let instance = registration.instance else { return }
         let near = neighbour?.instance
-        if let near, near.record.common.hasSameBytes(as: instance.record.common) { return shareTexts(with: near) }
-        shareTexts(with: index.listedNeighbour(ofService: instance.service)?.instance)
+        if let near, near.record.common.hasSameBytes(as: instance.record.common) { return shareStrings(with: near) }
+        shareStrings(with: index.listedNeighbour(ofService: instance.service)?.instance)
     }
 
-    mutating func shareTexts(with neighbour: InstanceAttributes?) {
+    mutating func shareStrings(with neighbour: InstanceAttributes?) {
         guard case .service(var registration) = content, let neighbour,
             let shared = registration.instance?.sharing(with: neighbour)
         else { return }

@@ -10,7 +10,7 @@
 /// entry in the same order.
 extension StoreCore {
     /// The identity resolved for an entry that is about to be written.
-    struct DueIdentity {
+    struct ResolvedIdentity {
         /// The derived identity. Nil if the entry uses the identity in its value, or is not an instance.
         var identity: InstanceIdentity?
         /// Whether the ID is known not to be in use by another entry.
@@ -24,48 +24,48 @@ extension StoreCore {
         of content: Content, key: [UInt8], version: Version, modRevision: Int64, over previous: Entry?,
         in index: NamespaceIndex
     ) -> InstanceIdentity? {
-        dueIdentity(of: content, key: key, version: version, modRevision: modRevision, over: previous, in: index)
+        resolveIdentity(of: content, key: key, version: version, modRevision: modRevision, over: previous, in: index)
             .identity
     }
 
     /// Like `identity`, but also reports whether the ID is known to be free.
     ///
     /// - Parameter neighbour: An entry with a nearby key.
-    func dueIdentity(
+    func resolveIdentity(
         of content: Content, key: [UInt8], version: Version, modRevision: Int64, over previous: Entry?,
         beside neighbour: Entry? = nil, in index: NamespaceIndex
-    ) -> DueIdentity {
-        guard case .service(let registration) = content else { return DueIdentity() }
-        if let previous, let kept = Self.keptIdentity(of: registration, over: previous) { return kept }
+    ) -> ResolvedIdentity {
+        guard case .service(let registration) = content else { return ResolvedIdentity() }
+        if let previous, let kept = Self.unchangedIdentity(of: registration, over: previous) { return kept }
         let claim = registration.claimedID
         // Fast path: most IDs are uncontested.
-        if let claim, index.find(id: claim).map({ $0.key == key }) ?? true { return DueIdentity(isFree: true) }
+        if let claim, index.find(id: claim).map({ $0.key == key }) ?? true { return ResolvedIdentity(isFree: true) }
         func mayTake(_ id: String, isClaim: Bool) -> Bool {
             index.mayTake(
                 id, isClaim: isClaim, index.claimOrder(key: key, version: version, modRevision: modRevision), key: key)
         }
-        if let claim, mayTake(claim, isClaim: true) { return DueIdentity() }
+        if let claim, mayTake(claim, isClaim: true) { return ResolvedIdentity() }
         var id = KeyID.short(key)
         let isFree = index.find(id: id) == nil
         if !isFree, !mayTake(id, isClaim: false) { id = KeyID.long(key) }
         guard let instance = registration.instance else {
             let names = names(ofKey: key, beside: neighbour, in: index)
-            return DueIdentity(
+            return ResolvedIdentity(
                 identity: names.map { InstanceIdentity(service: $0.service, id: id, tags: $0.tags) }, isFree: isFree)
         }
-        return DueIdentity(
+        return ResolvedIdentity(
             identity: InstanceIdentity(service: instance.service, id: id, tags: instance.tags), isFree: isFree)
     }
 
     /// Returns the previous entry's identity if it already has its preferred ID, and otherwise nil.
-    private static func keptIdentity(of registration: Registration, over previous: Entry) -> DueIdentity? {
+    private static func unchangedIdentity(of registration: Registration, over previous: Entry) -> ResolvedIdentity? {
         guard let instance = registration.instance else {
-            return previous.identityOfKeyAlone.map { DueIdentity(identity: $0, isFree: true) }
+            return previous.identityOfKeyAlone.map { ResolvedIdentity(identity: $0, isFree: true) }
         }
         guard previous.derivedIdentity == nil, let id = previous.claimedID, ByteOrder.same(id, instance.id) else {
             return nil
         }
-        return DueIdentity(isFree: true)
+        return ResolvedIdentity(isFree: true)
     }
 
     /// Returns the service and tags derived from a key. They usually equal the neighbour's, in which case the strings
@@ -111,19 +111,19 @@ extension StoreCore {
         if !isFree, let current, let id = current.indexedID, let holder = index.find(id: id), holder.key != current.key
         {
             // The recursion is bounded: a displaced entry always moves to the next kind of ID (claim, short, long).
-            reshow(holder, without: id, in: index, &batch)
+            reassignID(holder, without: id, in: index, &batch)
         }
         swap(previous, for: current, beside: neighbour, in: index)
-        if let previous { noteLeft(by: previous, for: current, in: index, &batch) }
+        if let previous { recordFollowUps(by: previous, for: current, in: index, &batch) }
     }
 
     /// Gives each ID that the batch freed to the next entry waiting for it.
-    mutating func settleIDs(_ batch: inout Batch) {
+    mutating func assignFreedIDs(_ batch: inout Batch) {
         while let (namespace, id) = batch.freed.popLast() {
             guard let index = namespaces[namespace], let next = index.firstWaiting(for: id) else { continue }
             let order = index.claimOrder(key: next.key, version: next.version, modRevision: next.modRevision)
             if index.mayTake(id, isClaim: next.claims(id), order, key: next.key) {
-                reshow(next, without: nil, in: index, &batch)
+                reassignID(next, without: nil, in: index, &batch)
             }
         }
     }
@@ -131,7 +131,7 @@ extension StoreCore {
     /// Reassigns an entry's ID. Everything else is unchanged, including its version.
     ///
     /// - Parameter lost: The entry's current ID, if another entry is taking it.
-    private mutating func reshow(
+    private mutating func reassignID(
         _ entry: Entry, without lost: String?, in index: NamespaceIndex, _ batch: inout Batch
     ) {
         let identity: InstanceIdentity?

@@ -73,7 +73,7 @@ extension StoreCore {
         var visible = 0
         var problem: String?
         index.byKey.forEach { entry in
-            if !isShownAsDue(entry, in: index) {
+            if !hasExpectedIdentity(entry, in: index) {
                 problem = "\(entry.indexedID ?? "nothing") is not the identity that is its key's due"
                 return false
             }
@@ -91,7 +91,7 @@ extension StoreCore {
     }
 
     /// Returns whether an entry has its best available ID, and the service and tags that its key or value specifies.
-    private func isShownAsDue(_ entry: Entry, in index: NamespaceIndex) -> Bool {
+    private func hasExpectedIdentity(_ entry: Entry, in index: NamespaceIndex) -> Bool {
         let identity = identity(
             of: entry.content, key: entry.key, version: entry.version, modRevision: entry.modRevision, over: nil,
             in: index)

@@ -15,7 +15,7 @@ extension StoreCore {
     mutating func renewOwn(_ namespace: Namespace, id: String, now: Moment) throws(RegistryError) -> Bool {
         let entry = try client(namespace, id: id)
         guard entry.lease != nil else { return true }
-        guard leases.isHome(entry.deadlineSlot) else { return false }
+        guard leases.isOwnedLocally(entry.deadlineSlot) else { return false }
         counters.renewals += 1
         leases.renew(entry.deadlineSlot, now: now)
         return true
@@ -31,7 +31,7 @@ extension StoreCore {
     }
 
     private mutating func renew(slot: UInt32, now: Moment) throws(RegistryError) -> Outcome? {
-        guard !leases.isHome(slot) else {
+        guard !leases.isOwnedLocally(slot) else {
             counters.renewals += 1
             leases.renew(slot, now: now)
             return nil
@@ -58,7 +58,7 @@ extension StoreCore {
             guard id.rawValue != 0 else { throw .invalid(field: "lease", value: "0", expected: "an id other than 0") }
             if leases.slot(of: id) != nil { throw .leaseExists(id) }
         }
-        if let keepingFailure { throw keepingFailure }
+        if let persistenceFailure { throw persistenceFailure }
         try checkLeaseShare(of: namespace, total: leases.count + 1)
         guard let slot = leases.allocate(id: id, shared: true, length: milliseconds, of: namespace) else {
             throw .limitExceeded(limit: "leases", value: leases.count + 1, bound: limits.maxLeases)
@@ -80,7 +80,7 @@ extension StoreCore {
     mutating func revoke(_ id: LeaseID, in namespace: Namespace, now: Moment) throws(RegistryError) -> Outcome {
         try checkFence()
         guard let slot = leases.slot(of: id, in: namespace) else { throw .unknownLease(id) }
-        if let keepingFailure { throw keepingFailure }
+        if let persistenceFailure { throw persistenceFailure }
         var batch = beginBatch()
         removeEntries(of: slot, &batch) { $0.next(.delete, over: $1.version.hlc, now: now) }
         batch.ended.append(slot)
@@ -95,10 +95,10 @@ extension StoreCore {
             if leases.isMirrored(slot) {
                 leases.rest(slot)
             } else {
-                leases.lookAgain(slot, at: now.monotonic &+ 1000, now: now.monotonic)
+                leases.scheduleRecheck(slot, at: now.monotonic &+ 1000, now: now.monotonic)
             }
         }
-        return (slots.filter { leases.isHome($0) }, isAll)
+        return (slots.filter { leases.isOwnedLocally($0) }, isAll)
     }
 
     /// Discards tombstones and origins whose retention time has passed.
@@ -123,24 +123,24 @@ extension StoreCore {
 
     // MARK: Leases owned by other nodes
 
-    func leases(countedBy home: String, in slots: Range<Int>, now: Int64) -> [LeaseInfo] {
-        leases.slots(countedBy: home, in: slots).map { leases.info($0, now: now) }
+    func leases(countedBy ownerNode: String, in slots: Range<Int>, now: Int64) -> [LeaseInfo] {
+        leases.slots(countedBy: ownerNode, in: slots).map { leases.info($0, now: now) }
     }
 
     /// Expires leases on behalf of their owner. Leases that this node owns are skipped unless their deadline has
     /// passed.
     ///
-    /// - Parameter keysMax: Processing stops once this many keys have been removed.
+    /// - Parameter maxKeys: Processing stops once this many keys have been removed.
     /// - Returns: The outcomes, and the number of leases examined.
     mutating func expire(
-        _ ids: ArraySlice<LeaseID>, countedBy home: String, keysMax: Int, now: Moment
+        _ ids: ArraySlice<LeaseID>, countedBy ownerNode: String, maxKeys: Int, now: Moment
     ) -> (outcomes: [Outcome], count: Int) {
         var outcomes: [Outcome] = []
         var (keys, count) = (0, 0)
-        for id in ids where keys < keysMax {
+        for id in ids where keys < maxKeys {
             count += 1
-            guard let slot = slot(of: id, countedBy: home) else { continue }
-            if leases.isHome(slot), leases.deadlines.deadline(slot) > now.monotonic { continue }
+            guard let slot = slot(of: id, countedBy: ownerNode) else { continue }
+            if leases.isOwnedLocally(slot), leases.deadlines.deadline(slot) > now.monotonic { continue }
             guard let outcome = expire(slot, now: now) else { continue }
             keys += outcome.receipt.changes.count
             outcomes.append(outcome)
@@ -150,9 +150,9 @@ extension StoreCore {
     }
 
     /// Returns the slot of a lease if it is running and the named node owns it.
-    private func slot(of id: LeaseID, countedBy home: String) -> UInt32? {
+    private func slot(of id: LeaseID, countedBy ownerNode: String) -> UInt32? {
         guard let slot = leases.slot(of: id), !leases.isSuspended(slot), !leases.isMirrored(slot),
-            ByteOrder.same(leases.homeName(slot), home)
+            ByteOrder.same(leases.ownerNodeName(slot), ownerNode)
         else { return nil }
         return slot
     }
@@ -162,7 +162,7 @@ extension StoreCore {
     ) -> [LeaseID] {
         var refused: [LeaseID] = []
         for renewal in renewals {
-            guard let slot = leases.slot(of: renewal.id), leases.isHome(slot),
+            guard let slot = leases.slot(of: renewal.id), leases.isOwnedLocally(slot),
                 now.unix &- sentUnix <= 2 &* leases.length(slot)
             else {
                 refused.append(renewal.id)
@@ -176,13 +176,13 @@ extension StoreCore {
 
     // MARK: Expiry candidates
 
-    func describe(_ ids: [LeaseID], countedBy home: String) -> [DueLease] {
-        ids.compactMap { slot(of: $0, countedBy: home) }.map { describe($0) }
+    func describe(_ ids: [LeaseID], countedBy ownerNode: String) -> [DueLease] {
+        ids.compactMap { slot(of: $0, countedBy: ownerNode) }.map { describe($0) }
     }
 
     /// The most keys of one lease that are checked for belonging to the service. If a lease has more, all are assumed
     /// to belong to it.
-    private static let describedKeysMax = 256
+    private static let maxDescribedKeys = 256
 
     func describe(_ slot: UInt32) -> DueLease {
         let owner = leases.owner(slot)
@@ -193,17 +193,17 @@ extension StoreCore {
         due.service = service
         due.serviceCount = index.instanceCount(of: service)
         due.instances =
-            owner.count > Self.describedKeysMax
+            owner.count > Self.maxDescribedKeys
             ? owner.count : owner.entries.count { ByteOrder.same($0.indexedService ?? "", service) }
-        steps.add(min(owner.count, Self.describedKeysMax))
+        steps.add(min(owner.count, Self.maxDescribedKeys))
         return due
     }
 
     /// Marks expired leases as preserved, skipping those that this node owns and that have since been renewed.
-    mutating func preserve(_ ids: [LeaseID], countedBy home: String, now: Moment) {
+    mutating func preserve(_ ids: [LeaseID], countedBy ownerNode: String, now: Moment) {
         for id in ids {
-            guard let slot = slot(of: id, countedBy: home) else { continue }
-            if leases.isHome(slot), leases.deadlines.deadline(slot) > now.monotonic { continue }
+            guard let slot = slot(of: id, countedBy: ownerNode) else { continue }
+            if leases.isOwnedLocally(slot), leases.deadlines.deadline(slot) > now.monotonic { continue }
             leases.preserve(slot)
         }
     }
@@ -215,7 +215,7 @@ extension StoreCore {
 
     /// Restarts the running leases in `slots` that this node owns with their full duration, as of `now`.
     mutating func extendLeases(in slots: Range<Int>, now: Moment) {
-        gaveTimeAt = now.monotonic
+        leasesExtendedAt = now.monotonic
         for slot in runningLeases(in: slots) { leases.renew(slot, age: 0, now: now) }
     }
 

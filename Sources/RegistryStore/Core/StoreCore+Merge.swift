@@ -123,13 +123,13 @@ extension StoreCore {
         if operation.version.kind == .expiry, operation.version.isOfSameWrite(as: entry.version),
             clock.plantedFault != .noReassert
         {
-            if isKeptUp(entry, now: now) { return rewrite(entry, over: operation.version.hlc, &batch) }
+            if isRenewedLocally(entry, now: now) { return rewrite(entry, over: operation.version.hlc, &batch) }
             if entry.lease != nil, let age = leases.heartbeatAge(entry.deadlineSlot, now: now) {
                 return adopt(entry.deadlineSlot, age: age, over: operation.version.hlc, &batch, now: now)
             }
         }
         remove(entry, version: operation.version, in: index, &batch)
-        bury(batch.changes.suffix(1), now: now)
+        updateTombstones(batch.changes.suffix(1), now: now)
         if operation.version.kind == .expiry { endGrantedLeaseIfEmpty(of: entry, &batch) }
     }
 
@@ -149,7 +149,7 @@ extension StoreCore {
             return restamp(previous, as: operation.version, &batch)
         }
         var draft = draft(of: value, key: operation.key, in: index)
-        draft.shareTexts(in: index)
+        draft.shareStrings(in: index)
         let lease = hold(operation, of: previous, &batch, now: now)
         let current = Entry(
             in: index.space, key: previous?.key ?? operation.key, content: draft.content,
@@ -167,7 +167,7 @@ extension StoreCore {
         batch.changes.append(
             Change(
                 kind: .write, previous: previous, current: current, contentChanged: true, version: operation.version))
-        bury(batch.changes.suffix(1), now: now)
+        updateTombstones(batch.changes.suffix(1), now: now)
     }
 
     private func draft(of value: PutValue, key: [UInt8], in index: NamespaceIndex) -> Draft {
@@ -206,25 +206,25 @@ extension StoreCore {
     /// Returns whether the batch is large enough for bulk insertion to pay off, and fits within the limits even in the
     /// worst case.
     private func hasRoom(for operations: [RemoteOperation]) -> Bool {
-        let costMax = limits.maxKeyBytes + 2 * max(limits.maxRegistrationBytes, Self.gatheredBytesMax) + 1_024
-        return operations.count >= limits.togetherMin && operations.count <= limits.remoteEntries - entryCount
+        let costMax = limits.maxKeyBytes + 2 * max(limits.maxRegistrationBytes, Self.maxBufferedValueBytes) + 1_024
+        return operations.count >= limits.minBulkInsertCount && operations.count <= limits.remoteEntries - entryCount
             && operations.count <= (limits.remoteMemoryBytes - entryBytes) / costMax
     }
 
     /// The largest raw (etcd) value that is buffered for bulk insertion.
-    private static let gatheredBytesMax = 65_536
+    private static let maxBufferedValueBytes = 65_536
 
     /// Creates the entry for a new key and buffers it. Returns false if it must be inserted individually.
     private mutating func gather(
         _ operation: RemoteOperation, in index: NamespaceIndex, _ new: inout NewEntries, _ batch: inout Batch,
         now: Moment
     ) -> Bool {
-        guard let value = operation.value, value.bytes.map({ $0.count <= Self.gatheredBytesMax }) ?? true else {
+        guard let value = operation.value, value.bytes.map({ $0.count <= Self.maxBufferedValueBytes }) ?? true else {
             return false
         }
         var draft = draft(of: value, key: operation.key, in: index)
         guard draft.skipReason == nil else { return false }
-        if let last = new.entries.last { draft.shareTexts(with: last.instance) } else { draft.shareTexts(in: index) }
+        if let last = new.entries.last { draft.shareStrings(with: last.instance) } else { draft.shareStrings(in: index) }
         let lease = hold(operation, of: nil, &batch, now: now)
         let entry = Entry(
             in: index.space, key: operation.key, content: draft.content, storedValue: draft.storedValue,
@@ -252,7 +252,7 @@ extension StoreCore {
             batch.ended.append(previous.deadlineSlot)
         }
         guard let lease else { return (nil, LeaseDeadlines.none) }
-        let home = leases.homeNumber(lease.home)
+        let ownerNode = leases.ownerNodeNumber(lease.ownerNode)
         if let slot = leases.slot(of: lease.id), leases.isShared(slot) == lease.isShared {
             // A single-entry lease can never be shared with a second key, whatever a peer sends. Its entry may have
             // been removed earlier in this batch, as when an expiry and the owner's rewrite arrive together. Two
@@ -263,16 +263,16 @@ extension StoreCore {
                 : previous?.lease == lease.id || leases.owner(slot).isEmpty
             guard isFree else { return (nil, LeaseDeadlines.none) }
             batch.ended.removeAll { $0 == slot }
-            guard leases.takesHome(slot, of: version) else { return (lease.id, slot) }
-            leases.setHome(slot, home)
+            guard leases.claimOwnership(slot, of: version) else { return (lease.id, slot) }
+            leases.setOwnerNode(slot, ownerNode)
             leases.start(slot, length: lease.milliseconds, suspended: lease.isSuspended, now: now)
             return (lease.id, slot)
         }
         guard leases.slot(of: lease.id) == nil,
             let slot = leases.allocate(
-                id: lease.id, shared: lease.isShared, length: lease.milliseconds, home: home, of: operation.namespace)
+                id: lease.id, shared: lease.isShared, length: lease.milliseconds, ownerNode: ownerNode, of: operation.namespace)
         else { return (nil, LeaseDeadlines.none) }
-        _ = leases.takesHome(slot, of: version)
+        _ = leases.claimOwnership(slot, of: version)
         leases.start(slot, length: lease.milliseconds, suspended: lease.isSuspended, now: now)
         return (lease.id, slot)
     }
@@ -292,7 +292,7 @@ extension RegistryLimits {
         else { return false }
         if let lease = operation.lease {
             guard lease.id.rawValue != 0, (0...maxLeaseMilliseconds).contains(lease.milliseconds),
-                (1...maxNodeNameBytes).contains(lease.home.utf8.count)
+                (1...maxNodeNameBytes).contains(lease.ownerNode.utf8.count)
             else { return false }
         }
         switch operation.value {

@@ -53,7 +53,7 @@ extension StoreCore {
         guard !value.key.isEmpty, value.key.count <= limits.maxKeyBytes, value.value.count <= limits.maxValueBytes
         else { return refuse(previous, &mirror, &batch, now: now) }
         var draft = mirroredDraft(value, over: previous, in: index.namespace)
-        if !draft.isSame { draft.shareTexts(in: index) }
+        if !draft.isSame { draft.shareStrings(in: index) }
         guard let lease = hold(value.lease, in: index, &mirror, of: previous) else {
             return refuse(previous, &mirror, &batch, now: now)
         }
@@ -192,16 +192,16 @@ extension StoreCore {
 
     /// Plans intents by applying them and rolling them back, so they are rejected for the same reasons as in the
     /// built-in store.
-    mutating func rehearse(_ intents: [Intent], now: Moment) throws(RegistryError) -> [PlannedWrite] {
+    mutating func dryRun(_ intents: [Intent], now: Moment) throws(RegistryError) -> [PlannedWrite] {
         let counted = counters
         var batch = beginBatch()
-        batch.isRehearsal = true
+        batch.isDryRun = true
         var plan: [PlannedWrite] = []
         var refusal: RegistryError?
         do throws(RegistryError) {
             try Validation.bound("intents", intents.count, limits.maxIntentsPerBatch)
             for (place, intent) in intents.enumerated() {
-                plan += try rehearse(intent, at: place, &batch, now: now)
+                plan += try dryRun(intent, at: place, &batch, now: now)
             }
         } catch {
             refusal = error
@@ -216,7 +216,7 @@ extension StoreCore {
         return plan
     }
 
-    private mutating func rehearse(
+    private mutating func dryRun(
         _ intent: Intent, at place: Int, _ batch: inout Batch, now: Moment
     ) throws(RegistryError) -> [PlannedWrite] {
         switch intent {
@@ -250,7 +250,7 @@ extension StoreCore {
 
     /// Allocates a temporary lease for a dry run. The external store may know the lease even though no local key uses
     /// it.
-    mutating func pretendLease(
+    mutating func allocateTemporaryLease(
         _ id: LeaseID, of namespace: Namespace, _ batch: inout Batch
     ) throws(RegistryError) {
         guard let slot = leases.allocateMirrored(id, of: namespace) else {

@@ -35,7 +35,7 @@ extension StoreCore {
     /// - Parameter total: the leases of all tenants, including the new one.
     func checkLeaseShare(of tenant: Namespace, total: Int) throws(RegistryError) {
         guard limits.hasTenants else { return }
-        try checkShare("namespace_leases", total: total, limit: leases.slotsMax) {
+        try checkShare("namespace_leases", total: total, limit: leases.maxSlots) {
             // Single-entry leases are not counted per tenant; the number of entries is an upper bound for them.
             let singleEntry = min(sum(of: tenant) { $0.byKey.count }, total - 1 - leases.tenants.total)
             return leases.tenants.count(of: tenant) + singleEntry + 1

@@ -13,12 +13,12 @@ extension StoreCore {
 
     /// Like `range`, but returns a snapshot for a large range, to be read after the lock is released. O(log n).
     ///
-    /// - Parameter shortMax: The most entries to read immediately.
+    /// - Parameter maxImmediateCount: The most entries to read immediately.
     func read(
-        _ namespace: Namespace, lower: [UInt8], upper: [UInt8]?, limit: Int, shortMax: Int = StoreCore.shortRead
+        _ namespace: Namespace, lower: [UInt8], upper: [UInt8]?, limit: Int, maxImmediateCount: Int = StoreCore.shortRead
     ) -> RangeReading {
         let keys = namespaces[namespace]?.byKey ?? OrderedTree()
-        guard limit > shortMax, keys.count(from: lower, to: upper) > shortMax else {
+        guard limit > maxImmediateCount, keys.count(from: lower, to: upper) > maxImmediateCount else {
             return .read(range(namespace, lower: lower, upper: upper, limit: limit))
         }
         return .open(
@@ -35,11 +35,11 @@ extension StoreCore {
     /// - Throws: `compacted` if the changes since the revision are no longer available, or `futureRevision`.
     mutating func read(
         _ namespace: Namespace, lower: [UInt8], upper: [UInt8]?, limit: Int, at revision: Int64,
-        shortMax: Int = StoreCore.shortRead
+        maxImmediateCount: Int = StoreCore.shortRead
     ) throws(RegistryError) -> RangeReading? {
         guard revision <= self.revision else { throw .futureRevision(current: self.revision) }
         guard revision < self.revision else {
-            return read(namespace, lower: lower, upper: upper, limit: limit, shortMax: shortMax)
+            return read(namespace, lower: lower, upper: upper, limit: limit, maxImmediateCount: maxImmediateCount)
         }
         guard revision >= feed.compactedRevision else { throw .compacted(oldest: feed.compactedRevision) }
         guard past.follow(feed, max: Self.pastSteps, steps) else { return nil }

@@ -24,7 +24,7 @@ extension StoreCore {
         let start = batch.changes.count
         batch.changes.reserveCapacity(start + entries.count)
         for entry in entries {
-            noteLeft(by: entry, for: nil, in: index, &batch)
+            recordFollowUps(by: entry, for: nil, in: index, &batch)
             note(removalOf: entry, version(&clock, entry), &batch)
         }
         batch.run = start..<batch.changes.count
@@ -52,7 +52,7 @@ extension StoreCore {
 
     /// Records follow-up work for a replaced or removed entry: a granted lease left without keys, or a freed ID that
     /// another entry is waiting for.
-    func noteLeft(by previous: Entry, for current: Entry?, in index: NamespaceIndex, _ batch: inout Batch) {
+    func recordFollowUps(by previous: Entry, for current: Entry?, in index: NamespaceIndex, _ batch: inout Batch) {
         let slot = previous.deadlineSlot
         if let lease = previous.lease, lease != current?.lease, leases.isShared(slot), leases.owner(slot).isEmpty,
             batch.left.last != slot
@@ -67,7 +67,7 @@ extension StoreCore {
     /// Creates tombstones for removals, and deletes the tombstones of keys that were recreated.
     ///
     /// - Parameter run: See `Batch.run`.
-    mutating func bury(_ changes: ArraySlice<Change>, run: Range<Int> = 0..<0, now: Moment) {
+    mutating func updateTombstones(_ changes: ArraySlice<Change>, run: Range<Int> = 0..<0, now: Moment) {
         var place = changes.startIndex
         while place < changes.endIndex {
             let end = changes[place...].indices.first { changes[$0].current != nil } ?? changes.endIndex

@@ -4,7 +4,7 @@ enum TransactionAttempt: Sendable {
     /// The history index had not caught up. It has made progress; retry.
     case again
     /// The conditions cover too many keys to evaluate under the lock. Evaluate them on this snapshot and retry.
-    case look(ConditionLook)
+    case look(ConditionSnapshot)
 }
 
 /// The result of a step, whose ranges may still have to be read from a snapshot.
@@ -27,11 +27,11 @@ extension StoreCore {
     ///
     /// - Parameter findings: Condition results from an earlier evaluation outside the lock.
     mutating func transact(
-        _ steps: [Step], _ findings: ConditionFindings, now: Moment
+        _ steps: [Step], _ findings: ConditionResults, now: Moment
     ) throws(RegistryError) -> (attempt: TransactionAttempt, outcome: Outcome?) {
         var sums = TransactionSums(findings: findings)
         guard let plan = try plan(steps, &sums) else {
-            return (sums.lacksPast ? .again : .look(conditionLook(at: steps)), nil)
+            return (sums.isHistoryIndexBehind ? .again : .look(conditionSnapshot(at: steps)), nil)
         }
         let intents = Self.intents(of: plan)
         var batch = beginBatch()
@@ -40,7 +40,7 @@ extension StoreCore {
             var place = 0
             results = try run(plan, &place, &sums, &batch, now: now)
             if batch.changes.contains(where: \.contentChanged) { try checkFence() }
-            try checkKeeping(batch)
+            try checkPersistence(batch)
         } catch {
             rollBack(batch, now: now)
             for intent in intents { dropEmpty(intent.namespace) }
@@ -62,7 +62,7 @@ extension StoreCore {
 
     /// The work that a transaction has done so far, for enforcing its limits.
     private struct TransactionSums {
-        let findings: ConditionFindings
+        let findings: ConditionResults
         var steps = 0
         var writes = 0
         /// The number of entries read or scheduled to be read.
@@ -73,7 +73,7 @@ extension StoreCore {
         /// The remaining number of bytes that conditions may examine under the lock.
         var shortBytes = 4 << 20
         /// Whether planning stopped because the history index had not caught up.
-        var lacksPast = false
+        var isHistoryIndexBehind = false
 
         mutating func take(_ entries: Int) { shortReads = max(0, shortReads - entries) }
     }
@@ -95,9 +95,9 @@ extension StoreCore {
             case .range(let namespace, let lower, let upper, let limit, let past?):
                 let reading = try read(
                     namespace, lower: lower, upper: upper, limit: limit, at: past,
-                    shortMax: min(Self.shortRead, sums.shortReads))
+                    maxImmediateCount: min(Self.shortRead, sums.shortReads))
                 guard let reading else {
-                    sums.lacksPast = true
+                    sums.isHistoryIndexBehind = true
                     return nil
                 }
                 if case .read(let result) = reading { sums.take(result.entries.count) }
@@ -186,7 +186,7 @@ extension StoreCore {
             case .range(let namespace, let lower, let upper, let limit):
                 let reading = read(
                     namespace, lower: lower, upper: upper, limit: limit,
-                    shortMax: min(Self.shortRead, sums.shortReads))
+                    maxImmediateCount: min(Self.shortRead, sums.shortReads))
                 if case .read(let result) = reading { sums.take(result.entries.count) }
                 results.append(.range(reading))
             case .past(let reading): results.append(.range(reading))

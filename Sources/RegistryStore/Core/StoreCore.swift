@@ -18,7 +18,7 @@ struct StoreCore: ~Copyable {
     var leases: LeaseTable
     var tombstones: TombstoneTable
     var feed: ChangeFeed
-    var past = PastIndex()
+    var past = HistoryIndex()
     /// The large values of the current write, parsed before the lock was taken.
     var longValues = LongValues()
     /// The work done during the current lock hold.
@@ -28,7 +28,7 @@ struct StoreCore: ~Copyable {
     /// The operations of other processes that have been applied.
     var context: CausalContext
     /// The error to return while persistence is failing. Nil if persistence works or is off.
-    var keepingFailure: RegistryError?
+    var persistenceFailure: RegistryError?
     /// While persistence is failing, the highest revision that an equal put may still use.
     var equalPutsThrough = Int64.max
     /// For each origin in the context that has no entries or tombstones, since when, in monotonic milliseconds.
@@ -55,11 +55,11 @@ struct StoreCore: ~Copyable {
     var fence: WriteFence?
     /// When this process last extended leases without a heartbeat, after a restart or a pause. For a lease not renewed
     /// since, there is no evidence that its client is alive.
-    var gaveTimeAt = Int64.min
+    var leasesExtendedAt = Int64.min
     /// The revision of the last batch, as etcd clients see it. 0 before the first batch.
     private(set) var revision: Int64 = 0
     /// The source of this node's revisions.
-    var row = RevisionRow()
+    var row = RevisionSequence()
     private(set) var entryCount = 0
     private(set) var entryBytes = 0
     private(set) var instanceCount = 0
@@ -78,7 +78,7 @@ struct StoreCore: ~Copyable {
 
         /// Counts changes by kind. Takes a span, because copying a change would retain its entries.
         fileprivate mutating func note(_ changes: Span<Change>) {
-            for index in changes.indices where !changes[index].isReshown {
+            for index in changes.indices where !changes[index].isIDReassignment {
                 if changes[index].current != nil {
                     puts += 1
                 } else if changes[index].kind == .expiry {
@@ -95,7 +95,7 @@ struct StoreCore: ~Copyable {
         self.layout = layout
         self.isMirror = isMirror
         self.limits = limits
-        leases = LeaseTable(node: node, origin: origin, slotsMax: limits.maxLeases)
+        leases = LeaseTable(node: node, origin: origin, maxSlots: limits.maxLeases)
         tombstones = TombstoneTable(limits: limits)
         feed = ChangeFeed(limits: limits)
         skipped = SkippedValues(limits: limits)
@@ -139,7 +139,7 @@ struct StoreCore: ~Copyable {
         /// Objects to free with the outcome, after the lock is released.
         var gone: [any Sendable] = []
         /// Whether this is a dry run, which is always rolled back.
-        var isRehearsal = false
+        var isDryRun = false
     }
 
     /// The effects of a call, for `Registry` to publish.
@@ -173,12 +173,12 @@ struct StoreCore: ~Copyable {
     /// Commits a batch: releases ended leases, stores tombstones and appends to the change feed.
     mutating func commit(_ batch: consuming Batch, now: Moment) -> Outcome {
         for key in batch.reasserted { reassert(key, &batch, now: now) }
-        settleIDs(&batch)
+        assignFreedIDs(&batch)
         for slot in batch.ended { leases.release(slot) }
-        releaseLeft(batch.left)
+        releaseEmptyRemoteLeases(batch.left)
         counters.renewals += batch.renewals
         for slot in batch.forwarded { _ = forward(slot, now: now) }
-        if !batch.hasTombstones { bury(batch.changes[...], run: batch.run, now: now) }
+        if !batch.hasTombstones { updateTombstones(batch.changes[...], run: batch.run, now: now) }
         commitUnseenDeletes(batch, now: now)
         let restamps = commitEqualWrites(batch)
         let hasUnseenDeletes = !batch.unseenDeletes.isEmpty
@@ -204,7 +204,7 @@ struct StoreCore: ~Copyable {
         guard !skipped.isEmpty || !batch.skipped.isEmpty else { return [] }
         var notices: [SkippedValue] = []
         for (index, change) in batch.changes.enumerated() {
-            if change.contentChanged, !change.isReshown { skipped.remove(change.namespace, change.key) }
+            if change.contentChanged, !change.isIDReassignment { skipped.remove(change.namespace, change.key) }
             if let notice = batch.skipped[index] {
                 skipped.add(notice)
                 notices.append(notice)
@@ -226,8 +226,8 @@ struct StoreCore: ~Copyable {
 
     /// Releases other nodes' granted leases that no longer have a key here. Leases are replicated only through their
     /// keys, so this node would never learn that they ended.
-    private mutating func releaseLeft(_ slots: [UInt32]) {
-        for slot in slots where leases.owner(slot).isEmpty && !leases.isHome(slot) && !leases.isMirrored(slot) {
+    private mutating func releaseEmptyRemoteLeases(_ slots: [UInt32]) {
+        for slot in slots where leases.owner(slot).isEmpty && !leases.isOwnedLocally(slot) && !leases.isMirrored(slot) {
             leases.release(slot)
         }
     }
@@ -235,7 +235,7 @@ struct StoreCore: ~Copyable {
     /// Returns the changes that were requested, omitting ID reassignments that were only side effects.
     static func asked(_ changes: [Change]) -> [Change] {
         let span = changes.span
-        return span.indices.contains { span[$0].isReshown } ? changes.filter { !$0.isReshown } : changes
+        return span.indices.contains { span[$0].isIDReassignment } ? changes.filter { !$0.isIDReassignment } : changes
     }
 
     /// Undoes all of the batch's changes.

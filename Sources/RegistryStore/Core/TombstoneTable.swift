@@ -66,25 +66,25 @@ struct TombstoneTable: ~Copyable {
     /// this the floor.
     private(set) var floors: [UInt64: UInt64] = [:]
     /// The changes that need to be persisted. Nil if persistence is off.
-    var news: TombstoneNews?
+    var news: TombstoneUpdates?
     /// Whether a floor could not be recorded because of the origin limit. If so, no peer can be assumed to know all the
     /// removals discarded here.
     private(set) var hasLostFloors = false
 
     private let bytesMax: Int
-    private let leasedKeep: Int64
-    private let permanentKeep: Int64
-    private let originsMax: Int
-    private let unseenMax: Int
-    private let rangeSelectorsMax: Int
+    private let leasedRetention: Int64
+    private let permanentRetention: Int64
+    private let maxOriginCount: Int
+    private let maxUnseen: Int
+    private let maxRangeSelectors: Int
 
     init(limits: RegistryLimits) {
         bytesMax = limits.tombstoneBytes
-        leasedKeep = limits.tombstoneMilliseconds
-        permanentKeep = limits.permanentTombstoneMilliseconds
-        originsMax = limits.maxOrigins
-        unseenMax = limits.unseenTombstonesPerNamespace
-        rangeSelectorsMax = limits.rangeTombstonesPerNamespace
+        leasedRetention = limits.tombstoneMilliseconds
+        permanentRetention = limits.permanentTombstoneMilliseconds
+        maxOriginCount = limits.maxOrigins
+        maxUnseen = limits.unseenTombstonesPerNamespace
+        maxRangeSelectors = limits.rangeTombstonesPerNamespace
     }
 
     var count: Int { tree.count }
@@ -106,7 +106,7 @@ struct TombstoneTable: ~Copyable {
     mutating func raiseFloor(of origin: UInt64, to floor: UInt64) {
         guard floor > 0 else { return }
         let known = floors[origin] ?? 0
-        guard known > 0 || floors.count < originsMax else {
+        guard known > 0 || floors.count < maxOriginCount else {
             hasLostFloors = true
             return
         }
@@ -147,12 +147,12 @@ struct TombstoneTable: ~Copyable {
             forget(oldest)
             unseenEvicted += 1
         }
-        keepBound()
+        enforceMemoryLimit()
     }
 
     private func oldestOverLimit(in namespace: Namespace) -> Tombstone? {
-        if let list = unseen[namespace], list.count > unseenMax { return first(of: list.slots) }
-        return rangeSelectors[namespace].flatMap { $0.count > rangeSelectorsMax ? $0.first : nil }
+        if let list = unseen[namespace], list.count > maxUnseen { return first(of: list.slots) }
+        return rangeSelectors[namespace].flatMap { $0.count > maxRangeSelectors ? $0.first : nil }
     }
 
     private mutating func track(unseen tombstone: Tombstone) {
@@ -190,7 +190,7 @@ struct TombstoneTable: ~Copyable {
             }
         }
         for older in tree.insert(all: isInOrder ? made : TombstoneOrder.sorted(made)) { release(older) }
-        keepBound()
+        enforceMemoryLimit()
     }
 
     /// Creates a tombstone and adds it to every index except the tree by key.
@@ -211,7 +211,7 @@ struct TombstoneTable: ~Copyable {
         return tombstone
     }
 
-    private mutating func keepBound() {
+    private mutating func enforceMemoryLimit() {
         while bytes > bytesMax, let oldest = oldest() {
             forget(oldest)
             evicted += 1
@@ -226,9 +226,9 @@ struct TombstoneTable: ~Copyable {
         return UInt32(slots.count - 1)
     }
 
-    mutating func takeNews() -> TombstoneNews {
-        guard let taken = news else { return TombstoneNews() }
-        news = TombstoneNews()
+    mutating func takeUpdates() -> TombstoneUpdates {
+        guard let taken = news else { return TombstoneUpdates() }
+        news = TombstoneUpdates()
         return taken
     }
 
@@ -236,7 +236,7 @@ struct TombstoneTable: ~Copyable {
     mutating func restoreFloor(of origin: UInt64, to floor: UInt64) {
         raiseFloor(of: origin, to: floor)
         // `hasLostFloors` is not persisted. If the table is full, assume that a floor was lost.
-        if floors.count >= originsMax { hasLostFloors = true }
+        if floors.count >= maxOriginCount { hasLostFloors = true }
     }
 
     /// Removes the tombstone of a key that was written again. The new entry's version now rejects older writes.
@@ -268,7 +268,7 @@ struct TombstoneTable: ~Copyable {
     /// - Returns: Whether no expired tombstones remain.
     mutating func expire(now: Int64, limit: Int, _ steps: StepCount) -> Bool {
         for _ in 0..<limit {
-            let oldest = [first(of: leased, at: now &- leasedKeep), first(of: permanent, at: now &- permanentKeep)]
+            let oldest = [first(of: leased, at: now &- leasedRetention), first(of: permanent, at: now &- permanentRetention)]
             let old = oldest.compactMap { $0 }
             if old.isEmpty { return true }
             for tombstone in old { forget(tombstone) }

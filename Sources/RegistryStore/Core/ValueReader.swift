@@ -3,13 +3,13 @@ import JSON
 /// Interprets stored values as services. Usable from any thread.
 package struct ValueReader: Sendable {
     let layout: KeyLayout
-    let tagsMax: Int
+    let maxTagCount: Int
 
     /// Interprets raw bytes for a key. Never fails: anything that is not a service becomes an opaque value.
     func draft(_ bytes: [UInt8], key: [UInt8], in namespace: Namespace) -> StoreCore.Draft {
         guard namespace.kind == .registrations, layout.mayHoldService(key) else { return Self.opaque(bytes) }
         var registration: Registration
-        if let plain = PlainValue.read(bytes) {
+        if let plain = SimpleValueParser.read(bytes) {
             registration = plain
         } else {
             let value: SkyDNSValue
@@ -22,7 +22,7 @@ package struct ValueReader: Sendable {
             registration = value.registration
         }
         if let instance = registration.instance,
-            instance.tags.count > tagsMax || !layout.isServiceKey(key, in: namespace)
+            instance.tags.count > maxTagCount || !layout.isServiceKey(key, in: namespace)
         {
             registration.instance = nil
         }

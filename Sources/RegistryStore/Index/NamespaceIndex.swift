@@ -70,8 +70,8 @@ final class NamespaceIndex {
         mutating func add(_ entries: [Entry]) {
             let isLong = entries.count >= longCount
             let shown = entries.filter(\.isVisibleInstance)
-            let sorted = Ahead(isLong: isLong) { ServiceOrder.sorted(shown) }
-            let keys = Ahead(isLong: isLong) { [byKey] in byKey.with(all: entries) }
+            let sorted = BackgroundResult(isLong: isLong) { ServiceOrder.sorted(shown) }
+            let keys = BackgroundResult(isLong: isLong) { [byKey] in byKey.with(all: entries) }
             let (ids, hasEqual) = IDOrder.sort(shown)
             let services = sorted.take()
             let others = hasEqual || !byID.isEmpty ? contested(among: ids) : []
@@ -79,7 +79,7 @@ final class NamespaceIndex {
                 contested = entries.filter { others.contains(ObjectIdentifier($0)) }
                 return add(entries.filter { !others.contains(ObjectIdentifier($0)) })
             }
-            let listed = Ahead(isLong: isLong) { [byService] in byService.with(all: services) }
+            let listed = BackgroundResult(isLong: isLong) { [byService] in byService.with(all: services) }
             var last: String?
             for service in services.lazy.compactMap(\.indexedService) {
                 guard last.map({ !ByteOrder.same($0, service) }) ?? true else { continue }

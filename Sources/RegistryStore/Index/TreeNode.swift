@@ -9,7 +9,7 @@
 /// - Elements are in ascending order.
 /// - In an inner node, `elements[i]` is the smallest element of `children[i]`.
 /// - All leaves are at the same depth.
-/// - Every node except the root has between `countMin` and `countMax` elements.
+/// - Every node except the root has between `minCount` and `countMax` elements.
 /// - `total` is the number of elements in the leaves below.
 /// - All elements start with `prefix`, and `digests[i]` holds the bytes of `elements[i]` that follow it.
 ///
@@ -47,7 +47,7 @@ struct NodeContent<Order: TreeOrder>: ~Copyable {
     typealias Node = TreeNode<Order>
 
     static var countMax: Int { 64 }
-    static var countMin: Int { 8 }
+    static var minCount: Int { 8 }
 
     private(set) var elements: [Order.Element]
     /// Empty in a leaf.
@@ -226,7 +226,7 @@ struct NodeContent<Order: TreeOrder>: ~Copyable {
     private mutating func splitWhenFull(insertedAt index: Int) -> Node? {
         guard elements.count > Self.countMax else { return nil }
         let isAppend = index == elements.count - 1
-        return cut(at: isAppend ? elements.count - Self.countMin : elements.count / 2)
+        return cut(at: isAppend ? elements.count - Self.minCount : elements.count / 2)
     }
 
     /// Splits the node, retaining the first `count` elements and returning the rest as a new node.
@@ -276,9 +276,9 @@ struct NodeContent<Order: TreeOrder>: ~Copyable {
         own(position)
         guard let removed = children[position].remove(probe) else { return nil }
         total -= 1
-        // The child held at least `countMin` elements, so it is not empty now.
+        // The child held at least `minCount` elements, so it is not empty now.
         refreshSmallest(position)
-        if children[position].content.elements.count < Self.countMin { refill(position) }
+        if children[position].content.elements.count < Self.minCount { refill(position) }
         return removed
     }
 

@@ -25,7 +25,7 @@ extension OrderedTree {
     /// Removes elements given in any order, which must all be in the tree.
     mutating func remove(scattered elements: [Element]) {
         // A full scan beats individual lookups only if a large share of the elements is removed.
-        guard elements.count >= NodeContent<Order>.countMin, count < 8 * elements.count else {
+        guard elements.count >= NodeContent<Order>.minCount, count < 8 * elements.count else {
             for element in elements { remove(Order.sortBytes(of: element).joined) }
             return
         }
@@ -71,7 +71,7 @@ extension OrderedTree {
     /// Returns whether the run is dense enough that rebuilding its nodes is cheaper than changing each element
     /// individually.
     private func isClose(_ run: [Element]) -> Bool {
-        guard run.count >= NodeContent<Order>.countMin, let first = run.first, let last = run.last else { return false }
+        guard run.count >= NodeContent<Order>.minCount, let first = run.first, let last = run.last else { return false }
         let span = rank(Order.sortBytes(of: last).joined) - rank(Order.sortBytes(of: first).joined)
         return span < 4 * run.count
     }
@@ -79,7 +79,7 @@ extension OrderedTree {
 
 extension TreeNode {
     /// Returns the nodes that replace this one after `change` is applied to each leaf and its part of the run. If there
-    /// are several, each has at least `countMin` elements.
+    /// are several, each has at least `minCount` elements.
     ///
     /// - Parameter isRemoval: Whether the run is being removed. A subtree that holds nothing else is then dropped
     ///   without being visited.
@@ -118,8 +118,8 @@ extension TreeNode {
 
     /// Appends this node to `row`, merging it with the previous node if either is underfull.
     private func join(_ row: inout [TreeNode]) {
-        let countMin = NodeContent<Order>.countMin
-        guard let last = row.last, min(last.content.elements.count, content.elements.count) < countMin else {
+        let minCount = NodeContent<Order>.minCount
+        guard let last = row.last, min(last.content.elements.count, content.elements.count) < minCount else {
             return row.append(self)
         }
         row.removeLast()

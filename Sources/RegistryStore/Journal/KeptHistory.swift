@@ -25,7 +25,7 @@ package struct EntryRevisions: Hashable, Sendable {
 ///
 /// The current entries are persisted separately and the history is read backwards, so only replaced or removed values
 /// need to be stored.
-package struct KeptChange: Hashable, Sendable {
+package struct DurableChange: Hashable, Sendable {
     /// The entry before a change.
     package struct Before: Hashable, Sendable {
         package var revisions: EntryRevisions
@@ -78,32 +78,32 @@ package struct KeptChange: Hashable, Sendable {
 }
 
 /// The persisted changes of one revision.
-package struct KeptBatch: Hashable, Sendable {
+package struct DurableBatch: Hashable, Sendable {
     package var revision: Int64
-    package var changes: [KeptChange]
+    package var changes: [DurableChange]
 
-    package init(revision: Int64, changes: [KeptChange]) {
+    package init(revision: Int64, changes: [DurableChange]) {
         self.revision = revision
         self.changes = changes
     }
 
     /// Omits ID reassignments, which can be derived from the other changes.
     package init(_ batch: ChangeBatch) {
-        self.init(revision: batch.revision, changes: batch.changes.filter { !$0.isReshown }.map { KeptChange($0) })
+        self.init(revision: batch.revision, changes: batch.changes.filter { !$0.isIDReassignment }.map { DurableChange($0) })
     }
 }
 
 /// The persisted change history of a registry.
-package struct KeptHistory: Hashable, Sendable {
+package struct DurableHistory: Hashable, Sendable {
     /// The last revision.
     package var revision: Int64
     package var stretches: [RevisionStretch]
     /// The history contains every change after this revision.
     package var compacted: Int64
     /// The batches, oldest first.
-    package var batches: [KeptBatch]
+    package var batches: [DurableBatch]
 
-    package init(revision: Int64, stretches: [RevisionStretch], compacted: Int64, batches: [KeptBatch]) {
+    package init(revision: Int64, stretches: [RevisionStretch], compacted: Int64, batches: [DurableBatch]) {
         self.revision = revision
         self.stretches = stretches
         self.compacted = compacted
@@ -121,7 +121,7 @@ extension StoreCore {
     ///
     /// The history is truncated at the first change that does not match, as when an entry could not be restored because
     /// of a limit.
-    mutating func remember(_ history: KeptHistory) {
+    mutating func remember(_ history: DurableHistory) {
         var states: [Place: Entry?] = [:]
         states.reserveCapacity(history.batches.reduce(0) { $0 + $1.changes.count })
         var batches: [ChangeBatch] = []
@@ -147,7 +147,7 @@ extension StoreCore {
         for batch in batches.reversed() { feed.append(batch) }
     }
 
-    private func change(_ kept: KeptChange, after: Entry?, at revision: Int64) -> Change {
+    private func change(_ kept: DurableChange, after: Entry?, at revision: Int64) -> Change {
         let previous = kept.before.map { entry(before: kept, $0, after) }
         // Historical versions are never replicated. These placeholders only need to distinguish writes.
         return Change(
@@ -156,7 +156,7 @@ extension StoreCore {
             isRenewal: kept.isRenewal)
     }
 
-    private func entry(before change: KeptChange, _ before: KeptChange.Before, _ after: Entry?) -> Entry {
+    private func entry(before change: DurableChange, _ before: DurableChange.Before, _ after: Entry?) -> Entry {
         let revisions = before.revisions
         var content = after?.content ?? .opaque
         var storedValue = after?.storedValue

@@ -1,24 +1,24 @@
 /// A persisted lease. The remaining time is not stored: after a restart the lease gets its full duration.
-package struct KeptLease: Hashable, Sendable {
+package struct DurableLease: Hashable, Sendable {
     package var id: LeaseID
     package var milliseconds: Int64
     /// Whether it is a granted (etcd v3) lease, which may have many keys.
     package var isShared: Bool
     package var isSuspended: Bool
     /// The name of the owner node, or nil if the persisting node owns it.
-    package var home: String?
+    package var ownerNode: String?
     /// For a granted lease, its tenant's registrations namespace.
     package var namespace: Namespace
 
     package init(
-        id: LeaseID, milliseconds: Int64, isShared: Bool, isSuspended: Bool, home: String?,
+        id: LeaseID, milliseconds: Int64, isShared: Bool, isSuspended: Bool, ownerNode: String?,
         namespace: Namespace = .default
     ) {
         self.id = id
         self.milliseconds = milliseconds
         self.isShared = isShared
         self.isSuspended = isSuspended
-        self.home = home
+        self.ownerNode = ownerNode
         self.namespace = namespace
     }
 }
@@ -34,7 +34,7 @@ package final class SharedReader: Sendable {
 ///
 /// The thread that reads it from disk builds the `Entry`, so the store can usually adopt it unchanged. There may be
 /// millions and every copy retains each reference, so the struct has few reference fields.
-package struct KeptEntry: Hashable, Sendable {
+package struct DurableEntry: Hashable, Sendable {
     /// The entry. If it has a single-entry lease, its slot is the one that the lease had before the restart.
     private(set) var entry: Entry
     /// The ID and duration of the single-entry lease, if any.
@@ -55,12 +55,12 @@ package struct KeptEntry: Hashable, Sendable {
 
     /// Rarely used fields, boxed to keep the struct small.
     private final class Rare: Sendable {
-        let leaseHome: String?
+        let leaseOwnerNode: String?
         let skipReason: String?
 
-        init?(_ leaseHome: String?, _ skipReason: String?) {
-            if leaseHome == nil, skipReason == nil { return nil }
-            (self.leaseHome, self.skipReason) = (leaseHome, skipReason)
+        init?(_ leaseOwnerNode: String?, _ skipReason: String?) {
+            if leaseOwnerNode == nil, skipReason == nil { return nil }
+            (self.leaseOwnerNode, self.skipReason) = (leaseOwnerNode, skipReason)
         }
     }
 
@@ -69,8 +69,8 @@ package struct KeptEntry: Hashable, Sendable {
     ///   - previous: An entry whose common attributes are shared if they are equal.
     package init(
         namespace: Namespace, key: [UInt8], value: PutValue, version: Version, registeredAt: Int64, lease: LeaseID?,
-        ownLease: KeptLease?, revisions: EntryRevisions? = nil, reader: SharedReader? = nil,
-        beside previous: KeptEntry? = nil
+        ownLease: DurableLease?, revisions: EntryRevisions? = nil, reader: SharedReader? = nil,
+        beside previous: DurableEntry? = nil
     ) {
         var draft: StoreCore.Draft
         switch value {
@@ -78,7 +78,7 @@ package struct KeptEntry: Hashable, Sendable {
             draft = reader?.reader.draft(bytes, key: key, in: namespace) ?? .init(content: .opaque, storedValue: bytes)
         case .registration(let registration): draft = .init(content: .service(registration), storedValue: nil)
         }
-        draft.shareTexts(with: previous?.entry.instance)
+        draft.shareStrings(with: previous?.entry.instance)
         let space = previous.flatMap { $0.entry.namespace == namespace ? $0.entry.space : nil }
         let slot = ownLease.flatMap { LeaseTable.ownSlot(of: $0.id) }.map { UInt32($0) }
         let identity = reader?.reader.identity(of: draft.content, key: key, in: namespace)
@@ -91,7 +91,7 @@ package struct KeptEntry: Hashable, Sendable {
         if revisions != nil { marks.insert(.numbered) }
         if reader != nil { marks.insert(.read) }
         (leaseNumber, leaseLength) = (ownLease?.id.rawValue ?? 0, ownLease?.milliseconds ?? 0)
-        rare = Rare(ownLease?.home, draft.skipReason)
+        rare = Rare(ownLease?.ownerNode, draft.skipReason)
     }
 
     /// A fast path for an entry that differs from `previous` only in key, version, revisions, lease, ID and address.
@@ -101,11 +101,11 @@ package struct KeptEntry: Hashable, Sendable {
     ///   - value: A reader positioned at a registration in row format, which must be the last thing in its input.
     ///   - revisions: The entry's revisions.
     package init?(
-        like previous: KeptEntry, key: [UInt8], value: ByteReader, version: Version, registeredAt: Int64,
-        lease: LeaseID?, ownLease: KeptLease?, revisions: EntryRevisions
+        like previous: DurableEntry, key: [UInt8], value: ByteReader, version: Version, registeredAt: Int64,
+        lease: LeaseID?, ownLease: DurableLease?, revisions: EntryRevisions
     ) {
         var value = value
-        guard previous.isRead, previous.entry.hasTwins,
+        guard previous.isRead, previous.entry.canBeTemplate,
             let twin = try? value.twin(of: previous.entry.common, as: .row)
         else { return nil }
         let slot = ownLease.flatMap { LeaseTable.ownSlot(of: $0.id) }.map { UInt32($0) }
@@ -114,23 +114,23 @@ package struct KeptEntry: Hashable, Sendable {
             deadlineSlot: slot ?? LeaseDeadlines.none, version: version, revisions, registeredAt: registeredAt)
         marks = Self.marks(of: ownLease).union([.numbered, .read])
         (leaseNumber, leaseLength) = (ownLease?.id.rawValue ?? 0, ownLease?.milliseconds ?? 0)
-        rare = Rare(ownLease?.home, nil)
+        rare = Rare(ownLease?.ownerNode, nil)
     }
 
-    package init(_ entry: Entry, ownLease: KeptLease?) {
+    package init(_ entry: Entry, ownLease: DurableLease?) {
         self.entry = entry
         marks = Self.marks(of: ownLease).union(.numbered)
         (leaseNumber, leaseLength) = (ownLease?.id.rawValue ?? 0, ownLease?.milliseconds ?? 0)
-        rare = Rare(ownLease?.home, nil)
+        rare = Rare(ownLease?.ownerNode, nil)
     }
 
-    private static func marks(of lease: KeptLease?) -> Marks {
+    private static func marks(of lease: DurableLease?) -> Marks {
         guard let lease else { return [] }
         return lease.isSuspended ? [.ownLease, .suspended] : .ownLease
     }
 
-    func read(by reader: SharedReader) -> KeptEntry {
-        KeptEntry(
+    func read(by reader: SharedReader) -> DurableEntry {
+        DurableEntry(
             namespace: namespace, key: key, value: value, version: version, registeredAt: registeredAt, lease: lease,
             ownLease: ownLease, revisions: revisions, reader: reader)
     }
@@ -148,11 +148,11 @@ package struct KeptEntry: Hashable, Sendable {
     var skipReason: String? { rare?.skipReason }
 
     /// The entry's single-entry lease, if any. Granted leases are persisted separately.
-    package var ownLease: KeptLease? {
+    package var ownLease: DurableLease? {
         ownLeaseID.map {
-            KeptLease(
+            DurableLease(
                 id: $0, milliseconds: leaseLength, isShared: false, isSuspended: marks.contains(.suspended),
-                home: rare?.leaseHome)
+                ownerNode: rare?.leaseOwnerNode)
         }
     }
 
@@ -171,13 +171,13 @@ package struct KeptEntry: Hashable, Sendable {
     }
 
     /// Returns whether both entries are in the same namespace.
-    func isBeside(_ other: KeptEntry) -> Bool { entry.space === other.entry.space || namespace == other.namespace }
+    func isBeside(_ other: DurableEntry) -> Bool { entry.space === other.entry.space || namespace == other.namespace }
 
-    package func precedes(_ other: KeptEntry) -> Bool {
-        keptPlace(namespace, key, precedes: other.namespace, other.key)
+    package func precedes(_ other: DurableEntry) -> Bool {
+        isOrderedBefore(namespace, key, precedes: other.namespace, other.key)
     }
 
-    package static func == (a: KeptEntry, b: KeptEntry) -> Bool {
+    package static func == (a: DurableEntry, b: DurableEntry) -> Bool {
         a.key == b.key && a.namespace == b.namespace && a.value == b.value && a.version == b.version
             && a.registeredAt == b.registeredAt && a.lease == b.lease && a.ownLease == b.ownLease
             && a.revisions == b.revisions
@@ -187,7 +187,7 @@ package struct KeptEntry: Hashable, Sendable {
 }
 
 /// A persisted tombstone.
-package struct KeptTombstone: Hashable, Sendable {
+package struct DurableTombstone: Hashable, Sendable {
     package var namespace: Namespace
     package var key: [UInt8]
     package var version: Version
@@ -203,13 +203,13 @@ package struct KeptTombstone: Hashable, Sendable {
         self.wasLeased = wasLeased
     }
 
-    package func precedes(_ other: KeptTombstone) -> Bool {
-        keptPlace(namespace, key, precedes: other.namespace, other.key)
+    package func precedes(_ other: DurableTombstone) -> Bool {
+        isOrderedBefore(namespace, key, precedes: other.namespace, other.key)
     }
 }
 
 /// The sort order of persisted records: bytewise by namespace, then by key.
-private func keptPlace(
+private func isOrderedBefore(
     _ namespace: Namespace, _ key: [UInt8], precedes otherNamespace: Namespace, _ otherKey: [UInt8]
 ) -> Bool {
     let order = ByteOrder.compare(namespace.text, otherNamespace.text)
@@ -217,7 +217,7 @@ private func keptPlace(
 }
 
 /// The persisted state of a process's hybrid clock.
-package struct KeptClock: Hashable, Sendable {
+package struct DurableClock: Hashable, Sendable {
     /// The highest hybrid timestamp issued or observed.
     package var hlc: UInt64
     /// The process's origin ID. `sequence` is the number of operations that it has made.
@@ -235,7 +235,7 @@ package struct KeptClock: Hashable, Sendable {
 }
 
 /// The persisted causal context of one origin.
-package struct KeptOrigin: Hashable, Sendable {
+package struct DurableOrigin: Hashable, Sendable {
     package var head: UInt64
     package var gaps: [ClosedRange<UInt64>]
     /// The highest sequence number of a removal whose tombstone was discarded, or 0.
@@ -249,17 +249,17 @@ package struct KeptOrigin: Hashable, Sendable {
 }
 
 /// All store state that survives a restart.
-package struct KeptContent: Hashable, Sendable {
-    package var entries: [KeptEntry] = []
-    package var tombstones: [KeptTombstone] = []
+package struct DurableContent: Hashable, Sendable {
+    package var entries: [DurableEntry] = []
+    package var tombstones: [DurableTombstone] = []
     /// Granted leases.
-    package var leases: [KeptLease] = []
+    package var leases: [DurableLease] = []
     /// The hybrid time of the latest equal write of periodically rewritten entries.
     package var repeatedWrites: [EntryKey: UInt64] = [:]
     /// The causal context, keyed by origin.
-    package var origins: [UInt64: KeptOrigin] = [:]
+    package var origins: [UInt64: DurableOrigin] = [:]
     /// Nil if nothing has been persisted yet.
-    package var clock: KeptClock?
+    package var clock: DurableClock?
 
     package init() {}
 
@@ -271,9 +271,9 @@ package struct KeptContent: Hashable, Sendable {
 }
 
 /// A journal record of a change to an entry.
-package enum EntryNote: Sendable {
+package enum JournalRecord: Sendable {
     /// The entry was written. Includes its single-entry lease, if any.
-    case put(Entry, ownLease: KeptLease?)
+    case put(Entry, ownLease: DurableLease?)
     /// The entry was removed. If the removal left a tombstone, that is recorded separately.
     case gone(Entry)
 
@@ -285,23 +285,23 @@ package enum EntryNote: Sendable {
 }
 
 /// The changes to a store since the previous group, which must be persisted atomically.
-package struct KeptGroup: Sendable {
+package struct DurableGroup: Sendable {
     /// Whether the group is a full snapshot that replaces everything persisted so far.
     package var isWhole = false
     /// The entry changes in write order. The last one for a key wins.
-    package var notes: [EntryNote] = []
+    package var notes: [JournalRecord] = []
     /// New tombstones. Each is newer than the entry that it removed.
     package var tombstones: [Tombstone] = []
     /// Tombstones that were discarded.
     package var forgotten: [Tombstone] = []
-    package var leases: [KeptLease] = []
+    package var leases: [DurableLease] = []
     package var endedLeases: [LeaseID] = []
-    /// Changes to `KeptContent.repeatedWrites`, with 0 for removed keys.
+    /// Changes to `DurableContent.repeatedWrites`, with 0 for removed keys.
     package var repeatedWrites: [EntryKey: UInt64] = [:]
     /// The causal context, floors, clock and revision as of the end of the group.
     package var context: CausalContext
     package var floors: [UInt64: UInt64]
-    package var clock: KeptClock
+    package var clock: DurableClock
     package var revision: Int64
     package var now: Moment
     /// The journal's position when the group was taken.

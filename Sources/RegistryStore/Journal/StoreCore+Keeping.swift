@@ -8,10 +8,10 @@ extension StoreCore {
     }
 
     /// Returns a group with only the store-wide state and no per-key changes.
-    func emptyGroup(now: Moment) -> KeptGroup {
-        KeptGroup(
+    func emptyGroup(now: Moment) -> DurableGroup {
+        DurableGroup(
             context: context, floors: tombstones.floors,
-            clock: KeptClock(
+            clock: DurableClock(
                 hlc: clock.last, origin: clock.origin, sequence: clock.sequence,
                 syncedAt: lastSync.map { now.unix &- max(0, now.monotonic &- $0) }),
             revision: revision,
@@ -20,9 +20,9 @@ extension StoreCore {
 
     /// While persistence is failing, throws if the batch changes content or needs a revision that has not been reserved
     /// on disk.
-    func checkKeeping(_ batch: Batch) throws(RegistryError) {
-        guard let keepingFailure, !batch.changes.isEmpty else { return }
-        if batch.revision > equalPutsThrough || batch.changes.contains(where: \.contentChanged) { throw keepingFailure }
+    func checkPersistence(_ batch: Batch) throws(RegistryError) {
+        guard let persistenceFailure, !batch.changes.isEmpty else { return }
+        if batch.revision > equalPutsThrough || batch.changes.contains(where: \.contentChanged) { throw persistenceFailure }
     }
 }
 
@@ -34,7 +34,7 @@ struct StoreContent: Sendable {
     let repeatedWrites: [EntryKey: UInt64]
 
     /// Turns a group from `emptyGroup` into a full snapshot.
-    func fill(_ group: inout KeptGroup) {
+    func fill(_ group: inout DurableGroup) {
         group.isWhole = true
         for (_, entries) in spaces.sorted(by: { $0.namespace < $1.namespace }) {
             entries.forEach { entry in
@@ -44,6 +44,6 @@ struct StoreContent: Sendable {
         }
         group.tombstones = tombstones.elements
         group.repeatedWrites = repeatedWrites
-        group.leases = leases.keptShared()
+        group.leases = leases.persistedGrantedLeases()
     }
 }

@@ -6,7 +6,7 @@ extension StoreCore {
     /// - Parameter isRenamed: Whether the node's name has changed. If so, entries whose leases it owns get new
     ///   versions, so that peers learn the new name.
     /// - Returns: The outcome, and the number of entries that could not be restored.
-    mutating func restore(_ content: KeptContent, isRenamed: Bool, now: Moment) -> (outcome: Outcome, refused: Int) {
+    mutating func restore(_ content: DurableContent, isRenamed: Bool, now: Moment) -> (outcome: Outcome, refused: Int) {
         if let kept = content.clock {
             clock.restore(kept.hlc)
             context.restore(origin: kept.origin, head: kept.sequence, gaps: [])
@@ -16,7 +16,7 @@ extension StoreCore {
             context.restore(origin: origin, head: kept.head, gaps: kept.gaps)
         }
         tombstones.restore(content, now: now)
-        gaveTimeAt = now.monotonic
+        leasesExtendedAt = now.monotonic
         leases.beginRestoring(content)
         for lease in content.leases { _ = hold(lease, now: now) }
         var batch = beginBatch()
@@ -26,13 +26,13 @@ extension StoreCore {
             kept += restoreNamespace(content.entries, from: &place, isRenamed: isRenamed, &batch, now: now)
         }
         leases.endRestoring()
-        settleIDs(&batch)
+        assignFreedIDs(&batch)
         for (key, time) in content.repeatedWrites where self.entry(key.namespace, key: key.key) != nil {
             repeatedWrites.observe(key, at: time)
         }
         // Other nodes' leases are never persisted without keys, but a damaged file may have lost the keys.
-        for lease in content.leases where lease.home != nil {
-            guard let slot = leases.slot(of: lease.id), leases.owner(slot).isEmpty, !leases.isHome(slot) else {
+        for lease in content.leases where lease.ownerNode != nil {
+            guard let slot = leases.slot(of: lease.id), leases.owner(slot).isEmpty, !leases.isOwnedLocally(slot) else {
                 continue
             }
             leases.release(slot)
@@ -56,7 +56,7 @@ extension StoreCore {
     ///
     /// Each entry is accessed once and in place, because there may be more than fit in the CPU caches.
     private mutating func restoreNamespace(
-        _ all: [KeptEntry], from place: inout Int, isRenamed: Bool, _ batch: inout Batch, now: Moment
+        _ all: [DurableEntry], from place: inout Int, isRenamed: Bool, _ batch: inout Batch, now: Moment
     ) -> Int {
         let kept = all.span
         let namespace = kept[place].namespace
@@ -89,7 +89,7 @@ extension StoreCore {
 
     /// Restores one entry and its lease. Returns nil if the key is invalid or the lease cannot be restored.
     private mutating func entry(
-        of kept: borrowing KeptEntry, isRenamed: Bool, _ batch: inout Batch, now: Moment
+        of kept: borrowing DurableEntry, isRenamed: Bool, _ batch: inout Batch, now: Moment
     ) -> Entry? {
         guard kept.isRead else {
             return entry(of: kept.read(by: SharedReader(reader)), isRenamed: isRenamed, &batch, now: now)
@@ -103,8 +103,8 @@ extension StoreCore {
             slot = found
             // A granted lease's first key also determines its tenant.
             if leases.isShared(slot), leases.owner(slot).isEmpty { leases.give(slot, to: entry.namespace) }
-            _ = leases.takesHome(slot, of: version)
-            if isRenamed, leases.isHome(slot) { version = clock.next(.write, over: version.hlc, now: now) }
+            _ = leases.claimOwnership(slot, of: version)
+            if isRenamed, leases.isOwnedLocally(slot) { version = clock.next(.write, over: version.hlc, now: now) }
         }
         if let reason = kept.skipReason {
             batch.skipped[batch.skipped.count] = SkippedValue(
@@ -117,12 +117,12 @@ extension StoreCore {
 
     /// Creates and starts a persisted lease. Returns nil if the lease is invalid, its ID is in use or the table is
     /// full.
-    private mutating func hold(_ lease: KeptLease, now: Moment) -> UInt32? {
+    private mutating func hold(_ lease: DurableLease, now: Moment) -> UInt32? {
         guard lease.id.rawValue != 0, lease.milliseconds >= 0, leases.slot(of: lease.id) == nil else { return nil }
-        let home = lease.home.map { leases.homeNumber($0) } ?? 0
+        let ownerNode = lease.ownerNode.map { leases.ownerNodeNumber($0) } ?? 0
         guard
             let slot = leases.allocate(
-                id: lease.id, shared: lease.isShared, length: lease.milliseconds, home: home, of: lease.namespace)
+                id: lease.id, shared: lease.isShared, length: lease.milliseconds, ownerNode: ownerNode, of: lease.namespace)
         else { return nil }
         leases.start(slot, length: lease.milliseconds, suspended: lease.isSuspended, now: now)
         return slot
@@ -131,7 +131,7 @@ extension StoreCore {
 
 extension TombstoneTable {
     /// Restores persisted tombstones and floors. A tombstone's age includes the time that the node was down.
-    fileprivate mutating func restore(_ content: KeptContent, now: Moment) {
+    fileprivate mutating func restore(_ content: DurableContent, now: Moment) {
         for (origin, kept) in content.origins.sorted(by: { $0.key < $1.key }) where kept.floor > 0 {
             restoreFloor(of: origin, to: kept.floor)
         }

@@ -9,7 +9,7 @@ final class JournalPosition: Sendable {
 /// tables.
 struct StoreJournal {
     let position: JournalPosition
-    private(set) var notes: [EntryNote] = []
+    private(set) var notes: [JournalRecord] = []
     /// Whether the journal overflowed, so that a full snapshot must be persisted.
     private(set) var hasOverflowed = false
     let countMax: Int
@@ -49,7 +49,7 @@ struct StoreJournal {
         notes = []
     }
 
-    mutating func take() -> [EntryNote] {
+    mutating func take() -> [JournalRecord] {
         defer {
             notes = []
             hasOverflowed = false
@@ -59,7 +59,7 @@ struct StoreJournal {
 }
 
 /// The tombstones created and discarded since the persister last collected them.
-struct TombstoneNews {
+struct TombstoneUpdates {
     var made: [Tombstone] = []
     var forgotten: [Tombstone] = []
 
@@ -68,20 +68,20 @@ struct TombstoneNews {
 
 extension LeaseTable {
     /// Returns the persisted form of a lease.
-    func kept(_ slot: UInt32) -> KeptLease {
-        KeptLease(
+    func kept(_ slot: UInt32) -> DurableLease {
+        DurableLease(
             id: id(slot), milliseconds: length(slot), isShared: isShared(slot), isSuspended: isSuspended(slot),
-            home: isHome(slot) ? nil : homeName(slot), namespace: isShared(slot) ? namespace(slot) : .default)
+            ownerNode: isOwnedLocally(slot) ? nil : ownerNodeName(slot), namespace: isShared(slot) ? namespace(slot) : .default)
     }
 
     /// All granted leases, by ascending id.
-    func keptShared() -> [KeptLease] {
+    func persistedGrantedLeases() -> [DurableLease] {
         (0..<UInt32(slotCount)).filter { id($0).rawValue != 0 && isShared($0) }.map { kept($0) }
             .sorted { $0.id < $1.id }
     }
 
     /// Returns an entry's single-entry lease. If the lease ended within the batch, returns its last state.
-    func ownLease(of entry: Entry) -> KeptLease? {
+    func ownLease(of entry: Entry) -> DurableLease? {
         guard let id = entry.lease, !isShared(entry.deadlineSlot) else { return nil }
         var lease = kept(entry.deadlineSlot)
         lease.id = id

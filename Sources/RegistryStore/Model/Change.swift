@@ -10,8 +10,8 @@ package struct Change: Sendable {
     package let contentChanged: Bool
     /// The version of the operation: the tombstone's for a removal, and `current.version` for a write.
     package let version: Version
-    /// Whether only the lease's duration or owner changed, or only the instance ID (`isReshown`). Watchers of values
-    /// need not be notified.
+    /// Whether only the lease's duration or owner changed, or only the instance ID (`isIDReassignment`). Watchers of
+    /// values need not be notified.
     package let isRenewal: Bool
 
     /// The time of the change. Nil for an expiry, whose version has the same timestamp on all nodes, and for removals
@@ -34,7 +34,7 @@ package struct Change: Sendable {
 
     /// Whether the entry is unchanged except for its instance ID, which another change in the batch caused to be
     /// reassigned.
-    package var isReshown: Bool { contentChanged && current != nil && previous?.version == current?.version }
+    package var isIDReassignment: Bool { contentChanged && current != nil && previous?.version == current?.version }
 
     /// Whether the change is a new operation, which has to be persisted and replicated.
     package var hasNewVersion: Bool { current == nil || previous?.version != current?.version }
@@ -45,8 +45,8 @@ package struct Change: Sendable {
 
 /// All changes of one atomic batch.
 ///
-/// Revisions are local to this node and increase, usually by one (see `RevisionRow`). In a mirror they are the external
-/// store's. A batch for a skipped revision has no changes.
+/// Revisions are local to this node and increase, usually by one (see `RevisionSequence`). In a mirror they are the
+/// external store's. A batch for a skipped revision has no changes.
 package struct ChangeBatch: Sendable {
     package let revision: Int64
     package let changes: [Change]

@@ -48,7 +48,7 @@ package final class Entry: InstanceRecord, @unchecked Sendable {
         static let bits: UInt32 = 4
     }
     private static let lowerBits: Int64 = 16
-    private static let putsMax = (Int64(1) << (lowerBits + 32 - Int64(Mark.bits))) - 1
+    private static let maxPuts = (Int64(1) << (lowerBits + 32 - Int64(Mark.bits))) - 1
     private static let timeMax = Int64.max >> lowerBits
 
     /// - Parameters:
@@ -98,7 +98,7 @@ package final class Entry: InstanceRecord, @unchecked Sendable {
 
     /// Packs the registration time and put count into `time` and the upper bits of `marks`.
     private static func pack(_ registeredAt: Int64, _ putCount: Int64) -> (time: Int64, marks: UInt32) {
-        let puts = min(max(putCount, 0), putsMax)
+        let puts = min(max(putCount, 0), maxPuts)
         return (
             min(max(registeredAt, -timeMax), timeMax) << lowerBits | puts & ~(~0 << lowerBits),
             UInt32(truncatingIfNeeded: puts >> lowerBits) << Mark.bits
@@ -107,7 +107,7 @@ package final class Entry: InstanceRecord, @unchecked Sendable {
 
     /// Creates a registration that differs from `neighbour` only in ID and address, and shares its other attributes.
     ///
-    /// - Parameter neighbour: An entry for which `hasTwins` is true.
+    /// - Parameter neighbour: An entry for which `canBeTemplate` is true.
     init(
         like neighbour: Entry, key: [UInt8], id: String, address: PackedAddress, lease: LeaseID?, deadlineSlot: UInt32,
         version: Version, _ revisions: EntryRevisions, registeredAt: Int64
@@ -125,7 +125,7 @@ package final class Entry: InstanceRecord, @unchecked Sendable {
 
     /// Whether the entry can be a template for `init(like:)`: it is an instance with a packed address and no rare
     /// fields.
-    var hasTwins: Bool { marks & Mark.instance != 0 && rare == nil && address != .absent }
+    var canBeTemplate: Bool { marks & Mark.instance != 0 && rare == nil && address != .absent }
 
     /// Returns a copy with a different derived identity. Nil means the identity in its value.
     func shown(as identity: InstanceIdentity?) -> Entry {

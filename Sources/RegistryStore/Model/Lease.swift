@@ -15,20 +15,20 @@ package struct LeaseInfo: Sendable {
     /// The time of the last renewal or of the grant, in Unix milliseconds.
     package let renewedAt: Int64
     /// The name of the node that owns the lease. Empty if an external store manages it.
-    package let home: String
+    package let ownerNode: String
     package let isSuspended: Bool
     /// A namespace of the tenant that the lease belongs to.
     package let namespace: Namespace
 
     package init(
-        id: LeaseID, lengthMilliseconds: Int64, remainingMilliseconds: Int64?, renewedAt: Int64, home: String,
+        id: LeaseID, lengthMilliseconds: Int64, remainingMilliseconds: Int64?, renewedAt: Int64, ownerNode: String,
         isSuspended: Bool, namespace: Namespace = .default
     ) {
         self.id = id
         self.lengthMilliseconds = lengthMilliseconds
         self.remainingMilliseconds = remainingMilliseconds
         self.renewedAt = renewedAt
-        self.home = home
+        self.ownerNode = ownerNode
         self.isSuspended = isSuspended
         self.namespace = namespace
     }

@@ -49,7 +49,7 @@ package struct MirroredSpace: Sendable {
 
 /// Maps the keys of a non-default namespace into an external store, where they share the default namespace's key space
 /// under a prefix that no service uses.
-package struct MirrorPlace: Sendable, Hashable {
+package struct MirrorKeyMapping: Sendable, Hashable {
     package let namespace: Namespace
     /// The key prefix within the namespace.
     package let prefix: [UInt8]

@@ -15,14 +15,14 @@ package struct RemoteOperation: Sendable {
         package var milliseconds: Int64
         package var isShared: Bool
         package var isSuspended: Bool
-        package var home: String
+        package var ownerNode: String
 
-        package init(id: LeaseID, milliseconds: Int64, isShared: Bool, isSuspended: Bool, home: String) {
+        package init(id: LeaseID, milliseconds: Int64, isShared: Bool, isSuspended: Bool, ownerNode: String) {
             self.id = id
             self.milliseconds = milliseconds
             self.isShared = isShared
             self.isSuspended = isSuspended
-            self.home = home
+            self.ownerNode = ownerNode
         }
     }
 
@@ -48,7 +48,7 @@ extension RemoteOperation {
         case .registration(let registration): count += registration.textBytes
         case nil: break
         }
-        if let lease { count += 24 + lease.home.utf8.count }
+        if let lease { count += 24 + lease.ownerNode.utf8.count }
         return count
     }
 }

@@ -17,7 +17,7 @@ extension StoreCore {
     func order(ofEqualWriteOver entry: Entry, now: Moment) -> EqualWriteOrder {
         guard replica != nil, fence == nil, !entry.isFromCatalog else { return .unordered }
         // Equal writes are accepted while the disk fails, but a new version could not be persisted.
-        guard keepingFailure == nil else { return .recordedTime }
+        guard persistenceFailure == nil else { return .recordedTime }
         guard entry.lease != nil, !leases.isSuspended(entry.deadlineSlot),
             let last = repeatedWrites.times[EntryKey(entry)],
             now.unix &- HybridClock.milliseconds(of: last) < limits.repeatedWriteMilliseconds
@@ -69,7 +69,7 @@ extension StoreCore {
         guard replica != nil, operation.lease?.id == entry.lease, isEquivalent(operation, to: entry) else {
             return false
         }
-        return operation.lease.map { ByteOrder.same($0.home, leases.homeName(entry.deadlineSlot)) } ?? true
+        return operation.lease.map { ByteOrder.same($0.ownerNode, leases.ownerNodeName(entry.deadlineSlot)) } ?? true
     }
 
     /// Whether an entry's repeated write conflicts with a peer's operation and is later than it.
@@ -80,7 +80,7 @@ extension StoreCore {
         // this entry's client is still there.
         guard !operation.version.isOfSameWrite(as: entry.version) else { return false }
         let isRecent = now.unix &- HybridClock.milliseconds(of: time) < leases.length(entry.deadlineSlot)
-        return isRecent || isKeptUp(entry, now: now)
+        return isRecent || isRenewedLocally(entry, now: now)
     }
 
     /// Records the equal writes of a finished batch.

@@ -12,7 +12,7 @@ extension StoreCore {
         let (stale, resume) = staleEntries(from: start, context: context, live: live, steps: steps)
         var reasserted = 0
         for entry in stale {
-            if isKeptUp(entry, now: now) {
+            if isRenewedLocally(entry, now: now) {
                 rewrite(entry, over: entry.version.hlc, &batch)
                 reasserted += 1
             } else {
@@ -51,7 +51,7 @@ extension StoreCore {
 
     /// Returns whether this node owns the entry's lease and its deadline has not passed.
     func runsHere(_ entry: Entry, now: Moment) -> Bool {
-        entry.lease != nil && leases.isHome(entry.deadlineSlot)
+        entry.lease != nil && leases.isOwnedLocally(entry.deadlineSlot)
             && leases.deadlines.deadline(entry.deadlineSlot) > now.monotonic
     }
 
@@ -60,7 +60,7 @@ extension StoreCore {
         if isReset { resetsJoined += 1 }
         for row in rows where row.origin != clock.origin && joined.origins[row.origin] != nil {
             if let idle = row.idleMilliseconds, !hasAnything(of: row.origin) {
-                let since = now.monotonic &- min(max(idle, 0), originKeep)
+                let since = now.monotonic &- min(max(idle, 0), originRetention)
                 idleOrigins[row.origin] = min(idleOrigins[row.origin] ?? since, since)
             }
             tombstones.raiseFloor(of: row.origin, to: row.floor)
@@ -74,7 +74,7 @@ extension StoreCore {
     // MARK: Idle origins
 
     /// How long an origin without entries or tombstones is retained, in milliseconds.
-    private var originKeep: Int64 { limits.tombstoneMilliseconds &+ 24 * 3_600_000 }
+    private var originRetention: Int64 { limits.tombstoneMilliseconds &+ 24 * 3_600_000 }
 
     private static let sweepInterval: Int64 = 60_000
 
@@ -100,7 +100,7 @@ extension StoreCore {
             }
             let since = idleOrigins[origin] ?? now.monotonic
             idleOrigins[origin] = since
-            if now.monotonic &- since >= originKeep {
+            if now.monotonic &- since >= originRetention {
                 context.forget(origin: origin)
                 tombstones.forgetFloor(of: origin)
                 idleOrigins[origin] = nil
@@ -113,8 +113,8 @@ extension StoreCore {
     /// Returns whether the entry's lease is running here because its client wrote or renewed it, and not merely because
     /// of the extension after a restart or pause. An entry that was only extended must not be resurrected once other
     /// nodes have expired it.
-    func isKeptUp(_ entry: Entry, now: Moment) -> Bool {
+    func isRenewedLocally(_ entry: Entry, now: Moment) -> Bool {
         runsHere(entry, now: now)
-            && leases.deadlines.deadline(entry.deadlineSlot) &- leases.length(entry.deadlineSlot) > gaveTimeAt
+            && leases.deadlines.deadline(entry.deadlineSlot) &- leases.length(entry.deadlineSlot) > leasesExtendedAt
     }
 }

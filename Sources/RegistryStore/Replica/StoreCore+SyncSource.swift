@@ -25,10 +25,10 @@ package struct SyncSource: Sendable {
     ///
     /// A round only covers the writes made during the previous one, so few are normally needed. The limit matters if
     /// some entries are missing from this node's own context, because every round sends those again.
-    static let roundsMax = 64
+    static let maxRounds = 64
 
     /// The most tree elements visited for the last page of a session.
-    static let lastStepsMax = 32_768
+    static let maxFinalSteps = 32_768
 
     enum Stage: Sendable {
         /// Listing the dots of live entries, for a reset.
@@ -71,19 +71,19 @@ extension StoreCore {
         return tombstones.floors.allSatisfy { origin, floor in peer.completeHead(origin: origin) >= floor }
     }
 
-    /// Returns the next page, or nil after the last. A page has at most `operationsMax` operations and exceeds
+    /// Returns the next page, or nil after the last. A page has at most `maxOperations` operations and exceeds
     /// `bytesMax` by at most one operation. O(page size), plus one lookup per gap in the receiver's context.
-    func nextPage(of source: inout SyncSource, operationsMax: Int, bytesMax: Int) -> SyncPage? {
+    func nextPage(of source: inout SyncSource, maxOperations: Int, bytesMax: Int) -> SyncPage? {
         guard !source.isFinished else { return nil }
         var page = SyncPage(number: source.nextNumber)
-        var budget = SyncBudget(operations: max(operationsMax, 1), bytes: max(bytesMax, 1))
+        var budget = SyncBudget(operations: max(maxOperations, 1), bytes: max(bytesMax, 1))
         var beganHere = source.nextNumber == 0
         if beganHere { page.opening = opening(of: source) }
         source.nextNumber += 1
         while true {
             switch source.stage {
             case .live(let dot):
-                let next = nameLive(from: dot, in: &page, &budget)
+                let next = listLiveDots(from: dot, in: &page, &budget)
                 source.stage = next.map { .live($0) } ?? .entries(.first)
             case .entries(let dot):
                 let next = collectEntries(from: dot, lackedBy: source.covered, in: &page, &budget)
@@ -93,7 +93,7 @@ extension StoreCore {
                     source.stage = .tombstones(next)
                 } else if beganHere {
                     return finish(&source, page)
-                } else if source.rounds >= SyncSource.roundsMax {
+                } else if source.rounds >= SyncSource.maxRounds {
                     source.stage = .finished
                     page.end = .void
                     return page
@@ -105,7 +105,7 @@ extension StoreCore {
                     beganHere = true
                     // This round can end the session only if it fits in this page. Allow enough steps for two visits
                     // per known origin in each of the two trees.
-                    budget.steps = SyncSource.lastStepsMax
+                    budget.steps = SyncSource.maxFinalSteps
                 }
             case .finished: return nil
             }
@@ -149,7 +149,7 @@ extension StoreCore {
     }
 
     /// Adds the dots of live entries to the page, starting at `dot`. Returns the dot to resume from, or nil at the end.
-    private func nameLive(from dot: Dot, in page: inout SyncPage, _ budget: inout SyncBudget) -> Dot? {
+    private func listLiveDots(from dot: Dot, in page: inout SyncPage, _ budget: inout SyncBudget) -> Dot? {
         var resume: Dot?
         var live: [DotRange] = []
         var budgetLeft = budget
@@ -247,7 +247,7 @@ extension StoreCore {
             let slot = entry.deadlineSlot
             lease = RemoteOperation.RemoteLease(
                 id: id, milliseconds: max(0, leases.length(slot)), isShared: leases.isShared(slot),
-                isSuspended: leases.isSuspended(slot), home: leases.homeName(slot))
+                isSuspended: leases.isSuspended(slot), ownerNode: leases.ownerNodeName(slot))
         }
         return RemoteOperation(
             namespace: entry.namespace, key: entry.key, version: entry.version, value: entry.putValue, lease: lease)

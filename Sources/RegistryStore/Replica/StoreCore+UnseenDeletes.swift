@@ -8,7 +8,7 @@ extension StoreCore {
         // No node can have a key that peers would refuse.
         guard replica != nil, limits.accept(key: key, in: namespace) else { return }
         try checkFence()
-        if let keepingFailure { throw keepingFailure }
+        if let persistenceFailure { throw persistenceFailure }
         let version = clock.next(.delete, over: tombstones.find(namespace, key)?.version.hlc, now: now)
         batch.unseenDeletes.append((EntryKey(namespace, key), version))
         batch.hasRemovals = true
@@ -34,7 +34,7 @@ extension StoreCore {
         func consider(_ selector: Tombstone) {
             let time = selector.version.hlc
             // A selector from a clock that is far ahead must not swallow every write until that time.
-            guard time > latest, HybridClock.milliseconds(of: time) <= now.unix &+ HybridClock.leadMax,
+            guard time > latest, HybridClock.milliseconds(of: time) <= now.unix &+ HybridClock.maxLead,
                 DeleteSelector.matches(selector.key, key: operation.key, id: id)
             else { return }
             latest = time
@@ -55,7 +55,7 @@ extension StoreCore {
         let version = clock.stamp(.delete, hlc: time)
         if let current {
             remove(current, version: version, in: space(current.namespace), &batch)
-            bury(batch.changes.suffix(1), now: now)
+            updateTombstones(batch.changes.suffix(1), now: now)
         } else {
             tombstones.insert(
                 operation.namespace, operation.key, version, at: now.monotonic, wasLeased: operation.lease != nil)

@@ -4,7 +4,7 @@ import Basics
 /// them one by one.
 ///
 /// The store's lock is held only for the final step (`StoreCore.fill`).
-struct StoreFilling: Sendable {
+struct BulkLoadBuffer: Sendable {
     /// The most entries, and approximate bytes, to buffer. The rest of the session is merged normally. At this size,
     /// the final step takes about a second.
     static let entriesMax = 1 << 18
@@ -16,10 +16,10 @@ struct StoreFilling: Sendable {
     let revision: Int64
     let revisionBefore: Int64
     let origin: UInt64
-    private let maker: EntryMaker
+    private let maker: EntryBuilder
     private let limits: RegistryLimits
     /// The pages whose entries are being built in the background, in order.
-    private var pages: [Ahead<FilledPage>] = []
+    private var pages: [BackgroundResult<BuiltPage>] = []
     private var parts: [Part] = []
     private var places: [Namespace: Int] = [:]
     /// The index in `parts` of the most recently used namespace.
@@ -34,11 +34,11 @@ struct StoreFilling: Sendable {
     private var greatestTime: UInt64 = 0
     private var count = 0
     /// The size of the entries in bytes: an upper bound known in advance, and the actual total once they are built.
-    private var bytesTold = 0
+    private var estimatedEntryBytes = 0
     private var bytes = 0
     /// Whether the operations are inconsistent, which only a misbehaving peer can cause. They must then be merged
     /// normally.
-    private var isOdd = false
+    private var isInconsistent = false
 
     /// The buffered entries of one namespace.
     private struct Part {
@@ -61,18 +61,18 @@ struct StoreFilling: Sendable {
         revision = core.nextRevision
         revisionBefore = core.revision
         origin = core.clock.origin
-        maker = EntryMaker(reader: core.reader, replicaKey: core.replica?.key, revision: core.nextRevision)
+        maker = EntryBuilder(reader: core.reader, replicaKey: core.replica?.key, revision: core.nextRevision)
         limits = core.limits
         context = CausalContext(limits: core.limits)
     }
 
-    var isFull: Bool { count >= Self.entriesMax || bytesTold >= Self.bytesMax }
+    var isFull: Bool { count >= Self.entriesMax || estimatedEntryBytes >= Self.bytesMax }
 
     // MARK: Buffering
 
     /// Buffers the operations of one page. Their entries are built in the background while the next page is in transit.
     mutating func add(_ operations: [RemoteOperation], now: Moment) {
-        var drafts: [EntryMaker.Draft] = []
+        var drafts: [EntryBuilder.Draft] = []
         drafts.reserveCapacity(operations.count)
         for index in operations.indices {
             guard operations[index].value != nil, operations[index].version.origin != origin,
@@ -84,9 +84,9 @@ struct StoreFilling: Sendable {
             findPart(of: operations[index].namespace)
             let slot = operations[index].lease.map { hold($0, of: operations[index]) }
             drafts.append(
-                EntryMaker.Draft(
+                EntryBuilder.Draft(
                     operation: index, place: place, space: parts[place].space, slot: slot ?? LeaseDeadlines.none))
-            bytesTold += Entry.cost(of: operations[index].value ?? .bytes([]), key: operations[index].key)
+            estimatedEntryBytes += Entry.cost(of: operations[index].value ?? .bytes([]), key: operations[index].key)
             let version = operations[index].version
             greatestTime = max(greatestTime, version.hlc)
             context.insert(origin: version.origin, sequence: version.sequence)
@@ -94,7 +94,7 @@ struct StoreFilling: Sendable {
         count += drafts.count
         guard !drafts.isEmpty else { return }
         pages.append(
-            Ahead(isLong: drafts.count >= Self.longPage) { [maker, drafts] in
+            BackgroundResult(isLong: drafts.count >= Self.longPage) { [maker, drafts] in
                 maker.page(of: operations, drafts, now: now)
             })
     }
@@ -116,8 +116,8 @@ struct StoreFilling: Sendable {
             leases.append(Lease(lease: lease, version: operation.version, namespace: operation.namespace))
             return UInt32(leases.count - 1)
         }
-        if leases[Int(slot)].lease.isShared != lease.isShared { isOdd = true }
-        if !leases[Int(slot)].namespace.isOfSameTenant(as: operation.namespace) { isOdd = true }
+        if leases[Int(slot)].lease.isShared != lease.isShared { isInconsistent = true }
+        if !leases[Int(slot)].namespace.isOfSameTenant(as: operation.namespace) { isInconsistent = true }
         if leases[Int(slot)].version < operation.version {
             leases[Int(slot)].lease = lease
             leases[Int(slot)].version = operation.version
@@ -154,9 +154,9 @@ struct StoreFilling: Sendable {
     }
 
     /// Builds the indexes for a bulk load. Returns nil if the operations must be merged normally instead.
-    func stock() -> StoreStock? {
-        guard !isOdd, count > 0 else { return nil }
-        var stock = StoreStock(
+    func stock() -> BulkLoadContent? {
+        guard !isInconsistent, count > 0 else { return nil }
+        var stock = BulkLoadContent(
             revision: revision, revisionBefore: revisionBefore, origin: origin, leases: leases, context: context,
             greatestTime: greatestTime, bytes: bytes, rest: others)
         stock.changes.reserveCapacity(count)
@@ -164,7 +164,7 @@ struct StoreFilling: Sendable {
         // Build the replica index in the background while the other indexes are built here.
         let all = parts.count == 1 ? parts[0].entries : parts.flatMap(\.entries)
         let ahead = maker.replicaKey.map { _ in
-            Ahead(isLong: count >= Self.longCount) { [sums] in ReplicaIndex.Content(all, sums) }
+            BackgroundResult(isLong: count >= Self.longCount) { [sums] in ReplicaIndex.Content(all, sums) }
         }
         for part in parts.sorted(by: { $0.space.namespace < $1.space.namespace }) {
             let index = NamespaceIndex(namespace: part.space.namespace)
@@ -213,7 +213,7 @@ struct StoreFilling: Sendable {
 }
 
 /// Builds entries from remote operations. Usable from any thread.
-struct EntryMaker: Sendable {
+struct EntryBuilder: Sendable {
     let reader: ValueReader
     /// The key for the replica hash sums, or nil to skip them.
     let replicaKey: KeyedHash.Key?
@@ -223,19 +223,19 @@ struct EntryMaker: Sendable {
     struct Draft: Sendable {
         /// The operation's index in its page.
         let operation: Int
-        /// The index of the entry's namespace in `StoreFilling.parts`.
+        /// The index of the entry's namespace in `BulkLoadBuffer.parts`.
         let place: Int
         let space: EntrySpace
         let slot: UInt32
     }
 
-    func page(of operations: [RemoteOperation], _ drafts: [Draft], now: Moment) -> FilledPage {
-        var page = FilledPage()
+    func page(of operations: [RemoteOperation], _ drafts: [Draft], now: Moment) -> BuiltPage {
+        var page = BuiltPage()
         for index in drafts.indices {
             let draft = drafts[index]
             let previous = page.runs.last?.entries.last
             let entry = entry(of: operations[draft.operation], draft, beside: previous, &page, now: now)
-            if page.runs.last?.place != draft.place { page.runs.append(FilledPage.Run(place: draft.place)) }
+            if page.runs.last?.place != draft.place { page.runs.append(BuiltPage.Run(place: draft.place)) }
             page.runs[page.runs.count - 1].entries.append(entry)
             page.bytes += entry.cost
             if let replicaKey { page.sums.add(entry, key: replicaKey) }
@@ -245,7 +245,7 @@ struct EntryMaker: Sendable {
     }
 
     private func entry(
-        of operation: RemoteOperation, _ draft: Draft, beside previous: Entry?, _ page: inout FilledPage, now: Moment
+        of operation: RemoteOperation, _ draft: Draft, beside previous: Entry?, _ page: inout BuiltPage, now: Moment
     ) -> Entry {
         let (namespace, key) = (draft.space.namespace, operation.key)
         var read =
@@ -254,7 +254,7 @@ struct EntryMaker: Sendable {
             case .registration(let registration): StoreCore.Draft(content: .service(registration), storedValue: nil)
             case nil: StoreCore.Draft(content: .opaque, storedValue: [])
             }
-        read.shareTexts(with: previous?.instance)
+        read.shareStrings(with: previous?.instance)
         let entry = Entry(
             in: draft.space, key: key, content: read.content, storedValue: read.storedValue,
             lease: operation.lease?.id, deadlineSlot: draft.slot, version: operation.version,
@@ -268,7 +268,7 @@ struct EntryMaker: Sendable {
 }
 
 /// The entries built from one page.
-struct FilledPage: Sendable {
+struct BuiltPage: Sendable {
     /// Consecutive entries of one namespace.
     struct Run: Sendable {
         let place: Int
@@ -284,12 +284,12 @@ struct FilledPage: Sendable {
 }
 
 /// Entries with prebuilt indexes, ready to be loaded into an empty store.
-struct StoreStock {
+struct BulkLoadContent {
     let revision: Int64
     let revisionBefore: Int64
     let origin: UInt64
     /// The leases, indexed by slot.
-    let leases: [StoreFilling.Lease]
+    let leases: [BulkLoadBuffer.Lease]
     let context: CausalContext
     let greatestTime: UInt64
     /// The estimated size of all entries.
@@ -314,10 +314,10 @@ extension StoreCore {
 
     /// Loads prebuilt entries as one batch. Returns nil if they exceed a limit or the store has changed since they were
     /// prepared.
-    mutating func fill(with stock: StoreStock, now: Moment) -> Outcome? {
+    mutating func fill(with stock: BulkLoadContent, now: Moment) -> Outcome? {
         // If nothing has happened since, the revision chosen in advance is still unused.
         guard isBlank, revision == stock.revisionBefore, clock.origin == stock.origin,
-            (replica == nil) == (stock.replica == nil), stock.leases.count <= leases.slotsMax,
+            (replica == nil) == (stock.replica == nil), stock.leases.count <= leases.maxSlots,
             stock.changes.count + stock.contested.count <= limits.remoteEntries,
             stock.bytes <= limits.remoteMemoryBytes
         else { return nil }
@@ -326,9 +326,9 @@ extension StoreCore {
             guard
                 let slot = leases.allocate(
                     id: lease.id, shared: lease.isShared, length: lease.milliseconds,
-                    home: leases.homeNumber(lease.home), of: held.namespace)
+                    ownerNode: leases.ownerNodeNumber(lease.ownerNode), of: held.namespace)
             else { continue }
-            _ = leases.takesHome(slot, of: held.version)
+            _ = leases.claimOwnership(slot, of: held.version)
             leases.start(slot, length: lease.milliseconds, suspended: lease.isSuspended, now: now)
         }
         // Disable the replica index during the loop: the prebuilt one already includes these entries.
@@ -361,13 +361,13 @@ extension Registry {
     /// Whether the store has been empty since the process started.
     package var isBlank: Bool { locked { $0.core.isBlank } }
 
-    /// Applies the operations that a session has buffered (see `beginSession(mayHold:)`). Call this when abandoning a
+    /// Applies the operations that a session has buffered (see `beginSession(mayBuffer:)`). Call this when abandoning a
     /// session.
     ///
     /// - Returns: The merge result, and the number of entries loaded in bulk. Those are not included in the result's
     ///   `fresh` operations.
     @discardableResult
-    package func takeHeld(of session: inout SyncSession) -> (receipt: MergeReceipt, filled: Int) {
+    package func applyBuffered(of session: inout SyncSession) -> (receipt: MergeReceipt, filled: Int) {
         guard var filling = session.filling else { return (.nothing(revision: revision), 0) }
         session.filling = nil
         filling.settle()
@@ -379,21 +379,21 @@ extension Registry {
         let filled = told.outcomes[0].receipt.changes
         receipt.receipt = Receipt(
             revision: receipt.revision, changes: receipt.changes.isEmpty ? filled : filled + receipt.changes)
-        Ahead.free(consume filling)
+        BackgroundResult.free(consume filling)
         return (receipt, stock.changes.count)
     }
 
     /// The number of operations merged per lock hold.
-    private static let mergedAtOnce = 1024
+    private static let operationsPerHold = 1024
 
     private func merge(inParts operations: [RemoteOperation]) -> MergeReceipt {
         var (changes, fresh, refused): ([Change], [RemoteOperation], Int) = ([], [], 0)
-        for start in stride(from: 0, to: operations.count, by: Self.mergedAtOnce) {
-            let part = merge(Array(operations[start..<min(start + Self.mergedAtOnce, operations.count)]))
+        for start in stride(from: 0, to: operations.count, by: Self.operationsPerHold) {
+            let part = merge(Array(operations[start..<min(start + Self.operationsPerHold, operations.count)]))
             changes += part.changes
             fresh += part.fresh
             refused += part.refused
-            state.giveWay()
+            state.yieldToWaiters()
         }
         return MergeReceipt(
             receipt: Receipt(revision: revision, changes: changes), fresh: fresh, refused: refused)

@@ -4,9 +4,9 @@
 /// it.
 package struct SyncSession: Sendable {
     /// How far ahead of the next expected page a page may arrive.
-    static let pagesAheadMax = 64
+    static let maxPagesAhead = 64
     /// The most dot ranges that a reset may list, equal to the default entry limit.
-    static let liveMax = 1 << 22
+    static let maxLiveRanges = 1 << 22
 
     /// All pages below this number have been applied.
     private(set) var nextNumber = 0
@@ -31,7 +31,7 @@ package struct SyncSession: Sendable {
     var refused = 0
     private(set) var isOver = false
     /// The buffer for bulk-loading a blank store, until it is applied.
-    var filling: StoreFilling?
+    var filling: BulkLoadBuffer?
 
     init(context: CausalContext, isRepair: Bool = false, limits: RegistryLimits) {
         self.context = context
@@ -52,8 +52,8 @@ package struct SyncSession: Sendable {
             throw .malformed
         }
         guard page.number >= nextNumber, !ahead.contains(page.number) else { return false }
-        guard page.number - nextNumber <= (isRepair ? 0 : Self.pagesAheadMax) else { throw .pageTooFarAhead }
-        guard live.count + page.live.count <= Self.liveMax else { throw .malformed }
+        guard page.number - nextNumber <= (isRepair ? 0 : Self.maxPagesAhead) else { throw .pageTooFarAhead }
+        guard live.count + page.live.count <= Self.maxLiveRanges else { throw .malformed }
         var (opened, joined) = (resetContext, endContext)
         var isRepairing = isRepairing
         if case .repair = page.opening {

@@ -2,17 +2,17 @@ package import RegistryStore
 
 /// Estimates the skew of this node's wall clock from the timestamps in peers' digests, and decides whether the node may
 /// still write.
-package struct ClockWatch: Sendable {
+package struct ClockSkewMonitor: Sendable {
     /// The skew in milliseconds above which the operator is warned.
     package static let warnAt: Int64 = 500
     /// The skew in milliseconds above which writes are fenced.
     package static let fenceAt: Int64 = 5000
     /// The skew in milliseconds below which the fence is lifted.
-    package static let freeAt: Int64 = 4500
+    package static let unfenceAt: Int64 = 4500
     /// How long a sample remains valid, in milliseconds.
     static let window: Int64 = 60_000
-    static let samplesMax = 16
-    static let peersMax = 4096
+    static let maxSamples = 16
+    static let maxPeers = 4096
 
     package enum Verdict: Hashable, Sendable {
         /// The skew is small, or there is no peer to compare with.
@@ -38,10 +38,10 @@ package struct ClockWatch: Sendable {
 
     /// Records the send timestamp of a message that has just arrived.
     package mutating func heard(from peer: String, sentUnix: Int64, now: Moment) {
-        guard samples[peer] != nil || samples.count < Self.peersMax else { return }
+        guard samples[peer] != nil || samples.count < Self.maxPeers else { return }
         let difference = sentUnix.subtractingReportingOverflow(now.monotonic)
         guard !difference.overflow else { return }
-        var kept = recent(samples[peer] ?? [], now: now.monotonic).suffix(Self.samplesMax - 1)
+        var kept = recent(samples[peer] ?? [], now: now.monotonic).suffix(Self.maxSamples - 1)
         kept.append(Sample(at: now.monotonic, difference: difference.partialValue))
         samples[peer] = Array(kept)
     }
@@ -86,7 +86,7 @@ package struct ClockWatch: Sendable {
             isFenced = false
             return .fine
         }
-        isFenced = !allowsSkew && offset.magnitude > UInt64(isFenced ? Self.freeAt : Self.fenceAt)
+        isFenced = !allowsSkew && offset.magnitude > UInt64(isFenced ? Self.unfenceAt : Self.fenceAt)
         if isFenced { return .fence(WriteFence(offsetMilliseconds: offset)) }
         return offset.magnitude > UInt64(Self.warnAt) ? .warn(offset: offset) : .fine
     }

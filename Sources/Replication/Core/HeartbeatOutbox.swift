@@ -5,7 +5,7 @@ import RegistryStore
 struct HeartbeatOutbox: Sendable {
     /// Sorted by target name, bytewise.
     private var waiting: [(target: String, heartbeats: [LeaseID: Int64])] = []
-    private var flying: [Batch] = []
+    private var inFlight: [Batch] = []
     private var nextBatch: UInt64 = 1
     private var nextSend: Int64 = .min
 
@@ -33,9 +33,9 @@ struct HeartbeatOutbox: Sendable {
 
     /// Queues a heartbeat. Returns false if too many batches are unacknowledged.
     mutating func add(
-        _ heartbeat: ForwardedHeartbeat, for target: String, _ settings: LeaseKeeperSettings
+        _ heartbeat: ForwardedHeartbeat, for target: String, _ settings: LeaseManagerSettings
     ) -> Bool {
-        guard flying.count < settings.batchesMax else { return false }
+        guard inFlight.count < settings.maxBatchesInFlight else { return false }
         guard let index = waiting.firstIndex(where: { sameName($0.target, target) }) else {
             waiting.append((target, [heartbeat.id: heartbeat.at]))
             waiting.sort { precedes($0.target, $1.target) }
@@ -49,25 +49,25 @@ struct HeartbeatOutbox: Sendable {
     mutating func answered(
         _ number: UInt64, by sender: String, refused: [LeaseID], now: Int64
     ) -> [RenewFrame.Renewal] {
-        guard let index = flying.firstIndex(where: { $0.number == number && sameName($0.target, sender) }) else {
+        guard let index = inFlight.firstIndex(where: { $0.number == number && sameName($0.target, sender) }) else {
             return []
         }
         let refused = Set(refused)
-        return flying.remove(at: index).renewals(at: now).filter { refused.contains($0.id) }
+        return inFlight.remove(at: index).renewals(at: now).filter { refused.contains($0.id) }
     }
 
-    mutating func tick(_ now: Moment, _ settings: LeaseKeeperSettings) -> Sending {
+    mutating func tick(_ now: Moment, _ settings: LeaseManagerSettings) -> Sending {
         var sending = Sending()
         repeatBatches(now, settings, &sending)
         guard now.monotonic >= nextSend else { return sending }
         nextSend = now.monotonic &+ settings.batchInterval
         for (target, heartbeats) in waiting {
             let sorted = heartbeats.sorted { $0.key < $1.key }.map { (id: $0.key, at: $0.value) }
-            for start in stride(from: 0, to: sorted.count, by: settings.batchMax) {
-                let part = Array(sorted[start..<min(start + settings.batchMax, sorted.count)])
+            for start in stride(from: 0, to: sorted.count, by: settings.maxBatchSize) {
+                let part = Array(sorted[start..<min(start + settings.maxBatchSize, sorted.count)])
                 let batch = Batch(number: nextBatch, target: target, heartbeats: part, sentAt: now.monotonic)
                 nextBatch += 1
-                flying.append(batch)
+                inFlight.append(batch)
                 sending.batches += 1
                 sending.frames.append(Self.send(batch, now))
             }
@@ -76,20 +76,20 @@ struct HeartbeatOutbox: Sendable {
         return sending
     }
 
-    private mutating func repeatBatches(_ now: Moment, _ settings: LeaseKeeperSettings, _ sending: inout Sending) {
-        for index in flying.indices {
-            let age = now.monotonic &- flying[index].sentAt
+    private mutating func repeatBatches(_ now: Moment, _ settings: LeaseManagerSettings, _ sending: inout Sending) {
+        for index in inFlight.indices {
+            let age = now.monotonic &- inFlight[index].sentAt
             let due = settings.repeats.prefix { $0 <= age }.count
-            guard due > flying[index].repeats, age < settings.adoptAfter else { continue }
-            flying[index].repeats = due
+            guard due > inFlight[index].repeats, age < settings.adoptAfter else { continue }
+            inFlight[index].repeats = due
             sending.repeats += 1
-            sending.frames.append(Self.send(flying[index], now))
+            sending.frames.append(Self.send(inFlight[index], now))
         }
-        for batch in flying where now.monotonic &- batch.sentAt >= settings.adoptAfter {
+        for batch in inFlight where now.monotonic &- batch.sentAt >= settings.adoptAfter {
             sending.unanswered += 1
             sending.abandoned += batch.renewals(at: now.monotonic)
         }
-        flying.removeAll { now.monotonic &- $0.sentAt >= settings.adoptAfter }
+        inFlight.removeAll { now.monotonic &- $0.sentAt >= settings.adoptAfter }
     }
 
     private static func send(_ batch: Batch, _ now: Moment) -> LeaseEffect {

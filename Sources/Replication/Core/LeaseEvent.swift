@@ -1,6 +1,6 @@
 package import RegistryStore
 
-/// An input to `LeaseKeeper`.
+/// An input to `LeaseManager`.
 package enum LeaseEvent: Sendable {
     /// The live members that speak this protocol, including this node.
     case members([String])
@@ -12,7 +12,7 @@ package enum LeaseEvent: Sendable {
     /// holds the rest (`RenewFrame.renewals`).
     case renewed(batch: UInt64, from: String, refused: [RenewFrame.Renewal])
     /// A peer responded to a heartbeat batch.
-    case answered(RenewAnswerFrame, from: String)
+    case answered(RenewResponseFrame, from: String)
     /// This node's overdue leases (`Registry.dueLeases`), with the number it owns and preserves (`Registry.ownLeases`).
     /// While `preserves` is true, send this even if none is due.
     case due([DueLease], ownCount: Int, preservedCount: Int = 0)
@@ -22,7 +22,7 @@ package enum LeaseEvent: Sendable {
     case leaving
 }
 
-/// An action that `LeaseKeeper` asks its driver to perform.
+/// An action that `LeaseManager` asks its driver to perform.
 package enum LeaseEffect: Hashable, Sendable {
     /// Sends a frame to a member.
     case send(Frame, to: String)
@@ -39,14 +39,14 @@ package enum LeaseEffect: Hashable, Sendable {
     case extendOwn(afterPause: Int64)
 }
 
-/// The read-only view of the registry that `LeaseKeeper` needs.
-package protocol LeaseBook {
+/// The read-only view of the registry that `LeaseManager` needs.
+package protocol LeaseReader {
     /// Returns the names of the nodes that own leases.
-    func homes() -> [String]
-    func leases(countedBy home: String) -> [LeaseInfo]
+    func ownerNodes() -> [String]
+    func leases(countedBy ownerNode: String) -> [LeaseInfo]
     /// Describes those of `ids` that the given node still owns.
-    func describe(_ ids: [LeaseID], countedBy home: String) -> [DueLease]
+    func describe(_ ids: [LeaseID], countedBy ownerNode: String) -> [DueLease]
     func lease(_ id: LeaseID) -> LeaseInfo?
 }
 
-extension Registry: LeaseBook {}
+extension Registry: LeaseReader {}

@@ -1,27 +1,27 @@
 import RegistryStore
 
 /// Acting as the successor of absent lease owners.
-extension LeaseKeeper {
+extension LeaseManager {
     /// Records the absent owners and tracks the leases of those whose successor is this node.
-    mutating func lookAfter(_ homes: [String], now: Int64, _ book: some LeaseBook) -> [LeaseEffect] {
-        for home in homes where !isAlive(home) && !home.isEmpty && !absent.contains(where: { sameName($0.name, home) })
+    mutating func trackAbsentOwners(_ ownerNodes: [String], now: Int64, _ book: some LeaseReader) -> [LeaseEffect] {
+        for ownerNode in ownerNodes where !isAlive(ownerNode) && !ownerNode.isEmpty && !absent.contains(where: { sameName($0.name, ownerNode) })
         {
-            absent.append(AbsentHome(name: home))
+            absent.append(AbsentOwner(name: ownerNode))
         }
         absent.sort { precedes($0.name, $1.name) }
         guard !hasLeft else { return [] }
         return absent.indices.flatMap { index in
             let name = absent[index].name
             guard sameName(counter(of: name), settings.node) else { return [LeaseEffect]() }
-            return stand(inPlace: index, for: book.leases(countedBy: name), now: now)
+            return trackLeases(ofOwnerAt: index, for: book.leases(countedBy: name), now: now)
         }
     }
 
     /// Sets a deadline for each newly seen lease and drops the deadlines of removed ones. A lease gets its full
     /// duration plus a grace period from now, or less if its owner reported the remaining time in a handover.
-    private mutating func stand(inPlace index: Int, for leases: [LeaseInfo], now: Int64) -> [LeaseEffect] {
+    private mutating func trackLeases(ofOwnerAt index: Int, for leases: [LeaseInfo], now: Int64) -> [LeaseEffect] {
         guard !leases.isEmpty else { return absent[index].forget() }
-        let handed = handedOver.first { sameName($0.home, absent[index].name) }?.deadlines ?? [:]
+        let handed = handedOver.first { sameName($0.ownerNode, absent[index].name) }?.deadlines ?? [:]
         let known = absent[index].deadlines
         var deadlines: [LeaseID: Int64] = [:]
         for lease in leases where !lease.isSuspended {
@@ -36,45 +36,45 @@ extension LeaseKeeper {
     }
 
     /// Expires the overdue leases of absent owners.
-    mutating func endOver(now: Int64, _ book: some LeaseBook) -> [LeaseEffect] {
-        let due = absent.compactMap { home -> DueOfHome? in
-            let over = home.deadlines.filter { $0.value <= now }.keys.sorted().prefix(settings.endsMax)
-            return over.isEmpty ? nil : (home.name, book.describe(Array(over), countedBy: home.name))
+    mutating func expireOverdue(now: Int64, _ book: some LeaseReader) -> [LeaseEffect] {
+        let due = absent.compactMap { ownerNode -> DueLeasesOfOwner? in
+            let over = ownerNode.deadlines.filter { $0.value <= now }.keys.sorted().prefix(settings.maxExpiriesPerTick)
+            return over.isEmpty ? nil : (ownerNode.name, book.describe(Array(over), countedBy: ownerNode.name))
         }
         return due.isEmpty ? [] : end(due, own: nil, now: now)
     }
 
-    typealias DueOfHome = (home: String, leases: [DueLease])
+    typealias DueLeasesOfOwner = (ownerNode: String, leases: [DueLease])
 
     /// Expires the overdue leases that preservation allows. Preserved leases come due again later.
     ///
     /// - Parameter own: For this node's own leases, how many it owns and how many are preserved. Nil for leases of
     ///   absent owners.
-    mutating func end(_ due: [DueOfHome], own: (count: Int, preserved: Int)?, now: Int64) -> [LeaseEffect] {
+    mutating func end(_ due: [DueLeasesOfOwner], own: (count: Int, preserved: Int)?, now: Int64) -> [LeaseEffect] {
         let all = due.flatMap(\.leases)
         // Decide for all owners together, so that the last instance of a service that spans several owners is preserved
         // too.
         let ending = Set(preserver?.admit(all, own: own, now: now) ?? all.map(\.id))
-        return due.flatMap { home, leases in
+        return due.flatMap { ownerNode, leases in
             let ended = leases.map(\.id).filter(ending.contains)
             let kept = leases.filter { !ending.contains($0.id) }
             noteEnded(ended.count, preserved: kept.count { !$0.isPreserved }, isOwn: own != nil)
-            if own == nil, let index = absent.firstIndex(where: { sameName($0.name, home) }) {
+            if own == nil, let index = absent.firstIndex(where: { sameName($0.name, ownerNode) }) {
                 for lease in leases { absent[index].deadlines[lease.id] = now &+ 1000 }
                 for id in ended { absent[index].deadlines[id] = nil }
                 if !kept.isEmpty { absent[index].isPreserved = true }
             }
             // A lease that is still marked as preserved has not been renewed, so it needs no new mark.
             let fresh = kept.filter { !$0.isPreserved }.map(\.id)
-            return (ended.isEmpty ? [] : [LeaseEffect.expire(ended, of: home)])
-                + (fresh.isEmpty ? [] : [.preserve(fresh, of: home)])
+            return (ended.isEmpty ? [] : [LeaseEffect.expire(ended, of: ownerNode)])
+                + (fresh.isEmpty ? [] : [.preserve(fresh, of: ownerNode)])
         }
     }
 
     // MARK: Leaving
 
     /// The maximum number of leases per handover frame.
-    private static let handoverMax = 100
+    private static let maxLeasesPerHandover = 100
 
     /// Sends the remaining time of this node's leases to its successor.
     mutating func leave(_ leases: [LeaseInfo]) -> [LeaseEffect] {
@@ -82,29 +82,29 @@ extension LeaseKeeper {
         var effects: [LeaseEffect] = []
         for index in absent.indices { effects += absent[index].forget() }
         let others = members.filter { !sameName($0, settings.node) }
-        guard let steward = Rendezvous.steward(of: settings.node, among: others) else { return effects }
+        guard let successor = Rendezvous.successor(of: settings.node, among: others) else { return effects }
         let running = leases.compactMap { lease in
             lease.remainingMilliseconds.map { Handover(id: lease.id, remainingMilliseconds: $0) }
         }
-        for start in stride(from: 0, to: running.count, by: Self.handoverMax) {
-            let part = Array(running[start..<min(start + Self.handoverMax, running.count)])
-            effects.append(.send(Frame(.handover(part)), to: steward))
+        for start in stride(from: 0, to: running.count, by: Self.maxLeasesPerHandover) {
+            let part = Array(running[start..<min(start + Self.maxLeasesPerHandover, running.count)])
+            effects.append(.send(Frame(.handover(part)), to: successor))
         }
         return effects
     }
 
     /// The maximum number of nodes whose handover is remembered.
-    private static let homesMax = 64
+    private static let maxHandoverOwners = 64
 
     /// Records the handover of a leaving owner.
-    mutating func take(_ leases: [Handover], from home: String, now: Int64) -> [LeaseEffect] {
-        let index = handedOver.firstIndex { sameName($0.home, home) }
+    mutating func take(_ leases: [Handover], from ownerNode: String, now: Int64) -> [LeaseEffect] {
+        let index = handedOver.firstIndex { sameName($0.ownerNode, ownerNode) }
         var deadlines = index.map { handedOver[$0].deadlines } ?? [:]
         if let index { handedOver.remove(at: index) }
         let others = handedOver.reduce(0) { $0 + $1.deadlines.count }
         var beyond = 0
         for lease in leases {
-            guard deadlines[lease.id] != nil || others + deadlines.count < settings.handedOverMax else {
+            guard deadlines[lease.id] != nil || others + deadlines.count < settings.maxHandoverLeases else {
                 beyond += 1
                 continue
             }
@@ -112,8 +112,8 @@ extension LeaseKeeper {
             deadlines[lease.id] = end.overflow ? nil : end.partialValue
         }
         noteHandedOverBeyondLimit(beyond)
-        handedOver.append(HandedOver(home: home, at: now, deadlines: deadlines))
-        if handedOver.count > Self.homesMax { handedOver.removeFirst() }
+        handedOver.append(HandedOver(ownerNode: ownerNode, at: now, deadlines: deadlines))
+        if handedOver.count > Self.maxHandoverOwners { handedOver.removeFirst() }
         return []
     }
 }

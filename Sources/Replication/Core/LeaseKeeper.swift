@@ -5,21 +5,21 @@ package import RegistryStore
 ///
 /// This is a deterministic state machine that turns events and the time into effects. It reads the registry but never
 /// modifies it.
-package struct LeaseKeeper: Sendable {
-    let settings: LeaseKeeperSettings
+package struct LeaseManager: Sendable {
+    let settings: LeaseManagerSettings
     /// The live members, including this node, sorted bytewise.
     var members: [String]
     var outbox = HeartbeatOutbox()
     /// The absent owners, sorted bytewise by name.
-    var absent: [AbsentHome] = []
+    var absent: [AbsentOwner] = []
     /// The handovers received from leaving nodes.
     var handedOver: [HandedOver] = []
     var preserver: LeasePreserver?
     /// True from leaving the cluster until a peer joins again. The other nodes still renew their leases but this node
     /// does not hear of it, so it must not act as a successor.
     var hasLeft = false
-    private var watch: StandstillWatch
-    private var nextLook: Int64 = .min
+    private var watch: PauseMonitor
+    private var nextScan: Int64 = .min
 
     package private(set) var counts = Counts()
 
@@ -34,13 +34,13 @@ package struct LeaseKeeper: Sendable {
         /// Overdue leases that were preserved, each counted once.
         package var preserved = 0
         /// Leases of absent owners that this node expired.
-        package var endedAsSteward = 0
+        package var expiredAsSuccessor = 0
         /// Handover entries dropped at the limit. These leases get their full duration again.
         package var handedOverBeyondLimit = 0
     }
 
     /// An absent owner and, if this node is its successor, the deadlines of its leases.
-    struct AbsentHome: Sendable {
+    struct AbsentOwner: Sendable {
         let name: String
         /// The deadline of each lease, set when this node became the successor.
         var deadlines: [LeaseID: Int64] = [:]
@@ -58,21 +58,21 @@ package struct LeaseKeeper: Sendable {
 
     /// The lease deadlines that an owner reported when it left.
     struct HandedOver: Sendable {
-        let home: String
+        let ownerNode: String
         /// When its last handover frame arrived.
         let at: Int64
         let deadlines: [LeaseID: Int64]
     }
 
-    package init(_ settings: LeaseKeeperSettings) {
+    package init(_ settings: LeaseManagerSettings) {
         self.settings = settings
         members = [settings.node]
-        watch = StandstillWatch(pauseMin: settings.pauseMin)
+        watch = PauseMonitor(minPause: settings.minPause)
         preserver = settings.preservation.map { LeasePreserver($0) }
     }
 
     /// Handles an event and returns the resulting effects. `now` must come from the registry's clock.
-    package mutating func step(_ event: LeaseEvent, now: Moment, book: some LeaseBook) -> [LeaseEffect] {
+    package mutating func step(_ event: LeaseEvent, now: Moment, book: some LeaseReader) -> [LeaseEffect] {
         switch event {
         case .members(let names): return setMembers(names, now: now.monotonic, book)
         case .tick: return tick(now, book)
@@ -83,23 +83,23 @@ package struct LeaseKeeper: Sendable {
             return adopt(refused, syncWith: isAlive(sender) ? sender : nil, book)
         case .due(let leases, let ownCount, let preservedCount):
             return end([(settings.node, leases)], own: (ownCount, preservedCount), now: now.monotonic)
-        case .handover(let leases, let home): return take(leases, from: home, now: now.monotonic)
+        case .handover(let leases, let ownerNode): return take(leases, from: ownerNode, now: now.monotonic)
         case .leaving: return leave(book.leases(countedBy: settings.node))
         }
     }
 
-    private mutating func tick(_ now: Moment, _ book: some LeaseBook) -> [LeaseEffect] {
+    private mutating func tick(_ now: Moment, _ book: some LeaseReader) -> [LeaseEffect] {
         var effects: [LeaseEffect] = []
         if let pause = watch.look(now: now.monotonic) {
             effects.append(.extendOwn(afterPause: pause))
             // Heartbeats for leases of absent owners could not reach this node during the stall either, so restart
             // their deadlines.
             for index in absent.indices { effects += absent[index].forget() }
-            nextLook = .min
+            nextScan = .min
         }
-        if now.monotonic >= nextLook {
-            nextLook = now.monotonic &+ settings.lookInterval
-            effects += lookAfter(book.homes(), now: now.monotonic, book)
+        if now.monotonic >= nextScan {
+            nextScan = now.monotonic &+ settings.scanInterval
+            effects += trackAbsentOwners(book.ownerNodes(), now: now.monotonic, book)
         }
         let sending = outbox.tick(now, settings)
         counts.batches += sending.batches
@@ -107,18 +107,18 @@ package struct LeaseKeeper: Sendable {
         counts.unanswered += sending.unanswered
         effects += sending.frames
         effects += adopt(sending.abandoned, syncWith: nil, book)
-        return effects + endOver(now: now.monotonic, book)
+        return effects + expireOverdue(now: now.monotonic, book)
     }
 
     // MARK: Members
 
     /// How long after a handover the owner's departure may be noticed for the handover to apply. Must not exceed the
     /// minimum grace period.
-    private static let handoverFor: Int64 = 10_000
+    private static let handoverValidity: Int64 = 10_000
 
     func isAlive(_ name: String) -> Bool { members.contains { sameName($0, name) } }
 
-    private mutating func setMembers(_ names: [String], now: Int64, _ book: some LeaseBook) -> [LeaseEffect] {
+    private mutating func setMembers(_ names: [String], now: Int64, _ book: some LeaseReader) -> [LeaseEffect] {
         var names = names
         if !names.contains(where: { sameName($0, settings.node) }) { names.append(settings.node) }
         let before = members
@@ -126,32 +126,32 @@ package struct LeaseKeeper: Sendable {
         if before.count == 1, members.count > 1 { hasLeft = false }
         let gone = before.filter { !isAlive($0) }
         let back = members.filter { name in !before.contains { sameName($0, name) } }
-        preserver?.sawMembers(members, gone: gone, now: now)
+        preserver?.updateMembers(members, gone: gone, now: now)
         var effects: [LeaseEffect] = []
         for index in absent.indices where isAlive(absent[index].name) { effects += absent[index].forget() }
         absent = absent.filter { !isAlive($0.name) }
         // Drop stale handovers. An owner may restart before its departure is noticed, and its old handover then no
         // longer applies.
         handedOver.removeAll { handed in
-            back.contains { sameName($0, handed.home) }
-                || now &- handed.at > Self.handoverFor && gone.contains { sameName($0, handed.home) }
+            back.contains { sameName($0, handed.ownerNode) }
+                || now &- handed.at > Self.handoverValidity && gone.contains { sameName($0, handed.ownerNode) }
         }
-        return effects + lookAfter(gone, now: now, book)
+        return effects + trackAbsentOwners(gone, now: now, book)
     }
 
     /// Returns the node responsible for an owner's leases: the owner if it is alive, otherwise its successor.
-    func counter(of home: String) -> String {
-        isAlive(home) ? home : Rendezvous.steward(of: home, among: members) ?? settings.node
+    func counter(of ownerNode: String) -> String {
+        isAlive(ownerNode) ? ownerNode : Rendezvous.successor(of: ownerNode, among: members) ?? settings.node
     }
 
     // MARK: Heartbeats
 
     private mutating func pass(
-        _ heartbeats: [ForwardedHeartbeat], now: Int64, _ book: some LeaseBook
+        _ heartbeats: [ForwardedHeartbeat], now: Int64, _ book: some LeaseReader
     ) -> [LeaseEffect] {
         var own: [RenewFrame.Renewal] = []
         for heartbeat in heartbeats {
-            let target = counter(of: heartbeat.home)
+            let target = counter(of: heartbeat.ownerNode)
             if sameName(target, settings.node) || !outbox.add(heartbeat, for: target, settings) {
                 own.append(RenewFrame.Renewal(id: heartbeat.id, ageMilliseconds: max(0, now &- heartbeat.at)))
             }
@@ -160,25 +160,25 @@ package struct LeaseKeeper: Sendable {
     }
 
     private mutating func answer(
-        _ batch: UInt64, to sender: String, _ refused: [RenewFrame.Renewal], _ book: some LeaseBook
+        _ batch: UInt64, to sender: String, _ refused: [RenewFrame.Renewal], _ book: some LeaseReader
     ) -> [LeaseEffect] {
         // The first heartbeat for a lease of an absent owner makes the successor its owner.
         let taken = refused.filter { renewal in
-            book.lease(renewal.id).map { !isAlive($0.home) && sameName(counter(of: $0.home), settings.node) } ?? false
+            book.lease(renewal.id).map { !isAlive($0.ownerNode) && sameName(counter(of: $0.ownerNode), settings.node) } ?? false
         }
         let others = refused.filter { !taken.contains($0) }.map(\.id)
         return adopt(taken, syncWith: nil, book) + [
-            .send(Frame(.renewAnswer(RenewAnswerFrame(batch: batch, refused: others))), to: sender)
+            .send(Frame(.renewAnswer(RenewResponseFrame(batch: batch, refused: others))), to: sender)
         ]
     }
 
     /// Takes ownership of the leases that these heartbeats renew. Skips heartbeats older than their lease's duration,
     /// as after a stall: the owner has already expired such a lease, and adopting it would resurrect it.
     private mutating func adopt(
-        _ heartbeats: [RenewFrame.Renewal], syncWith peer: String?, _ book: some LeaseBook
+        _ heartbeats: [RenewFrame.Renewal], syncWith peer: String?, _ book: some LeaseReader
     ) -> [LeaseEffect] {
         // The time it takes to establish that an owner is not responding.
-        let delay = settings.adoptAfter &+ settings.pauseMin
+        let delay = settings.adoptAfter &+ settings.minPause
         let ids = heartbeats.filter { $0.ageMilliseconds <= max(book.lease($0.id)?.lengthMilliseconds ?? 0, delay) }
             .map(\.id)
         guard !ids.isEmpty else { return [] }
@@ -191,7 +191,7 @@ package struct LeaseKeeper: Sendable {
     package mutating func setPreservation(_ rules: Preservation?) {
         guard preserver?.rules != rules else { return }
         preserver = rules.map { LeasePreserver($0) }
-        preserver?.sawMembers(members, gone: [], now: 0)
+        preserver?.updateMembers(members, gone: [], now: 0)
     }
 
     package var preservation: Preservation? { preserver?.rules }
@@ -204,6 +204,6 @@ package struct LeaseKeeper: Sendable {
     /// - Parameter preserved: The number of newly preserved leases.
     mutating func noteEnded(_ count: Int, preserved: Int, isOwn: Bool) {
         counts.preserved += preserved
-        if !isOwn { counts.endedAsSteward += count }
+        if !isOwn { counts.expiredAsSuccessor += count }
     }
 }

@@ -27,7 +27,7 @@ struct LeasePreserver: Sendable {
 
     /// Updates the member list. Preservation for absent owners is decided now, when they disappear, and not when their
     /// leases come due.
-    mutating func sawMembers(_ names: [String], gone went: [String], now: Int64) {
+    mutating func updateMembers(_ names: [String], gone went: [String], now: Int64) {
         forget(now)
         gone.removeAll { member in names.contains { sameName($0, member.name) } }
         gone += went.map { (now, $0) }
@@ -72,7 +72,7 @@ struct LeasePreserver: Sendable {
         let fresh = due.count { !$0.isPreserved }
         if fresh > 0 { lapses.append((now, fresh)) }
         let lapsed = lapses.reduce(0) { $0 + $1.count }
-        let many = max(rules.leasesMin, own.count * rules.leasesPercent / 100)
+        let many = max(rules.minLeases, own.count * rules.leasesPercent / 100)
         if ownSince == nil, lapsed > many { ownSince = now }
         // Renewed leases are no longer overdue. Once few remain overdue, the clients are back.
         if ownSince != nil, lapsed <= many, own.preserved + fresh <= many { ownSince = nil }
@@ -90,7 +90,7 @@ struct LeasePreserver: Sendable {
         // The percentage applies to the instance count before the expiries in this window.
         let recent = ends[name]?.count ?? 0
         let before = lease.serviceCount - alsoNow + recent
-        let share = max(rules.instancesMin, before * rules.instancesPercent / 100)
+        let share = max(rules.minInstances, before * rules.instancesPercent / 100)
         // A lease expires as a whole, even if its instances alone exceed the allowance.
         guard recent == 0 || recent + lease.instances <= share else { return false }
         ends[name, default: []] += [Int64](repeating: now, count: lease.instances)

@@ -13,7 +13,7 @@ package struct Frame: Hashable, Sendable {
         case digest(DigestFrame)
         case want(WantFrame)
         case renew(RenewFrame)
-        case renewAnswer(RenewAnswerFrame)
+        case renewAnswer(RenewResponseFrame)
         case handover([Handover])
         case hello(HelloFrame)
         case page(session: UInt64, SyncPage)
@@ -133,7 +133,7 @@ package struct Frame: Hashable, Sendable {
             let batch = try reader.varint()
             var refused: [LeaseID] = []
             for _ in 0..<(try reader.count()) { refused.append(try reader.leaseID()) }
-            return .renewAnswer(RenewAnswerFrame(batch: batch, refused: refused))
+            return .renewAnswer(RenewResponseFrame(batch: batch, refused: refused))
         case .handover:
             var leases: [Handover] = []
             for _ in 0..<(try reader.count()) {

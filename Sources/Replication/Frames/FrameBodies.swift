@@ -70,7 +70,7 @@ package struct RenewFrame: Hashable, Sendable {
 }
 
 /// Acknowledges a heartbeat batch. `refused` lists the leases that the responder does not own.
-package struct RenewAnswerFrame: Hashable, Sendable {
+package struct RenewResponseFrame: Hashable, Sendable {
     package var batch: UInt64
     package var refused: [LeaseID]
 

@@ -25,23 +25,23 @@ extension ByteWriter {
             // Compare bytes, because canonically equivalent strings are different names.
             let namespace = operations[index].namespace
             if last.map({ operations[$0].namespace != namespace }) ?? true { names.insert(Array(namespace.text.utf8)) }
-            guard let home = operations[index].lease?.home else { continue }
-            if last.flatMap({ operations[$0].lease.map { sameName($0.home, home) } }) != true {
-                names.insert(Array(home.utf8))
+            guard let ownerNode = operations[index].lease?.ownerNode else { continue }
+            if last.flatMap({ operations[$0].lease.map { sameName($0.ownerNode, ownerNode) } }) != true {
+                names.insert(Array(ownerNode.utf8))
             }
         }
-        var (namespaces, homes) = (NamePlaces(names), NamePlaces(names))
+        var (namespaces, ownerNodes) = (NameIndex(names), NameIndex(names))
         let originTable = origins.sorted()
         varint(originTable.count)
         for origin in originTable { fixed64(origin) }
         varint(names.count)
         for name in namespaces.table { string(name) }
-        let originPlaces = Dictionary(uniqueKeysWithValues: originTable.enumerated().map { ($1, $0) })
+        let originIndices = Dictionary(uniqueKeysWithValues: originTable.enumerated().map { ($1, $0) })
         varint(operations.count)
         for index in operations.indices {
             let version = operations[index].version
             byte(Self.flags(of: operations[index]))
-            varint(originTable.count == 1 ? 0 : originPlaces[version.origin] ?? 0)
+            varint(originTable.count == 1 ? 0 : originIndices[version.origin] ?? 0)
             varint(version.sequence)
             fixed64(version.hlc)
             varint(namespaces.place(of: operations[index].namespace.text))
@@ -49,7 +49,7 @@ extension ByteWriter {
             if let lease = operations[index].lease {
                 fixed64(UInt64(bitPattern: lease.id.rawValue))
                 varint(Int(lease.milliseconds))
-                varint(homes.place(of: lease.home))
+                varint(ownerNodes.place(of: lease.ownerNode))
             }
             switch operations[index].value {
             case .bytes(let bytes): string(bytes)
@@ -85,7 +85,7 @@ extension ByteReader {
     private mutating func operation(_ tables: inout OperationTables) throws(ByteError) -> RemoteOperation {
         let flags = try byte()
         let kind = OperationKind(rawValue: flags & OperationFlags.kindMask)
-        guard let kind, Self.areSound(flags, kind) else { throw malformed(.operation) }
+        guard let kind, Self.areConsistent(flags, kind) else { throw malformed(.operation) }
         guard let origin = tables.origin(try varint()) else { throw malformed(.table) }
         let version = Version(hlc: 0, kind: kind, origin: origin, sequence: try varint())
         var operation = RemoteOperation(
@@ -99,10 +99,10 @@ extension ByteReader {
         if flags & OperationFlags.hasLease != 0 {
             let id = try leaseID()
             let milliseconds = try int(.lease)
-            guard let home = tables.name(try varint()) else { throw malformed(.table) }
+            guard let ownerNode = tables.name(try varint()) else { throw malformed(.table) }
             operation.lease = RemoteOperation.RemoteLease(
                 id: id, milliseconds: milliseconds, isShared: flags & OperationFlags.isShared != 0,
-                isSuspended: flags & OperationFlags.isSuspended != 0, home: home)
+                isSuspended: flags & OperationFlags.isSuspended != 0, ownerNode: ownerNode)
         }
         guard kind == .write else { return operation }
         let isRegistration = flags & OperationFlags.isRegistration != 0
@@ -111,7 +111,7 @@ extension ByteReader {
     }
 
     /// Returns whether the flags are consistent: only writes have a lease or value, and lease flags require a lease.
-    private static func areSound(_ flags: UInt8, _ kind: OperationKind) -> Bool {
+    private static func areConsistent(_ flags: UInt8, _ kind: OperationKind) -> Bool {
         guard flags < 128 else { return false }
         let ofLease = OperationFlags.isShared | OperationFlags.isSuspended
         if flags & OperationFlags.hasLease == 0, flags & ofLease != 0 { return false }
@@ -121,7 +121,7 @@ extension ByteReader {
 }
 
 /// Maps names to their table indices. Caches the last lookup, because consecutive operations usually share names.
-private struct NamePlaces {
+private struct NameIndex {
     let table: [[UInt8]]
     private let places: [[UInt8]: Int]
     private var last: (name: String, place: Int)?

@@ -18,14 +18,14 @@ package struct JoinSettings: Sendable {
 /// itself redials known peers that are missing.
 package actor GossipJoiner {
     /// The interval between DNS lookups while the node is alone, and otherwise.
-    static let namesWhileAlone: Milliseconds = 30_000
-    static let namesOtherwise: Milliseconds = 300_000
+    static let lookupIntervalWhileAlone: Milliseconds = 30_000
+    static let lookupInterval: Milliseconds = 300_000
     static let saveInterval: Milliseconds = 5_000
     /// The maximum number of addresses dialled per step.
-    static let addressesMax = 64
+    static let maxAddresses = 64
     /// The minimum interval between dials to the same address. The core also redials independently.
     static let retry: Milliseconds = 30_000
-    private static let triedMax = 1_024
+    private static let maxTried = 1_024
 
     private let node: GossipNode
     private let settings: JoinSettings
@@ -88,10 +88,10 @@ package actor GossipJoiner {
         }
         let members = try await node.members().filter { !$0.state.isGone && $0.name != node.name }
         if nextNames <= now {
-            found += await askNames()
-            nextNames = now + (members.isEmpty ? Self.namesWhileAlone : Self.namesOtherwise)
+            found += await resolveNames()
+            nextNames = now + (members.isEmpty ? Self.lookupIntervalWhileAlone : Self.lookupInterval)
         } else if members.isEmpty {
-            nextNames = min(nextNames, now + Self.namesWhileAlone)
+            nextNames = min(nextNames, now + Self.lookupIntervalWhileAlone)
         }
         found += useDirectory(now)
         await join(found, members, now)
@@ -100,7 +100,7 @@ package actor GossipJoiner {
         if settings.directory != nil { due += [nextScan, nextRewrite] }
         if settings.candidates != nil { due.append(nextSave) }
         // Wake up within 30 s, to notice when the last peer has gone.
-        return min(due.min() ?? now, now + Self.namesWhileAlone)
+        return min(due.min() ?? now, now + Self.lookupIntervalWhileAlone)
     }
 
     private func join(_ found: [GossipAddress], _ members: [Member], _ now: Milliseconds) async {
@@ -108,7 +108,7 @@ package actor GossipJoiner {
         tried = tried.filter { now - $0.value < Self.retry }
         var wanted: [GossipAddress] = []
         for address in found where !present.contains(address) && tried[address] == nil && !wanted.contains(address) {
-            guard wanted.count < Self.addressesMax, tried.count < Self.triedMax else { break }
+            guard wanted.count < Self.maxAddresses, tried.count < Self.maxTried else { break }
             wanted.append(address)
             tried[address] = now
         }
@@ -125,7 +125,7 @@ package actor GossipJoiner {
 
     // MARK: Sources
 
-    private func askNames() async -> [GossipAddress] {
+    private func resolveNames() async -> [GossipAddress] {
         var found: [GossipAddress] = []
         for name in settings.names { found += await ask(name) { try await self.lookup.members(named: name) } }
         for seed in settings.seeds {

@@ -12,8 +12,8 @@ package struct MemberDirectory: Sendable {
     /// How often the directory is scanned.
     package static let scan: Milliseconds = 5_000
     /// The maximum number of files read per scan.
-    static let filesMax = 1_024
-    static let fileBytesMax = 4_096
+    static let maxFiles = 1_024
+    static let maxFileBytes = 4_096
 
     private struct Entry: Codable {
         var ip: String
@@ -50,7 +50,7 @@ package struct MemberDirectory: Sendable {
     /// Returns the other members with a current file. Unreadable files are skipped, because they may be partly written.
     package func members(unixMilliseconds: Milliseconds) throws -> [GossipAddress] {
         guard FileManager.default.fileExists(atPath: path) else { return [] }
-        return try FileManager.default.contentsOfDirectory(atPath: path).sorted().prefix(Self.filesMax)
+        return try FileManager.default.contentsOfDirectory(atPath: path).sorted().prefix(Self.maxFiles)
             .compactMap { name in
                 guard !name.hasPrefix("."), let member = read(path + "/" + name, unixMilliseconds) else { return nil }
                 return member == own ? nil : member
@@ -66,7 +66,7 @@ package struct MemberDirectory: Sendable {
     private func read(_ file: String, _ now: Milliseconds) -> GossipAddress? {
         // With FoundationEssentials alone, the size is a `UInt` and does not bridge to `Int`.
         guard let size = try? FileManager.default.attributesOfItem(atPath: file)[.size] as? UInt,
-            size <= Self.fileBytesMax, let data = FileManager.default.contents(atPath: file),
+            size <= Self.maxFileBytes, let data = FileManager.default.contents(atPath: file),
             let entry = try? JSONDecoder().decode(Entry.self, from: data),
             let port = UInt16(exactly: entry.port), port > 0,
             let written = CivilTime.unixMilliseconds(rfc3339: entry.timestamp), now - written <= Self.lifetime

@@ -24,9 +24,9 @@ package struct NameLookup: Sendable {
     ///   because the servers change with the network.
     package static func system(servers: @autoclosure @escaping @Sendable () -> [SocketAddress]) -> NameLookup {
         NameLookup(
-            services: { try await SeedNames(servers: servers()).services($0) },
+            services: { try await SeedResolver(servers: servers()).services($0) },
             addresses: { host in
-                var found = try await SeedNames(servers: servers()).addresses(host)
+                var found = try await SeedResolver(servers: servers()).addresses(host)
                 if let own = try await resolved(host), !found.contains(own) { found.append(own) }
                 return found
             })
@@ -51,7 +51,7 @@ package struct NameLookup: Sendable {
             let services = try await services(host)
             guard services.isEmpty else {
                 var found: [GossipAddress] = []
-                for service in services.prefix(GossipJoiner.addressesMax) {
+                for service in services.prefix(GossipJoiner.maxAddresses) {
                     found += try await addresses(of: service.host, port: service.port)
                 }
                 return found

@@ -6,7 +6,7 @@ package enum Seed: Hashable, Sendable {
     case host(String, port: UInt16)
 
     /// memberlist's default port.
-    package static let usualPort: UInt16 = 7_946
+    package static let defaultPort: UInt16 = 7_946
 
     /// The text is not `HOST`, `HOST:PORT`, `[IPV6]:PORT` or an IP address.
     package struct Malformed: Error, Hashable, CustomStringConvertible {
@@ -37,11 +37,11 @@ package enum Seed: Hashable, Sendable {
             guard GossipAddress(ipText: host, port: 0)?.ip.count == 16, rest.isEmpty || rest.hasPrefix(":") else {
                 throw Malformed(text: text)
             }
-            return (host, rest.isEmpty ? usualPort : try port(rest.dropFirst(), of: text))
+            return (host, rest.isEmpty ? defaultPort : try port(rest.dropFirst(), of: text))
         }
         // More than one colon: an IPv6 address without a port.
         guard text.count(where: { $0 == ":" }) == 1, let colon = text.lastIndex(of: ":") else {
-            return (text, usualPort)
+            return (text, defaultPort)
         }
         return (String(text[..<colon]), try port(text[text.index(after: colon)...], of: text))
     }

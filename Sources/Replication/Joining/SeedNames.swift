@@ -3,7 +3,7 @@ import DNSWire
 import NIOCore
 
 /// Resolves seed names by querying DNS servers directly.
-struct SeedNames: Sendable {
+struct SeedResolver: Sendable {
     /// No server returned a usable response.
     struct NoAnswer: Error, CustomStringConvertible {
         let name: String

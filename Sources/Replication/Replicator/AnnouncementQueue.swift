@@ -29,7 +29,7 @@ struct AnnouncementQueue: Sendable {
     /// One FIFO per send count. A slot whose serial differs from its item's is stale and is skipped.
     private var levels: [Deque<Place>] = []
     /// The number of slots in all levels, including stale ones.
-    private var placeCount = 0
+    private var slotCount = 0
     /// The serial of the most recently added slot.
     private(set) var lastSerial: UInt64 = 0
     private(set) var bytes = 0
@@ -66,18 +66,18 @@ struct AnnouncementQueue: Sendable {
         items[key] = item
         while levels.count <= item.sends { levels.append([]) }
         levels[item.sends].append(Place(key: key, serial: lastSerial))
-        placeCount += 1
-        if placeCount > 2 * items.count + 1024 { forgetPassedOver() }
+        slotCount += 1
+        if slotCount > 2 * items.count + 1024 { removeStaleSlots() }
     }
 
-    private mutating func forgetPassedOver() {
+    private mutating func removeStaleSlots() {
         for level in levels.indices { levels[level].removeAll { items[$0.key]?.serial != $0.serial } }
-        placeCount = levels.reduce(0) { $0 + $1.count }
+        slotCount = levels.reduce(0) { $0 + $1.count }
     }
 
     private mutating func removeFirst(of level: Int) {
         levels[level].removeFirst()
-        placeCount -= 1
+        slotCount -= 1
     }
 
     private mutating func remove(_ key: Key) {
@@ -146,7 +146,7 @@ struct AnnouncementQueue: Sendable {
     mutating func removeAll() {
         items = [:]
         levels = []
-        placeCount = 0
+        slotCount = 0
         bytes = 0
     }
 }

@@ -3,11 +3,11 @@ import RegistryStore
 /// Announces changes to peers immediately, in best-effort UDP packets.
 extension Replicator {
     /// The maximum number of changes examined per step. Peers find the rest through digests.
-    private static let changesMax = 20_000
-    private static let changesAtOnce = 4_096
+    private static let maxChangesPerStep = 20_000
+    private static let changeBatchSize = 4_096
 
     /// Queues the local changes since the last call: writes through any API, and lease expiries.
-    mutating func collectOwn() {
+    mutating func collectLocalChanges() {
         collectSilentOperations()
         let revision = registry.revision
         guard revision != seenRevision else { return }
@@ -19,8 +19,8 @@ extension Replicator {
         let origin = registry.origin
         var seen = 0
         while seenRevision < revision {
-            guard seen < Self.changesMax,
-                let batches = try? registry.changes(after: seenRevision, limit: Self.changesAtOnce)
+            guard seen < Self.maxChangesPerStep,
+                let batches = try? registry.changes(after: seenRevision, limit: Self.changeBatchSize)
             else {
                 // There are too many changes, or the history no longer reaches back that far.
                 counters.announcementsBeyondLimit += 1
@@ -58,7 +58,7 @@ extension Replicator {
     }
 
     /// How many times an announcement is sent: `sendsPerDigit` times the number of digits in the cluster size.
-    var sendsMax: Int {
+    var maxSends: Int {
         var digits = 1
         var size = 10
         while size < peers.count + 2 {
@@ -70,24 +70,24 @@ extension Replicator {
 
     /// Sends queued announcements to random peers, within the rate limit.
     mutating func announce() {
-        earnAllowance()
+        refillAllowance()
         guard !peers.isEmpty else { return }
         counters.announcementsLate += queue.dropUnsent(before: now.monotonic &- settings.announcedWithin)
-        let sendsMax = sendsMax
+        let maxSends = maxSends
         let last = queue.lastSerial
         while queue.count > 0 {
-            let targets = somePeers(settings.fanout)
-            guard allowance >= min(settings.payloadMax * targets.count, settings.announcedBytesPerSecond) else {
+            let targets = randomPeers(settings.fanout)
+            guard allowance >= min(settings.maxPayloadBytes * targets.count, settings.announcedBytesPerSecond) else {
                 return
             }
-            guard let message = nextAnnouncement(sends: targets.count, limit: sendsMax, through: last) else { return }
+            guard let message = nextAnnouncement(sends: targets.count, limit: maxSends, through: last) else { return }
             for target in targets { effects.append(.send(message, to: target)) }
             counters.announcementsSent += targets.count
             allowance -= message.count * targets.count
         }
     }
 
-    private mutating func earnAllowance() {
+    private mutating func refillAllowance() {
         let elapsed = min(max(now.monotonic &- allowanceAt, 0), 1_000)
         allowanceAt = now.monotonic
         let earned = Int(elapsed) * settings.announcedBytesPerSecond / 1_000
@@ -95,7 +95,7 @@ extension Replicator {
     }
 
     /// Returns up to `count` distinct random peers.
-    mutating func somePeers(_ count: Int) -> [String] {
+    mutating func randomPeers(_ count: Int) -> [String] {
         guard count < peers.count else { return peers }
         var drawn: [String] = []
         while drawn.count < count {
@@ -111,7 +111,7 @@ extension Replicator {
         var message: [UInt8]?
         var tooLong = 0
         let registry = registry
-        let room = settings.payloadMax
+        let room = settings.maxPayloadBytes
         queue.take(sends: sends, limit: limit, through: last) { key in
             guard let operation = registry.operation(namespace: key.namespace, key: key.key) else { return .useless }
             // Operations share tables within a frame, so the size is known only after encoding all of them.
@@ -139,7 +139,7 @@ extension Replicator {
         counters.refused += receipt.refused
         counters.known += operations.count - receipt.fresh.count - receipt.refused
         if !receipt.fresh.isEmpty { noteChange() }
-        let limit = sendsMax
+        let limit = maxSends
         for operation in receipt.fresh {
             counters.staleness.add(now.unix &- Int64(clamping: operation.version.hlc >> 16))
             queue(operation.namespace, operation.key, operation.version)

@@ -1,15 +1,15 @@
 import RegistryStore
 
-/// Drives the `LeaseKeeper` and applies its effects.
+/// Drives the `LeaseManager` and applies its effects.
 extension Replicator {
     /// The maximum number of overdue leases handled per step.
-    private static let dueMax = 2_000
+    private static let maxDueLeases = 2_000
 
     mutating func tickLeases() {
         let heartbeats = registry.takeHeartbeats()
         if !heartbeats.isEmpty { feed(.heartbeats(heartbeats)) }
         feed(.tick)
-        let due = registry.dueLeases(limit: Self.dueMax, at: now)
+        let due = registry.dueLeases(limit: Self.maxDueLeases, at: now)
         guard !due.isEmpty || keeper.preserves else { return }
         let own = registry.ownLeases()
         feed(.due(due, ownCount: own.counted, preservedCount: own.preserved))
@@ -33,9 +33,9 @@ extension Replicator {
         case .send(let frame, let name): send(frame.body, to: name)
         case .adopt(let ids, let peer):
             if let peer, isPeer(peer) { adopt(ids, after: peer) } else { adopt(ids) }
-        case .expire(let ids, let home): registry.expire(ids, countedBy: home)
-        case .preserve(let ids, let home): registry.preserve(ids, countedBy: home)
-        case .endPreserving(let home): registry.endPreserving(countedBy: home)
+        case .expire(let ids, let ownerNode): registry.expire(ids, countedBy: ownerNode)
+        case .preserve(let ids, let ownerNode): registry.preserve(ids, countedBy: ownerNode)
+        case .endPreserving(let ownerNode): registry.endPreserving(countedBy: ownerNode)
         case .extendOwn(let pause): registry.extendLeases(afterPause: pause)
         }
     }

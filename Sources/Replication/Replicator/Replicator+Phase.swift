@@ -39,7 +39,7 @@ extension Replicator {
     }
 
     /// Whether a bootstrap pull is in progress.
-    var isTakingOver: Bool {
+    var isBootstrapping: Bool {
         phase == .syncing && pulls.running.contains { if case .bootstrap = $0.purpose { true } else { false } }
     }
 
@@ -72,7 +72,7 @@ extension Replicator {
             phase = .ready
             return
         }
-        guard !isTakingOver else { return }
+        guard !isBootstrapping else { return }
         let open = peers.filter { !bootstrap.isSynced($0) }
         let ready = open.filter(bootstrap.isReady)
         let candidates = ready.isEmpty ? open : ready

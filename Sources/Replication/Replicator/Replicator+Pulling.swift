@@ -36,7 +36,7 @@ struct PullState: Sendable {
 extension Replicator {
     /// Starts a pull unless a limit or the peer's backoff prevents it, and returns whether it started.
     mutating func pull(from peer: String, for purpose: PullState.Purpose) -> Bool {
-        guard isPeer(peer), pulls.running.count < ReplicatorSettings.pullsMax,
+        guard isPeer(peer), pulls.running.count < ReplicatorSettings.maxPulls,
             !pulls.running.contains(where: { sameName($0.peer, peer) }),
             pulls.notBefore[peer].map({ $0 <= now.monotonic }) ?? true
         else { return false }
@@ -65,14 +65,14 @@ extension Replicator {
             pulls.notBefore[pull.peer] = now.monotonic &+ min(max(time, 50), 10_000)
         case .failed:
             counters.pullsFailed += 1
-            pulls.notBefore[pull.peer] = now.monotonic &+ ReplicatorSettings.pullPause
+            pulls.notBefore[pull.peer] = now.monotonic &+ ReplicatorSettings.pullBackoff
         }
         switch pull.purpose {
         case .lack, .repair: break
         case .rejoin:
             if outcome == .complete { pulls.rejoinedPeers?.append(pull.peer) }
             continueRejoining()
-        case .doubt: if outcome == .complete { standstill.doubtedSince = nil }
+        case .doubt: if outcome == .complete { standstill.staleSince = nil }
         case .bootstrap: bootstrap.ended(with: pull.peer, outcome)
         // Leases that the pull expired are gone. The remaining ones need an owner.
         case .adoption(let leases): adopt(leases)
@@ -81,7 +81,7 @@ extension Replicator {
 
     /// Takes ownership of leases after syncing with the peer that refused them.
     mutating func adopt(_ leases: [LeaseID], after peer: String) {
-        guard pulls.waitingLeases + leases.count <= ReplicatorSettings.adoptionsMax else {
+        guard pulls.waitingLeases + leases.count <= ReplicatorSettings.maxPendingAdoptions else {
             counters.adoptionsBeyondLimit += leases.count
             return adopt(leases)
         }

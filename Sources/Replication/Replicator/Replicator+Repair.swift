@@ -45,12 +45,12 @@ extension Replicator {
     mutating func tickRepair() {
         endSessions()
         // Wait during a bootstrap pull, because other peers would send the same data again.
-        for lack in repair.lacking where !isTakingOver && now.monotonic &- lack.since >= ReplicatorSettings.patience {
+        for lack in repair.lacking where !isBootstrapping && now.monotonic &- lack.since >= ReplicatorSettings.patience {
             repair.lacking.removeAll { sameName($0.peer, lack.peer) }
             if registry.compare(with: lack.digest) == .lacking { ask(lack.peer, for: lack.digest) }
         }
         guard !peers.isEmpty, needsDigests || now.monotonic >= repair.nextDigest else { return }
-        let targets = somePeers(needsDigests ? settings.fanout : 1)
+        let targets = randomPeers(needsDigests ? settings.fanout : 1)
         needsDigests = false
         repair.nextDigest = now.monotonic &+ digestPause
         let digest = Frame.Body.digest(DigestFrame(clock: now.unix, summary: registry.summary()))
@@ -61,13 +61,13 @@ extension Replicator {
     /// Records a local change or a difference with a peer, which speeds up digests for a while.
     mutating func noteChange() {
         repair.changedAt = now.monotonic
-        repair.nextDigest = min(repair.nextDigest, now.monotonic &+ ReplicatorSettings.hotPause)
+        repair.nextDigest = min(repair.nextDigest, now.monotonic &+ ReplicatorSettings.hotDigestInterval)
     }
 
     private var digestPause: Int64 {
         let silence = now.monotonic &- repair.changedAt
-        if silence < ReplicatorSettings.hotFor { return ReplicatorSettings.hotPause }
-        return silence < ReplicatorSettings.coldAfter ? ReplicatorSettings.calmPause : ReplicatorSettings.coldPause
+        if silence < ReplicatorSettings.hotFor { return ReplicatorSettings.hotDigestInterval }
+        return silence < ReplicatorSettings.coldAfter ? ReplicatorSettings.calmDigestInterval : ReplicatorSettings.coldDigestInterval
     }
 
     // MARK: Digests
@@ -93,16 +93,16 @@ extension Replicator {
     }
 
     /// The number of digest rows per packet. Each takes at most 34 bytes.
-    private static let rowsOfPacket = 34
+    private static let rowsPerPacket = 34
 
     /// Sends a per-origin digest to a peer, subject to a rate limit.
     private mutating func sendLong(to peer: String) {
-        if let at = repair.longAt[peer], now.monotonic &- at < ReplicatorSettings.longPause { return }
+        if let at = repair.longAt[peer], now.monotonic &- at < ReplicatorSettings.longDigestInterval { return }
         repair.longAt[peer] = now.monotonic
         let digest = registry.digest()
-        let isPart = digest.origins.count > Self.rowsOfPacket
-        for start in stride(from: 0, to: max(digest.origins.count, 1), by: Self.rowsOfPacket) {
-            let rows = Array(digest.origins[start..<min(start + Self.rowsOfPacket, digest.origins.count)])
+        let isPart = digest.origins.count > Self.rowsPerPacket
+        for start in stride(from: 0, to: max(digest.origins.count, 1), by: Self.rowsPerPacket) {
+            let rows = Array(digest.origins[start..<min(start + Self.rowsPerPacket, digest.origins.count)])
             let frame = DigestFrame(clock: now.unix, summary: digest.summary, origins: rows, isPart: isPart)
             send(.digest(frame), to: peer)
             counters.digestsSent += 1
@@ -133,7 +133,7 @@ extension Replicator {
             repair.diverged[peer] = now.monotonic
             return
         }
-        guard now.monotonic &- since >= ReplicatorSettings.calmPause, precedes(peer, settings.node) else { return }
+        guard now.monotonic &- since >= ReplicatorSettings.calmDigestInterval, precedes(peer, settings.node) else { return }
         guard pull(from: peer, for: .repair) else { return }
         counters.repairs += 1
         repair.diverged[peer] = nil
@@ -153,7 +153,7 @@ extension Replicator {
             missing &+= UInt64(max(0, (own?.missing ?? 0) - row.missing))
         }
         guard missing <= ReplicatorSettings.packetOperations,
-            repair.sessions.count < ReplicatorSettings.packetSessionsMax, askByPacket(peer)
+            repair.sessions.count < ReplicatorSettings.maxPacketSessions, requestByPacket(peer)
         else {
             _ = pull(from: peer, for: .lack)
             return
@@ -161,11 +161,11 @@ extension Replicator {
     }
 
     /// Starts a packet session. Returns false if the request does not fit in a packet.
-    private mutating func askByPacket(_ peer: String) -> Bool {
+    private mutating func requestByPacket(_ peer: String) -> Bool {
         let session = registry.beginSession()
         let id = UInt64.random(in: 1 ... .max, using: &dice)
         let want = WantFrame(session: id, context: session.rows)
-        guard Frame(.want(want)).encoded().count + settings.node.utf8.count + 8 <= settings.payloadMax else {
+        guard Frame(.want(want)).encoded().count + settings.node.utf8.count + 8 <= settings.maxPayloadBytes else {
             return false
         }
         repair.sessions.append(
@@ -184,12 +184,12 @@ extension Replicator {
         var source = registry.openSync(to: context)
         var pages: [Frame.Body] = []
         // Leave room for names and lengths.
-        let room = settings.payloadMax * 3 / 4
-        while pages.count < ReplicatorSettings.answerPackets, let page = registry.nextPage(of: &source, bytesMax: room)
+        let room = settings.maxPayloadBytes * 3 / 4
+        while pages.count < ReplicatorSettings.maxResponsePackets, let page = registry.nextPage(of: &source, bytesMax: room)
         {
             pages.append(.page(session: want.session, page))
         }
-        let fits = pages.allSatisfy { Frame($0).encoded().count + settings.node.utf8.count + 8 <= settings.payloadMax }
+        let fits = pages.allSatisfy { Frame($0).encoded().count + settings.node.utf8.count + 8 <= settings.maxPayloadBytes }
         if !source.isFinished || !fits {
             var none = SyncPage(number: 0)
             none.opening = .delta

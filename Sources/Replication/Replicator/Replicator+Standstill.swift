@@ -1,11 +1,11 @@
 import RegistryStore
 
 /// Tracks process stalls and the recovery from them.
-struct StandstillState: Sendable {
+struct StallState: Sendable {
     /// The last time at which the process is known to have run; nil before the first tick.
     var runningAt: Int64?
     /// When the node resumed from a stall, or nil once it has synced with a peer.
-    var doubtedSince: Int64?
+    var staleSince: Int64?
 }
 
 /// During a stall (a suspended machine or stopped process), other nodes may expire leases without this node hearing of
@@ -13,27 +13,27 @@ struct StandstillState: Sendable {
 extension Replicator {
     /// The monotonic time in milliseconds until which the registry may be served, or nil while it may be stale.
     package var vouchedUntil: Int64? {
-        standstill.doubtedSince == nil ? now.monotonic &+ ReplicatorSettings.standstillMin : nil
+        standstill.staleSince == nil ? now.monotonic &+ ReplicatorSettings.stallThreshold : nil
     }
 
     /// Reports that the process ran without a stall from the last tick until `time`, so that a tick that is only late
     /// is not mistaken for a stall.
     mutating func noteRunning(until time: Int64) { standstill.runningAt = standstill.runningAt.map { max($0, time) } }
 
-    mutating func noteStandstill() {
+    mutating func detectStall() {
         let gap = now.monotonic &- (standstill.runningAt ?? now.monotonic)
         standstill.runningAt = now.monotonic
-        guard gap > ReplicatorSettings.standstillMin, phase == .ready, !peers.isEmpty else { return }
+        guard gap > ReplicatorSettings.stallThreshold, phase == .ready, !peers.isEmpty else { return }
         counters.standstills += 1
-        standstill.doubtedSince = now.monotonic
+        standstill.staleSince = now.monotonic
     }
 
     /// Pulls from peers after a stall. If none responds in time, the node assumes a network partition and serves its
     /// own data, as it would have without the stall.
-    mutating func endDoubt() {
-        guard let since = standstill.doubtedSince else { return }
-        guard !peers.isEmpty, now.monotonic &- since < ReplicatorSettings.doubtMax else {
-            standstill.doubtedSince = nil
+    mutating func recoverFromStall() {
+        guard let since = standstill.staleSince else { return }
+        guard !peers.isEmpty, now.monotonic &- since < ReplicatorSettings.maxStallRecovery else {
+            standstill.staleSince = nil
             return
         }
         for peer in peers { _ = pull(from: peer, for: .doubt) }

@@ -12,9 +12,9 @@ package struct Replicator: Sendable {
     package internal(set) var phase: ReplicatorPhase
     /// The other members that speak this protocol, sorted bytewise.
     package internal(set) var peers: [String] = []
-    package internal(set) var keeper: LeaseKeeper
+    package internal(set) var keeper: LeaseManager
     /// The latest evaluation of this node's clock skew.
-    package internal(set) var clockVerdict = ClockWatch.Verdict.fine
+    package internal(set) var clockVerdict = ClockSkewMonitor.Verdict.fine
     /// The latest return from a long isolation, if there was one.
     package internal(set) var lastRejoin: Rejoin?
 
@@ -34,13 +34,13 @@ package struct Replicator: Sendable {
 
     var repair = RepairState()
     var pulls = PullState()
-    var clocks: ClockWatch
+    var clocks: ClockSkewMonitor
     /// The time of the first tick. Loading keys and binding sockets can delay it.
     private var startedAt: Int64?
     /// True from leaving the cluster until a peer joins again.
     private var hasLeft = false
     var bootstrap = BootstrapState()
-    var standstill = StandstillState()
+    var standstill = StallState()
     private var nextSecond: Int64
 
     /// Starts replicating a registry. The registry must already be restored, and nothing else may handle its lease
@@ -53,9 +53,9 @@ package struct Replicator: Sendable {
         registry.startReplicating()
         registry.startForwarding()
         phase = settings.expectsPeers || settings.minPeers > 0 ? .joining : .ready
-        keeper = LeaseKeeper(LeaseKeeperSettings(node: settings.node, preservation: settings.preservation))
-        clocks = ClockWatch(allowsSkew: settings.allowsSkew)
-        queue = AnnouncementQueue(bytesMax: settings.queuedBytesMax)
+        keeper = LeaseManager(LeaseManagerSettings(node: settings.node, preservation: settings.preservation))
+        clocks = ClockSkewMonitor(allowsSkew: settings.allowsSkew)
+        queue = AnnouncementQueue(bytesMax: settings.maxQueuedBytes)
         allowance = settings.announcedBytesPerSecond
         allowanceAt = now.monotonic
         seenRevision = registry.revision
@@ -103,18 +103,18 @@ package struct Replicator: Sendable {
     }
 
     private mutating func tick() {
-        noteStandstill()
+        detectStall()
         tickLeases()
-        collectOwn()
+        collectLocalChanges()
         announce()
         tickRepair()
         tickPulls()
-        endDoubt()
+        recoverFromStall()
         if startedAt == nil { startedAt = now.monotonic }
         advancePhase()
         guard now.monotonic >= nextSecond else { return }
         nextSecond = now.monotonic &+ 1_000
-        watchClock()
+        checkClockSkew()
         registry.forgetOld()
     }
 
@@ -130,14 +130,14 @@ package struct Replicator: Sendable {
         peers = others.sorted(by: precedes)
         repair.forget(but: peers)
         if wasAlone, !peers.isEmpty { rejoinIfIsolated() }
-        if hasLeft, wasAlone, !peers.isEmpty { returnToOthers() }
+        if hasLeft, wasAlone, !peers.isEmpty { rejoinAfterLeave() }
         if peers.isEmpty { queue.removeAll() }
         feed(.members(peers + [settings.node]))
     }
 
     /// Bootstraps again after a leave, retaining the local entries. The node does not know what its peers deleted
     /// meanwhile.
-    private mutating func returnToOthers() {
+    private mutating func rejoinAfterLeave() {
         hasLeft = false
         startedAt = now.monotonic
         phase = .syncing
@@ -148,7 +148,7 @@ package struct Replicator: Sendable {
 
     func isPeer(_ name: String) -> Bool { peers.contains { sameName($0, name) } }
 
-    private mutating func watchClock() {
+    private mutating func checkClockSkew() {
         clockVerdict = clocks.verdict(now: now)
         if case .fence(let fence) = clockVerdict { registry.setFence(fence) } else { registry.setFence(nil) }
     }
@@ -175,7 +175,7 @@ package struct Replicator: Sendable {
         if !peers.isEmpty { rejoinIfIsolated() }
         switch frame.body {
         // The empty registry is about to be bulk-loaded. The load or later digests will bring this change.
-        case .delta where isTakingOver && registry.isBlank: return
+        case .delta where isBootstrapping && registry.isBlank: return
         case .delta(let operations): return take(announced: operations)
         case .page(let session, let page): return take(page, of: session)
         case .unknown:

@@ -9,7 +9,7 @@ package struct ReplicatorSettings: Sendable {
     package var minPeers = 0
     package var soloAfter: Int64 = 10_000
     /// The maximum size in bytes of a message sent in a packet.
-    package var payloadMax = 1_300
+    package var maxPayloadBytes = 1_300
     /// The number of peers that each announcement is sent to per round.
     package var fanout = 3
     /// A node sends an announcement this many times per decimal digit of the cluster size.
@@ -17,7 +17,7 @@ package struct ReplicatorSettings: Sendable {
     /// The rate limit for announcements, across all peers. Peers find the excess through digests.
     package var announcedBytesPerSecond = 65_536
     /// The maximum size of the announcement queue in bytes.
-    package var queuedBytesMax = 8 << 20
+    package var maxQueuedBytes = 8 << 20
     /// How long an announcement may wait to be sent for the first time.
     package var announcedWithin: Int64 = 2_000
     /// Whether to allow writes regardless of clock skew.
@@ -34,31 +34,31 @@ package struct ReplicatorSettings: Sendable {
 
     /// The digest intervals: while changes are recent, after `hotFor` without changes, and after `coldAfter` without
     /// changes.
-    static let hotPause: Int64 = 250
-    static let calmPause: Int64 = 2_000
-    static let coldPause: Int64 = 10_000
+    static let hotDigestInterval: Int64 = 250
+    static let calmDigestInterval: Int64 = 2_000
+    static let coldDigestInterval: Int64 = 10_000
     static let hotFor: Int64 = 3_000
     static let coldAfter: Int64 = 60_000
     /// How long to wait for announcements in flight before requesting missing operations.
     static let patience: Int64 = 150
     /// The minimum interval between long digests to one peer.
-    static let longPause: Int64 = 500
+    static let longDigestInterval: Int64 = 500
     /// The maximum number of missing operations requested over UDP. More use a stream.
     static let packetOperations: UInt64 = 40
     /// The maximum number of packets in the response to such a request.
-    static let answerPackets = 4
-    static let packetSessionsMax = 8
+    static let maxResponsePackets = 4
+    static let maxPacketSessions = 8
     static let packetSessionTime: Int64 = 1_000
     /// The maximum number of concurrent pulls.
-    static let pullsMax = 2
+    static let maxPulls = 2
     /// The backoff after a failed pull.
-    static let pullPause: Int64 = 500
+    static let pullBackoff: Int64 = 500
     /// The number of peers that a node syncs with before it is ready.
     static let bootstrapPeers = 2
     static let bootstrapTries = 5
     /// The gap between ticks that counts as a stall, and the longest time that serving is suspended afterwards.
-    static let standstillMin: Int64 = 2_000
-    static let doubtMax: Int64 = 3_000
+    static let stallThreshold: Int64 = 2_000
+    static let maxStallRecovery: Int64 = 3_000
     /// The maximum number of leases waiting for a pull before adoption.
-    static let adoptionsMax = 65_536
+    static let maxPendingAdoptions = 65_536
 }

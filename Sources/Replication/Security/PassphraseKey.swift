@@ -8,7 +8,7 @@ package struct PassphraseKey: Hashable, Sendable {
     private static let octets = 32
 
     /// The HKDF pseudorandom key extracted from the master key (RFC 5869 §2.2, no salt).
-    private let extracted: SecretOctets
+    private let extracted: SecretBytes
 
     /// Derives the master key. This takes 128 MiB and a few hundred milliseconds, so do not call it on an event loop.
     ///

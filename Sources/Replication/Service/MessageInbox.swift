@@ -3,7 +3,7 @@ import Synchronization
 /// A bounded queue of received messages. When it is full, new messages are dropped; retries and digests make up for
 /// them.
 final class MessageInbox: Sendable {
-    static let messagesMax = 4_096
+    static let maxMessages = 4_096
     static let bytesMax = 4 << 20
 
     private struct State {
@@ -15,15 +15,15 @@ final class MessageInbox: Sendable {
     private let state = Mutex(State())
     /// Yields when messages are waiting.
     let arrivals: AsyncStream<Void>
-    private let bell: AsyncStream<Void>.Continuation
+    private let arrivalsContinuation: AsyncStream<Void>.Continuation
 
-    init() { (arrivals, bell) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1)) }
+    init() { (arrivals, arrivalsContinuation) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1)) }
 
     var dropped: Int { state.withLock { $0.dropped } }
 
     func add(_ message: [UInt8]) {
         let isKept = state.withLock { state in
-            guard state.messages.count < Self.messagesMax, state.bytes + message.count <= Self.bytesMax else {
+            guard state.messages.count < Self.maxMessages, state.bytes + message.count <= Self.bytesMax else {
                 state.dropped += 1
                 return false
             }
@@ -31,7 +31,7 @@ final class MessageInbox: Sendable {
             state.bytes += message.count
             return true
         }
-        if isKept { bell.yield() }
+        if isKept { arrivalsContinuation.yield() }
     }
 
     func takeAll() -> [[UInt8]] {

@@ -20,13 +20,13 @@ package struct PeerComparison: Sendable {
 }
 
 extension ReplicationService {
-    /// Fetches every peer's digest over a stream, `peersAtOnce` at a time, and compares it with the local one. The
-    /// results are sorted by name.
+    /// Fetches every peer's digest over a stream, `maxConcurrentPeers` at a time, and compares it with the local one.
+    /// The results are sorted by name.
     package func compare() async -> [PeerComparison] {
         await withTaskGroup(of: PeerComparison.self) { group in
             var rows: [PeerComparison] = []
             for (number, peer) in peerAddresses.enumerated() {
-                if number >= Self.peersAtOnce, let row = await group.next() { rows.append(row) }
+                if number >= Self.maxConcurrentPeers, let row = await group.next() { rows.append(row) }
                 group.addTask { await self.compare(with: peer.name, at: peer.address) }
             }
             for await row in group { rows.append(row) }
@@ -34,11 +34,11 @@ extension ReplicationService {
         }
     }
 
-    private static let peersAtOnce = 8
+    private static let maxConcurrentPeers = 8
 
     private func compare(with name: String, at address: GossipAddress) async -> PeerComparison {
         let digest: DigestFrame
-        do throws(SyncFailure) {
+        do throws(SyncStreamError) {
             digest = try await sync.greet(address).digest
         } catch {
             logger.info("failed to fetch a member's digest", metadata: ["member": "\(name)", "reason": "\(error)"])

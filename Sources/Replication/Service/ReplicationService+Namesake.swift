@@ -33,7 +33,7 @@ extension ReplicationService {
     /// - Parameter patience: The overall timeout in milliseconds.
     package func namesake(at address: GossipAddress, on node: GossipNode, patience: Milliseconds) async -> Namesake {
         async let isAcked = node.answers(to: node.name, at: address, timeout: patience)
-        do throws(SyncFailure) {
+        do throws(SyncStreamError) {
             let hello = try await sync.greet(address, timeout: patience)
             guard NodeName(hello.node) == node.name else { return .nobody }
             return hello.origin == registry.origin ? .itself : .other

@@ -30,7 +30,7 @@ package final class ReplicationService: GossipApplication {
         var readyPeers: [String] = []
         /// Whether the node has left the cluster. It then has no peers, even if it still knows members.
         var isAway = false
-        var saidFenced = false
+        var hasLoggedFence = false
         var loggedRejoin: Rejoin?
     }
 
@@ -108,18 +108,18 @@ package final class ReplicationService: GossipApplication {
                 guard let events = try? await node.events() else { return }
                 for await event in events {
                     switch event {
-                    case .joined, .updated, .left, .failed: await self.lookAtMembers(node)
+                    case .joined, .updated, .left, .failed: await self.refreshPeers(node)
                     default: break
                     }
                 }
             }
             group.addTask {
-                repeat { await self.lookAtMembers(node) } while (try? await Task.sleep(for: .seconds(1))) != nil
+                repeat { await self.refreshPeers(node) } while (try? await Task.sleep(for: .seconds(1))) != nil
             }
         }
     }
 
-    private func lookAtMembers(_ node: GossipNode) async {
+    private func refreshPeers(_ node: GossipNode) async {
         guard let members = try? await node.members() else { return }
         var addresses: [String: GossipAddress] = [:]
         var ready: [String] = []
@@ -167,7 +167,7 @@ package final class ReplicationService: GossipApplication {
             }
         }
         if !messages.isEmpty { node.post(messages) }
-        tellOfClock()
+        logClockFence()
         logRejoin()
     }
 
@@ -193,14 +193,14 @@ package final class ReplicationService: GossipApplication {
         }
     }
 
-    private func tellOfClock() {
+    private func logClockFence() {
         let fence: WriteFence? = state.withLock { state in
             guard case .fence(let fence) = state.replicator.clockVerdict else {
-                state.saidFenced = false
+                state.hasLoggedFence = false
                 return nil
             }
-            defer { state.saidFenced = true }
-            return state.saidFenced ? nil : fence
+            defer { state.hasLoggedFence = true }
+            return state.hasLoggedFence ? nil : fence
         }
         guard let fence else { return }
         logger.error(
@@ -229,9 +229,9 @@ package final class ReplicationService: GossipApplication {
             return .failed(reason: "the peer is no longer a member")
         }
         let isRejoining = state.withLock { $0.replicator.isRejoining }
-        do throws(SyncFailure) {
+        do throws(SyncStreamError) {
             let report = try await sync.pull(from: address, isRepair: request.isRepair)
-            tell(report, of: request, isRejoining: isRejoining)
+            notify(report, of: request, isRejoining: isRejoining)
             switch report.state {
             case .complete: return .complete
             case .void, .open:
@@ -247,7 +247,7 @@ package final class ReplicationService: GossipApplication {
         }
     }
 
-    private func tell(_ report: SyncReport, of request: PullRequest, isRejoining: Bool) {
+    private func notify(_ report: SyncReport, of request: PullRequest, isRejoining: Bool) {
         guard report.wasReset else { return }
         let metadata: Logger.Metadata = [
             "member": "\(request.peer)", "operations": "\(report.operations)", "dropped": "\(report.dropped)",
@@ -278,7 +278,7 @@ package final class ReplicationService: GossipApplication {
     /// Reports that the gossip node is a member again. On return, the replicator has all currently known peers.
     package func returned(_ node: GossipNode) async {
         state.withLock { $0.isAway = false }
-        await lookAtMembers(node)
+        await refreshPeers(node)
     }
 
     package func preserve(_ rules: Preservation?, on node: GossipNode) { step([.preserve(rules)], node) }
@@ -313,13 +313,13 @@ package struct ReplicationStatus: Sendable {
     package let agreements: [String: Int64]
     package let now: Int64
     package let counters: ReplicatorCounters
-    package let leases: LeaseKeeper.Counts
+    package let leases: LeaseManager.Counts
     /// Whether overdue leases are currently being preserved.
     package let preserves: Bool
     package let preservation: Preservation?
     /// The number of overdue leases preserved because of mass expiry or the per-service rate limit.
     package let preservedLeases: Int
-    package let clock: ClockWatch.Verdict
+    package let clock: ClockSkewMonitor.Verdict
     package let queued: (count: Int, bytes: Int)
     /// The number of messages dropped because the inbox was full.
     package let messagesDropped: Int

@@ -9,7 +9,7 @@ import Synchronization
 /// time, the monitor extends the deadline until which the DNS may serve the registry's content.
 final class StallMonitor: Sendable {
     /// How long the deadline is extended without a tick, in milliseconds. After that, replication is stuck.
-    static let busyMax: Int64 = 60_000
+    static let maxBusyTime: Int64 = 60_000
     private static let interval = DispatchTimeInterval.milliseconds(200)
 
     private struct State {
@@ -54,7 +54,7 @@ final class StallMonitor: Sendable {
     func ticked(at time: Int64, isTrusted: Bool) {
         state.withLock { state in
             state = State(runningUntil: max(state.runningUntil, time), tickedAt: time, isTrusted: isTrusted)
-            if isTrusted { vouch(state.runningUntil &+ ReplicatorSettings.standstillMin) }
+            if isTrusted { vouch(state.runningUntil &+ ReplicatorSettings.stallThreshold) }
         }
     }
 
@@ -62,10 +62,10 @@ final class StallMonitor: Sendable {
     func check() {
         state.withLock { state in
             let now = clock.monotonicMilliseconds()
-            guard now &- state.runningUntil <= ReplicatorSettings.standstillMin, now &- state.tickedAt <= Self.busyMax
+            guard now &- state.runningUntil <= ReplicatorSettings.stallThreshold, now &- state.tickedAt <= Self.maxBusyTime
             else { return }
             state.runningUntil = now
-            if state.isTrusted { vouch(now &+ ReplicatorSettings.standstillMin) }
+            if state.isTrusted { vouch(now &+ ReplicatorSettings.stallThreshold) }
         }
     }
 }

@@ -25,7 +25,7 @@ struct SyncCipher: Sendable {
     private static let checksumBytes = 4
 
     /// Protects the next record.
-    mutating func seal(_ text: [UInt8]) throws(SyncFailure) -> [UInt8] {
+    mutating func seal(_ text: [UInt8]) throws(SyncStreamError) -> [UInt8] {
         let number = try next()
         switch protection {
         case .seal(let cipher):
@@ -40,7 +40,7 @@ struct SyncCipher: Sendable {
     }
 
     /// Verifies the next record and returns its plaintext.
-    mutating func open(_ record: [UInt8]) throws(SyncFailure) -> [UInt8] {
+    mutating func open(_ record: [UInt8]) throws(SyncStreamError) -> [UInt8] {
         let number = try next()
         switch protection {
         case .seal(let cipher):
@@ -58,7 +58,7 @@ struct SyncCipher: Sendable {
         }
     }
 
-    private mutating func next() throws(SyncFailure) -> UInt64 {
+    private mutating func next() throws(SyncStreamError) -> UInt64 {
         guard counter < .max else { throw .unsealable("too many records") }
         counter += 1
         return counter - 1

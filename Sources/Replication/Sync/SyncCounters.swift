@@ -54,7 +54,7 @@ package struct SyncCounters: Hashable, Sendable {
     package init() {}
 
     /// Counts the error that ended a stream.
-    mutating func count(_ failure: SyncFailure) {
+    mutating func count(_ failure: SyncStreamError) {
         switch failure {
         case .versions, .plainRefused, .badKey: badHellos += 1
         case .notAuthentic: notAuthentic += 1

@@ -1,7 +1,7 @@
 package import RegistryStore
 
 /// The reason that a sync failed. Pages already received remain applied, and the next sync fetches the rest.
-package enum SyncFailure: Error, Hashable, Sendable {
+package enum SyncStreamError: Error, Hashable, Sendable {
     /// The node or its `SyncStreams` is stopped, or no node is attached.
     case stopped
     case cancelled
@@ -43,7 +43,7 @@ package enum SyncFailure: Error, Hashable, Sendable {
     case badContext
 }
 
-extension SyncFailure: CustomStringConvertible {
+extension SyncStreamError: CustomStringConvertible {
     package var description: String {
         switch self {
         case .stopped: "sync streams are shut down"

@@ -10,7 +10,7 @@ import Cryptography
 /// The gossip key is not an input, because the two sides may have different primary keys during a rotation. Each hello
 /// is encrypted with its sender's gossip key and bound to the label, so an outsider cannot forge or modify one. A
 /// replayed hello is useless without its private key.
-struct SyncGreeting: Sendable {
+struct SyncHandshake: Sendable {
     let hello: HelloFrame
     /// The encoded hello.
     let bytes: [UInt8]
@@ -27,7 +27,7 @@ struct SyncGreeting: Sendable {
     }
 
     /// Decodes a peer's hello and checks its versions.
-    static func read(_ bytes: [UInt8]) throws(SyncFailure) -> HelloFrame {
+    static func read(_ bytes: [UInt8]) throws(SyncStreamError) -> HelloFrame {
         let frame: Frame
         do throws(FrameError) {
             frame = try Frame(decoding: bytes)
@@ -46,7 +46,7 @@ struct SyncGreeting: Sendable {
     ///   - isDialler: Whether this side opened the stream.
     func agree(
         with other: [UInt8], isDialler: Bool, label: [UInt8]
-    ) throws(SyncFailure) -> (sends: SyncCipher, receives: SyncCipher) {
+    ) throws(SyncStreamError) -> (sends: SyncCipher, receives: SyncCipher) {
         let theirs = try Self.read(other)
         let (sends, receives): (SyncCipher.Direction, SyncCipher.Direction) =
             isDialler ? (.fromDialler, .fromAnswerer) : (.fromAnswerer, .fromDialler)
@@ -73,10 +73,10 @@ struct SyncGreeting: Sendable {
     }
 }
 
-extension SyncGreeting {
+extension SyncHandshake {
     /// Creates a handshake with a new nonce and, if `isSealed`, a new key pair, both from the system generator.
-    static func fresh(node: String, origin: UInt64, digest: DigestFrame, isSealed: Bool) -> SyncGreeting {
-        SyncGreeting(
+    static func fresh(node: String, origin: UInt64, digest: DigestFrame, isSealed: Bool) -> SyncHandshake {
+        SyncHandshake(
             node: node, origin: origin, digest: digest, nonce: .random(count: HelloFrame.nonceBytes),
             privateKey: isSealed ? X25519PrivateKey() : nil)
     }

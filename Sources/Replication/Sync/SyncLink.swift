@@ -9,8 +9,8 @@ final class SyncLink {
     private let writer: NIOAsyncChannelOutboundWriter<ByteBuffer>
     private var sends: SyncCipher
     private var receives: SyncCipher
-    private let messageMax: Int
-    private let watch: SyncWatch
+    private let maxMessageBytes: Int
+    private let watch: SyncWatchdog
     private let count: (Event) -> Void
     private(set) var bytesIn = 0
     private(set) var bytesOut = 0
@@ -24,16 +24,16 @@ final class SyncLink {
 
     /// The maximum frame bytes per record. With the cipher's overhead this stays well below
     /// `TransportLimits.frameBytes`.
-    static let partMax = 524_288
+    static let maxRecordBytes = 524_288
 
     init(
-        _ stream: GossipStream, _ ciphers: (sends: SyncCipher, receives: SyncCipher), messageMax: Int,
-        watch: SyncWatch, count: @escaping (Event) -> Void
+        _ stream: GossipStream, _ ciphers: (sends: SyncCipher, receives: SyncCipher), maxMessageBytes: Int,
+        watch: SyncWatchdog, count: @escaping (Event) -> Void
     ) {
         records = stream.frames.makeAsyncIterator()
         writer = stream.writer
         (sends, receives) = ciphers
-        self.messageMax = messageMax
+        self.maxMessageBytes = maxMessageBytes
         self.watch = watch
         self.count = count
     }
@@ -45,7 +45,7 @@ final class SyncLink {
         let bytes = frame.encoded()
         var start = 0
         repeat {
-            let end = min(start + Self.partMax, bytes.count)
+            let end = min(start + Self.maxRecordBytes, bytes.count)
             let record = try sends.seal([end < bytes.count ? 1 : 0] + bytes[start..<end])
             try await writer.write(ByteBuffer(bytes: record))
             bytesOut += record.count
@@ -71,7 +71,7 @@ final class SyncLink {
             } catch .unknownVersion {
                 count(.unknownFrame)
             } catch {
-                throw SyncFailure.frame(error)
+                throw SyncStreamError.frame(error)
             }
         }
         return nil
@@ -84,15 +84,15 @@ final class SyncLink {
             bytesIn += record.count
             count(.bytesIn(record.count))
             let part = try receives.open(record)
-            guard let more = part.first, more <= 1, more == 0 || part.count > 1 else { throw SyncFailure.badRecord }
-            guard part.count - 1 <= messageMax - message.count else {
-                throw SyncFailure.messageTooLong(limit: messageMax)
+            guard let more = part.first, more <= 1, more == 0 || part.count > 1 else { throw SyncStreamError.badRecord }
+            guard part.count - 1 <= maxMessageBytes - message.count else {
+                throw SyncStreamError.messageTooLong(limit: maxMessageBytes)
             }
             message += part.dropFirst()
             if more == 0 { return message }
             watch.progress()
         }
-        guard message.isEmpty else { throw SyncFailure.closed }
+        guard message.isEmpty else { throw SyncStreamError.closed }
         return nil
     }
 }

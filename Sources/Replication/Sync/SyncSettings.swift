@@ -4,15 +4,15 @@ package import RegistryStore
 /// Limits of the sync streams. The SyncStreams article describes what happens at each limit.
 package struct SyncSettings: Hashable, Sendable {
     /// The maximum number of sessions served concurrently. Further requests get `bye(busy)`.
-    package var servedMax = 4
+    package var maxServedSessions = 4
     /// The maximum number of inbound streams, including those without a session yet. Further streams are closed.
-    package var streamsMax = 16
+    package var maxStreams = 16
     /// The maximum number of concurrent pulls. Further pulls throw `busyHere`.
-    package var pulledMax = 2
+    package var maxPulls = 2
     /// The retry delay sent to a peer when this node is busy.
     package var retryMilliseconds: Int64 = 1_000
     /// The longest retry delay accepted from a busy peer, in milliseconds.
-    package var retryMax: Int64 = 60_000
+    package var maxRetryMilliseconds: Int64 = 60_000
     /// A stream that makes no progress for this long is closed.
     package var stallMilliseconds: Int64 = 10_000
     /// The maximum duration of a stream.
@@ -21,7 +21,7 @@ package struct SyncSettings: Hashable, Sendable {
     package var pageBytes = 262_144
     package var pageOperations = 1_024
     /// The maximum size of a frame from the serving peer.
-    package var answerBytes = 16_777_216
+    package var maxResponseBytes = 16_777_216
     /// The maximum size of a frame from the requesting peer.
     package var wantBytes = 4_194_304
 

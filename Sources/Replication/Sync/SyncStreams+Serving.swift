@@ -6,24 +6,24 @@ extension SyncStreams {
         do {
             guard let node = try beginStream() else { return }
             defer { endStream() }
-            let watch = SyncWatch(settings, environment)
+            let watch = SyncWatchdog(settings, environment)
             try await watch.run { [self] in try await answer(stream, of: node, watch) }
         } catch {
-            note(SyncFailure(error), peer: stream.peer)
+            note(SyncStreamError(error), peer: stream.peer)
         }
     }
 
-    private func answer(_ stream: GossipStream, of node: GossipNode, _ watch: SyncWatch) async throws {
-        let hello = try SyncGreeting.read(stream.first)
+    private func answer(_ stream: GossipStream, of node: GossipNode, _ watch: SyncWatchdog) async throws {
+        let hello = try SyncHandshake.read(stream.first)
         let isSealed = !hello.publicKey.isEmpty
-        if !isSealed, node.verifiesIncoming, try await !node.keys().isEmpty { throw SyncFailure.plainRefused }
+        if !isSealed, node.verifiesIncoming, try await !node.keys().isEmpty { throw SyncStreamError.plainRefused }
         let greeting = greeting(isSealed: isSealed)
         let ciphers = try greeting.agree(with: stream.first, isDialler: false, label: node.label)
         try await stream.answer(greeting.bytes)
-        let link = link(stream, ciphers, messageMax: settings.wantBytes, watch)
+        let link = link(stream, ciphers, maxMessageBytes: settings.wantBytes, watch)
         // Take a session slot only for a valid want, which someone replaying a hello cannot produce.
         while let frame = try await link.receive() {
-            guard case .want(let want) = frame.body else { throw SyncFailure.unexpected(frame.name) }
+            guard case .want(let want) = frame.body else { throw SyncStreamError.unexpected(frame.name) }
             try await give(want, isRepair: frame.extensions.contains(.repair), over: link)
         }
     }
@@ -31,7 +31,7 @@ extension SyncStreams {
     /// Serves one session. Each page is built only when the stream is writable.
     private func give(_ want: WantFrame, isRepair: Bool, over link: SyncLink) async throws {
         guard let context = CausalContext(checking: want.context, limits: registry.limits) else {
-            throw SyncFailure.badContext
+            throw SyncStreamError.badContext
         }
         if let bye = beginSession() { return try await link.send(Frame(.bye(bye))) }
         let start = environment.clock.monotonicMilliseconds()
@@ -47,7 +47,7 @@ extension SyncStreams {
         }
         var source = registry.openSync(to: context, isRepair: isRepair)
         while let page = registry.nextPage(
-            of: &source, operationsMax: settings.pageOperations, bytesMax: settings.pageBytes)
+            of: &source, maxOperations: settings.pageOperations, bytesMax: settings.pageBytes)
         {
             try await link.send(Frame(.page(session: want.session, page)))
             end = page.end

@@ -50,10 +50,10 @@ package final class SyncStreams: Sendable {
     ///   fix `DigestVerdict.diverged`. Only one of the two nodes should repair at a time.
     /// - Returns: The result. Check its `state`, because a void session must be repeated.
     /// - Throws: If the session did not finish. Pages already received remain applied.
-    package func pull(from peer: GossipAddress, isRepair: Bool = false) async throws(SyncFailure) -> SyncReport {
+    package func pull(from peer: GossipAddress, isRepair: Bool = false) async throws(SyncStreamError) -> SyncReport {
         let node = try beginPull()
         let start = environment.clock.monotonicMilliseconds()
-        do throws(SyncFailure) {
+        do throws(SyncStreamError) {
             var report = try await exchange(with: peer, over: node, isRepair: isRepair)
             report.milliseconds = environment.clock.monotonicMilliseconds() &- start
             endPull(after: report.milliseconds) { side in
@@ -74,22 +74,22 @@ package final class SyncStreams: Sendable {
     /// Fetches only the peer's hello, with its identity and digest.
     ///
     /// - Parameter timeout: The timeout in milliseconds. Defaults to `SyncSettings.stallMilliseconds`.
-    package func greet(_ peer: GossipAddress, timeout: Milliseconds? = nil) async throws(SyncFailure) -> HelloFrame {
+    package func greet(_ peer: GossipAddress, timeout: Milliseconds? = nil) async throws(SyncStreamError) -> HelloFrame {
         guard let node = state.withLock({ $0.isStopped ? nil : $0.node }) else { throw .stopped }
         do {
             let isSealed = try await !node.keys().isEmpty
             return try await node.withStream(
                 to: peer, first: greeting(isSealed: isSealed).bytes, timeout: timeout ?? settings.stallMilliseconds
-            ) { stream in try SyncGreeting.read(stream.first) }
+            ) { stream in try SyncHandshake.read(stream.first) }
         } catch {
-            throw SyncFailure(error)
+            throw SyncStreamError(error)
         }
     }
 
-    private func beginPull() throws(SyncFailure) -> GossipNode {
-        try state.withLock { state throws(SyncFailure) in
+    private func beginPull() throws(SyncStreamError) -> GossipNode {
+        try state.withLock { state throws(SyncStreamError) in
             guard let node = state.node, !state.isStopped else { throw .stopped }
-            guard state.pulled < settings.pulledMax else {
+            guard state.pulled < settings.maxPulls else {
                 state.counters.busyHere += 1
                 state.counters.pulled.busy += 1
                 throw .busyHere
@@ -110,32 +110,32 @@ package final class SyncStreams: Sendable {
 
     private func exchange(
         with peer: GossipAddress, over node: GossipNode, isRepair: Bool
-    ) async throws(SyncFailure) -> SyncReport {
+    ) async throws(SyncStreamError) -> SyncReport {
         do {
             let isSealed = try await !node.keys().isEmpty
             let greeting = greeting(isSealed: isSealed)
             return try await node.withStream(
                 to: peer, first: greeting.bytes, timeout: settings.stallMilliseconds
             ) { [self] stream in
-                let hello = try SyncGreeting.read(stream.first)
+                let hello = try SyncHandshake.read(stream.first)
                 let ciphers = try greeting.agree(with: stream.first, isDialler: true, label: node.label)
-                let watch = SyncWatch(settings, environment)
+                let watch = SyncWatchdog(settings, environment)
                 return try await watch.run { [self] in
-                    let link = link(stream, ciphers, messageMax: settings.answerBytes, watch)
+                    let link = link(stream, ciphers, maxMessageBytes: settings.maxResponseBytes, watch)
                     return try await take(over: link, from: hello, isRepair: isRepair)
                 }
             }
         } catch {
-            throw Task.isCancelled ? .cancelled : SyncFailure(error)
+            throw Task.isCancelled ? .cancelled : SyncStreamError(error)
         }
     }
 
     /// Sends the want and merges the pages of the response.
     private func take(over link: SyncLink, from hello: HelloFrame, isRepair: Bool) async throws -> SyncReport {
         var report = SyncReport(peer: hello)
-        var session = registry.beginSession(isRepair: isRepair, mayHold: true)
+        var session = registry.beginSession(isRepair: isRepair, mayBuffer: true)
         // Apply buffered pages even if the session fails.
-        defer { registry.takeHeld(of: &session) }
+        defer { registry.applyBuffered(of: &session) }
         let number = UInt64.random(in: .min ... .max)
         let want = WantFrame(session: number, context: session.rows)
         try await link.send(Frame(.want(want), extensions: isRepair ? [.repair] : []))
@@ -146,7 +146,7 @@ package final class SyncStreams: Sendable {
                 do throws(SyncError) {
                     progress = try registry.receive(page, in: &session)
                 } catch {
-                    throw SyncFailure.page(error)
+                    throw SyncStreamError.page(error)
                 }
                 report.add(page, progress)
                 count { counters in
@@ -159,37 +159,37 @@ package final class SyncStreams: Sendable {
                 }
                 // `receive` does not suspend while pages are buffered, and the pool may have only one or two threads.
                 await Task.yield()
-            case .page: throw SyncFailure.otherSession
+            case .page: throw SyncStreamError.otherSession
             case .bye(let bye) where bye.reason == .busy:
-                throw SyncFailure.busy(retryMilliseconds: min(bye.retryMilliseconds, settings.retryMax))
-            case .bye(let bye): throw SyncFailure.bye(bye.reason)
-            default: throw SyncFailure.unexpected(frame.name)
+                throw SyncStreamError.busy(retryMilliseconds: min(bye.retryMilliseconds, settings.maxRetryMilliseconds))
+            case .bye(let bye): throw SyncStreamError.bye(bye.reason)
+            default: throw SyncStreamError.unexpected(frame.name)
             }
         }
-        throw SyncFailure.closed
+        throw SyncStreamError.closed
     }
 
     // MARK: Shared helpers
 
     func count(_ body: (inout SyncCounters) -> Void) { state.withLock { body(&$0.counters) } }
 
-    func note(_ failure: SyncFailure, peer: GossipAddress) {
+    func note(_ failure: SyncStreamError, peer: GossipAddress) {
         count { $0.count(failure) }
         environment.logger.debug("sync stream failed", metadata: ["address": "\(peer)", "reason": "\(failure)"])
     }
 
-    func greeting(isSealed: Bool) -> SyncGreeting {
+    func greeting(isSealed: Bool) -> SyncHandshake {
         let digest = registry.digest()
         let frame = DigestFrame(
             clock: environment.clock.unixMilliseconds(), summary: digest.summary, origins: digest.origins)
-        return SyncGreeting.fresh(node: nodeName, origin: registry.origin, digest: frame, isSealed: isSealed)
+        return SyncHandshake.fresh(node: nodeName, origin: registry.origin, digest: frame, isSealed: isSealed)
     }
 
     func link(
-        _ stream: GossipStream, _ ciphers: (sends: SyncCipher, receives: SyncCipher), messageMax: Int,
-        _ watch: SyncWatch
+        _ stream: GossipStream, _ ciphers: (sends: SyncCipher, receives: SyncCipher), maxMessageBytes: Int,
+        _ watch: SyncWatchdog
     ) -> SyncLink {
-        SyncLink(stream, ciphers, messageMax: messageMax, watch: watch) { event in
+        SyncLink(stream, ciphers, maxMessageBytes: maxMessageBytes, watch: watch) { event in
             self.count { counters in
                 switch event {
                 case .bytesIn(let octets): counters.bytesIn += octets
@@ -203,10 +203,10 @@ package final class SyncStreams: Sendable {
     // MARK: Limits of the serving side
 
     /// Reserves a slot for an inbound stream, or returns nil at the limit. `endStream` releases it.
-    func beginStream() throws(SyncFailure) -> GossipNode? {
-        try state.withLock { state throws(SyncFailure) in
+    func beginStream() throws(SyncStreamError) -> GossipNode? {
+        try state.withLock { state throws(SyncStreamError) in
             guard let node = state.node else { throw .stopped }
-            guard state.streams < settings.streamsMax else {
+            guard state.streams < settings.maxStreams else {
                 state.counters.streamsBeyondLimit += 1
                 return nil
             }
@@ -221,7 +221,7 @@ package final class SyncStreams: Sendable {
     func beginSession() -> ByeFrame? {
         state.withLock { state in
             guard !state.isStopped else { return ByeFrame(reason: .stopping) }
-            guard state.served < settings.servedMax else {
+            guard state.served < settings.maxServedSessions else {
                 state.counters.served.busy += 1
                 return ByeFrame(reason: .busy, retryMilliseconds: settings.retryMilliseconds)
             }
@@ -251,11 +251,11 @@ extension SyncCounters.Side {
     }
 }
 
-extension SyncFailure {
+extension SyncStreamError {
     /// Maps an error from the gossip node or its channels.
     init(_ error: any Error) {
         switch error {
-        case let failure as SyncFailure: self = failure
+        case let failure as SyncStreamError: self = failure
         case GossipNodeError.stopped: self = .stopped
         case GossipNodeError.busy: self = .busyHere
         case let error as GossipNodeError: self = .unreachable("\(error)")

@@ -2,7 +2,7 @@ import RegistryStore
 import Synchronization
 
 /// Cancels a sync that stops making progress or exceeds its maximum duration.
-final class SyncWatch: Sendable {
+final class SyncWatchdog: Sendable {
     private let last: Atomic<Int64>
     private let settings: SyncSettings
     private let environment: SyncEnvironment
@@ -25,7 +25,7 @@ final class SyncWatch: Sendable {
                 return nil
             }
             defer { group.cancelAll() }
-            guard let value = try await group.next() ?? nil else { throw SyncFailure.cancelled }
+            guard let value = try await group.next() ?? nil else { throw SyncStreamError.cancelled }
             return value
         }
     }
@@ -37,8 +37,8 @@ final class SyncWatch: Sendable {
             let now = environment.clock.monotonicMilliseconds()
             let untilStall = last.load(ordering: .relaxed) &+ settings.stallMilliseconds &- now
             let untilEnd = start &+ settings.streamMilliseconds &- now
-            if untilStall <= 0 { throw SyncFailure.stalled(milliseconds: settings.stallMilliseconds) }
-            if untilEnd <= 0 { throw SyncFailure.overTime(milliseconds: settings.streamMilliseconds) }
+            if untilStall <= 0 { throw SyncStreamError.stalled(milliseconds: settings.stallMilliseconds) }
+            if untilEnd <= 0 { throw SyncStreamError.overTime(milliseconds: settings.streamMilliseconds) }
             // Poll as well, because an injected clock may not advance in step with `sleep`.
             let between = max(settings.stallMilliseconds / 10, 1)
             try await environment.sleep(min(untilStall, untilEnd, between))

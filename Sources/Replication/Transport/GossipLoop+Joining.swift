@@ -2,7 +2,7 @@ import Memberlist
 import NIOCore
 
 /// A `join` that is waiting for the results of its dials.
-final class JoinWait {
+final class PendingJoin {
     private var open: Set<GossipAddress>
     private var merged: Set<GossipAddress> = []
     private let promise: EventLoopPromise<Set<GossipAddress>>
@@ -34,7 +34,7 @@ extension GossipLoop {
     func join(_ addresses: [GossipAddress], by event: CoreEvent, _ promise: EventLoopPromise<Set<GossipAddress>>) {
         let others = Set(addresses).subtracting([address])
         guard !isStopped, !others.isEmpty else { return promise.succeed([]) }
-        let wait = JoinWait(others, promise)
+        let wait = PendingJoin(others, promise)
         joins.append(wait)
         let time = settings.timing.streamTimeout + Self.joinGrace
         eventLoop.assumeIsolated().scheduleTask(in: .milliseconds(time)) { [weak self, weak wait] in
@@ -46,7 +46,7 @@ extension GossipLoop {
         give(event)
     }
 
-    func joinAnswered(_ address: GossipAddress, _ isMerged: Bool) {
+    func joinCompleted(_ address: GossipAddress, _ isMerged: Bool) {
         joins.removeAll { $0.answered(address, isMerged) }
     }
 }

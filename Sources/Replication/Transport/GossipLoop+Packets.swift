@@ -20,7 +20,7 @@ extension GossipLoop {
         let bytes: [UInt8]
         do {
             bytes = try packetCodec.encode(
-                packet.messages + riders(of: packet), checksum: packet.hasChecksum, random: &nonces)
+                packet.messages + piggybackedMessages(of: packet), checksum: packet.hasChecksum, random: &nonces)
         } catch {
             counters.unsendablePackets += 1
             return
@@ -33,26 +33,26 @@ extension GossipLoop {
     }
 
     /// Returns the application's messages to piggyback on a packet.
-    private func riders(of packet: OutgoingPacket) -> [[UInt8]] {
+    private func piggybackedMessages(of packet: OutgoingPacket) -> [[UInt8]] {
         guard packet.room > Self.messageCost, packet.messages.count < 127 else { return [] }
         var room = packet.room
-        var riders: [[UInt8]] = []
+        var piggybackedMessages: [[UInt8]] = []
         for message in application.messages(for: packet.node, room: room) {
-            guard message.count + Self.messageCost <= room, packet.messages.count + riders.count < 127 else {
+            guard message.count + Self.messageCost <= room, packet.messages.count + piggybackedMessages.count < 127 else {
                 counters.unsendablePackets += 1
                 continue
             }
             room -= message.count + Self.messageCost
-            riders.append([MessageType.user.rawValue] + message)
+            piggybackedMessages.append([MessageType.user.rawValue] + message)
         }
-        return riders
+        return piggybackedMessages
     }
 
     func received(_ envelope: AddressedEnvelope<ByteBuffer>) {
         counters.packetsIn += 1
         counters.packetBytesIn += envelope.data.readableBytes
         guard let sender = GossipAddress(envelope.remoteAddress), admits(sender) else {
-            counters.strangersPackets += 1
+            counters.disallowedPackets += 1
             return
         }
         let contents: PacketCodec.Contents
@@ -60,7 +60,7 @@ extension GossipLoop {
             contents = try packetCodec.decode(Array(envelope.data.readableBytesView))
         } catch {
             switch error {
-            case _ where error.isOfKeys: counters.undecryptable += 1
+            case _ where error.isKeyMismatch: counters.undecryptable += 1
             case .wrongLabel: counters.wrongLabel += 1
             default: counters.malformedPackets += 1
             }

@@ -12,7 +12,7 @@ extension GossipLoop {
     func accept(_ channel: any Channel) throws {
         guard !isStopped else { throw GossipNodeError.stopped }
         guard let peer = channel.remoteAddress.flatMap({ GossipAddress($0) }), admits(peer) else {
-            counters.strangersStreams += 1
+            counters.disallowedStreams += 1
             throw GossipNodeError.busy
         }
         guard makeRoom() else {
@@ -64,10 +64,10 @@ extension GossipLoop {
         case .wrongLabel:
             counters.wrongLabel += 1
             return stream.close()
-        case _ where error.isOfKeys: foreignKey(error, of: stream.peer, isAnswer: false)
+        case _ where error.isKeyMismatch: reportKeyMismatch(error, of: stream.peer, isAnswer: false)
         default: counters.malformedStreams += 1
         }
-        stream.answerAndFinish(.error(Array("cannot decode the message".utf8)))
+        stream.respondAndClose(.error(Array("cannot decode the message".utf8)))
     }
 
     // MARK: Application streams
@@ -103,7 +103,7 @@ extension GossipLoop {
             counters.ownStreamsBeyondLimit += 1
             throw GossipNodeError.busy
         }
-        let frames = try stream.becomeOwn()
+        let frames = try stream.becomeApplicationStream()
         let id = ObjectIdentifier(frames.channel)
         ownStreams[id] = frames.channel
         frames.channel.closeFuture.assumeIsolated().whenComplete { [weak self] _ in self?.ownStreams[id] = nil }
@@ -124,8 +124,8 @@ extension GossipLoop {
             defer { stream.close() }
             switch outcome {
             case .message(let answer): done(self, answer)
-            case .unreadable(let error) where error.isOfKeys:
-                self.foreignKey(error, of: address, isAnswer: true)
+            case .unreadable(let error) where error.isKeyMismatch:
+                self.reportKeyMismatch(error, of: address, isAnswer: true)
                 done(self, nil)
             case .unreadable(let error):
                 self.counters.malformedStreams += 1

@@ -17,7 +17,7 @@ final class GossipLoop {
     private(set) var packetCodec: PacketCodec
     private(set) var streamEncoder: StreamEncoder
     var counters = TransportCounters()
-    var events = EventReaders()
+    var events = EventSubscribers()
     var roundTrips = RoundTrips()
     var keyWarnings = KeyWarnings()
     private var random: any RandomNumberGenerator & Sendable
@@ -39,12 +39,12 @@ final class GossipLoop {
     var heldStreamBytes = 0
     /// The bytes buffered by incomplete responses to outbound streams. Counted separately, so that inbound streams
     /// cannot starve them.
-    var heldAnswerBytes = 0
+    var heldResponseBytes = 0
 
     private var waiting: [CoreEvent] = []
     private var isStepping = false
     private var wake: Scheduled<Void>?
-    var joins: [JoinWait] = []
+    var joins: [PendingJoin] = []
     var leaves: [EventLoopPromise<Void>] = []
 
     init(
@@ -99,7 +99,7 @@ final class GossipLoop {
             exchange(.ping(ping), with: address, until: deadline) { loop, answer in
                 var isAcked = false
                 if case .ack(let ack) = answer { isAcked = ack.sequence == ping.sequence }
-                loop.give(.pingAnswer(dial: dial, isAcked: isAcked))
+                loop.give(.pingResult(dial: dial, isAcked: isAcked))
             }
         case .dialPushPull(let dial, let address, let state, let deadline):
             exchange(.pushPull(state), with: address, until: deadline) { loop, answer in
@@ -109,14 +109,14 @@ final class GossipLoop {
                         metadata: ["address": "\(address)", "reason": "\(String(decoding: reason, as: UTF8.self))"])
                 }
                 guard case .pushPull(let state) = answer else {
-                    return loop.give(.pushPullAnswer(dial: dial, state: nil))
+                    return loop.give(.pushPullResult(dial: dial, state: nil))
                 }
-                loop.give(.pushPullAnswer(dial: dial, state: state))
+                loop.give(.pushPullResult(dial: dial, state: state))
             }
-        case .answer(let id, let message): incomingStream(id)?.answerAndFinish(message)
+        case .answer(let id, let message): incomingStream(id)?.respondAndClose(message)
         case .close(let id): incomingStream(id)?.close()
         case .wake(let time): wake(at: time)
-        case .notify(let notice): tell(notice)
+        case .notify(let notice): notify(notice)
         }
     }
 
@@ -129,14 +129,14 @@ final class GossipLoop {
 
     // MARK: Notifications
 
-    private func tell(_ notice: CoreNotice) {
+    private func notify(_ notice: CoreNotification) {
         switch notice {
         case .userMessage(let bytes, let sender):
             if application.receive(bytes, from: sender) { give(.broadcast(bytes)) }
             return
         case .userState(let state, let isJoin): return application.receive(state: state, isJoin: isJoin)
         case .ackPayload: return
-        case .joinAnswered(let address, let isMerged): joinAnswered(address, isMerged)
+        case .joinCompleted(let address, let isMerged): joinCompleted(address, isMerged)
         case .leaveDone: endLeaves()
         case .conflict(let member, let other) where member.name == settings.name:
             application.nameIsClaimed(by: other)
@@ -148,9 +148,9 @@ final class GossipLoop {
             logger.warning(
                 "rejected a peer's member list: incompatible protocol versions",
                 metadata: ["member": "\(clash.name)", "versions": "\(clash.versions.octets)"])
-        case .joined, .updated, .left, .failed, .suspected, .refuted, .incarnationRefused, .answersByStreamOnly: break
+        case .joined, .updated, .left, .failed, .suspected, .refuted, .incarnationRefused, .reachableByStreamOnly: break
         }
-        counters.eventsDropped += events.tell(notice)
+        counters.eventsDropped += events.notify(notice)
     }
 
     // MARK: Keys

@@ -6,16 +6,16 @@ import Memberlist
 struct KeyWarnings {
     static let pause: Milliseconds = 300_000
     /// The maximum number of addresses logged per interval. `TransportCounters` counts all of them.
-    static let addressesMax = 16
+    static let maxAddresses = 16
 
-    private var told: [GossipAddress: Milliseconds] = [:]
+    private var loggedAt: [GossipAddress: Milliseconds] = [:]
 
     /// Returns whether to log a warning for this address now.
     mutating func isDue(_ address: GossipAddress, now: Milliseconds) -> Bool {
-        if let last = told[address], now - last < Self.pause { return false }
-        if told.count >= Self.addressesMax { told = told.filter { now - $0.value < Self.pause } }
-        guard told.count < Self.addressesMax else { return false }
-        told[address] = now
+        if let last = loggedAt[address], now - last < Self.pause { return false }
+        if loggedAt.count >= Self.maxAddresses { loggedAt = loggedAt.filter { now - $0.value < Self.pause } }
+        guard loggedAt.count < Self.maxAddresses else { return false }
+        loggedAt[address] = now
         return true
     }
 }
@@ -26,7 +26,7 @@ extension GossipLoop {
     /// - Parameters:
     ///   - peer: The peer's address. For an inbound stream the port is ephemeral.
     ///   - isAnswer: Whether the failure was in the response to an outbound stream.
-    func foreignKey(_ error: GossipWireError, of peer: GossipAddress, isAnswer: Bool) {
+    func reportKeyMismatch(_ error: GossipWireError, of peer: GossipAddress, isAnswer: Bool) {
         counters.undecryptableStreams += 1
         let node = isAnswer ? peer : peer.with(port: 0)
         guard keyWarnings.isDue(node, now: clock()) else { return }

@@ -103,7 +103,7 @@ final class MessageStream: ChannelInboundHandler {
     }
 
     private func hold(_ count: Int) -> Bool {
-        let all = isIncoming ? loop.heldStreamBytes : loop.heldAnswerBytes
+        let all = isIncoming ? loop.heldStreamBytes : loop.heldResponseBytes
         guard all + count <= loop.settings.limits.streamBytes else { return false }
         add(count)
         return true
@@ -112,7 +112,7 @@ final class MessageStream: ChannelInboundHandler {
     private func release() { add(-held) }
 
     private func add(_ count: Int) {
-        if isIncoming { loop.heldStreamBytes += count } else { loop.heldAnswerBytes += count }
+        if isIncoming { loop.heldStreamBytes += count } else { loop.heldResponseBytes += count }
         held += count
     }
 
@@ -137,7 +137,7 @@ final class MessageStream: ChannelInboundHandler {
     }
 
     /// Writes the response, then closes when the peer does or at the deadline.
-    func answerAndFinish(_ message: StreamMessage) {
+    func respondAndClose(_ message: StreamMessage) {
         do {
             let promise = loop.eventLoop.makePromise(of: Void.self)
             promise.futureResult.assumeIsolated().whenComplete { [weak self] _ in self?.closeOutput() }
@@ -172,7 +172,7 @@ final class MessageStream: ChannelInboundHandler {
     // MARK: Application streams
 
     /// Converts this to an application stream: all input after the first message is passed on as frames.
-    func becomeOwn() throws -> NIOAsyncChannel<ByteBuffer, ByteBuffer> {
+    func becomeApplicationStream() throws -> NIOAsyncChannel<ByteBuffer, ByteBuffer> {
         guard let channel, phase == .answering else { throw GossipNodeError.stopped }
         let limit = loop.settings.limits.frameBytes
         try channel.pipeline.syncOperations.addHandlers(

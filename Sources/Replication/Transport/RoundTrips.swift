@@ -4,7 +4,7 @@ import NIOCore
 /// Measures UDP ping round-trip times. The core's millisecond clock is too coarse for a LAN.
 struct RoundTrips {
     /// The maximum number of outstanding pings. Beyond it, the oldest is considered lost.
-    static let pingsMax = 64
+    static let maxPings = 64
 
     private struct Sent {
         let sequence: UInt32
@@ -23,7 +23,7 @@ struct RoundTrips {
     mutating func send(_ packet: OutgoingPacket, now: NIODeadline) {
         for message in packet.messages where message.first == MessageType.ping.rawValue {
             guard case .ping(let ping)? = try? Self.codec.decode(message).messages.first else { continue }
-            if sent.count >= Self.pingsMax { sent.removeFirst() }
+            if sent.count >= Self.maxPings { sent.removeFirst() }
             sent.append(Sent(sequence: ping.sequence, address: packet.address, node: ping.node, at: now))
         }
     }

@@ -4,7 +4,7 @@ import RegistryStore
 import Tokens
 
 /// Authenticates calls on the etcd port, by user name and password or by any kind of token that the server accepts.
-extension AccessControl: EtcdGate {
+extension AccessControl: EtcdAuthenticator {
     func admit(token: String?) -> EtcdAdmission {
         guard let token else { return admission(authenticator.authenticate(.none)) }
         if let operatorToken, operatorToken.isSame(token) { return .admitted(.operators) }
@@ -28,7 +28,7 @@ extension AccessControl: EtcdGate {
 
     /// Treats local clients as operators, but only if no operator token is configured.
     func isOperator(peer: String, field: (_ name: String) -> String?) -> Bool {
-        operatorToken == nil && PeerText.isFromHere(peer, field: field)
+        operatorToken == nil && PeerText.isLocalRequest(peer, field: field)
     }
 
     private func admission(_ verdict: UserDirectory.Verdict) -> EtcdAdmission {
@@ -42,7 +42,7 @@ extension AccessControl: EtcdGate {
         }
     }
 
-    private func admission(_ answer: Answering<AuthenticationVerdict>) -> EtcdAdmission {
+    private func admission(_ answer: Deferred<AuthenticationVerdict>) -> EtcdAdmission {
         // Every authentication mode checks a token synchronously.
         guard case .now(.namespace(let namespace)) = answer else { return .refused }
         return counted(namespace, [])
@@ -61,7 +61,7 @@ extension AccessControl: EtcdGate {
 struct UserAuthenticator: Authenticator {
     let users: UserDirectory
 
-    func authenticate(_ credentials: Credentials) -> Answering<AuthenticationVerdict> {
+    func authenticate(_ credentials: Credentials) -> Deferred<AuthenticationVerdict> {
         switch credentials {
         case .password(let name, let password): .later { verdict(await users.check(name, password)) }
         case .token(let token): .now(users.holder(ofSession: token).map(verdict) ?? .notRecognised)

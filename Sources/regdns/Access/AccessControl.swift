@@ -12,7 +12,7 @@ final class AccessControl: ServerPart {
     /// The authenticator that the HTTP routers use.
     let authenticator: any Authenticator
     let rules: RequestRules
-    private let choice: AccessChoice
+    private let choice: AccessConfiguration
     private let tokens: TokenAuthenticator?
     let operatorToken: OperatorToken?
     let users: UserDirectory?
@@ -22,16 +22,16 @@ final class AccessControl: ServerPart {
     /// The errors from the last reload, one for each file whose previous version is still in use.
     private let problems = Mutex<[UserError]>([])
 
-    init(_ choice: AccessChoice, clock: RegistryClock, logger: Logger) throws(UserError) {
+    init(_ choice: AccessConfiguration, clock: RegistryClock, logger: Logger) throws(UserError) {
         self.choice = choice
         self.logger = logger
         let tokens = try choice.tokens.map { files throws(UserError) in
             TokenAuthenticator(
-                try files.read(), requirements: files.requirements, takesPrefix: files.takesPrefix, clock: clock,
+                try files.read(), requirements: files.requirements, allowsPrefix: files.allowsPrefix, clock: clock,
                 logger: logger)
         }
         let operatorToken = try choice.operatorToken.map { file throws(UserError) in
-            OperatorToken(try AccessChoice.operatorToken(file))
+            OperatorToken(try AccessConfiguration.operatorToken(file))
         }
         let modes = choice.modes.compactMap { mode -> (any Authenticator)? in
             switch mode {
@@ -70,7 +70,7 @@ final class AccessControl: ServerPart {
 
     /// Whether credentials prove knowledge of a secret: a signed token, the operator token, or a user's password or
     /// session. Tokens of the modes `none` and `trusted` do not, because a web page can make them up.
-    func verifiesSecret(_ credentials: Credentials) -> Answering<Bool> {
+    func verifiesSecret(_ credentials: Credentials) -> Deferred<Bool> {
         switch credentials {
         case .none, .malformed: return .now(false)
         case .token(let token):
@@ -111,7 +111,7 @@ final class AccessControl: ServerPart {
         }
         if let file = choice.operatorToken, let operatorToken {
             do throws(UserError) {
-                operatorToken.use(try AccessChoice.operatorToken(file))
+                operatorToken.use(try AccessConfiguration.operatorToken(file))
             } catch {
                 found.append(error)
             }
@@ -126,9 +126,9 @@ final class AccessControl: ServerPart {
         problems.withLock { $0 = found }
     }
 
-    var degradations: [OperationsDoor.Degradation] {
+    var degradations: [OperationsAPI.Degradation] {
         problems.withLock { $0 }.map {
-            OperationsDoor.Degradation(what: "access", why: "\($0.line); still using the previous version")
+            OperationsAPI.Degradation(what: "access", why: "\($0.line); still using the previous version")
         }
     }
 

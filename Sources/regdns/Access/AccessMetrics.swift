@@ -3,7 +3,7 @@ import Tokens
 
 /// Builds the metrics for authentication and rate limiting.
 enum AccessMetrics {
-    static func tokens(_ memory: TokenCounts, refused: Int) -> [MetricFamily] {
+    static func tokens(_ memory: TokenCacheStatistics, refused: Int) -> [MetricFamily] {
         [
             MetricFamily(
                 "regdns_tokens_known", .gauge, help: "Verified JWTs in the token cache.",

@@ -11,21 +11,21 @@ final class TokenAuthenticator: Authenticator {
         var keys: TokenKeys
         /// Incremented when the keys change, so that a token verified with the old keys is not cached afterwards.
         var generation = 0
-        var memory = TokenMemory<Namespace>()
+        var memory = TokenCache<Namespace>()
         var refused = 0
     }
 
     private let state: Mutex<State>
     private let requirements: ClaimRequirements
-    private let takesPrefix: Bool
+    private let allowsPrefix: Bool
     private let clock: RegistryClock
     private let warnings: WarningLimiter
     private let logger: Logger
 
-    /// - Parameter takesPrefix: Whether a token may have the prefix `jwt.`.
-    init(_ keys: TokenKeys, requirements: ClaimRequirements, takesPrefix: Bool, clock: RegistryClock, logger: Logger) {
+    /// - Parameter allowsPrefix: Whether a token may have the prefix `jwt.`.
+    init(_ keys: TokenKeys, requirements: ClaimRequirements, allowsPrefix: Bool, clock: RegistryClock, logger: Logger) {
         self.requirements = requirements
-        self.takesPrefix = takesPrefix
+        self.allowsPrefix = allowsPrefix
         state = Mutex(State(keys: keys))
         self.clock = clock
         self.logger = logger
@@ -45,12 +45,12 @@ final class TokenAuthenticator: Authenticator {
         return AccessMetrics.tokens(memory, refused: refused)
     }
 
-    func authenticate(_ credentials: Credentials) -> Answering<AuthenticationVerdict> {
+    func authenticate(_ credentials: Credentials) -> Deferred<AuthenticationVerdict> {
         switch credentials {
         case .none: .now(.missing)
         case .malformed, .password: .now(.notRecognised)
         case .token(let token):
-            .now(token.isEmpty ? .missing : check(takesPrefix ? String(token.trimmingPrefix("jwt.")) : token))
+            .now(token.isEmpty ? .missing : check(allowsPrefix ? String(token.trimmingPrefix("jwt.")) : token))
         }
     }
 
@@ -61,7 +61,7 @@ final class TokenAuthenticator: Authenticator {
             (state.memory.content(of: hash, at: now), state.keys, state.generation)
         }
         if let known { return .namespace(known) }
-        do throws(TokenFault) {
+        do throws(TokenError) {
             // Verify the signature outside the lock, so that other requests are not blocked.
             let claims = try keys.claims(of: token, at: now, requiring: requirements)
             let namespace = Namespace(claims.namespace)
@@ -70,7 +70,7 @@ final class TokenAuthenticator: Authenticator {
             }
             return .namespace(namespace)
         } catch {
-            if error.isOfAnotherKind {
+            if error.mayBeAnotherKind {
                 logger.debug("token is not a JWT", metadata: ["reason": "\(error)"])
                 return .notRecognised
             }

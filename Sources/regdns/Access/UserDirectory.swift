@@ -5,9 +5,9 @@ import Tokens
 
 /// Verifies the passwords of etcd users and manages their session tokens.
 ///
-/// Checking a password takes about 100 ms, so checks run one at a time on a dedicated queue. Once `waitingMax` checks
-/// are pending, further ones get `busy`. Correct passwords are cached for a few minutes, because etcd v2 clients send
-/// theirs with every request.
+/// Checking a password takes about 100 ms, so checks run one at a time on a dedicated queue. Once `maxPendingChecks`
+/// checks are pending, further ones get `busy`. Correct passwords are cached for a few minutes, because etcd v2 clients
+/// send theirs with every request.
 final class UserDirectory: Sendable {
     enum Holder: Hashable, Sendable {
         case user(String)
@@ -24,8 +24,8 @@ final class UserDirectory: Sendable {
         var users: UserFile
         /// Incremented when the users or the operator token change, which invalidates checks that are in progress.
         var generation = 0
-        var passwords = TokenMemory<Holder>(bound: 16_384)
-        var sessions = TokenMemory<Holder>()
+        var passwords = TokenCache<Holder>(bound: 16_384)
+        var sessions = TokenCache<Holder>()
         var waiting = 0
         var refused = 0
     }
@@ -33,23 +33,23 @@ final class UserDirectory: Sendable {
     /// How long an unused session token stays valid, as in etcd. Also how long a correct password is cached.
     private static let sessionSeconds = 300.0
     /// The prefix of session tokens. It keeps an expired one from being mistaken for another kind of token.
-    private static let mark = "session."
+    private static let sessionPrefix = "session."
 
     private let state: Mutex<State>
     private let queue = DispatchQueue(label: "passwords")
     /// A random secret that is mixed into the hashes of cached passwords.
     private let pepper = Base64URL.encode([UInt8].random(count: 32))
     private let operatorToken: OperatorToken?
-    private let waitingMax: Int
+    private let maxPendingChecks: Int
     private let now: @Sendable () -> Double
 
     /// - Parameters:
-    ///   - waitingMax: The maximum number of password checks that may be running or queued.
+    ///   - maxPendingChecks: The maximum number of password checks that may be running or queued.
     ///   - now: Returns the Unix time in seconds.
     init(
-        _ users: UserFile, operatorToken: OperatorToken?, waitingMax: Int = 64, now: @escaping @Sendable () -> Double
+        _ users: UserFile, operatorToken: OperatorToken?, maxPendingChecks: Int = 64, now: @escaping @Sendable () -> Double
     ) {
-        self.waitingMax = waitingMax
+        self.maxPendingChecks = maxPendingChecks
         state = Mutex(State(users: users))
         self.operatorToken = operatorToken
         self.now = now
@@ -78,7 +78,7 @@ final class UserDirectory: Sendable {
         let now = now()
         let (known, user, generation, isBusy) = state.withLock { state in
             let known = state.passwords.content(of: hash, at: now)
-            let isBusy = known == nil && state.waiting >= waitingMax
+            let isBusy = known == nil && state.waiting >= maxPendingChecks
             if known == nil, !isBusy { state.waiting += 1 }
             return (known, state.users.users[name], state.generation, isBusy)
         }
@@ -107,7 +107,7 @@ final class UserDirectory: Sendable {
             queue.async {
                 do throws(CryptographyError) {
                     // Check a dummy hash for unknown users, so that timing does not reveal which users exist.
-                    let isGood = try (user?.password ?? Self.nobodys)?.isOf(password) ?? false
+                    let isGood = try (user?.password ?? Self.dummyHash)?.isOf(password) ?? false
                     continuation.resume(returning: isGood && user != nil ? .known(.user(name)) : .refused)
                 } catch {
                     // scrypt ran out of memory.
@@ -118,14 +118,14 @@ final class UserDirectory: Sendable {
     }
 
     /// A dummy hash that matches no password.
-    private static let nobodys = PasswordHash(
+    private static let dummyHash = PasswordHash(
         "$scrypt$ln=15,r=8,p=1$AAAAAAAAAAAAAAAAAAAAAA$AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA")
 
     // MARK: Sessions
 
     /// Returns a new session token for a client whose password has been verified.
     func openSession(_ holder: Holder) -> String {
-        let token = Self.mark + Base64URL.encode([UInt8].random(count: 32))
+        let token = Self.sessionPrefix + Base64URL.encode([UInt8].random(count: 32))
         let end = now() + Self.sessionSeconds
         state.withLock { $0.sessions.keep(holder, until: end, of: TokenHash(token)) }
         return token
@@ -133,7 +133,7 @@ final class UserDirectory: Sendable {
 
     /// Looks up a session token and extends its lifetime. Returns nil if `token` is not a session token.
     func holder(ofSession token: String) -> Verdict? {
-        guard token.hasPrefix(Self.mark) else { return nil }
+        guard token.hasPrefix(Self.sessionPrefix) else { return nil }
         let (hash, now) = (TokenHash(token), now())
         return state.withLock { state in
             guard let holder = state.sessions.content(of: hash, at: now) else { return .refused }

@@ -24,7 +24,7 @@ struct BackupAPI: Sendable {
         routes.add(.post, Self.restorePath, upload.alsoForOperators)
     }
 
-    private func backup(_ invocation: Invocation) async throws(APIError) -> HTTPAnswer {
+    private func backup(_ invocation: Invocation) async throws(APIError) -> HTTPResponse {
         let query = try Self.query(of: invocation, allowing: ["ns"], failing: Self.backupFailure)
         let only = try namespace(query["ns"], for: invocation, failing: Self.backupFailure)
         try transfer.writer.checkContent(failing: Self.backupFailure)
@@ -35,7 +35,7 @@ struct BackupAPI: Sendable {
         let header = BackupHeader(
             created: CivilTime(unixMilliseconds: transfer.clock.unixMilliseconds() / 1_000 * 1_000).rfc3339,
             node: transfer.registry.node, hasAllNamespaces: only == nil)
-        return HTTPAnswer(
+        return HTTPResponse(
             status: .ok, headers: [.contentType: "application/x-ndjson"],
             body: .stream { send in
                 var encoder = BackupEncoder(header: header)
@@ -50,7 +50,7 @@ struct BackupAPI: Sendable {
             })
     }
 
-    private func restore(_ invocation: Invocation) async throws(APIError) -> HTTPAnswer {
+    private func restore(_ invocation: Invocation) async throws(APIError) -> HTTPResponse {
         let failure = APIError(.badRequest, Self.restoreFailure, detail: "")
         let query = try Self.query(of: invocation, allowing: ["ns", "dry_run"], failing: failure.message)
         guard let isDryRun = Bool(query["dry_run"] ?? "false") else {
@@ -65,10 +65,10 @@ struct BackupAPI: Sendable {
         try transfer.writer.checkContent(failing: failure.message)
         let restorer = NamespaceRestorer(
             transfer: transfer, tenant: tenant, isDryRun: isDryRun,
-            isLocalClient: PeerText.isFromHere(call.origin.peer) { call.headers[FieldName($0)] })
+            isLocalClient: PeerText.isLocalRequest(call.origin.peer) { call.headers[HeaderName($0)] })
         let results = try await restorer.run(operations)
-        return HTTPAnswer(
-            status: .ok, headers: [.contentType: HTTPAnswer.jsonType], body: .bytes(RestoreResult.encode(results)))
+        return HTTPResponse(
+            status: .ok, headers: [.contentType: HTTPResponse.jsonType], body: .bytes(RestoreResult.encode(results)))
     }
 
     /// The namespace that a request is limited to; nil for an operator who did not select one.

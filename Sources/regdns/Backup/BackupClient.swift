@@ -6,7 +6,7 @@ import NIOHTTP1
 /// Calls the backup and restore routes of one server.
 struct BackupClient: Sendable {
     private let api: APIClient
-    private let server: KeptServer
+    private let server: PinnedServer
 
     /// Connects to the first server that responds.
     init(_ options: ClientOptions) async throws {
@@ -14,7 +14,7 @@ struct BackupClient: Sendable {
         let api = try options.api().selecting(namespace: nil)
         _ = try await api.http.send(.GET, "/api/v1/services/-")
         self.api = api
-        server = KeptServer(api, connections: 1)
+        server = PinnedServer(api, connections: 1)
     }
 
     /// Streams a backup and verifies it.

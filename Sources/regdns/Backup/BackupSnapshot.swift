@@ -6,13 +6,13 @@ import RegistryStore
 /// Lists the permanent entries of a snapshot in the order in which a restore writes them.
 struct BackupSnapshot: Sendable {
     private let registry: Registry
-    private let consul: ConsulDoor
+    private let consul: ConsulAPI
     private let clock: RegistryClock
     private let snapshot: RegistrySnapshot
     /// The keys of an etcd store outside the path prefix; nil for other stores.
     private let outside: RegistrySnapshot?
 
-    init(_ registry: Registry, outside: Registry?, consul: ConsulDoor, clock: RegistryClock) {
+    init(_ registry: Registry, outside: Registry?, consul: ConsulAPI, clock: RegistryClock) {
         self.registry = registry
         self.consul = consul
         self.clock = clock
@@ -58,16 +58,16 @@ struct BackupSnapshot: Sendable {
         for entry in entries.filter(\.hasLostItsID) + entries.filter({ !$0.hasLostItsID }) {
             if entry.storedValue == nil {
                 if let instance = try await export.instance(entry) { try await body(instance) }
-            } else if !export.isAlias(entry), !ConsulDoor.isKV(entry.key) {
+            } else if !export.isAlias(entry), !ConsulAPI.isKV(entry.key) {
                 try await body(key(entry))
             }
         }
         for entry in outside.map({ permanent(tenant, in: $0) }) ?? []
-        where !entry.key.starts(with: registry.layout.prefixBytes) && !ConsulDoor.isKV(entry.key) {
+        where !entry.key.starts(with: registry.layout.prefixBytes) && !ConsulAPI.isKV(entry.key) {
             try await body(key(entry))
         }
-        for entry in permanent(consul.kvNamespace(of: tenant), in: snapshot) where ConsulDoor.isKV(entry.key) {
-            let attributes = ConsulDoor.attributes(ofKV: entry.key, in: tenant, snapshot)
+        for entry in permanent(consul.kvNamespace(of: tenant), in: snapshot) where ConsulAPI.isKV(entry.key) {
+            let attributes = ConsulAPI.attributes(ofKV: entry.key, in: tenant, snapshot)
             if !attributes.isLocked { try await body(key(entry, attributes: attributes.stored)) }
         }
     }

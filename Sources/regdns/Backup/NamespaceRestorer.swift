@@ -99,7 +99,7 @@ struct NamespaceRestorer: Sendable {
     private func put(_ entry: TransferEntry, claimedID: String?) async throws(APIError) -> RestoreResult {
         switch entry.kind {
         case .definition(let service, let text):
-            if let reason = BodyCheck.refusal(ofDefinition: text, of: service) {
+            if let reason = BodyValidator.refusal(ofDefinition: text, of: service) {
                 throw Self.rejected.with(detail: reason)
             }
             let key = KeyLayout.definitionKey(of: service)
@@ -110,7 +110,7 @@ struct NamespaceRestorer: Sendable {
             let registration = try TransferAPI.registration(of: entry, details)
             return try await commit(to: transfer.writer) { () throws(APIError) in try planPut(registration) }
         case .key(let key):
-            guard key.consul == nil || ConsulDoor.isKV(key.key) else {
+            guard key.consul == nil || ConsulAPI.isKV(key.key) else {
                 throw Self.rejected.with(detail: "consul: expected a key below /consul/kv/")
             }
             let location = try await location(ofKey: key.key)
@@ -138,8 +138,8 @@ struct NamespaceRestorer: Sendable {
         if let reason = protection(of: current, in: registry) ?? protection(of: holder, in: registry) {
             return .skip(reason)
         }
-        var service: ConsulDoor.RestoredService?
-        if instance.origin == ConsulDoor.origin {
+        var service: ConsulAPI.RestoredService?
+        if instance.origin == ConsulAPI.origin {
             service = try transfer.consul.restoredService(saved, isLocalClient: isLocalClient, in: tenant)
         }
         let value = PutValue.registration(service?.registration ?? saved)
@@ -263,7 +263,7 @@ struct NamespaceRestorer: Sendable {
     }
 
     private func location(ofKey key: [UInt8]) async throws(APIError) -> Location {
-        guard ConsulDoor.isKV(key) else { return try await location(of: key, in: tenant) }
+        guard ConsulAPI.isKV(key) else { return try await location(of: key, in: tenant) }
         try requireKeyStore()
         return ownLocation(transfer.consul.kvNamespace(of: tenant))
     }

@@ -39,8 +39,8 @@ struct RestoreReport {
     /// Lists the first entries that match on standard error.
     func printToStandardError(where isIncluded: (RestorePlan.Step) -> Bool) {
         let items = items(where: isIncluded)
-        for item in items.prefix(Self.listLimit) { StandardStreams.complain(Self.line(item, isDryRun: isDryRun)) }
-        if items.count > Self.listLimit { StandardStreams.complain("... and \(items.count - Self.listLimit) more") }
+        for item in items.prefix(Self.listLimit) { StandardStreams.printError(Self.line(item, isDryRun: isDryRun)) }
+        if items.count > Self.listLimit { StandardStreams.printError("... and \(items.count - Self.listLimit) more") }
     }
 
     private static func line(_ item: Item, isDryRun: Bool) -> String {

@@ -84,7 +84,7 @@ struct RestoreRun {
             progress.show(always: done == total, text)
         } else if ContinuousClock.now >= nextLogTime || (done == total && !isDryRun) {
             nextLogTime = .now + Self.logInterval
-            StandardStreams.complain(text)
+            StandardStreams.printError(text)
         }
     }
 }

@@ -44,7 +44,7 @@ extension UserError {
 /// Reports the client library's automatic actions, such as failover and re-registration, on standard error.
 enum ClientNotice {
     static func tell(_ notice: RegdnsNotice) {
-        if let line = line(notice) { StandardStreams.complain(line) }
+        if let line = line(notice) { StandardStreams.printError(line) }
     }
 
     private static func line(_ notice: RegdnsNotice) -> String? {

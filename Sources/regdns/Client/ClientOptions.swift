@@ -47,11 +47,11 @@ struct ClientOptions: ParsableArguments {
         help: ArgumentHelp("Output format (default: table on a terminal, otherwise json).", valueName: "FORMAT"))
     var output: OutputFormat?
 
-    var format: OutputFormat { output ?? .forThisTerminal }
+    var format: OutputFormat { output ?? .automatic }
 
     /// Returns a client for the servers selected by the flags or the environment.
     func api() throws(UserError) -> APIClient {
-        let environment = ProcessFacts.environment
+        let environment = ProcessEnvironment.environment
         let variable = environment[ClientVariables.server].flatMap { $0.isEmpty ? nil : $0 }
         let named = servers.isEmpty ? variable ?? ServerURL.defaultText : servers.joined(separator: ",")
         var urls: [ServerURL] = []
@@ -84,14 +84,14 @@ struct ClientOptions: ParsableArguments {
         let error = UserError(
             what: "--namespace", why: "'regdns \(command)' is not limited to a namespace", remedy: "remove the option")
         guard try bearerToken() == nil else { throw error }
-        StandardStreams.complain(error.description)
+        StandardStreams.printError(error.description)
         return try api()
     }
 
     /// The token from `--token`, `--token-file` or the environment.
     private func bearerToken() throws(UserError) -> String? {
         guard let tokenFile else {
-            return token ?? ProcessFacts.environment[ClientVariables.token].flatMap { $0.isEmpty ? nil : $0 }
+            return token ?? ProcessEnvironment.environment[ClientVariables.token].flatMap { $0.isEmpty ? nil : $0 }
         }
         guard token == nil else {
             throw UserError(
@@ -114,7 +114,7 @@ extension CertificateFiles {
     ) throws(UserError) -> CertificateFiles {
         func file(_ flag: String, _ path: String?, _ variable: String) -> File? {
             if let path { return File(place: flag, path: path) }
-            return ProcessFacts.environment[variable].flatMap { $0.isEmpty ? nil : File(place: variable, path: $0) }
+            return ProcessEnvironment.environment[variable].flatMap { $0.isEmpty ? nil : File(place: variable, path: $0) }
         }
         let certificate = file("--cert", certificate, ClientVariables.certificate)
         // As with curl, one file may hold both the certificate and the key.

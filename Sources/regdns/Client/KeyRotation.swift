@@ -29,10 +29,10 @@ struct KeyRotation: Sendable {
     }
 
     /// The timeout for each request.
-    private static let answerTime: Duration = .seconds(10)
+    private static let requestTimeout: Duration = .seconds(10)
     private static let pause: Duration = .milliseconds(250)
     /// How long to wait for a newly started member to advertise its HTTP port.
-    private static let tellingTime: Duration = .seconds(5)
+    private static let advertiseTimeout: Duration = .seconds(5)
 
     let new: GossipKey
     let old: [GossipKey]
@@ -108,7 +108,7 @@ struct KeyRotation: Sendable {
         var refusal = UserError(
             .refused, what: node.name, why: "did not confirm the change", remedy: "check the node's log")
         var keys = try await node.api.clusterKeys()
-        while let key = open(step, in: Self.fingerprints(keys)) {
+        while let key = pendingKey(step, in: Self.fingerprints(keys)) {
             guard ContinuousClock.now < deadline else { throw refusal }
             do throws(UserError) {
                 keys = try await node.api.changeClusterKeys(step.rawValue, key: key.base64)
@@ -122,7 +122,7 @@ struct KeyRotation: Sendable {
     }
 
     /// Returns the next key that `step` must be applied to, or nil if the step is complete.
-    private func open(_ step: Step, in keys: [String]) -> GossipKey? {
+    private func pendingKey(_ step: Step, in keys: [String]) -> GossipKey? {
         switch step {
         case .install: keys.contains(new.fingerprint) ? nil : new
         case .use: keys.first == new.fingerprint ? nil : new
@@ -160,7 +160,7 @@ struct KeyRotation: Sendable {
 
     /// Returns every member that has not left, with a client for its HTTP API.
     private func nodes() async throws(UserError) -> [Node] {
-        let deadline = ContinuousClock.now + Self.tellingTime
+        let deadline = ContinuousClock.now + Self.advertiseTimeout
         while true {
             let members = try await members()
             guard let silent = members.first(where: { $0.api == nil }) else {
@@ -226,7 +226,7 @@ struct KeyRotation: Sendable {
 
     private func api(_ client: ServerClient) -> APIClient {
         var client = client
-        client.deadline = Self.answerTime
+        client.deadline = Self.requestTimeout
         return APIClient(http: ServerPool(client))
     }
 

@@ -3,17 +3,17 @@ import FoundationEssentials
 import TextFiles
 
 /// Locates the HTTP listener of the regdns server that runs as PID 1 of a container.
-enum OwnServer: Equatable {
+enum ContainerServer: Equatable {
     /// The process is a regdns server with this base URL.
     case at(url: String)
     /// The process is regdns in a mode without an HTTP API, such as its Registrator replacement.
     case none
 
-    private static let octetsMax = 1 << 20
+    private static let maxBytes = 1 << 20
 
     /// Inspects the command line of PID 1. Returns nil if that process is not regdns.
     static func find() throws(UserError) -> Self? {
-        guard let text = try? TextFile.read("/proc/1/cmdline", maxBytes: octetsMax) else { return nil }
+        guard let text = try? TextFile.read("/proc/1/cmdline", maxBytes: maxBytes) else { return nil }
         let words = text.split(separator: 0, omittingEmptySubsequences: false).map {
             String(decoding: $0, as: UTF8.self)
         }
@@ -28,15 +28,15 @@ enum OwnServer: Equatable {
         guard let program = line.first?.split(separator: "/").last else { return nil }
         var own = Array(line.dropFirst())
         if let (replaced, arguments) = ReplacedProgram.called(by: line) {
-            guard let settings = try replaced.settings(arguments) else { return OwnServer.none }
+            guard let settings = try replaced.settings(arguments) else { return ContainerServer.none }
             own = settings
         } else if program != "regdns" {
             return nil
         }
         guard own.first == "serve", let command = try? ServeCommand.parse(Array(own.dropFirst())) else {
-            return OwnServer.none
+            return ContainerServer.none
         }
-        return .at(url: try url(command.options.resolve(environment: ProcessFacts.environment)))
+        return .at(url: try url(command.options.resolve(environment: ProcessEnvironment.environment)))
     }
 
     static func url(_ values: SettingValues) throws(UserError) -> String {

@@ -60,15 +60,15 @@ struct AddCommand: AsyncParsableCommand {
         let instance = try instance()
         let api = try client.api()
         guard keep else {
-            return say(try await api.ask { client throws(RegdnsError) in try await client.registerOnce(instance) })
+            return report(try await api.ask { client throws(RegdnsError) in try await client.registerOnce(instance) })
         }
         let registration = try await api.ask { client throws(RegdnsError) in try await client.register(instance) }
-        say(registration.grant)
+        report(registration.grant)
         try await Interruption.run { try await Task.sleep(for: .seconds(1 << 30)) }
         try await api.ask { _ throws(RegdnsError) in try await registration.deregister() }
     }
 
-    private func say(_ made: RegdnsClient.Grant) {
+    private func report(_ made: RegdnsClient.Grant) {
         let leaseSeconds = made.lease?.components.seconds
         if client.output == .json {
             let lease = leaseSeconds.map { [("ttl", JSONValue.number(String($0)))] } ?? []
@@ -76,7 +76,7 @@ struct AddCommand: AsyncParsableCommand {
         } else {
             StandardStreams.print(made.id)
         }
-        for line in notes(made).lines() { StandardStreams.complain(line) }
+        for line in notes(made).lines() { StandardStreams.printError(line) }
     }
 
     private func notes(_ made: RegdnsClient.Grant) -> RegistrationNotes {
@@ -84,7 +84,7 @@ struct AddCommand: AsyncParsableCommand {
             service: service, id: made.id, endpoint: endpoint, names: made.names, silence: made.silence,
             hasText: text?.isEmpty == false,
             isOutOfService: status?.uppercased() == "OUT_OF_SERVICE", isKept: keep,
-            askedSeconds: lease.flatMap(DurationText.parse)?.components.seconds,
+            requestedSeconds: lease.flatMap(DurationText.parse)?.components.seconds,
             leaseSeconds: made.lease?.components.seconds, namespace: client.namespace)
     }
 
@@ -105,7 +105,7 @@ struct AddCommand: AsyncParsableCommand {
             instance.lease = .time(duration)
         }
         if let ttl {
-            guard let seconds = ValueForm<Int>.seconds.read(ttl) else {
+            guard let seconds = ValueParser<Int>.seconds.read(ttl) else {
                 throw UserError(
                     what: "--ttl", why: "\(PlainText.quoted(ttl)) is not a number of seconds",
                     remedy: "use a value such as 3600 or 1h")

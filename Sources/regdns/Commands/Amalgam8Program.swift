@@ -6,7 +6,7 @@ enum Amalgam8Program {
     static let name = "a8registry"
 
     /// The defaults. Like the original, the server listens on all addresses, which container users rely on.
-    private static let always = ["A8_API_PORT": "8080"]
+    private static let defaultVariables = ["A8_API_PORT": "8080"]
 
     private typealias Flag = GoFlags.Flag
 
@@ -41,7 +41,7 @@ enum Amalgam8Program {
     }
 
     /// The action that a command line requests.
-    enum Wish: Hashable {
+    enum ParsedArguments: Hashable {
         /// Run `regdns serve` with these environment variables.
         case serve([String: String])
         case help, version
@@ -50,9 +50,9 @@ enum Amalgam8Program {
     private static let version = ["version", "v"].map { Flag(name: $0, meaning: "", isSwitch: true) }
 
     /// Parses the command line.
-    static func read(_ arguments: some Collection<String>) throws(UserError) -> Wish {
+    static func read(_ arguments: some Collection<String>) throws(UserError) -> ParsedArguments {
         let line = try GoFlags(arguments, of: name, flags: flags + version)
-        if line.asksForHelp { return .help }
+        if line.isHelpRequested { return .help }
         if version.contains(where: { line.text($0.name) != nil }) { return .version }
         if let word = line.rest.first {
             throw UserError(
@@ -68,7 +68,7 @@ enum Amalgam8Program {
     }
 
     /// Translates an `a8registry` command line to `regdns` arguments, and adds the variables for its flags to
-    /// `ProcessFacts`.
+    /// `ProcessEnvironment`.
     static func arguments(_ given: some Collection<String>) throws(UserError) -> [String] {
         switch try read(given) {
         case .help:
@@ -76,8 +76,8 @@ enum Amalgam8Program {
             return []
         case .version: return ["--version"]
         case .serve(let typed):
-            ProcessFacts.addVariables(always, winning: false)
-            ProcessFacts.addVariables(typed, winning: true)
+            ProcessEnvironment.addVariables(defaultVariables, overriding: false)
+            ProcessEnvironment.addVariables(typed, overriding: true)
             return ["serve"]
         }
     }

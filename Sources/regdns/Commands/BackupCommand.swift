@@ -63,7 +63,7 @@ struct BackupCommand: AsyncParsableCommand {
     private func report(_ summary: BackupDecoder.Summary) {
         let only = summary.header.hasAllNamespaces ? nil : summary.namespaces.first
         if let only, client.namespace == nil {
-            StandardStreams.complain(
+            StandardStreams.printError(
                 PlainText.oneLine(
                     "regdns: the backup covers only namespace \(only); use the operator token to include all"))
         }
@@ -71,7 +71,7 @@ struct BackupCommand: AsyncParsableCommand {
         let text = PlainText.oneLine(
             "saved \(summary.entryCount) \(summary.entryCount == 1 ? "entry" : "entries") from \(namespaces) "
                 + "\(namespaces == 1 ? "namespace" : "namespaces") to \(file == "-" ? "standard output" : file)")
-        guard file != "-" else { return StandardStreams.complain(text) }
+        guard file != "-" else { return StandardStreams.printError(text) }
         guard client.format == .json else { return StandardStreams.print(text) }
         StandardStreams.print(
             JSONValue.object([

@@ -33,14 +33,14 @@ struct CheckConfigCommand: AsyncParsableCommand {
             SettingReport.row(spec, entry: values.entry(spec.name), node: settings.node, note: notes[spec.name])
         }
         for warning in settings.warnings + complaints {
-            StandardStreams.complain(PlainText.oneLine("regdns: warning: \(warning)"))
+            StandardStreams.printError(PlainText.oneLine("regdns: warning: \(warning)"))
         }
         if let key = settings.unreadSettings {
             let key = String(decoding: key, as: UTF8.self)
-            StandardStreams.complain(
+            StandardStreams.printError(
                 "regdns: warning: the store is unreachable; settings in \(key) would override those shown")
         }
-        switch output ?? .forThisTerminal {
+        switch output ?? .automatic {
         case .table: StandardStreams.print(SettingReport.table(rows))
         case .json: StandardStreams.print(SettingReport.json(rows))
         }
@@ -51,10 +51,10 @@ struct CheckConfigCommand: AsyncParsableCommand {
     private static func checkFiles(_ settings: ServeSettings, _ values: SettingValues) throws(UserError) -> [String] {
         var warnings = try ZoneFiles.check(settings.zones).map(\.line)
         if let path = settings.catalogFiles {
-            warnings += try CatalogFolder.check(path, checks: CatalogFileWarnings(settings))
+            warnings += try CatalogDirectory.check(path, checks: CatalogFileWarnings(settings))
         }
-        if let ssdp = settings.ssdp { _ = try SSDPList(file: ssdp.urns, registry: nil) }
-        let upstreamWarnings = try ForwardingSource.check(settings)
+        if let ssdp = settings.ssdp { _ = try SSDPURNList(file: ssdp.urns, registry: nil) }
+        let upstreamWarnings = try UpstreamProvider.check(settings)
         // The machine's own resolv.conf is not part of the configuration that is being checked.
         if values.entry(ForwardSettings.forward.spec.name) != nil { warnings += upstreamWarnings }
         if settings.queryLog != nil, let path = settings.queryLogFile {

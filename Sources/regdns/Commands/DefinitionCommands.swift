@@ -90,7 +90,7 @@ struct DescribeCommand: AsyncParsableCommand {
         guard let text = try await client.api().definition(of: service) else { throw UserError.undefined(service) }
         switch client.format {
         case .table:
-            var reader = JSONReader(text, ignoresMark: true)
+            var reader = JSONReader(text, skipsByteOrderMark: true)
             guard let definition = try? reader.readValue() else {
                 throw UserError(
                     .refused, what: service, why: "its definition is not valid JSON",
@@ -121,7 +121,7 @@ struct DefinitionsCommand: AsyncParsableCommand {
         case .json: StandardStreams.print(JSONValue.object(definitions).line)
         }
         if definitions.isEmpty, client.format == .table {
-            StandardStreams.complain("regdns: no services are defined; add one with 'regdns define SERVICE FILE'")
+            StandardStreams.printError("regdns: no services are defined; add one with 'regdns define SERVICE FILE'")
         }
     }
 }
@@ -166,7 +166,7 @@ enum DefinitionSource: Equatable {
     case file(String)
 
     /// The largest request body that a server accepts.
-    private static let octetsMax = HTTPLimits().bodyBytes
+    private static let maxBytes = HTTPLimits().bodyBytes
 
     /// Selects the source from the command line.
     ///
@@ -195,7 +195,7 @@ enum DefinitionSource: Equatable {
         case .standardInput: return try Self.readStandardInput()
         case .file(let path):
             do throws(TextFile.ReadError) {
-                return try TextFile.utf8(path, maxBytes: Self.octetsMax)
+                return try TextFile.utf8(path, maxBytes: Self.maxBytes)
             } catch {
                 throw UserError(
                     what: PlainText.quoted(path), why: error.why,
@@ -207,9 +207,9 @@ enum DefinitionSource: Equatable {
     private static func readStandardInput() throws(UserError) -> [UInt8] {
         var octets: [UInt8] = []
         while case let octet = getchar(), octet >= 0 {
-            guard octets.count < octetsMax else {
+            guard octets.count < maxBytes else {
                 throw UserError(
-                    what: "standard input", why: "is too large (the limit is \(octetsMax) bytes)",
+                    what: "standard input", why: "is too large (the limit is \(maxBytes) bytes)",
                     remedy: "shorten the definition")
             }
             octets.append(UInt8(truncatingIfNeeded: octet))

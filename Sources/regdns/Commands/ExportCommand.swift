@@ -34,7 +34,7 @@ struct ExportCommand: AsyncParsableCommand {
         var count = 0
         let isLossless = try await LineWriter.write(to: target) { writer in
             try writer.write(TransferEntry.Header.line)
-            let dump = RegistryDump(api, KeptServer(api, connections: 1), hasSources: sources)
+            let dump = RegistryDump(api, PinnedServer(api, connections: 1), includesSources: sources)
             return try await dump.run { entry in
                 try writer.write(TerminalSafeJSON.escaped(entry.line))
                 count += 1
@@ -43,12 +43,12 @@ struct ExportCommand: AsyncParsableCommand {
         }
         progress.clear()
         if !isLossless {
-            StandardStreams.complain(
+            StandardStreams.printError(
                 "regdns: this server is too old for a lossless export: health checks, Eureka and Consul fields, binary "
                     + "values and some keys are missing")
         }
         guard let target else { return }
         let entries = count == 1 ? "1 entry" : "\(count) entries"
-        StandardStreams.complain("regdns: exported \(entries) to \(PlainText.oneLine(target))")
+        StandardStreams.printError("regdns: exported \(entries) to \(PlainText.oneLine(target))")
     }
 }

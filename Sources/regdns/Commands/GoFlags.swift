@@ -17,7 +17,7 @@ struct GoFlags {
     private(set) var given: [String: [String]] = [:]
     let rest: [String]
     /// Whether `-h` or `-help` was given, which Go programs accept implicitly. Parsing stops at that flag.
-    private(set) var asksForHelp = false
+    private(set) var isHelpRequested = false
 
     /// Parses `arguments`.
     ///
@@ -31,7 +31,7 @@ struct GoFlags {
             let name = parts.first.map(String.init) ?? ""
             guard let flag = flags.first(where: { $0.name == name }) else {
                 guard !["h", "help"].contains(name) else {
-                    asksForHelp = true
+                    isHelpRequested = true
                     break
                 }
                 throw UserError(
@@ -68,7 +68,7 @@ struct GoFlags {
     /// Returns the value of a Boolean flag, which is false if the flag was not given.
     func isOn(_ name: String) throws(UserError) -> Bool {
         guard let text = text(name) else { return false }
-        guard let isOn = ValueForm<Bool>.boolean.read(text) else {
+        guard let isOn = ValueParser<Bool>.boolean.read(text) else {
             throw UserError(
                 what: "-\(name)", why: "\(PlainText.quoted(text)) is not true or false",
                 remedy: "use the flag without a value to turn it on")

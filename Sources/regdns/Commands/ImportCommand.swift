@@ -49,9 +49,9 @@ struct ImportCommand: AsyncParsableCommand {
         defer { progress.clear() }
         // This request selects the first reachable server, and the whole import writes to that server.
         _ = try await api.definitions()
-        let server = KeptServer(api, connections: RegistryImport.requestsMax)
+        let server = PinnedServer(api, connections: RegistryImport.maxConcurrentRequests)
         var present: [Int: Int] = [:]
-        let hasTransferAPI = try await RegistryDump(api, server, hasSources: true).run { entry in
+        let hasTransferAPI = try await RegistryDump(api, server, includesSources: true).run { entry in
             let trace = entry.trace
             present[trace.identity] = trace.content
             progress.show("reading the server: \(present.count) entries")
@@ -64,7 +64,7 @@ struct ImportCommand: AsyncParsableCommand {
             StandardStreams.print(PlainText.oneLine("\(outcome.rawValue) \(entry.name)"))
         }
         work.present = present
-        let size = isStandardInput ? 0 : FileTrace(place)?.octets ?? 0
+        let size = isStandardInput ? 0 : FileStatus(place)?.octets ?? 0
         var failure: (any Error)?
         do {
             var count = 0
@@ -172,12 +172,12 @@ struct ImportCommand: AsyncParsableCommand {
         }
         for refusal in summary.refusals {
             let name = refusal.name.map { "\($0): " } ?? ""
-            StandardStreams.complain(PlainText.oneLine("regdns: \(place):\(refusal.line): \(name)\(refusal.why)"))
+            StandardStreams.printError(PlainText.oneLine("regdns: \(place):\(refusal.line): \(name)\(refusal.why)"))
         }
         let more = count(.refused) - summary.refusals.count
-        if more > 0 { StandardStreams.complain("regdns: \(place): \(more) more lines were refused") }
+        if more > 0 { StandardStreams.printError("regdns: \(place): \(more) more lines were refused") }
         if summary.leases > 0, !isDry {
-            StandardStreams.complain(
+            StandardStreams.printError(
                 "regdns: imported entries with a lease: \(summary.leases); they expire unless their services renew "
                     + "them, or you import them with '--lease never'")
         }

@@ -56,7 +56,7 @@ struct KeygenCommand: ParsableCommand {
 
     func run() throws {
         if kind != .user, name != nil || namespace != "default" || !prefix.isEmpty || passwordFile != nil {
-            StandardStreams.complain(
+            StandardStreams.printError(
                 "regdns: keygen \(kind.rawValue): NAME, --namespace, --prefix and --password-file apply only to "
                     + "'keygen user'; use --out to write a file")
         }
@@ -95,7 +95,7 @@ struct KeygenCommand: ParsableCommand {
         let hash = try PasswordHash(of: password)
         let line = UserFile.line(name: name, password: hash, namespace: namespace, prefixes: prefix)
         try SecretOutput.write(line, to: out, replacing: false)
-        if passwordFile == nil { StandardStreams.complain("password: \(password)") }
+        if passwordFile == nil { StandardStreams.printError("password: \(password)") }
     }
 }
 

@@ -55,7 +55,7 @@ struct KeysCommand: AsyncParsableCommand {
             rotation.watch = { progress.show(always: true, $0) }
             let end = try await rotation.run()
             progress.clear()
-            for warning in end.warnings { StandardStreams.complain("regdns: \(PlainText.oneLine(warning))") }
+            for warning in end.warnings { StandardStreams.printError("regdns: \(PlainText.oneLine(warning))") }
             guard format == .json else { return }
             StandardStreams.print(
                 JSONValue.object([

@@ -44,7 +44,7 @@ struct LookupCommand: AsyncParsableCommand {
         let question = try question()
         if explain { return try await explain(question) }
         if client.namespace != nil {
-            StandardStreams.complain(
+            StandardStreams.printError(
                 "regdns: --namespace: has no effect on a DNS query; query a name in the namespace's domain instead")
         }
         guard let server = SocketEndpoint.parse(dns ?? "127.0.0.1:5354", defaultPort: 53), server.port != 0 else {
@@ -61,7 +61,7 @@ struct LookupCommand: AsyncParsableCommand {
         case .json:
             StandardStreams.print(LookupReport.json(reply, question))
         }
-        try judge(reply.message.rcode.name, hasAnswers: !reply.message.answers.isEmpty, question)
+        try requireAnswer(reply.message.rcode.name, hasAnswers: !reply.message.answers.isEmpty, question)
     }
 
     private func explain(_ question: Question) async throws(UserError) {
@@ -76,7 +76,7 @@ struct LookupCommand: AsyncParsableCommand {
         case .json: StandardStreams.print(answer.line)
         }
         let records = answer.member("answers")?.arrayValue ?? []
-        try judge(answer.member("rcode")?.stringValue ?? "", hasAnswers: !records.isEmpty, question)
+        try requireAnswer(answer.member("rcode")?.stringValue ?? "", hasAnswers: !records.isEmpty, question)
     }
 
     private func question() throws(UserError) -> Question {
@@ -88,7 +88,7 @@ struct LookupCommand: AsyncParsableCommand {
     }
 
     /// Throws an error with exit status 1 and the reason, unless the response is NOERROR and has answer records.
-    private func judge(_ rcode: String, hasAnswers: Bool, _ question: Question) throws(UserError) {
+    private func requireAnswer(_ rcode: String, hasAnswers: Bool, _ question: Question) throws(UserError) {
         guard !hasAnswers || rcode != RCODE.noError.name else { return }
         let why: String
         let remedy: String

@@ -60,12 +60,12 @@ enum MemberReport {
 
     private static func roundTrip(_ member: JSONValue) -> String {
         guard case .number(let text)? = member.member("rtt_ms"), let milliseconds = Double(text) else { return "-" }
-        return FigureText.hundredths(milliseconds).map { "\($0) ms" } ?? "-"
+        return NumberFormat.hundredths(milliseconds).map { "\($0) ms" } ?? "-"
     }
 }
 
 /// Formats numbers for display.
-enum FigureText {
+enum NumberFormat {
     /// Formats a number with two decimals. Returns nil if it is NaN or outside `0...1e9`.
     static func hundredths(_ number: Double) -> String? {
         guard (0...1e9).contains(number) else { return nil }

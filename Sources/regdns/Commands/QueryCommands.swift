@@ -35,11 +35,11 @@ struct GetCommand: AsyncParsableCommand {
             InstanceReport.print(instances, client.format, of: service)
         }
         guard instances.isEmpty else { return }
-        throw try await nothing(api)
+        throw try await notFoundError(api)
     }
 
     /// Returns the error for an empty result, with a suggestion such as a similar service name.
-    private func nothing(_ api: APIClient) async throws(UserError) -> UserError {
+    private func notFoundError(_ api: APIClient) async throws(UserError) -> UserError {
         if !tags.isEmpty || status != nil {
             let all = try await api.instances(service: service)
             if !all.isEmpty {
@@ -54,7 +54,7 @@ struct GetCommand: AsyncParsableCommand {
         let names = Set(try await api.instances().map(\.service))
         return UserError(
             .refused, what: service, why: "has no instances",
-            remedy: EditDistance.meant(service, among: names) + "run 'regdns list' to see what is registered")
+            remedy: EditDistance.suggestionText(service, among: names) + "run 'regdns list' to see what is registered")
     }
 }
 
@@ -83,7 +83,7 @@ struct ListCommand: AsyncParsableCommand {
         }
         if all.isEmpty, client.format == .table {
             let scope = client.namespace.map { "namespace \(PlainText.quoted($0))" } ?? "this namespace"
-            StandardStreams.complain(
+            StandardStreams.printError(
                 "regdns: no services are registered in \(scope); add one with 'regdns add SERVICE HOST:PORT'")
         }
     }
@@ -121,10 +121,10 @@ struct DeleteCommand: AsyncParsableCommand {
         case .json: StandardStreams.print(JSONValue.object([("deleted", .texts(deleted))]).line)
         }
         guard deleted.isEmpty else { return }
-        let meant = parts.count == 2 ? EditDistance.meant(parts[1], among: ids) { "\(service)/\($0)" } : ""
+        let suggestionText = parts.count == 2 ? EditDistance.suggestionText(parts[1], among: ids) { "\(service)/\($0)" } : ""
         throw UserError(
             .refused, what: target, why: "is not registered",
-            remedy: meant + "run 'regdns list --instances' to see what is registered")
+            remedy: suggestionText + "run 'regdns list --instances' to see what is registered")
     }
 }
 

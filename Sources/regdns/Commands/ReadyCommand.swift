@@ -30,10 +30,10 @@ struct ReadyCommand: AsyncParsableCommand {
                 remedy: "use a value such as 30s")
         }
         var client = client
-        if client.servers.isEmpty, ProcessFacts.environment[ClientVariables.server, default: ""].isEmpty {
-            switch try OwnServer.find() {
+        if client.servers.isEmpty, ProcessEnvironment.environment[ClientVariables.server, default: ""].isEmpty {
+            switch try ContainerServer.find() {
             case .at(let url): client.servers = [url]
-            case OwnServer.none?: return StandardStreams.print("no server runs in this container")
+            case ContainerServer.none?: return StandardStreams.print("no server runs in this container")
             case nil: break
             }
         }

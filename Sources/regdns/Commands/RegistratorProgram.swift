@@ -48,7 +48,7 @@ struct RegistratorProgram {
         (DockerSettings.engine.spec, "DOCKER_HOST"),
     ]
 
-    let docker: DockerChoice
+    let docker: DockerSourceConfiguration
     let address: TargetAddress
     private(set) var rules = Publisher.Rules()
     /// How many times to retry the registry at startup, or nil for no limit.
@@ -61,11 +61,11 @@ struct RegistratorProgram {
 
     static func run(_ arguments: some Collection<String>) async throws(UserError) -> ExitStatus {
         let line = try GoFlags(arguments, of: name, flags: flags + [version])
-        if line.asksForHelp || line.text(version.name) != nil {
-            StandardStreams.print(line.asksForHelp ? help : Version.text)
+        if line.isHelpRequested || line.text(version.name) != nil {
+            StandardStreams.print(line.isHelpRequested ? help : Version.text)
             return .done
         }
-        let program = try RegistratorProgram(line, environment: ProcessFacts.environment)
+        let program = try RegistratorProgram(line, environment: ProcessEnvironment.environment)
         try await program.run()
         return .done
     }
@@ -122,7 +122,7 @@ struct RegistratorProgram {
     /// Builds the Docker source's configuration with the server's settings parser.
     private static func docker(
         _ line: GoFlags, ttl: Int, _ environment: [String: String]
-    ) throws(UserError) -> DockerChoice {
+    ) throws(UserError) -> DockerSourceConfiguration {
         var given = engine(environment)
         for (flag, setting) in settings { given[setting.name] = line.text(flag).map { [$0] } }
         // The lease also determines how long a failed container stays registered.
@@ -130,7 +130,7 @@ struct RegistratorProgram {
         do throws(UserError) {
             let own = environment.filter { $0.key.hasPrefix("REGDNS_CATALOG_DOCKER_") }
             let values = try SettingValues(flags: given, environment: own)
-            guard var choice = try DockerChoice(values, hostName: ProcessFacts.hostName) else {
+            guard var choice = try DockerSourceConfiguration(values, hostName: ProcessEnvironment.hostName) else {
                 throw UserError(
                     what: "DOCKER_HOST", why: "does not select an engine",
                     remedy: "use an address such as unix:///var/run/docker.sock")
@@ -175,7 +175,7 @@ struct RegistratorProgram {
                 // Consul runs health checks itself. For a regdns target, this process runs them and reports the
                 // results.
                 let checks =
-                    target.knowsOutOfService ? ContainerChecks(hearsBeats: false, wasWell: { _ in false }) : nil
+                    target.supportsOutOfService ? ContainerChecks(acceptsHeartbeats: false, wasHealthy: { _ in false }) : nil
                 let source = DockerCatalog(docker, clock: .system, checks: checks)
                 await Publisher(source, to: target, rules, logger: logger).run()
             }
@@ -202,7 +202,7 @@ struct RegistratorProgram {
     private func greet(_ target: any RegistryTarget, _ logger: Logger) async throws {
         var failures = 0
         while !Task.isCancelled {
-            do throws(TargetFault) {
+            do throws(TargetError) {
                 return try await target.greet()
             } catch {
                 failures += 1

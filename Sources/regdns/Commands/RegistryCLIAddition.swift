@@ -21,7 +21,7 @@ struct RegistryCLIAddition {
     private let isBuiltOnly: Bool
     private let isExisting: Bool
     /// The given flags that have no effect without a proxy.
-    private let idle: [String]
+    private let ignoredFlags: [String]
 
     /// - Parameter line: A command line with exactly three positional arguments.
     init(_ line: GoFlags) throws(UserError) {
@@ -32,7 +32,7 @@ struct RegistryCLIAddition {
         contentID = line.text("content-id")
         isBuiltOnly = try line.isOn("no-add")
         isExisting = try line.isOn("use-existing-image")
-        idle = ["proxy-version", "proxy-cmd"].filter { line.text($0) != nil }.map { "-\($0)" }
+        ignoredFlags = ["proxy-version", "proxy-cmd"].filter { line.text($0) != nil }.map { "-\($0)" }
     }
 
     func run(_ api: APIClient) async throws(UserError) {
@@ -58,7 +58,7 @@ struct RegistryCLIAddition {
             return isBuiltOnly ? nil : hashes
         }
         if image.proxy == nil {
-            let unused = idle.isEmpty ? "" : "; ignoring " + idle.joined(separator: " and ")
+            let unused = ignoredFlags.isEmpty ? "" : "; ignoring " + ignoredFlags.joined(separator: " and ")
             image.tell("Building without a proxy (use -custom-proxy to add one)\(unused)")
         }
         try await image.build()

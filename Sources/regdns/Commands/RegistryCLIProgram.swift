@@ -13,7 +13,7 @@ enum RegistryCLIProgram {
         GoFlags.Flag(name: "psk", meaning: "Ignored. Set REGDNS_TOKEN if the server requires authentication"),
     ]
 
-    enum Verb: String, CaseIterable {
+    enum Subcommand: String, CaseIterable {
         case add, get, list, delete
 
         fileprivate var meaning: String {
@@ -46,7 +46,7 @@ enum RegistryCLIProgram {
 
     static func run(_ arguments: some Collection<String>) async throws(UserError) -> ExitStatus {
         let line = try GoFlags(arguments, of: name, flags: flags)
-        if line.asksForHelp {
+        if line.isHelpRequested {
             StandardStreams.print(help)
             return .done
         }
@@ -54,13 +54,13 @@ enum RegistryCLIProgram {
             throw UserError(
                 .refused, what: name, why: "the command is missing", remedy: "see '\(name) --help'")
         }
-        guard let verb = Verb(rawValue: word) else {
+        guard let verb = Subcommand(rawValue: word) else {
             throw UserError(
                 .refused, what: name, why: "\(PlainText.quoted(word)) is not a valid command",
                 remedy: "see '\(name) --help'")
         }
         let own = try GoFlags(line.rest.dropFirst(), of: "\(name) \(verb.rawValue)", flags: verb.flags)
-        if own.asksForHelp {
+        if own.isHelpRequested {
             StandardStreams.print(help(verb))
             return .done
         }
@@ -72,7 +72,7 @@ enum RegistryCLIProgram {
                 remedy: "use '\(name) \(verb.rawValue) \(verb.usage)'")
         }
         let api = try APIClient(
-            servers: servers(line), token: ProcessFacts.environment[ClientVariables.token], certificates: .ofClient())
+            servers: servers(line), token: ProcessEnvironment.environment[ClientVariables.token], certificates: .ofClient())
         do throws(UserError) {
             try await run(verb, own, api)
             return .done
@@ -83,7 +83,7 @@ enum RegistryCLIProgram {
         }
     }
 
-    private static func run(_ verb: Verb, _ line: GoFlags, _ api: APIClient) async throws(UserError) {
+    private static func run(_ verb: Subcommand, _ line: GoFlags, _ api: APIClient) async throws(UserError) {
         let service = line.rest.last ?? ""
         switch verb {
         case .add: try await RegistryCLIAddition(line).run(api)
@@ -154,14 +154,14 @@ enum RegistryCLIProgram {
             CommandHelp.wrap(
                 "Runs regdns as a replacement for PhysarumSM's registry-cli."),
             "Commands:\n"
-                + GoFlags.help(Verb.allCases.map { GoFlags.Flag(name: $0.rawValue, meaning: $0.meaning) }, dashes: ""),
+                + GoFlags.help(Subcommand.allCases.map { GoFlags.Flag(name: $0.rawValue, meaning: $0.meaning) }, dashes: ""),
             "Flags:\n" + GoFlags.help(flags),
             CommandHelp.wrap(
                 "See '\(name) COMMAND --help' for details."),
             example: "\(name) -bootstrap /ip4/127.0.0.1/tcp/8080 list")
     }
 
-    private static func help(_ verb: Verb) -> String {
+    private static func help(_ verb: Subcommand) -> String {
         CommandHelp.page(
             PlainText.trimmed("\(name) \(verb.rawValue) \(verb.usage)", \.isWhitespace),
             CommandHelp.wrap(verb.meaning + "."), GoFlags.help(verb.flags), example: "\(name) \(verb.example)")

@@ -21,10 +21,10 @@ struct RegistryProgram {
     ]
 
     private static let (usualHost, usualPort) = ("127.0.0.1", 8_500)
-    private static var usualPlace: String { "\(usualHost):\(usualPort)" }
+    private static var defaultAddress: String { "\(usualHost):\(usualPort)" }
 
     /// The parsed command line.
-    struct Wish: Hashable {
+    struct ParsedArguments: Hashable {
         /// The Consul address, or nil to use the default address if something listens there.
         var address: HTTPOrigin?
         var datacenter = "dc1"
@@ -37,49 +37,49 @@ struct RegistryProgram {
     ///   finished.
     static func run(_ arguments: some Collection<String>, as program: String) async throws(UserError) -> [String]? {
         let line = try GoFlags(arguments, of: name, flags: flags)
-        guard !line.asksForHelp else {
+        guard !line.isHelpRequested else {
             StandardStreams.print(help)
             return nil
         }
         let wish = try read(line)
-        let variables = ProcessFacts.environment
+        let variables = ProcessEnvironment.environment
         let given = variables[SSDPSettings.urns.spec.environmentName].flatMap { $0.isEmpty ? nil : $0 }
         let urns = given ?? file(beside: program, variables) ?? SSDPSettings.ofRackHD
         let defaults = [
             SSDPSettings.interfaces.spec.environmentName: "all", SSDPSettings.urns.spec.environmentName: urns,
         ]
-        ProcessFacts.addVariables(defaults, winning: false)
+        ProcessEnvironment.addVariables(defaults, overriding: false)
         if let address = wish.address {
             try await write(to: address, wish.datacenter)
             return nil
         }
-        guard await hasUsualConsul() else {
-            StandardStreams.print("registry: nothing listens on \(usualPlace), so regdns serves the Consul API there")
-            ProcessFacts.addVariables(
-                ["REGDNS_HTTP": usualPlace, "REGDNS_CONSUL_DATACENTER": wish.datacenter, "REGDNS_ETCD": "off"],
-                winning: false)
+        guard await isDefaultConsulListening() else {
+            StandardStreams.print("registry: nothing listens on \(defaultAddress), so regdns serves the Consul API there")
+            ProcessEnvironment.addVariables(
+                ["REGDNS_HTTP": defaultAddress, "REGDNS_CONSUL_DATACENTER": wish.datacenter, "REGDNS_ETCD": "off"],
+                overriding: false)
             return ["serve"]
         }
         try await write(to: HTTPOrigin(host: usualHost, port: usualPort), wish.datacenter)
         return nil
     }
 
-    static func read(_ arguments: [String]) throws(UserError) -> Wish {
+    static func read(_ arguments: [String]) throws(UserError) -> ParsedArguments {
         try read(GoFlags(arguments, of: name, flags: flags))
     }
 
-    private static func read(_ line: GoFlags) throws(UserError) -> Wish {
+    private static func read(_ line: GoFlags) throws(UserError) -> ParsedArguments {
         if let word = line.rest.first {
             throw UserError(
                 what: "command line", why: "\(PlainText.quoted(word)) is not a flag of \(name)",
                 remedy: "see '\(name) --help'")
         }
-        var wish = Wish()
+        var wish = ParsedArguments()
         if let text = line.text("address") {
             guard !text.isEmpty, !text.contains("/"), let address = try? TargetAddress("consul://" + text) else {
                 throw UserError(
                     what: "-address", why: "\(PlainText.quoted(text)) is not a valid Consul address",
-                    remedy: "use HOST:PORT, such as \(usualPlace)")
+                    remedy: "use HOST:PORT, such as \(defaultAddress)")
             }
             wish.address = address.origin
         }
@@ -106,7 +106,7 @@ struct RegistryProgram {
     // MARK: External Consul
 
     /// Returns whether the default Consul address accepts connections.
-    private static func hasUsualConsul() async -> Bool {
+    private static func isDefaultConsulListening() async -> Bool {
         let connection = ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton).connectTimeout(.seconds(2))
             .connect(host: usualHost, port: usualPort)
         guard let channel = try? await connection.get() else { return false }
@@ -119,13 +119,13 @@ struct RegistryProgram {
         let logs = LogFactory(format: .text, level: .info)
         logs.bootstrap()
         let logger = logs.logger(name)
-        let own = ProcessFacts.environment.filter { $0.key.hasPrefix(SSDPSettings.interfaces.spec.environmentName) }
-        guard let ssdp = try SSDPChoice(SettingValues(flags: [:], environment: own)) else {
+        let own = ProcessEnvironment.environment.filter { $0.key.hasPrefix(SSDPSettings.interfaces.spec.environmentName) }
+        guard let ssdp = try SSDPConfiguration(SettingValues(flags: [:], environment: own)) else {
             throw UserError(
                 what: SSDPSettings.interfaces.spec.environmentName, why: "selects no interface",
                 remedy: "set it to an interface such as eth0, or unset it")
         }
-        let source = SSDPCatalog(ssdp, try SSDPList(file: ssdp.urns, registry: nil), clock: .system)
+        let source = SSDPCatalog(ssdp, try SSDPURNList(file: ssdp.urns, registry: nil), clock: .system)
         let target = DeviceTarget(ConsulTarget(TargetServer(origin)), datacenter: datacenter)
         StandardStreams.print("registry: registering devices in Consul at \(origin)")
         do {
@@ -142,7 +142,7 @@ struct RegistryProgram {
                 "Runs regdns as a replacement for RackHD's registry: discovers devices with SSDP and registers "
                     + "them in Consul. The device types come from registry.json (in /etc/infranm.d, next to the "
                     + "program, in $GOPATH/bin or in $HOME), or from RackHD's default list. If -address is not set and "
-                    + "nothing listens on \(usualPlace), regdns serves the Consul API there."),
+                    + "nothing listens on \(defaultAddress), regdns serves the Consul API there."),
             GoFlags.help(flags),
             CommandHelp.wrap(
                 "REGDNS_CATALOG_SSDP selects the network interfaces (default: all). See 'regdns serve --help'."),

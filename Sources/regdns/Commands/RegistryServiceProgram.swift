@@ -25,14 +25,14 @@ enum RegistryServiceProgram {
     ]
 
     /// The ignored flags, which configure the libp2p identity and etcd's own cluster.
-    private static let idle = [
+    private static let ignoredFlags = [
         Flag(name: "keyfile", meaning: "ignored"), Flag(name: "algo", meaning: "ignored"),
         Flag(name: "bits", meaning: "ignored"), Flag(name: "ephemeral", meaning: "ignored", isSwitch: true),
         Flag(name: "etcd-peer-port", meaning: "ignored"),
     ]
 
     /// The settings for `regdns serve` that a command line translates to.
-    struct Wish: Hashable {
+    struct ParsedArguments: Hashable {
         /// Variables derived from explicit flags. They override the environment.
         var typed: [String: String] = [:]
         /// Variables that apply only if the environment does not set them.
@@ -42,38 +42,38 @@ enum RegistryServiceProgram {
     }
 
     /// Translates a `registry-service` command line to `regdns` arguments, and adds the variables for its flags to
-    /// `ProcessFacts`.
+    /// `ProcessEnvironment`.
     static func arguments(_ given: some Collection<String>) throws(UserError) -> [String] {
-        let line = try GoFlags(given, of: name, flags: flags + idle)
-        guard !line.asksForHelp else {
+        let line = try GoFlags(given, of: name, flags: flags + ignoredFlags)
+        guard !line.isHelpRequested else {
             StandardStreams.print(help)
             return []
         }
         let wish = try read(line)
-        if let warning = wish.warning { StandardStreams.complain("regdns: " + warning) }
-        ProcessFacts.addVariables(wish.defaults, winning: false)
-        ProcessFacts.addVariables(wish.typed, winning: true)
+        if let warning = wish.warning { StandardStreams.printError("regdns: " + warning) }
+        ProcessEnvironment.addVariables(wish.defaults, overriding: false)
+        ProcessEnvironment.addVariables(wish.typed, overriding: true)
         return ["serve"]
     }
 
-    static func read(_ arguments: [String]) throws(UserError) -> Wish {
-        try read(GoFlags(arguments, of: name, flags: flags + idle))
+    static func read(_ arguments: [String]) throws(UserError) -> ParsedArguments {
+        try read(GoFlags(arguments, of: name, flags: flags + ignoredFlags))
     }
 
-    private static func read(_ line: GoFlags) throws(UserError) -> Wish {
+    private static func read(_ line: GoFlags) throws(UserError) -> ParsedArguments {
         if let word = line.rest.first {
             throw UserError(
                 what: "command line", why: "\(PlainText.quoted(word)) is not a flag of \(name)",
                 remedy: "see '\(name) --help'")
         }
-        var wish = Wish()
+        var wish = ParsedArguments()
         wish.typed["P2P_PSK"] = line.text("psk")
         try readCluster(line, &wish)
         if line.text("etcd-ip") != nil || line.text("etcd-client-port") != nil {
             wish.typed["REGDNS_ETCD"] = try etcd(line).description
         }
         if let address = line.text("prom-listen-addr") { wish.typed["REGDNS_METRICS"] = try metrics(address) }
-        let unused = idle.map(\.name).filter { line.text($0) != nil }.map { "-\($0)" }
+        let unused = ignoredFlags.map(\.name).filter { line.text($0) != nil }.map { "-\($0)" }
         if !unused.isEmpty {
             wish.warning =
                 unused.joined(separator: ", ") + (unused.count == 1 ? " has" : " have")
@@ -83,7 +83,7 @@ enum RegistryServiceProgram {
     }
 
     /// Parses the clustering flags.
-    private static func readCluster(_ line: GoFlags, _ wish: inout Wish) throws(UserError) {
+    private static func readCluster(_ line: GoFlags, _ wish: inout ParsedArguments) throws(UserError) {
         // This function handles the variable, so clear it to suppress the server's warning about it.
         wish.typed["P2P_BOOTSTRAPS"] = ""
         if try line.isOn("local") { return }
@@ -102,7 +102,7 @@ enum RegistryServiceProgram {
         }
         if !seeds.isEmpty { wish.typed["REGDNS_JOIN"] = seeds.joined(separator: ",") }
         let others = [ClusterSettings.join.spec, ClusterSettings.joinDNS.spec, ClusterSettings.joinDirectory.spec]
-        let isTold = others.contains { ProcessFacts.environment[$0.environmentName]?.isEmpty == false }
+        let isTold = others.contains { ProcessEnvironment.environment[$0.environmentName]?.isEmpty == false }
         // Require a seed, because a node that has none by mistake would form a separate cluster.
         guard isNew || isTold || !seeds.isEmpty else {
             throw UserError(
@@ -139,7 +139,7 @@ enum RegistryServiceProgram {
             CommandHelp.wrap(
                 "Runs regdns as a replacement for PhysarumSM's registry-service. Each flag maps to a setting of "
                     + "'regdns serve':"),
-            GoFlags.help(flags + idle),
+            GoFlags.help(flags + ignoredFlags),
             CommandHelp.wrap(
                 "See 'regdns serve --help' for these settings. Use REGDNS_* environment variables for any other "
                     + "setting. REGDNS_HTTP is the address that registry-cli connects to (default: 127.0.0.1:8080)."),

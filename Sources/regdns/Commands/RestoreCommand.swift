@@ -42,7 +42,7 @@ struct RestoreCommand: AsyncParsableCommand {
         let backup = try await BackupFile(path: file, prunes: prune)
         let plans = try selectedPlans(of: backup)
         var restore = RestoreRun(client: try await BackupClient(client), plans: plans)
-        StandardStreams.complain(
+        StandardStreams.printError(
             PlainText.oneLine("verified the backup of node \(backup.header.node) from \(backup.header.created)"))
         try await restore.prepare()
         let preview = RestoreReport(plans: restore.plans, isDryRun: true)

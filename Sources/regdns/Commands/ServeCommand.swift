@@ -16,7 +16,7 @@ struct ServeCommand: AsyncParsableCommand {
     @OptionGroup var options: SettingOptions
 
     func run() async throws {
-        ProcessLimits.endAtStopSignals()
+        ProcessLimits.exitOnStopSignals()
         let manager = try ServiceManager.takeOver()
         let hangups = await UnixSignalsSequence(trapping: .sighup)
         let loaded = try await ServeSettings.load(options, manager)
@@ -24,7 +24,7 @@ struct ServeCommand: AsyncParsableCommand {
         ProcessLimits.raiseOpenFiles()
         ProcessLimits.ignoreBrokenPipes()
         let logs = LogFactory(
-            format: settings.logFormat, level: settings.logLevel, namesTraces: settings.traces != nil)
+            format: settings.logFormat, level: settings.logLevel, includesTraceIDs: settings.traces != nil)
         logs.bootstrap()
         let isAlone = options.file == nil && !settings.store.account.isExternal
         let composition = Composition(loaded, logs: logs, hangups: hangups, manager: manager) {

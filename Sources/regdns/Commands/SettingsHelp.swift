@@ -32,7 +32,7 @@ enum SettingsHelp {
           --dns <IP:PORT>       DNS listen address. \(shownDefault(ListenerSettings.dns.spec))
           --http <IP:PORT>      HTTP API and dashboard. \(shownDefault(ListenerSettings.http.spec))
           --etcd <IP:PORT>      etcd API, or off. \(shownDefault(ListenerSettings.etcd.spec))
-          --domain <NAME>       DNS domain for services. \(shownDefault(AnswerSettings.domain.spec))
+          --domain <NAME>       DNS domain for services. \(shownDefault(DNSSettings.domain.spec))
           --forward <IP:PORT>   Upstream servers, or off. \(shownDefault(ForwardSettings.forward.spec))
           --zones <DIR>         Serve the zone files in this directory.
           --data-dir <DIR>      Persist the registry here. \(shownDefault(StoreSettings.dataDirectory.spec))

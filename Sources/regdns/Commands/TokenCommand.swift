@@ -61,11 +61,11 @@ struct TokenCommand: ParsableCommand {
     private static let maxKeyFileBytes = 1 << 20
 
     func run() throws {
-        let values = try settings(environment: ProcessFacts.environment)
+        let values = try settings(environment: ProcessEnvironment.environment)
         let token = try issue(values, now: RegistryClock.system.unixMilliseconds() / 1_000)
         let auth = AccessSettings.auth
         if config != nil || values.entry(auth.spec.name)?.origin != .byDefault, !values.list(auth).contains("jwt") {
-            StandardStreams.complain(
+            StandardStreams.printError(
                 "regdns: warning: a server with these settings does not verify tokens, because auth is not jwt")
         }
         try SecretOutput.write(token, to: out, replacing: out.map(Self.isReplaceable) ?? false)
@@ -105,7 +105,7 @@ struct TokenCommand: ParsableCommand {
         } catch {
             throw UserError(what: "token", why: "signing failed (\(error))", remedy: "check the signing key")
         }
-        do throws(TokenFault) {
+        do throws(TokenError) {
             _ = try serverKeys?.claims(of: token, at: Double(now), requiring: requirements)
         } catch {
             var remedy = "shorten --jwt-audience or --jwt-issuer"

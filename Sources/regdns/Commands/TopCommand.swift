@@ -31,7 +31,7 @@ struct TopCommand: AsyncParsableCommand {
         // The server sends its recent changes immediately, so wait briefly for them.
         await withTaskGroup(of: Void.self) { group in
             group.addTask { await watcher.follow() }
-            group.addTask { await watcher.hearBacklog() }
+            group.addTask { await watcher.waitForBacklog() }
             await group.next()
             group.cancelAll()
         }

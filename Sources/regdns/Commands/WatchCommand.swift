@@ -38,7 +38,7 @@ enum WatchReport {
     /// Returns the line to print for an event, or nil if the event is not shown.
     static func line(_ event: ServerSentEvent, _ format: OutputFormat, now: Date = .now) -> String? {
         if event.name == "compacted" {
-            StandardStreams.complain(
+            StandardStreams.printError(
                 "regdns: watch: some changes were missed; run 'regdns list' to see the current state")
         }
         guard let json = try? JSONValue.parse(Array(event.data.utf8)) else { return nil }

@@ -8,13 +8,13 @@ import Synchronization
 ///
 /// Its output goes to standard error unless the caller passes a line handler.
 enum DockerCommand {
-    private static let answerMax = 16 << 20
+    private static let maxOutputBytes = 16 << 20
     /// The number of trailing output lines retained for display on failure.
-    private static let linesMax = 100
+    private static let maxRetainedLines = 100
 
     /// Whether `docker` is on `PATH`.
     static var isInstalled: Bool {
-        ProcessFacts.environment["PATH", default: ""].split(separator: ":").contains {
+        ProcessEnvironment.environment["PATH", default: ""].split(separator: ":").contains {
             FileManager.default.isExecutableFile(atPath: "\($0)/docker")
         }
     }
@@ -35,9 +35,9 @@ enum DockerCommand {
                 let lines = Mutex<[String]>([])
                 let status = try await follow(arguments, input) { line in
                     watch(line)
-                    lines.withLock { $0 = $0.suffix(linesMax - 1) + [line] }
+                    lines.withLock { $0 = $0.suffix(maxRetainedLines - 1) + [line] }
                 }
-                if status != .exited(0) { for line in lines.withLock({ $0 }) { StandardStreams.complain(line) } }
+                if status != .exited(0) { for line in lines.withLock({ $0 }) { StandardStreams.printError(line) } }
                 return try check(status, arguments, remedy)
             }
             let result = try await Subprocess.run(
@@ -74,7 +74,7 @@ enum DockerCommand {
         let (arguments, remedy) = (["image", "inspect", image], "see docker's output above")
         do {
             let result = try await Subprocess.run(
-                .name("docker"), arguments: Arguments(arguments), output: .bytes(limit: answerMax),
+                .name("docker"), arguments: Arguments(arguments), output: .bytes(limit: maxOutputBytes),
                 error: .currentStandardError)
             try check(result.terminationStatus, arguments, remedy)
             return try JSONValue.parse(result.standardOutput)

@@ -11,7 +11,7 @@ struct DockerEngine: Sendable {
     private let origin: HTTPOrigin
 
     /// Creates a client for the engine in `DOCKER_HOST`, or for the local socket if the variable is not set.
-    init(environment: [String: String] = ProcessFacts.environment) throws(UserError) {
+    init(environment: [String: String] = ProcessEnvironment.environment) throws(UserError) {
         let host = environment[Self.variable].flatMap { $0.isEmpty ? nil : $0 } ?? "unix:///var/run/docker.sock"
         let speaksTLS = environment["DOCKER_TLS_VERIFY"]?.isEmpty == false
         guard !speaksTLS, let origin = Self.origin(host), !origin.isSecure else {
@@ -43,7 +43,7 @@ struct DockerEngine: Sendable {
         // The Engine API expects the slashes in an image name unescaped.
         let path = image.split(separator: "/").map { PercentEncoding.part(String($0)) }.joined(separator: "/")
         let reply: HTTPReply
-        do throws(HTTPFailure) {
+        do throws(HTTPRequestError) {
             reply = try await makeAgent().send(HTTPRequest(.GET, "/images/\(path)/json"))
         } catch {
             throw unreachable(error)
@@ -61,11 +61,11 @@ struct DockerEngine: Sendable {
         // Without a tag or digest, the engine would pull every tag of the repository.
         let tag = ImageRecord.repository(of: image) == image ? "&tag=latest" : ""
         var request = HTTPRequest(.POST, "/images/create?fromImage=\(PercentEncoding.part(image))\(tag)", body: [])
-        request.waits = HTTPWaits(answer: Self.pullTimeout, silence: Self.pullTimeout)
+        request.waits = HTTPTimeouts(answer: Self.pullTimeout, silence: Self.pullTimeout)
         let status: UInt
         // The response is a stream of JSON progress lines. If the pull fails, the last line has the reason.
         var tail: [UInt8] = []
-        do throws(HTTPFailure) {
+        do throws(HTTPRequestError) {
             let (head, stream) = try await makeAgent().open(request)
             status = head.status.code
             var body = stream
@@ -91,9 +91,9 @@ struct DockerEngine: Sendable {
     private static let pullTimeout: Duration = .seconds(300)
     private static let pullTailBytes = 16 << 10
 
-    private func makeAgent() -> HTTPAgent { HTTPAgent(origin, settings: HTTPAgent.Settings(keptMax: 0)) }
+    private func makeAgent() -> HTTPAgent { HTTPAgent(origin, settings: HTTPAgent.Settings(maxIdleConnections: 0)) }
 
-    private func unreachable(_ failure: HTTPFailure) -> UserError {
+    private func unreachable(_ failure: HTTPRequestError) -> UserError {
         UserError(
             .unreachable, what: "Docker engine \(origin)", why: failure.why,
             remedy: "start it, or select another with \(Self.variable)")

@@ -30,12 +30,12 @@ struct ServiceConfig: Hashable, Sendable {
     private(set) var isClient = false
 
     private let path: String
-    private static let octetsMax = 1 << 20
+    private static let maxFileBytes = 1 << 20
 
     init(path: String) throws(UserError) {
         let text: [UInt8]
         do throws(TextFile.ReadError) {
-            text = try TextFile.utf8(path, maxBytes: Self.octetsMax)
+            text = try TextFile.utf8(path, maxBytes: Self.maxFileBytes)
         } catch {
             throw UserError(what: path, why: error.why, remedy: "pass the service's JSON configuration file")
         }
@@ -45,7 +45,7 @@ struct ServiceConfig: Hashable, Sendable {
     /// Parses the contents of a configuration file. `path` is used in error messages.
     init(path: String, text: [UInt8]) throws(UserError) {
         self.path = path
-        var reader = JSONReader(text, ignoresMark: true)
+        var reader = JSONReader(text, skipsByteOrderMark: true)
         do throws(JSONError) {
             try readService(&reader, text)
             try reader.finish()

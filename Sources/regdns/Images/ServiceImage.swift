@@ -34,7 +34,7 @@ struct ServiceImage: Sendable {
     var watch: (@Sendable (String) -> Void)?
 
     /// The limit on the total size of the copied files, which are held in memory while Docker reads them.
-    private static let octetsMax = 2 << 30
+    private static let maxContextBytes = 2 << 30
     private static let dockerfileName = "Dockerfile"
     private static let proxyName = "proxy"
     private static let proxyConfigName = "conf.json"
@@ -142,7 +142,7 @@ struct ServiceImage: Sendable {
         var archive = TarArchive()
         _ = archive.add(Self.dockerfileName, Array(dockerfile.utf8))
         var taken: Set<String> = [Self.dockerfileName]
-        var free = Self.octetsMax
+        var free = Self.maxContextBytes
         if let proxy {
             _ = archive.add(Self.proxyConfigName, config.proxyConfig.serialized())
             try add(proxy.path, as: Self.proxyName, place: "-custom-proxy", to: &archive, &free)

@@ -3,9 +3,9 @@
 /// Every file is owned by root and has modification time 0, so that the same files produce the same image.
 struct TarArchive {
     private static let block = 512
-    private static let nameMax = 100
+    private static let maxNameBytes = 100
 
-    private var octets: [UInt8] = []
+    private var bytes: [UInt8] = []
 
     /// Adds a regular file. Returns false if its name is too long for the format.
     mutating func add(_ name: String, isExecutable: Bool = false, _ content: [UInt8]) -> Bool {
@@ -18,7 +18,7 @@ struct TarArchive {
             let digits = String(number, radix: 8).utf8
             put([UInt8](repeating: UInt8(ascii: "0"), count: length - 1 - digits.count) + digits, length)
         }
-        put(name, Self.nameMax)
+        put(name, Self.maxNameBytes)
         put(number: isExecutable ? 0o755 : 0o644, 8)
         for _ in ["owner", "group"] { put(number: 0, 8) }
         put(number: content.count, 12)
@@ -33,23 +33,23 @@ struct TarArchive {
         let sum = String(header.reduce(0) { $0 + Int($1) }, radix: 8).utf8
         let digits = [UInt8](repeating: UInt8(ascii: "0"), count: 6 - sum.count) + sum + [0, UInt8(ascii: " ")]
         header.replaceSubrange(checksum..<checksum + 8, with: digits)
-        octets += header
-        octets += content
-        octets += [UInt8](repeating: 0, count: (Self.block - content.count % Self.block) % Self.block)
+        bytes += header
+        bytes += content
+        bytes += [UInt8](repeating: 0, count: (Self.block - content.count % Self.block) % Self.block)
         return true
     }
 
     /// Appends the end-of-archive marker and returns the archive.
     consuming func whole() -> [UInt8] {
-        octets += [UInt8](repeating: 0, count: 2 * Self.block)
-        return octets
+        bytes += [UInt8](repeating: 0, count: 2 * Self.block)
+        return bytes
     }
 
     /// Splits a long name at a slash into ustar's prefix and name fields. Returns nil if no split fits.
     private static func parts(_ name: [UInt8]) -> (prefix: [UInt8], name: [UInt8])? {
-        if name.count <= nameMax { return ([], name) }
+        if name.count <= maxNameBytes { return ([], name) }
         guard
-            let slash = name.indices.first(where: { name[$0] == UInt8(ascii: "/") && name.count - $0 - 1 <= nameMax }),
+            let slash = name.indices.first(where: { name[$0] == UInt8(ascii: "/") && name.count - $0 - 1 <= maxNameBytes }),
             slash <= 155, slash + 1 < name.count
         else { return nil }
         return (Array(name[..<slash]), Array(name[(slash + 1)...]))

@@ -6,13 +6,13 @@ enum JournalPriority {
     ///
     /// `JOURNAL_STREAM` identifies the journal's stream. It must match standard error, because a process whose output
     /// is redirected may still inherit the variable.
-    private static let readsErrors: Bool = {
-        guard let stream = ProcessFacts.environment["JOURNAL_STREAM"] else { return false }
-        return stream == ManagerCalls.identity(of: 2)
+    private static let isConnectedToJournal: Bool = {
+        guard let stream = ProcessEnvironment.environment["JOURNAL_STREAM"] else { return false }
+        return stream == ServiceManagerSyscalls.identity(of: 2)
     }()
 
     /// Returns the prefix for a line on standard error, which is empty unless the journal reads that stream.
-    static func mark(_ level: Logger.Level) -> [UInt8] { readsErrors ? Array("<\(number(level))>".utf8) : [] }
+    static func mark(_ level: Logger.Level) -> [UInt8] { isConnectedToJournal ? Array("<\(number(level))>".utf8) : [] }
 
     /// Returns the syslog(3) priority for `level`.
     static func number(_ level: Logger.Level) -> Int {

@@ -4,13 +4,13 @@ import Synchronization
 
 /// Creates the loggers for the server's components. The format and level can change while the loggers are in use.
 struct LogFactory: Sendable {
-    private let rules: LogRules
+    private let rules: LogConfiguration
     /// Whether lines logged while handling a request include its trace and span IDs.
-    private let namesTraces: Bool
+    private let includesTraceIDs: Bool
 
-    init(format: LogFormat, level: Logger.Level, namesTraces: Bool = false) {
-        rules = LogRules(format: format, level: level)
-        self.namesTraces = namesTraces
+    init(format: LogFormat, level: Logger.Level, includesTraceIDs: Bool = false) {
+        rules = LogConfiguration(format: format, level: level)
+        self.includesTraceIDs = includesTraceIDs
     }
 
     var format: LogFormat { rules.format }
@@ -26,11 +26,11 @@ struct LogFactory: Sendable {
     /// Returns a logger that never blocks, for threads and event loops that must keep running if standard error is
     /// full.
     func loggerForEventLoops(_ module: String) -> Logger {
-        Logger(label: module) { traced(ServerLogHandler(module: $0, rules, write: StandardStreams.errorLater)) }
+        Logger(label: module) { traced(ServerLogHandler(module: $0, rules, write: StandardStreams.enqueueError)) }
     }
 
     private func traced(_ handler: ServerLogHandler) -> ServerLogHandler {
-        guard namesTraces else { return handler }
+        guard includesTraceIDs else { return handler }
         var handler = handler
         handler.metadataProvider = Logger.MetadataProvider {
             guard let trace = RequestTrace.current else { return [:] }
@@ -47,7 +47,7 @@ struct LogFactory: Sendable {
 }
 
 /// The log format and level, shared by all loggers in the process.
-final class LogRules: Sendable {
+final class LogConfiguration: Sendable {
     private let formatNumber: Atomic<Int>
     private let levelNumber: Atomic<Int>
 

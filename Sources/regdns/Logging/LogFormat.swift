@@ -7,14 +7,14 @@ enum LogFormat: String, Sendable, CaseIterable {
     case logstash
 }
 
-extension ValueForm where Value == LogFormat {
-    static let logFormat = ValueForm(
+extension ValueParser where Value == LogFormat {
+    static let logFormat = ValueParser(
         noun: "a log format", example: LogFormat.allCases.map(\.rawValue).joined(separator: ", "),
         read: LogFormat.init(rawValue:))
 }
 
-extension ValueForm where Value == Logger.Level {
-    static let logLevel = ValueForm(
+extension ValueParser where Value == Logger.Level {
+    static let logLevel = ValueParser(
         noun: "a log level", example: "trace, debug, info, notice, warning, error or critical"
     ) { text in
         switch text.lowercased() {

@@ -10,7 +10,7 @@ struct ServerLogHandler: LogHandler {
     var metadataProvider: Logger.MetadataProvider?
 
     private let module: String
-    private let rules: LogRules
+    private let rules: LogConfiguration
     /// Overrides the shared log level for this logger, if not nil.
     private var ownLevel: Logger.Level?
     /// The lowest level that this logger writes, regardless of the shared level.
@@ -19,7 +19,7 @@ struct ServerLogHandler: LogHandler {
 
     /// - Parameter write: Writes one line. Tests replace it to capture the output.
     init(
-        module: String, _ rules: LogRules, least: Logger.Level = .trace,
+        module: String, _ rules: LogConfiguration, least: Logger.Level = .trace,
         write: @escaping @Sendable ([UInt8]) -> Void = StandardStreams.error
     ) {
         self.module = module
@@ -59,27 +59,27 @@ enum StandardStreams {
     /// Writes to standard error, ignoring errors such as a closed pipe.
     @Sendable static func error(_ bytes: [UInt8]) { _ = try? FileDescriptor.standardError.writeAll(bytes) }
 
-    /// Writes to standard error on a background queue. Drops the line if `linesWaitingMax` lines are already queued.
-    @Sendable static func errorLater(_ bytes: [UInt8]) {
-        guard linesWaiting.add(1, ordering: .relaxed).newValue <= linesWaitingMax else {
-            linesWaiting.subtract(1, ordering: .relaxed)
+    /// Writes to standard error on a background queue. Drops the line if `maxQueuedLines` lines are already queued.
+    @Sendable static func enqueueError(_ bytes: [UInt8]) {
+        guard queuedLines.add(1, ordering: .relaxed).newValue <= maxQueuedLines else {
+            queuedLines.subtract(1, ordering: .relaxed)
             return
         }
         queue.async {
             error(bytes)
-            linesWaiting.subtract(1, ordering: .relaxed)
+            queuedLines.subtract(1, ordering: .relaxed)
         }
     }
 
     private static let queue = DispatchQueue(label: "log")
-    private static let linesWaiting = Atomic<Int>(0)
-    private static let linesWaitingMax = 1000
+    private static let queuedLines = Atomic<Int>(0)
+    private static let maxQueuedLines = 1000
 
     /// Writes one line to standard output.
     static func print(_ line: String) { output(Array((line + "\n").utf8)) }
 
     /// Writes one line to standard error, with a journal priority if the line is an error or a warning.
-    static func complain(_ line: String) {
+    static func printError(_ line: String) {
         let level: Logger.Level? =
             line.hasPrefix("regdns: warning: ") ? .warning : line.hasPrefix("regdns: ") ? .error : nil
         error((level.map(JournalPriority.mark) ?? []) + Array((line + "\n").utf8))

@@ -4,7 +4,7 @@ import RegistryStore
 /// Formats service definitions.
 enum DefinitionReport {
     /// Returns a table with one row per field of a definition. Nested names are joined with dots.
-    static func table(_ definition: JSONValue) -> TextTable { StatusReport.table(definition, depthMax: 8) }
+    static func table(_ definition: JSONValue) -> TextTable { StatusReport.table(definition, maxDepth: 8) }
 
     /// Returns a table with one row per definition and one column per well-known field.
     static func table(_ definitions: [(service: String, definition: JSONValue)]) -> TextTable {

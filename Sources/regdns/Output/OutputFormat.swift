@@ -7,5 +7,5 @@ enum OutputFormat: String, ExpressibleByArgument, CaseIterable, Sendable {
     case json
 
     /// A table if standard output is a terminal, and JSON otherwise.
-    static var forThisTerminal: OutputFormat { isatty(STDOUT_FILENO) == 1 ? .table : .json }
+    static var automatic: OutputFormat { isatty(STDOUT_FILENO) == 1 ? .table : .json }
 }

@@ -14,7 +14,7 @@ final class ProgressLine: Sendable {
     private let isOn: Bool
     private let state = Mutex(State())
 
-    init(environment: [String: String] = ProcessFacts.environment) {
+    init(environment: [String: String] = ProcessEnvironment.environment) {
         isOn = TerminalDevice.isTerminal(STDERR_FILENO) && environment["TERM"] != "dumb"
     }
 

@@ -18,20 +18,20 @@ struct RegistrationNotes: Sendable {
     /// Whether the command keeps running and sends heartbeats (`--keep`).
     var isKept = false
     /// The requested lease in seconds, or nil if none was requested.
-    var askedSeconds: Int64?
+    var requestedSeconds: Int64?
     /// The granted lease in seconds, or nil if the instance is permanent.
     let leaseSeconds: Int64?
     /// The value of `--namespace`. Suggested commands repeat it, or they would act on the default namespace.
     var namespace: String?
 
     /// Returns one line per notice, for standard error.
-    func lines(now: Date = .now) -> [String] { [inTheDNS, life(now)].compactMap { $0?.description } }
+    func lines(now: Date = .now) -> [String] { [dnsNotice, expiryNotice(now)].compactMap { $0?.description } }
 
     private var what: String { "\(service)/\(id)" }
     private var scope: String { namespace.map { " --namespace \($0)" } ?? "" }
 
     /// A notice that the instance does not resolve or resolves under an unexpected name. Nil if neither applies.
-    private var inTheDNS: UserError? {
+    private var dnsNotice: UserError? {
         guard case .unusable(let reason) = EndpointAddress(endpoint) else {
             if let silence {
                 return UserError(
@@ -50,7 +50,7 @@ struct RegistrationNotes: Sendable {
             remedy: "run 'regdns delete \(what)\(scope)' and register a HOST:PORT such as 10.0.0.8:8000")
     }
 
-    private func life(_ now: Date) -> UserError {
+    private func expiryNotice(_ now: Date) -> UserError {
         if isKept {
             return UserError(
                 what: what, why: "stays registered while this command runs", remedy: "press Ctrl-C to deregister")
@@ -61,7 +61,7 @@ struct RegistrationNotes: Sendable {
                 remedy: "remove it with 'regdns delete \(what)\(scope)'")
         }
         let lease = DurationText.format(.seconds(leaseSeconds))
-        let asked = askedSeconds.flatMap { seconds in
+        let asked = requestedSeconds.flatMap { seconds in
             seconds == leaseSeconds ? nil : ", not the requested \(DurationText.format(.seconds(seconds)))"
         }
         let end = now.addingTimeInterval(Double(leaseSeconds)).formatted(Date.ISO8601FormatStyle())

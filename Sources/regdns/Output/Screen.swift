@@ -31,7 +31,7 @@ struct Screen: Hashable, Sendable {
     var isTerminal: Bool { columns != nil }
 
     /// The device that standard output is connected to.
-    static var standardOutput: Screen { of(STDOUT_FILENO, ProcessFacts.environment) }
+    static var standardOutput: Screen { of(STDOUT_FILENO, ProcessEnvironment.environment) }
 
     static func of(_ descriptor: Int32, _ environment: [String: String]) -> Screen {
         guard TerminalDevice.isTerminal(descriptor) else { return .none }

@@ -6,11 +6,11 @@ import RegistryStore
 enum StatusReport {
     /// Returns a table with one row per field. Nested names are joined with dots.
     ///
-    /// - Parameter depthMax: Values nested deeper than this are shown as JSON. The status document has two levels.
-    static func table(_ status: JSONValue, depthMax: Int = 3) -> TextTable {
+    /// - Parameter maxDepth: Values nested deeper than this are shown as JSON. The status document has two levels.
+    static func table(_ status: JSONValue, maxDepth: Int = 3) -> TextTable {
         TextTable(
             columns: [.init(title: "WHAT", cut: .middle), .init(title: "VALUE", cut: .end)],
-            rows: rows(status, prefix: "", depth: depthMax).map { $0.map { .init($0) } })
+            rows: rows(status, prefix: "", depth: maxDepth).map { $0.map { .init($0) } })
     }
 
     private static func rows(_ value: JSONValue, prefix: String, depth: Int) -> [[String]] {
@@ -87,7 +87,7 @@ enum StatusReport {
     /// Rounds a fraction and adds its unit. Integers stay exact.
     private static func displayText(_ value: JSONValue, of name: String) -> String {
         guard case .number(let digits) = value else { return text(value) }
-        let number = Int64(digits) == nil ? Double(digits).flatMap(FigureText.rounded) ?? digits : digits
+        let number = Int64(digits) == nil ? Double(digits).flatMap(NumberFormat.rounded) ?? digits : digits
         return name.hasSuffix("_ms") ? number + " ms" : number
     }
 

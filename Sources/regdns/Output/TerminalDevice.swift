@@ -23,28 +23,28 @@ enum TerminalDevice {
     // MARK: Keyboard input
 
     /// Saved terminal attributes.
-    struct Manner: Sendable {
+    struct Attributes: Sendable {
         fileprivate let flags: termios
     }
 
     /// Disables line buffering, echo, and the suspend and quit keys on standard input. Ctrl-C still sends SIGINT.
     ///
     /// - Returns: The previous attributes, or nil if standard input is not a terminal.
-    static func takeKeys() -> Manner? {
+    static func enterCbreakMode() -> Attributes? {
         var flags = termios()
         // SAFETY: `flags` is a live local that the call writes; it keeps no pointer.
         guard unsafe tcgetattr(STDIN_FILENO, &flags) == 0 else { return nil }
-        let before = Manner(flags: flags)
+        let before = Attributes(flags: flags)
         flags.c_lflag &= ~tcflag_t(ICANON | ECHO)
         // Disable VSUSP and VQUIT, because stopping that way would not restore the screen.
         flags.c_cc.10 = 0
         flags.c_cc.1 = 0
-        restore(Manner(flags: flags))
+        restore(Attributes(flags: flags))
         return before
     }
 
-    static func restore(_ manner: Manner) {
-        var flags = manner.flags
+    static func restore(_ attributes: Attributes) {
+        var flags = attributes.flags
         // SAFETY: `flags` is a live local that the call reads; it keeps no pointer.
         _ = unsafe tcsetattr(STDIN_FILENO, TCSADRAIN, &flags)
     }

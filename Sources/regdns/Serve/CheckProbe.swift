@@ -10,16 +10,16 @@ import TLS
 /// Sends the HTTP, TCP and gRPC probes of Consul health checks. Only a response's status is used; its body is never
 /// stored.
 struct CheckProbe: Sendable {
-    func ask(_ question: CheckQuestion) async -> CheckOutcome {
+    func ask(_ question: ActiveCheck) async -> CheckOutcome {
         switch question.kind {
         case .http(let url, let method, let headers, let body):
-            await askHTTP(url, method, headers, body, within: question.timeout)
+            await probeHTTP(url, method, headers, body, within: question.timeout)
         case .tcp(let host, let port): await connect(host, port, within: question.timeout)
-        case .grpc(let host, let port, let service): await askGRPC(host, port, service, within: question.timeout)
+        case .grpc(let host, let port, let service): await probeGRPC(host, port, service, within: question.timeout)
         }
     }
 
-    private func askHTTP(
+    private func probeHTTP(
         _ text: String, _ method: String, _ headers: [(name: String, value: String)], _ body: String,
         within time: Duration
     ) async -> CheckOutcome {
@@ -28,10 +28,10 @@ struct CheckProbe: Sendable {
         var request = HTTPRequest(
             HTTPMethod(rawValue: method), (url.path.isEmpty ? "/" : url.path) + (url.query.map { "?\($0)" } ?? ""),
             headers: HTTPHeaders(headers.map { ($0.name, $0.value) }), body: body.isEmpty ? nil : Array(body.utf8))
-        request.waits = HTTPWaits(connection: time, answer: time, whole: time)
+        request.waits = HTTPTimeouts(connection: time, answer: time, whole: time)
         do {
-            let tls = url.origin.isSecure ? try ClientTLS(TLSParts(), protocols: ["http/1.1"]) : nil
-            let agent = HTTPAgent(url.origin, tls: tls, settings: .init(keptMax: 0))
+            let tls = url.origin.isSecure ? try ClientTLS(TLSMaterial(), protocols: ["http/1.1"]) : nil
+            let agent = HTTPAgent(url.origin, tls: tls, settings: .init(maxIdleConnections: 0))
             let status = try await agent.stream(request) { head, _ in Int(head.status.code) }
             let output = "\(what): \(status)"
             return (200..<300).contains(status)
@@ -54,7 +54,7 @@ struct CheckProbe: Sendable {
         }
     }
 
-    private func askGRPC(_ host: String, _ port: Int, _ service: String, within time: Duration) async -> CheckOutcome {
+    private func probeGRPC(_ host: String, _ port: Int, _ service: String, within time: Duration) async -> CheckOutcome {
         let what = "gRPC check \(HostPort.text(host, port))" + (service.isEmpty ? "" : "/\(service)")
         var configuration = GRPCClientConfiguration()
         configuration.connectTimeout = time

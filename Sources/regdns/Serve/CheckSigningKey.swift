@@ -14,14 +14,14 @@ final class CheckSigningKey: Sendable {
     private let directory: String?
     private let name: String
     private let logger: Logger
-    private let key = Mutex<SecretOctets?>(nil)
+    private let key = Mutex<SecretBytes?>(nil)
 
     init(node: String, environment: [String: String], logger: Logger) {
         func variable(_ name: String) -> String? { environment[name].flatMap { $0.hasPrefix("/") ? $0 : nil } }
         // systemd separates several state directories with colons.
-        let ofUnit = variable("STATE_DIRECTORY").map { String($0.prefix { $0 != ":" }) }
-        let ofUser = variable("XDG_STATE_HOME") ?? variable("HOME").map { $0 + "/.local/state" }
-        directory = ofUnit ?? ofUser.map { $0 + "/regdns" }
+        let unitDirectory = variable("STATE_DIRECTORY").map { String($0.prefix { $0 != ":" }) }
+        let userDirectory = variable("XDG_STATE_HOME") ?? variable("HOME").map { $0 + "/.local/state" }
+        directory = unitDirectory ?? userDirectory.map { $0 + "/regdns" }
         name = "check-key-" + PercentEncoding.part(node)
         self.logger = logger
     }
@@ -36,10 +36,10 @@ final class CheckSigningKey: Sendable {
         return HexText.lower(HashFunction.sha256.authenticationCode(of: message, key: secret).octets)
     }
 
-    private func load() -> SecretOctets {
+    private func load() -> SecretBytes {
         let path = directory.map { $0 + "/" + name }
         if let path, let stored = try? TextFile.read(path, maxBytes: Self.size), stored.count == Self.size {
-            return SecretOctets(stored)
+            return SecretBytes(stored)
         }
         let created = [UInt8].random(count: Self.size)
         if !save(created) {
@@ -47,7 +47,7 @@ final class CheckSigningKey: Sendable {
                 "failed to save the signing key; loopback checks will stop after a restart (set XDG_STATE_HOME)",
                 metadata: ["file": "\(path ?? name)"])
         }
-        return SecretOctets(created)
+        return SecretBytes(created)
     }
 
     private func save(_ key: [UInt8]) -> Bool {

@@ -8,7 +8,7 @@ extension Composition {
     func makeCatalogs(
         _ registry: Registry, writer: any RegistryWriter, _ gossip: GossipService?, _ view: DNSView
     ) throws(UserError) -> CatalogsPart? {
-        let maker = SourceMaker(
+        let maker = SourceFactory(
             settings: settings, logs: logs, clock: clock, registry: registry, writer: writer, gossip: gossip,
             view: view)
         return CatalogsPart(
@@ -25,7 +25,7 @@ extension Composition {
 
 /// Creates sources from the settings. Each kind has a method in its own file, which returns nil if that source is not
 /// configured.
-struct SourceMaker {
+struct SourceFactory {
     let settings: ServeSettings
     let logs: LogFactory
     let clock: RegistryClock

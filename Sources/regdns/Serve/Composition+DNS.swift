@@ -14,11 +14,11 @@ extension Composition {
         var configuration = DNSServerConfiguration(
             listen: settings.dns.compactMap(\.socketAddress), threads: settings.dnsThreads ?? System.coreCount,
             view: view, allowRecursion: settings.recursionClients, version: Version.text)
-        configuration.open = settings.sockets.ofDNS
+        configuration.open = settings.sockets.dnsSockets
         configuration.xdp = settings.dnsXDP
         configuration.udpSizes = UDPSizes(
             others: settings.udpSize, near: settings.udpSizeLocal,
-            nearNetworks: ClientNetwork.ofPrivateUse)
+            nearNetworks: ClientNetwork.privateUse)
         configuration.taps = taps
         let stubs = settings.stubZones ? StubMatcher(view, layout: registry.layout) : nil
         return DNSServerService(
@@ -41,7 +41,7 @@ extension Composition {
     func bind(_ dns: DNSServerService) async throws(UserError) -> [String] {
         do {
             let addresses = try await dns.bind().map(SocketEndpoint.text(of:))
-            for listener in dns.listeners { await listeners.care(for: listener, "--dns") }
+            for listener in dns.listeners { await listeners.manage(for: listener, "--dns") }
             return addresses
         } catch let error as DNSServerError where error.flag == "--dns-xdp" {
             throw UserError(
@@ -75,6 +75,6 @@ extension ServeSettings {
     /// The client networks whose queries for external names may be forwarded.
     var recursionClients: [ClientNetwork] {
         allowRecursion?.compactMap { ClientNetwork(octets: $0.octets, prefixLength: $0.prefixLength) }
-            ?? ClientNetwork.ofPrivateUse
+            ?? ClientNetwork.privateUse
     }
 }

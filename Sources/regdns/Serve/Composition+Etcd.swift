@@ -9,8 +9,8 @@ import RegistryStore
 extension Composition {
     func makeEtcd(
         _ registry: Registry, _ store: ExternalStoreService?, _ data: DataService?, mark: UInt8?,
-        gate: (any EtcdGate)?, guards: ListenerGuards
-    ) async throws(UserError) -> EtcdDoor {
+        gate: (any EtcdAuthenticator)?, guards: ListenerGuards
+    ) async throws(UserError) -> EtcdPart {
         let (parts, access) = (parts, store?.connection.etcd)
         let own = RevisionNumbers(startUnixMilliseconds: clock.unixMilliseconds())
         let keyspace = Keyspace(
@@ -18,7 +18,7 @@ extension Composition {
             numbers: store == nil ? own.tagged(mark ?? 0) : .clusters, clock: clock)
         let listening = ListeningAddresses()
         var configuration = EtcdV3Configuration()
-        configuration.hasSeveralMembers = mark != nil
+        configuration.isGossipEnabled = mark != nil
         configuration.comparesLocally = settings.etcdComparesLocally
         let v3 =
             access == nil
@@ -26,12 +26,12 @@ extension Composition {
                 keyspace: keyspace, configuration: configuration, advertised: settings.etcdAdvertise,
                 etcdAddresses: { listening.addresses }) : nil
         let handler = EtcdHTTPHandler(
-            keyspace: keyspace, v3: v3, proxy: access?.v3, othersKeys: access?.othersKeys, wide: access?.wide,
+            keyspace: keyspace, v3: v3, proxy: access?.v3, otherTenantsKeys: access?.otherTenantsKeys, wide: access?.wide,
             advertised: settings.etcdAdvertise, etcdAddresses: { listening.addresses },
             initialLoad: guards.initialLoad, isServing: { parts.readiness.isReady },
             metricsPage: { MetricText.render(parts.metrics()) }, gate: gate)
         let tenants = EtcdTenants(handler)
-        guard !settings.etcd.isEmpty else { return EtcdDoor(tenants: tenants, server: nil, tls: nil) }
+        guard !settings.etcd.isEmpty else { return EtcdPart(tenants: tenants, server: nil, tls: nil) }
         do {
             var configuration = EtcdServerConfiguration(addresses: settings.sockets.addresses(settings.etcd, .etcd))
             configuration.tls = settings.tls?.front("--etcd", logs.loggerForEventLoops("etcd"))
@@ -41,8 +41,8 @@ extension Composition {
                 eventLoopGroup: Self.etcdLoops)
             let isTLS = settings.tls != nil
             listening.set(server.addresses.map { EtcdAddress(host: $0.host, port: $0.port, isTLS: isTLS) })
-            for socket in server.sockets { await listeners.care(for: socket, "--etcd") }
-            return EtcdDoor(tenants: tenants, server: server, tls: settings.tls)
+            for socket in server.sockets { await listeners.manage(for: socket, "--etcd") }
+            return EtcdPart(tenants: tenants, server: server, tls: settings.tls)
         } catch {
             throw .listener("--etcd", "\(error.address)", error.reason)
         }

@@ -19,13 +19,13 @@ extension Composition {
         // Until the node has synchronised with its peers, it cannot know which names exist.
         view.setHasContent(replication.notReady == nil)
         let gossip = try await GossipService.start(
-            GossipService.Needs(
+            GossipService.Dependencies(
                 choice: choice, sockets: settings.sockets, registry: registry, replication: replication, view: view,
                 data: settings.data,
-                lookup: .system(servers: ForwardingSource.resolvers(settings)), readiness: parts.readiness,
+                lookup: .system(servers: UpstreamProvider.resolvers(settings)), readiness: parts.readiness,
                 clock: clock,
                 logger: logs.logger("gossip")))
-        await listeners.care(for: gossip.node.listener, "--gossip", mayTakeLast: true)
+        await listeners.manage(for: gossip.node.listener, "--gossip", usesReserve: true)
         return gossip
     }
 }

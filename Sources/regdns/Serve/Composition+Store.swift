@@ -29,8 +29,8 @@ extension Composition {
         let store = EtcdStore(configuration, registry: registry, clock: clock, logger: logs.logger("store"))
         return StoreConnection(
             store: store, tls: cluster.tls,
-            etcd: EtcdClientsAccess(
-                v3: store.proxyRoutes, othersKeys: KeyRange(prefix: configuration.tenants ?? []),
+            etcd: EtcdClientAccess(
+                v3: store.proxyRoutes, otherTenantsKeys: KeyRange(prefix: configuration.tenants ?? []),
                 wide: makeWide(cluster, registry)))
     }
 
@@ -38,17 +38,17 @@ extension Composition {
     ///
     /// Returns nil if the cluster requires credentials. This node does not authenticate v2 clients against the cluster,
     /// so it must not lend them its own access to keys outside the prefix.
-    private func makeWide(_ cluster: EtcdCluster, _ registry: Registry) -> WideKeyspace? {
+    private func makeWide(_ cluster: EtcdCluster, _ registry: Registry) -> FullKeyspace? {
         guard cluster.credentials == nil else { return nil }
         let prefix = registry.layout.prefixBytes
         var configuration = cluster.configuration(prefix: Array("/".utf8))
-        configuration.places = WideKeyspace.places(besides: prefix)
+        configuration.places = FullKeyspace.places(besides: prefix)
         configuration.tenants = EtcdStoreConfiguration.tenants(below: prefix)
-        configuration.keysMax = Self.wideKeysMax
-        configuration.bytesMax = Self.wideBytesMax
-        configuration.passesCallsOn = false
+        configuration.keysMax = Self.maxWideKeys
+        configuration.bytesMax = Self.maxWideBytes
+        configuration.proxiesCalls = false
         let logger = logs.logger("store-v2")
-        return WideKeyspace(besides: prefix, clock: clock, revision: { registry.revision }) { [clock, configuration] in
+        return FullKeyspace(besides: prefix, clock: clock, revision: { registry.revision }) { [clock, configuration] in
             var limits = RegistryLimits()
             limits.maxEntries = configuration.keysMax
             limits.maxMemoryBytes = configuration.bytesMax
@@ -56,9 +56,9 @@ extension Composition {
                 layout: registry.layout, node: registry.node, origin: .random(in: 1 ... .max), limits: limits,
                 clock: clock, isMirror: true)
             let store = EtcdStore(configuration, registry: copy, clock: clock, logger: logger)
-            return WideKeyspace.Source(
+            return FullKeyspace.Source(
                 keyspace: Keyspace(
-                    registry: copy, writer: store, leftToOthers: prefix, numbers: .clusters, clock: clock),
+                    registry: copy, writer: store, externallyExpiredPrefix: prefix, numbers: .clusters, clock: clock),
                 writer: store,
                 run: { await store.run() }, hasContent: { store.status.hasContent },
                 isOverLimit: { store.isOverLimit },
@@ -66,6 +66,6 @@ extension Composition {
         }
     }
 
-    private static let wideKeysMax = 200_000
-    private static let wideBytesMax = 256 << 20
+    private static let maxWideKeys = 200_000
+    private static let maxWideBytes = 256 << 20
 }

@@ -19,9 +19,9 @@ struct Composition: Sendable {
     let hangups: UnixSignalsSequence
     /// The service manager, such as systemd, that started the process and receives its status notifications.
     let manager: ServiceManager
-    let inForce: SettingsInForce
+    let activeSettings: ActiveSettings
     let leases: LeasePolicy
-    let listeners: Listeners
+    let listeners: ConnectionLimiter
     let parts: ServerParts
     /// Shared by all HTTP listeners.
     let httpCounters = HTTPCounters()
@@ -32,10 +32,10 @@ struct Composition: Sendable {
     /// How long in-flight requests may take to finish after the lame duck period.
     private static let drainTime: Duration = .seconds(15)
 
-    /// - Parameter read: Reads all settings again, as at startup. See `SettingsInForce`.
+    /// - Parameter read: Reads all settings again, as at startup. See `ActiveSettings`.
     init(
-        _ settings: SettingsInForce.Settings, logs: LogFactory, hangups: UnixSignalsSequence, manager: ServiceManager,
-        read: @escaping @Sendable () async throws(UserError) -> SettingsInForce.Settings?
+        _ settings: ActiveSettings.Settings, logs: LogFactory, hangups: UnixSignalsSequence, manager: ServiceManager,
+        read: @escaping @Sendable () async throws(UserError) -> ActiveSettings.Settings?
     ) {
         self.settings = settings.settings
         self.logs = logs
@@ -43,11 +43,11 @@ struct Composition: Sendable {
         self.manager = manager
         parts = ServerParts()
         leases = LeasePolicy(settings.settings.leaseBounds)
-        inForce = SettingsInForce(settings, parts: parts, logs: logs, logger: logs.logger("main"), read: read)
+        activeSettings = ActiveSettings(settings, parts: parts, logs: logs, logger: logs.logger("main"), read: read)
         traces = settings.settings.traces.map {
             TraceExporter($0, node: settings.settings.node, logger: logs.logger("traces"))
         }
-        listeners = Listeners(socketsMax: ForwardingPart.socketsMax, logger: logs.loggerForEventLoops("listeners"))
+        listeners = ConnectionLimiter(maxOutgoingSockets: ForwardingPart.maxOutgoingSockets, logger: logs.loggerForEventLoops("listeners"))
     }
 
     /// The event loops of the HTTP listeners and the hang monitor.
@@ -83,14 +83,14 @@ struct Composition: Sendable {
             registry, store, data, mark: try await gossip?.chooseRevisionMark(),
             gate: settings.access.isOpen ? nil : access, guards: guards)
         let metrics = try await makeMetricsPort(guards)
-        let announcement = Announcement(parts, settings, manager, logger: log)
+        let announcement = StartupAnnouncer(parts, settings, manager, logger: log)
         let untraced: any RegistryWriter = store?.store ?? data?.writer(registry) ?? registry
         let writer = traces == nil ? untraced : TracedWriter(writer: untraced)
         let catalogs = try makeCatalogs(registry, writer: writer, gossip, dns.view)
         let consul = ConsulPart(
             registry, writer: writer, settings, gossip, clock: clock, logger: logs.logger("consul"))
         let rate = QueryRate(dns)
-        let revisions = RevisionWatch(registry: registry)
+        let revisions = RevisionSampler(registry: registry)
         let http = makeHTTP(
             registry, writer: writer, dns, etcd.tenants, gossip, access, consul, catalogs, rate, revisions, guards
         ) {
@@ -100,14 +100,14 @@ struct Composition: Sendable {
 
         // Parts start in this order and stop in reverse: each stops after all those below it have finished.
         parts.add(listeners)
-        parts.add(manager.isThere ? ManagerReport(manager: manager, parts: parts) : nil)
-        parts.add(inForce)
-        parts.add(RegistryRules(registry: registry, leases: leases))
+        parts.add(manager.isThere ? ServiceManagerReporter(manager: manager, parts: parts) : nil)
+        parts.add(activeSettings)
+        parts.add(RegistrySettingsPart(registry: registry, leases: leases))
         // Stops late, so that the final writes of other parts are persisted.
         parts.add(data)
         // Stops after all APIs, so that peers are notified of the departure once this node has stopped serving.
-        parts.add(gossip ?? LoneNode())
-        parts.add(gossip?.replicationDoor)
+        parts.add(gossip ?? StandaloneNode())
+        parts.add(gossip?.replicationPart)
         parts.add(gossip == nil ? nil : discards)
         parts.add(
             ExpiryLoop(registry: gossip == nil ? registry : nil, directories: etcd.tenants, writer: store?.store))
@@ -117,9 +117,9 @@ struct Composition: Sendable {
         parts.add(guards)
         parts.add(rate)
         parts.add(revisions)
-        parts.add(Reloading(signals: hangups, logger: log, parts: parts, settings: inForce, manager: manager))
+        parts.add(ReloadHandler(signals: hangups, logger: log, parts: parts, settings: activeSettings, manager: manager))
         parts.add(
-            HangWatch(
+            HangMonitor(
                 parts, registry: registry, view: dns.view, eventLoop: watchLoop,
                 logger: logs.loggerForEventLoops("watch")))
         parts.add(forwarding)
@@ -129,7 +129,7 @@ struct Composition: Sendable {
         parts.add(traces)
         parts.add(zones)
         parts.add(store)
-        parts.add(store?.connection.etcd?.wide.map(WideFollowing.init))
+        parts.add(store?.connection.etcd?.wide.map(WideKeyspacePart.init))
         parts.add(catalogs)
         parts.add(etcd)
         parts.add(metrics)

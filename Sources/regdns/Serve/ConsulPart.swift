@@ -10,7 +10,7 @@ import ServiceLifecycle
 
 /// The Consul API and its background work: running health checks and tracking their status.
 struct ConsulPart: Service, ServerPart {
-    let door: ConsulDoor
+    let api: ConsulAPI
     private let logger: Logger
 
     init(
@@ -18,13 +18,13 @@ struct ConsulPart: Service, ServerPart {
         clock: RegistryClock, logger: Logger
     ) {
         self.logger = logger
-        var signer: ConsulDoor.CheckSigner?
+        var signer: ConsulAPI.CheckSigner?
         if case .etcd = settings.store {
-            signer = CheckSigningKey(node: settings.node, environment: ProcessFacts.environment, logger: logger).sign
+            signer = CheckSigningKey(node: settings.node, environment: ProcessEnvironment.environment, logger: logger).sign
         }
-        door = ConsulDoor(
-            registry: registry, writer: writer, agent: settings.consulAgent, manners: Amalgam8Manners(clock: clock),
-            looksAtTokens: !settings.access.isOpen, decidesAlone: settings.gossip == nil, checkSigner: signer
+        api = ConsulAPI(
+            registry: registry, writer: writer, agent: settings.consulAgent, manners: Amalgam8Dialect(clock: clock),
+            requiresTokens: !settings.access.isOpen, supportsConditionalWrites: settings.gossip == nil, checkSigner: signer
         ) {
             // A node that has left its cluster has no view, and therefore no round-trip times.
             let trips = (try? await gossip?.node.view())?.roundTrips ?? [:]
@@ -34,8 +34,8 @@ struct ConsulPart: Service, ServerPart {
 
     func run() async throws {
         await cancelWhenGracefulShutdown {
-            async let checks: Void = door.runChecks(CheckProbe().ask)
-            await door.follow { error in
+            async let checks: Void = api.runChecks(CheckProbe().ask)
+            await api.follow { error in
                 logger.warning(
                     "failed to update the status of Consul checks", metadata: ["reason": "\(error.detail)"])
             }
@@ -44,15 +44,15 @@ struct ConsulPart: Service, ServerPart {
     }
 
     func metrics() -> [MetricFamily] {
-        let counts = door.counts
+        let counts = api.counts
         return [
             MetricFamily(
                 "regdns_consul_checks", .gauge, help: "Consul health checks that this node runs.",
-                value: door.checkCount),
+                value: api.checkCount),
             MetricFamily(
                 "regdns_consul_probes_blocked_total", .counter,
                 help: "Probes of Consul checks that were not sent because their target is not allowed.",
-                value: door.blockedProbeCount),
+                value: api.blockedProbeCount),
             MetricFamily(
                 "regdns_consul_waiting", .gauge, help: "Consul blocking queries currently waiting.",
                 value: counts.waiting),

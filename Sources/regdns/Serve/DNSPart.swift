@@ -13,7 +13,7 @@ struct DNSPart: Service, ServerPart {
     let store: ExternalStoreService?
 
     func run() async throws {
-        await cancelWhenGracefulShutdown { await store?.waitShortlyUntilReady() }
+        await cancelWhenGracefulShutdown { await store?.waitBrieflyUntilReady() }
         try await server.run()
     }
 
@@ -21,17 +21,17 @@ struct DNSPart: Service, ServerPart {
     /// ready, so readiness must wait for the view too.
     var notReady: String? { server.view.isFilled ? nil : "dns: waiting for the registry to load" }
     var notAlive: [String] { server.lostSockets.filter(\.isAll).map { "DNS over UDP: \($0)" } }
-    var signsOfLife: [LifeSign] { server.signsOfLife }
+    var livenessSignals: [LivenessSignal] { server.livenessSignals }
     var facts: [Fact] {
         server.lostSockets.prefix(1).map { (name: "dns", value: "\($0)") }
             + (server.interfaces.map { [(name: "dns_xdp", value: $0)] } ?? [])
     }
-    var degradations: [OperationsDoor.Degradation] { server.lostSockets.map { .init(what: "dns", why: "\($0)") } }
+    var degradations: [OperationsAPI.Degradation] { server.lostSockets.map { .init(what: "dns", why: "\($0)") } }
     func prepare(_ change: SettingChange) -> SettingChange.Step? {
         guard
             change.concerns(
-                AnswerSettings.ttl.spec, AnswerSettings.minTTL.spec, AnswerSettings.priority.spec,
-                AnswerSettings.hostmaster.spec, AnswerSettings.ndots.spec, AnswerSettings.roundRobin.spec,
+                DNSSettings.ttl.spec, DNSSettings.minTTL.spec, DNSSettings.priority.spec,
+                DNSSettings.hostmaster.spec, DNSSettings.ndots.spec, DNSSettings.roundRobin.spec,
                 ForwardSettings.forward.spec, ForwardSettings.allowRecursion.spec,
                 RegistrySettings.namespaceClients.spec)
         else { return nil }
@@ -41,5 +41,5 @@ struct DNSPart: Service, ServerPart {
     }
 
     func metrics() -> [MetricFamily] { ServerMetrics.dns(server) }
-    func add(to line: inout StartLine) { line.dns = addresses }
+    func add(to line: inout StartupLine) { line.dns = addresses }
 }

@@ -9,27 +9,27 @@ import ServiceLifecycle
 /// Persists the registry in the data directory: loads it at startup, writes changes while the server runs and closes it
 /// at shutdown.
 struct DataService: Service, ServerPart {
-    let keeper: RegistryKeeper
-    let start: RegistryKeeper.Start
+    let keeper: RegistryPersister
+    let start: RegistryPersister.Start
     let settings: DataSettings
-    private let overruled: OverruledDataWatch
+    private let overruled: OverruledDataMonitor
     private let logger: Logger
 
     /// Loads the data directory into `registry`, which must be empty.
     init(_ settings: DataSettings, registry: Registry, clock: RegistryClock, logger: Logger) throws(UserError) {
         do throws(DataDirectoryError) {
             let began = clock.monotonicMilliseconds()
-            (keeper, start) = try RegistryKeeper.open(
+            (keeper, start) = try RegistryPersister.open(
                 try DataDirectory(path: settings.directory), registry: registry, layout: Self.layout(of: registry),
                 settings: .init(sync: settings.sync), logger: logger)
             try keeper.reserve()
             self.settings = settings
             self.logger = logger
-            overruled = OverruledDataWatch(
+            overruled = OverruledDataMonitor(
                 loadedRevision: registry.revision, startTime: clock.unixMilliseconds(),
                 wasSealed: keeper.directory.wasSealed)
             registry.addObserver(overruled)
-            tell(registry, milliseconds: clock.monotonicMilliseconds() - began, logger)
+            logLoadResult(registry, milliseconds: clock.monotonicMilliseconds() - began, logger)
         } catch {
             throw UserError(error, settings)
         }
@@ -40,7 +40,7 @@ struct DataService: Service, ServerPart {
         String(decoding: registry.layout.prefixBytes, as: UTF8.self) + " " + registry.layout.domain.textWithoutFinalDot
     }
 
-    private func tell(_ registry: Registry, milliseconds: Int64, _ logger: Logger) {
+    private func logLoadResult(_ registry: Registry, milliseconds: Int64, _ logger: Logger) {
         logger.info(
             "loaded the data directory",
             metadata: [
@@ -81,7 +81,7 @@ struct DataService: Service, ServerPart {
 
     /// Returns a writer whose calls complete once the write has been persisted.
     func writer(_ registry: Registry) -> any RegistryWriter {
-        KeptWriter(registry: registry, durability: keeper)
+        DurableWriter(registry: registry, durability: keeper)
     }
 
     // MARK: Status and metrics
@@ -93,8 +93,8 @@ struct DataService: Service, ServerPart {
         ]
     }
 
-    var degradations: [OperationsDoor.Degradation] {
-        var list: [OperationsDoor.Degradation] = []
+    var degradations: [OperationsAPI.Degradation] {
+        var list: [OperationsAPI.Degradation] = []
         if let failure = keeper.failure {
             list.append(
                 .init(what: "data", why: "writes are refused because the data directory cannot be written: \(failure)"))

@@ -27,7 +27,7 @@ final class DiscardRecorder: ServerPart {
     }
 
     /// Returns false if the entries must be kept because no copy could be saved.
-    private func record(_ entries: [KeptEntry]) -> Bool {
+    private func record(_ entries: [DurableEntry]) -> Bool {
         let copy: String?
         do throws(DataDirectoryError) {
             copy = try saving.withLock { (_) throws(DataDirectoryError) in try directory?.saveDiscarded(entries) }
@@ -56,7 +56,7 @@ final class DiscardRecorder: ServerPart {
         return true
     }
 
-    var degradations: [OperationsDoor.Degradation] {
+    var degradations: [OperationsAPI.Degradation] {
         guard let failure = state.withLock({ $0.failure }) else { return [] }
         let why = "entries that a peer has deleted are kept, because a copy of them cannot be saved: \(failure)"
         return [.init(what: "replication", why: why)]

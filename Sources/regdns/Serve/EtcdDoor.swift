@@ -5,7 +5,7 @@ import NIOCore
 import ServiceLifecycle
 
 /// The server component for the etcd API. The API is also served on the HTTP port, so its own listener is optional.
-struct EtcdDoor: ServerPart {
+struct EtcdPart: ServerPart {
     /// The per-namespace handlers, including the one that serves the etcd port.
     let tenants: EtcdTenants
     let server: EtcdServer?
@@ -14,9 +14,9 @@ struct EtcdDoor: ServerPart {
 
     var service: (any Service)? { server }
 
-    var signsOfLife: [LifeSign] {
+    var livenessSignals: [LivenessSignal] {
         (server?.eventLoops ?? []).enumerated().map { number, loop in
-            LifeSign.echo("etcd, event loop \(number + 1)") { loop.execute($0) }
+            LivenessSignal.echo("etcd, event loop \(number + 1)") { loop.execute($0) }
         }
     }
 
@@ -26,16 +26,16 @@ struct EtcdDoor: ServerPart {
         return ServerMetrics.etcd(counters) + ServerMetrics.etcdTenants(tenants.counts)
     }
 
-    func add(to line: inout StartLine) { line.etcd = addresses }
+    func add(to line: inout StartupLine) { line.etcd = addresses }
 
-    var facts: [Fact] { [(name: "etcd", value: StartLine.shown(addresses))] }
+    var facts: [Fact] { [(name: "etcd", value: StartupLine.shown(addresses))] }
 
     private var addresses: [String] { server?.addresses.map(tls.shown) ?? [] }
 }
 
 /// Mirrors all keys of an external etcd cluster for as long as v2 clients need them.
-struct WideFollowing: Service, ServerPart {
-    let wide: WideKeyspace
+struct WideKeyspacePart: Service, ServerPart {
+    let wide: FullKeyspace
 
     func run() async throws {
         await cancelWhenGracefulShutdown { await wide.run() }

@@ -5,13 +5,13 @@ import Synchronization
 
 /// Serves the etcd API on the HTTP port, next to the HTTP API. Each request sees only the keys of its namespace.
 extension EtcdTenants {
-    /// - Parameter looksAtTokens: Whether the request's credentials select its namespace.
-    func addRoutes(to routes: inout RouteTable<Operation>, looksAtTokens: Bool) {
-        let manners = EtcdManners(looksAtTokens: looksAtTokens)
+    /// - Parameter requiresTokens: Whether the request's credentials select its namespace.
+    func addRoutes(to routes: inout RouteTable<Operation>, requiresTokens: Bool) {
+        let manners = EtcdDialect(requiresTokens: requiresTokens)
         let operation = Operation("Etcd", access: .tenant, manners: manners) { invocation in
             // Always use a task, even for quick requests, because this port's event loops must never wait for the
             // store.
-            .whileThere { .success(await self.answer(to: invocation.call, of: invocation.namespace)) }
+            .longPoll { .success(await self.answer(to: invocation.call, of: invocation.namespace)) }
         }
         // The handler checks the initial load itself, because it knows which paths are keys.
         let route = operation.operational.forOperators { EtcdHTTPHandler.needsOperator($0) }
@@ -20,36 +20,36 @@ extension EtcdTenants {
 }
 
 /// Parses credentials, and formats the errors that the router generates, in the way etcd clients expect.
-private struct EtcdManners: DoorManners {
+private struct EtcdDialect: APIDialect {
     /// Whether credentials are checked. Like etcd with authentication disabled, an open server ignores them.
-    let looksAtTokens: Bool
+    let requiresTokens: Bool
 
     func credentials(of call: HTTPCall, _ parameters: PathParameters) -> Credentials {
-        guard looksAtTokens else { return .none }
+        guard requiresTokens else { return .none }
         let password = Credentials.basic(in: call.headers)
         return password == .malformed ? Credentials.bearer(in: call.headers) : password
     }
 
     func takes(contentType: String?) -> Bool { true }
 
-    func error(for fault: RequestFault) -> APIError {
+    func error(for fault: RequestRejection) -> APIError {
         switch fault {
-        case .issuerAway: APIError(.serviceUnavailable, "etcdserver: request timed out", detail: "")
+        case .issuerUnavailable: APIError(.serviceUnavailable, "etcdserver: request timed out", detail: "")
         case .operatorsOnly: APIError(.forbidden, "Insufficient credentials", detail: "")
         case .namespaceRejected(let error): APIError(error.status, "\(error.message): \(error.detail)", detail: "")
-        case .quotaUsedUp(let seconds):
+        case .quotaExceeded(let seconds):
             APIError(.tooManyRequests, "Too many requests", detail: "", retryAfterSeconds: seconds)
         default: APIError(.unauthorized, "Insufficient credentials", detail: "")
         }
     }
 
-    func answer(to error: APIError) -> HTTPAnswer {
-        var answer = HTTPAnswer.json(error.status) { $0.member("message", error.message) }
+    func answer(to error: APIError) -> HTTPResponse {
+        var answer = HTTPResponse.json(error.status) { $0.member("message", error.message) }
         if let seconds = error.retryAfterSeconds { answer.headers[.retryAfter] = "\(seconds)" }
         return answer
     }
 
-    func complete(_ answer: inout HTTPAnswer, to call: HTTPCall) {}
+    func complete(_ answer: inout HTTPResponse, to call: HTTPCall) {}
 }
 
 /// The addresses of the etcd listener, which are set once it is bound.

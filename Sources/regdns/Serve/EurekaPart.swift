@@ -3,7 +3,7 @@ import HTTPServer
 
 /// Exports the metrics of the Eureka API.
 struct EurekaPart: ServerPart {
-    let api: EurekaDoor
+    let api: EurekaAPI
 
     func metrics() -> [MetricFamily] { api.metrics() }
 }

@@ -25,7 +25,7 @@ struct ExpiryLoop: Service, ServerPart {
     }
 
     private func expire() async {
-        var watch = StandstillWatch()
+        var watch = PauseMonitor()
         while (try? await Task.sleep(for: Self.pause)) != nil {
             // Expire large numbers of entries in batches, and yield in between.
             while !step(&watch), !Task.isCancelled { await Task.yield() }
@@ -36,7 +36,7 @@ struct ExpiryLoop: Service, ServerPart {
     /// clients have time to renew.
     ///
     /// - Returns: Whether everything that was due has been expired.
-    func step(_ watch: inout StandstillWatch) -> Bool {
+    func step(_ watch: inout PauseMonitor) -> Bool {
         let now = clock.now
         if let pause = watch.look(now: now.monotonic) {
             registry?.extendLeases(afterPause: pause)

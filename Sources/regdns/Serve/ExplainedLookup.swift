@@ -22,7 +22,7 @@ struct ExplainedLookup: Sendable {
         do {
             question = try Question(name, type: type)
         } catch {
-            throw APIError(.badRequest, LookupDoor.failure, detail: "\(error.field): \(error.why), \(error.remedy)")
+            throw APIError(.badRequest, LookupAPI.failure, detail: "\(error.field): \(error.why), \(error.remedy)")
         }
         return document(question, await dns.explain(question, for: namespace, from: client))
     }

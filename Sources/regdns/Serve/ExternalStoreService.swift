@@ -35,12 +35,12 @@ struct ExternalStoreService: Service, ServerPart {
                 group.addTask { await store.run() }
                 await waitUntilReady()
                 view.setHasContent(store.status.hasContent)
-                tellOfUnreadSettings()
+                warnAboutUnreadSettings()
             }
         }
     }
 
-    private func tellOfUnreadSettings() {
+    private func warnAboutUnreadSettings() {
         guard let (key, copy) = unreadSettings, copy.entry(namespace: .default, key: key) != nil else { return }
         logger.warning(
             "the store has shared settings that were unavailable at startup; restart to apply them",
@@ -49,7 +49,7 @@ struct ExternalStoreService: Service, ServerPart {
 
     /// Like `waitUntilReady`, but gives up before a resolver would time out. External names must resolve even if the
     /// store is unreachable at startup.
-    func waitShortlyUntilReady() async {
+    func waitBrieflyUntilReady() async {
         await withTaskGroup(of: Void.self) { group in
             group.addTask { await waitUntilReady() }
             group.addTask { try? await Task.sleep(for: .seconds(2)) }
@@ -68,8 +68,8 @@ struct ExternalStoreService: Service, ServerPart {
     /// Reloads the TLS files for future connections.
     func reload() async { connection.tls?.reload(logger) }
 
-    var degradations: [OperationsDoor.Degradation] {
-        var list: [OperationsDoor.Degradation] = []
+    var degradations: [OperationsAPI.Degradation] {
+        var list: [OperationsAPI.Degradation] = []
         let status = store.status
         if status.hasContent, let seconds = status.staleSeconds {
             let why = status.problem.map { ": \($0)" } ?? ""

@@ -8,10 +8,10 @@ import Synchronization
 import TextFiles
 
 /// Tracks the files that something was loaded from, to detect when it must be reloaded.
-struct FollowedFiles: Sendable {
+struct WatchedFiles: Sendable {
     private struct Note: Sendable {
         /// Nil if the file did not exist.
-        let trace: FileTrace?
+        let trace: FileStatus?
         /// The hash of the content, or nil if the file could not be read.
         var hash: UInt64?
         var octets = 0
@@ -22,7 +22,7 @@ struct FollowedFiles: Sendable {
     /// Reads a regular file, following symbolic links, and tracks it from now on, even if reading fails.
     mutating func read(_ path: String, maxBytes: Int) throws(TextFile.ReadError) -> [UInt8] {
         // Record the metadata before reading, so that a concurrent write is detected as a change.
-        notes[path] = Note(trace: FileTrace(path))
+        notes[path] = Note(trace: FileStatus(path))
         let octets = try TextFile.read(path, maxBytes: maxBytes)
         notes[path]?.hash = FNV1a(octets).value
         notes[path]?.octets = octets.count
@@ -36,11 +36,11 @@ struct FollowedFiles: Sendable {
     }
 
     /// Whether any of the files has been created, deleted, modified or replaced.
-    var haveChanged: Bool { notes.contains { path, note in FileTrace(path) != note.trace } }
+    var haveChanged: Bool { notes.contains { path, note in FileStatus(path) != note.trace } }
 
     /// Returns a copy with current file metadata if every file is readable and its content is unchanged, otherwise nil.
-    func withSameContent(maxBytes: Int) -> FollowedFiles? {
-        var now = FollowedFiles()
+    func withSameContent(maxBytes: Int) -> WatchedFiles? {
+        var now = WatchedFiles()
         for (path, note) in notes {
             guard (try? now.read(path, maxBytes: maxBytes)) != nil, let read = now.notes[path], read.hash == note.hash,
                 read.octets == note.octets
@@ -53,7 +53,7 @@ struct FollowedFiles: Sendable {
 /// Polls files for changes every two seconds, and on request, while the server runs.
 ///
 /// Polling uses a dedicated low-priority thread, because reading a large file can take seconds.
-final class FileFollower: Sendable {
+final class FilePoller: Sendable {
     private static let pause: DispatchTimeInterval = .seconds(2)
     private static let shortPause: DispatchTimeInterval = .milliseconds(250)
     /// The `nice` value of the polling thread.
@@ -81,18 +81,18 @@ final class FileFollower: Sendable {
     }
 
     /// Triggers a poll immediately. If `all` is true, every file is reloaded.
-    func lookNow(all: Bool) {
+    func pollNow(all: Bool) {
         if all { wantsAll.store(true, ordering: .releasing) }
         wake.signal()
     }
 
     private func follow(_ look: (Bool) -> Bool) {
         _ = setpriority(__priority_which_t(PRIO_PROCESS.rawValue), 0, Self.niceness)
-        var isSoon = false
+        var needsRescan = false
         while true {
-            _ = wake.wait(timeout: .now() + (isSoon ? Self.shortPause : Self.pause))
+            _ = wake.wait(timeout: .now() + (needsRescan ? Self.shortPause : Self.pause))
             if isStopping.load(ordering: .acquiring) { return }
-            isSoon = look(wantsAll.exchange(false, ordering: .acquiringAndReleasing))
+            needsRescan = look(wantsAll.exchange(false, ordering: .acquiringAndReleasing))
         }
     }
 }

@@ -9,12 +9,12 @@ import ServiceLifecycle
 struct ForwardingPart: ServerPart {
     let forwarder: Forwarder
     /// Supplies the forwarder's upstream servers.
-    let source: ForwardingSource
+    let source: UpstreamProvider
     /// Whether the upstreams come from the host's resolv.conf, and were not configured for regdns.
-    private let isOfMachine: Bool
+    private let usesSystemResolvers: Bool
 
     /// The maximum number of forwarded queries in flight. Each uses its own socket.
-    static var socketsMax: Int { ProcessLimits.shareOfOpenFiles(most: 512) }
+    static var maxOutgoingSockets: Int { ProcessLimits.shareOfOpenFiles(most: 512) }
 
     /// The forwarder has no upstreams until `begin` is called.
     ///
@@ -23,8 +23,8 @@ struct ForwardingPart: ServerPart {
         var configuration = Self.configuration(settings)
         configuration.taps = taps
         forwarder = Forwarder(configuration: configuration, group: MultiThreadedEventLoopGroup.singleton)
-        source = ForwardingSource(settings, forwarder: forwarder, logger: log)
-        isOfMachine = settings.forward == .file(ServeSettings.resolverFile)
+        source = UpstreamProvider(settings, forwarder: forwarder, logger: log)
+        usesSystemResolvers = settings.forward == .file(ServeSettings.resolverFile)
     }
 
     private static func configuration(_ settings: ServeSettings) -> ForwarderConfiguration {
@@ -34,14 +34,14 @@ struct ForwardingPart: ServerPart {
         configuration.cacheMinTTL = settings.cacheMinTTL
         configuration.cacheMaxTTL = settings.cacheMaxTTL
         configuration.serveStale = settings.serveStale
-        configuration.maxInFlight = socketsMax
+        configuration.maxInFlight = maxOutgoingSockets
         return configuration
     }
 
     func prepare(_ change: SettingChange) throws(UserError) -> SettingChange.Step? {
         var steps: [SettingChange.Step] = []
         if change.concerns(
-            AnswerSettings.ndots.spec, ForwardSettings.cacheSize.spec, ForwardSettings.cacheMinTTL.spec,
+            DNSSettings.ndots.spec, ForwardSettings.cacheSize.spec, ForwardSettings.cacheMinTTL.spec,
             ForwardSettings.cacheMaxTTL.spec, ForwardSettings.serveStale.spec)
         {
             steps.append { [forwarder] in forwarder.use(Self.configuration(change.settings)) }
@@ -55,13 +55,13 @@ struct ForwardingPart: ServerPart {
     func begin() throws(UserError) {
         // An unreadable system resolv.conf may be fixed later, but an unreadable file in `--forward` is a configuration
         // error.
-        if isOfMachine { source.reload(isSure: true) } else { try source.load() }
+        if usesSystemResolvers { source.reload(acceptsEmptyFile: true) } else { try source.load() }
     }
 
     var service: (any Service)? { source }
-    func reload() async { source.reload(isSure: true) }
+    func reload() async { source.reload(acceptsEmptyFile: true) }
 
-    var degradations: [OperationsDoor.Degradation] {
+    var degradations: [OperationsAPI.Degradation] {
         let silent = forwarder.silentUpstreams.map { "upstream \(SocketEndpoint.text(of: $0)) is not responding" }
         return ([source.trouble].compactMap { $0 } + silent).map { .init(what: "forwarding", why: $0) }
     }

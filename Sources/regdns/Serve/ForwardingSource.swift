@@ -11,7 +11,7 @@ import TextFiles
 ///
 /// The file is checked every two seconds and on reload, because networks change. As with other resolvers, a missing
 /// file means no servers. While the file exists but is unreadable, the previous servers stay in use.
-final class ForwardingSource: Service {
+final class UpstreamProvider: Service {
     private struct State {
         var upstreams: Upstreams?
         /// Whether the file listed no servers at the last check.
@@ -23,7 +23,7 @@ final class ForwardingSource: Service {
 
     private static let pause: Duration = .seconds(2)
     /// The maximum size of the file, in bytes.
-    private static let fileMax = 1 << 20
+    private static let maxFileBytes = 1 << 20
 
     private let forwarder: Forwarder
     private let logger: Logger
@@ -37,7 +37,7 @@ final class ForwardingSource: Service {
 
     func run() async throws {
         await cancelWhenGracefulShutdown {
-            while (try? await Task.sleep(for: Self.pause)) != nil { self.reload(isSure: false) }
+            while (try? await Task.sleep(for: Self.pause)) != nil { self.reload(acceptsEmptyFile: false) }
         }
     }
 
@@ -46,7 +46,7 @@ final class ForwardingSource: Service {
         _ = try Self.named(by: settings)
         return {
             self.state.withLock { $0.settings = settings }
-            self.reload(isSure: true)
+            self.reload(acceptsEmptyFile: true)
         }
     }
 
@@ -61,12 +61,12 @@ final class ForwardingSource: Service {
 
     /// Reloads the upstream servers. Each new error is logged once.
     ///
-    /// - Parameter isSure: Whether to accept a file without servers immediately. Otherwise it must be seen twice,
-    ///   because it may be only partly written.
-    func reload(isSure: Bool) {
+    /// - Parameter acceptsEmptyFile: Whether to accept a file without servers immediately. Otherwise it must be seen
+    ///   twice, because it may be only partly written.
+    func reload(acceptsEmptyFile: Bool) {
         var problem: UserError?
         do throws(UserError) {
-            try load(isSure: isSure)
+            try load(acceptsEmptyFile: acceptsEmptyFile)
         } catch {
             problem = error
         }
@@ -80,7 +80,7 @@ final class ForwardingSource: Service {
     }
 
     /// Reads the configured upstream servers and passes them to the forwarder if they have changed.
-    func load(isSure: Bool = true) throws(UserError) {
+    func load(acceptsEmptyFile: Bool = true) throws(UserError) {
         let settings = state.withLock { $0.settings }
         guard let (wanted, file) = try Self.named(by: settings) else { return }
         var upstreams = wanted
@@ -90,12 +90,12 @@ final class ForwardingSource: Service {
         let isEmpty = file?.nameservers.isEmpty ?? false
         let isNew = state.withLock { state in
             defer { state.wasEmpty = isEmpty }
-            guard isSure || !isEmpty || state.wasEmpty, upstreams != state.upstreams else { return false }
+            guard acceptsEmptyFile || !isEmpty || state.wasEmpty, upstreams != state.upstreams else { return false }
             state.upstreams = upstreams
             forwarder.use(upstreams)
             return true
         }
-        if isNew { tell(upstreams, leftOut: wanted.servers.filter { !upstreams.servers.contains($0) }, file) }
+        if isNew { logUpstreams(upstreams, leftOut: wanted.servers.filter { !upstreams.servers.contains($0) }, file) }
     }
 
     /// Reads the resolv.conf file as the server does, and returns warnings about it.
@@ -104,7 +104,7 @@ final class ForwardingSource: Service {
         var warnings = file.ignored.map { "\(path):\($0.line): line is ignored: \($0.reason)" }
         if file.nameservers.isEmpty {
             warnings.append(
-                "--forward \(path): " + (FileTrace(path) == nil ? "does not exist" : "lists no name servers"))
+                "--forward \(path): " + (FileStatus(path) == nil ? "does not exist" : "lists no name servers"))
         }
         return warnings
     }
@@ -124,16 +124,16 @@ final class ForwardingSource: Service {
 
     private static func text(of path: String) throws(UserError) -> String {
         do {
-            return try TextFile.text(path, maxBytes: fileMax, invalidBytes: .keep)
+            return try TextFile.text(path, maxBytes: maxFileBytes, invalidBytes: .keep)
         } catch {
-            guard FileTrace(path) != nil else { return "" }
+            guard FileStatus(path) != nil else { return "" }
             throw UserError(
                 what: "--forward \(path)", why: error.why,
                 remedy: "use a readable resolv.conf file, a list of servers, or 'off'")
         }
     }
 
-    private func tell(_ upstreams: Upstreams, leftOut: [SocketAddress], _ file: ResolvConf?) {
+    private func logUpstreams(_ upstreams: Upstreams, leftOut: [SocketAddress], _ file: ResolvConf?) {
         for line in file?.ignored ?? [] {
             logger.warning(
                 "ignoring invalid line in the resolver configuration",

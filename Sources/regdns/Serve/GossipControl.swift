@@ -44,14 +44,14 @@ struct GossipControl: ClusterControl {
             targets += found.filter { !targets.contains($0) }
         }
         let dialled = targets
-        let wasHere = service.phase == .here
+        let wasMember = service.phase == .here
         let joined =
-            wasHere
+            wasMember
             ? try await ask { node throws(GossipNodeError) in try await node.join(dialled) }
             : try await service.comeBack(by: dialled)
         return ClusterJoin(
             dialled: dialled.count, joined: joined.sorted().map(\.description),
-            isMember: wasHere || !joined.isEmpty)
+            isMember: wasMember || !joined.isEmpty)
     }
 
     func leave() async throws(ClusterError) { try await service.leave() }
@@ -84,16 +84,16 @@ struct GossipControl: ClusterControl {
             return ClusterKeys.Key(
                 kind: kind, fingerprint: KeyChain.fingerprint(of: source), isPrimary: place == 0)
         }
-        return ClusterKeys(keys: keys, epoch: chain.epoch, loss: service.keyKeeper.loss(of: chain))
+        return ClusterKeys(keys: keys, epoch: chain.epoch, loss: service.keyManager.loss(of: chain))
     }
 
     /// Each rotation step is refused until all members have completed the previous one. Otherwise they could not
     /// decrypt each other's gossip.
     func changeKeys(_ change: ClusterKeyChange) async throws(ClusterError) {
-        guard service.keyKeeper.begin() else {
+        guard service.keyManager.begin() else {
             throw .unavailable("another gossip key change is in progress; try again in a few seconds")
         }
-        defer { service.keyKeeper.end() }
+        defer { service.keyManager.end() }
         let view = try await view()
         guard !view.keys.isEmpty else {
             throw .refused("gossip is not encrypted; to enable encryption, restart all nodes with --gossip-key")
@@ -115,7 +115,7 @@ struct GossipControl: ClusterControl {
             }
             try await service.change(.remove(source))
         }
-        try await ask { _ throws(GossipNodeError) in try await service.tellTags() }
+        try await ask { _ throws(GossipNodeError) in try await service.advertiseTags() }
     }
 
     func rotateKeys() async throws(ClusterError) -> UInt32 {
@@ -130,7 +130,7 @@ struct GossipControl: ClusterControl {
         }
         try await ask { _ throws(GossipNodeError) in
             try await service.advance(to: epoch + 1)
-            try await service.tellTags()
+            try await service.advertiseTags()
         }
         return epoch + 1
     }
@@ -157,7 +157,7 @@ struct GossipControl: ClusterControl {
 
     // MARK: Gossip node
 
-    private func view() async throws(ClusterError) -> GossipView {
+    private func view() async throws(ClusterError) -> GossipSnapshot {
         try await ask { node throws(GossipNodeError) in try await node.view() }
     }
 
@@ -238,9 +238,9 @@ extension ClusterEvent {
             self.init(name: "suspected", node: "\(name)", detail: "by \(accuser)")
         case .conflict(let member, let other): self = of("conflict", member, "\(other) uses the same name")
         case .refuted(let incarnation): self.init(name: "refuted", node: "", detail: "incarnation \(incarnation)")
-        case .answersByStreamOnly(let name): self.init(name: "answers-by-stream-only", node: "\(name)")
+        case .reachableByStreamOnly(let name): self.init(name: "answers-by-stream-only", node: "\(name)")
         case .mergeRefused(let clash): self.init(name: "merge-refused", node: "\(clash.name)")
-        case .incarnationRefused, .userMessage, .userState, .ackPayload, .joinAnswered, .leaveDone: return nil
+        case .incarnationRefused, .userMessage, .userState, .ackPayload, .joinCompleted, .leaveDone: return nil
         }
     }
 }

@@ -8,7 +8,7 @@ import Synchronization
 ///
 /// Changes made through the HTTP API are written to the file, and changes to the file are applied on SIGHUP. Only one
 /// change runs at a time.
-final class GossipKeyKeeper: Sendable {
+final class GossipKeyManager: Sendable {
     private struct State {
         /// The keys in the file when it was last read or written.
         var fileKeys: [GossipKey]
@@ -64,7 +64,7 @@ final class GossipKeyKeeper: Sendable {
         let kept = settings.given + fileKeys
         let first: GossipKey? = if case .key(let key)? = chain.sources.first { key } else { nil }
         guard Set(kept) != Set(chain.plainKeys) || kept.first != first && !kept.isEmpty else { return nil }
-        switch (settings.file, settings.givenPlace) {
+        switch (settings.file, settings.givenSource) {
         case (nil, nil): return "the key is only in memory and will be lost on restart; use --gossip-key-file"
         case (nil, let place?):
             return "a restart will revert to the keys in \(place); update it too, or use --gossip-key-file"
@@ -76,7 +76,8 @@ final class GossipKeyKeeper: Sendable {
         }
     }
 
-    /// Returns the changes made to the key file since it was last read or written. Call `took` after applying them.
+    /// Returns the changes made to the key file since it was last read or written. Call `markApplied` after applying
+    /// them.
     ///
     /// - Throws: If the file is invalid.
     func news() throws(UserError) -> (changes: [KeyChain.Change], keys: [GossipKey]) {
@@ -85,7 +86,7 @@ final class GossipKeyKeeper: Sendable {
         return (settings.changes(from: state.withLock { $0.fileKeys }, to: new), new)
     }
 
-    func took(_ keys: [GossipKey]) { state.withLock { $0.fileKeys = keys } }
+    func markApplied(_ keys: [GossipKey]) { state.withLock { $0.fileKeys = keys } }
 
     /// The reason why the last reload of the key file failed, or nil if it succeeded.
     var problem: String? {
@@ -111,7 +112,7 @@ extension GossipService {
             throw ClusterError(.keys(error))
         }
         do throws(UserError) {
-            try keyKeeper.keep(chain)
+            try keyManager.keep(chain)
         } catch {
             throw .refused("\(error.what): \(error.why); \(error.remedy)")
         }
@@ -119,30 +120,30 @@ extension GossipService {
         logger.notice(
             "gossip keys changed",
             metadata: [
-                "keys": "\(chain.plainKeys.map(\.fingerprint))", "loss": "\(keyKeeper.loss(of: chain) ?? "none")",
+                "keys": "\(chain.plainKeys.map(\.fingerprint))", "loss": "\(keyManager.loss(of: chain) ?? "none")",
             ])
     }
 
     /// Reloads the key file. If the file is unchanged or invalid, the active keys stay as they are.
     func reloadKeys() async {
-        while !keyKeeper.begin() {
+        while !keyManager.begin() {
             guard (try? await Task.sleep(for: .milliseconds(20))) != nil else { return }
         }
-        defer { keyKeeper.end() }
+        defer { keyManager.end() }
         do {
-            let (changes, keys) = try keyKeeper.news()
-            keyKeeper.problem = nil
+            let (changes, keys) = try keyManager.news()
+            keyManager.problem = nil
             guard !changes.isEmpty else { return }
             for change in changes { try await node.change(change) }
-            keyKeeper.took(keys)
+            keyManager.markApplied(keys)
             logger.notice("reloaded gossip keys", metadata: ["keys": "\(keys.map(\.fingerprint))"])
-            try await tellTags()
+            try await advertiseTags()
         } catch let error as UserError {
             let problem = "\(error.what): \(error.why); keeping the current gossip keys"
-            keyKeeper.problem = problem
+            keyManager.problem = problem
             logger.error("\(problem)")
         } catch {
-            keyKeeper.problem = "failed to apply the keys in the gossip key file: \(error)"
+            keyManager.problem = "failed to apply the keys in the gossip key file: \(error)"
             logger.error("failed to apply the keys in the gossip key file", metadata: ["reason": "\(error)"])
         }
     }

@@ -5,12 +5,12 @@ import Replication
 
 /// Converts gossip statistics to Prometheus metric families.
 enum GossipMetrics {
-    static func families(_ view: GossipView) -> [MetricFamily] {
+    static func families(_ view: GossipSnapshot) -> [MetricFamily] {
         members(view) + traffic(view.transport) + drops(view.core, view.transport) + protocolCounts(view.core)
             + queues(view)
     }
 
-    private static func members(_ view: GossipView) -> [MetricFamily] {
+    private static func members(_ view: GossipSnapshot) -> [MetricFamily] {
         let states = NodeState.allCases.map { state in
             MetricSample(view.members.count { $0.state == state }, labels: [("state", "\(state)")])
         }
@@ -95,9 +95,9 @@ enum GossipMetrics {
     private static func drops(_ core: CoreCounters, _ transport: TransportCounters) -> [MetricFamily] {
         let reasons: [(String, Int)] = [
             ("wrong_label", transport.wrongLabel), ("malformed_packet", transport.malformedPackets),
-            ("malformed_part", transport.malformedParts), ("stranger_packet", transport.strangersPackets),
+            ("malformed_part", transport.malformedParts), ("stranger_packet", transport.disallowedPackets),
             ("unsent_packet", transport.unsentPackets), ("unsendable_packet", transport.unsendablePackets),
-            ("socket_error", transport.socketErrors), ("stranger_stream", transport.strangersStreams),
+            ("socket_error", transport.socketErrors), ("stranger_stream", transport.disallowedStreams),
             ("streams_limit", transport.streamsBeyondLimit), ("silent_stream", transport.silentStreamsEvicted),
             ("stream_bytes_limit", transport.streamBytesBeyondLimit), ("stream_timeout", transport.streamsTimedOut),
             ("malformed_stream", transport.malformedStreams), ("unknown_stream", transport.unknownStreams),
@@ -116,7 +116,7 @@ enum GossipMetrics {
         ]
     }
 
-    private static func queues(_ view: GossipView) -> [MetricFamily] {
+    private static func queues(_ view: GossipSnapshot) -> [MetricFamily] {
         func kinds(_ own: Int, _ user: Int) -> [MetricSample] {
             [MetricSample(own, labels: [("kind", "membership")]), MetricSample(user, labels: [("kind", "user")])]
         }

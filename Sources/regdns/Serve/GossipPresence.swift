@@ -2,7 +2,7 @@ import HTTPAdmin
 import Synchronization
 
 /// Tracks whether this node is a member of its cluster, and serialises requests to leave and rejoin.
-final class GossipPresence: Sendable {
+final class MembershipState: Sendable {
     enum Phase: Hashable, Sendable {
         case here
         case leaving
@@ -18,11 +18,11 @@ final class GossipPresence: Sendable {
 
     /// Yields one stream for each period of membership. That stream finishes when the node starts to leave.
     let stays: AsyncStream<AsyncStream<Void>>
-    private let newStays: AsyncStream<AsyncStream<Void>>.Continuation
+    private let periodContinuation: AsyncStream<AsyncStream<Void>>.Continuation
     private let state = Mutex(State())
 
     init() {
-        (stays, newStays) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
+        (stays, periodContinuation) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
         begin()
     }
 
@@ -56,6 +56,6 @@ final class GossipPresence: Sendable {
     private func begin() {
         let (stay, end) = AsyncStream<Void>.makeStream()
         state.withLock { $0.stay = end }
-        newStays.yield(stay)
+        periodContinuation.yield(stay)
     }
 }

@@ -3,7 +3,7 @@ import HTTPServer
 import Memberlist
 import Replication
 
-/// Reports the cluster's status and metrics. Replication has its own part, `ReplicationDoor`.
+/// Reports the cluster's status and metrics. Replication has its own part, `ReplicationPart`.
 extension GossipService: ServerPart {
     var endTime: Duration { Self.leaveTime }
 
@@ -25,7 +25,7 @@ extension GossipService: ServerPart {
                 replication.preserve(choice.preservation ? Preservation() : nil, on: node)
             }
             if change.names.contains(allowsSkew.name) { replication.allowSkew(choice.allowsSkew, on: node) }
-            sight.wantedSize = choice.size
+            sight.expectedSize = choice.size
         }
     }
 
@@ -45,13 +45,13 @@ extension GossipService: ServerPart {
         ]
     }
 
-    var degradations: [OperationsDoor.Degradation] {
-        let (view, mark) = (view, ownTags.current.revisionMark)
+    var degradations: [OperationsAPI.Degradation] {
+        let (view, mark) = (view, localTags.current.revisionMark)
         let rival = view.flatMap { view in peers(view).first { $0.tags.revisionMark == mark }?.member.name }
-        var list: [OperationsDoor.Degradation] = []
+        var list: [OperationsAPI.Degradation] = []
         func add(_ why: String) { list.append(.init(what: "cluster", why: why)) }
         for why in nameDegradations { add(why) }
-        if let problem = keyKeeper.problem { add(problem) }
+        if let problem = keyManager.problem { add(problem) }
         if let rival { add("\(rival) uses the same etcd revision marker as this node; restart one of them") }
         for peer in view.map({ peers($0) }) ?? [] where peer.tags.mistakesRevisions {
             add("\(peer.member.name) treats other nodes' etcd revisions as its own; upgrade or restart it")
@@ -68,10 +68,10 @@ extension GossipService: ServerPart {
     }
 
     func metrics() -> [MetricFamily] { view.map(GossipMetrics.families) ?? [] }
-    func add(to line: inout StartLine) { line.gossip = boundAddress }
+    func add(to line: inout StartupLine) { line.gossip = boundAddress }
 }
 
 /// Takes the place of `GossipService` on a standalone node.
-struct LoneNode: ServerPart {
+struct StandaloneNode: ServerPart {
     var facts: [Fact] { [(name: "gossip", value: "off")] }
 }

@@ -21,11 +21,11 @@ extension GossipService {
     /// Announces that this node is leaving. The node continues to serve, standalone.
     func leave() async throws(ClusterError) {
         try presence.move(from: .here, to: .leaving)
-        await goAway()
+        await performLeave()
         try presence.move(from: .leaving, to: .left)
     }
 
-    private func goAway() async {
+    private func performLeave() async {
         logger.notice("leaving the cluster")
         replication.leave(on: node)
         if names.twin == nil { await node.leave() } else { await node.withdraw() }
@@ -45,15 +45,15 @@ extension GossipService {
             try presence.move(from: .returning, to: .left)
             throw ClusterError(error)
         }
-        if let twin = await twinAfterJoin() {
-            await goAway()
+        if let twin = await conflictingNodeAfterJoin() {
+            await performLeave()
             try presence.move(from: .returning, to: .left)
             throw .refused("cannot rejoin: the node at \(twin) now uses this node's name, \(node.name)")
         }
         guard !joined.isEmpty else {
             logger.warning(
                 "failed to rejoin the cluster: no member responded", metadata: ["dialled": "\(addresses.count)"])
-            await goAway()
+            await performLeave()
             try presence.move(from: .returning, to: .left)
             return []
         }
@@ -67,9 +67,9 @@ extension GossipService {
     }
 
     /// Returns the address of another node that took this node's name while it was away, if any.
-    private func twinAfterJoin() async -> GossipAddress? {
+    private func conflictingNodeAfterJoin() async -> GossipAddress? {
         do throws(UserError) {
-            try await judgeName()
+            try await checkNameConflict()
         } catch {
             logger.error("\(error)")
         }
@@ -77,7 +77,7 @@ extension GossipService {
     }
 
     private func dial(_ addresses: [GossipAddress]) async throws(GossipNodeError) -> Set<GossipAddress> {
-        let tags = ownTags.beginAnew()
+        let tags = localTags.resetForRejoin()
         names.forget()
         try await node.comeBack(meta: tags.meta)
         return try await node.join(addresses)

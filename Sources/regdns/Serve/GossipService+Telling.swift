@@ -9,14 +9,14 @@ extension GossipService {
     /// Advertises the HTTP port once the listener is bound.
     func listening(_ http: [String]) {
         let port = http.first?.split(separator: ":").last.flatMap { Int($0) }
-        ownTags.change { $0.adminPort = port }
+        localTags.change { $0.adminPort = port }
     }
 
     /// Advertises this node's revision marker.
     func tell(_ mark: UInt8) async {
-        ownTags.change { $0.revisionMark = mark }
+        localTags.change { $0.revisionMark = mark }
         do {
-            try await tellTags()
+            try await advertiseTags()
         } catch {
             logger.error("failed to advertise the etcd revision marker", metadata: ["reason": "\(error)"])
         }
@@ -28,7 +28,7 @@ extension GossipService {
     /// Also advertises this node's own `hasSource`, which reaches peers within a second.
     func sharers(of source: String, hasSource: Bool) -> [String] {
         let short = GossipTags.short(source: source)
-        ownTags.change { $0.sources[short] = hasSource }
+        localTags.change { $0.sources[short] = hasSource }
         guard presence.phase == .here, let view else { return [] }
         let others = peers(view).compactMap { peer in
             peer.tags.hasSource(short).map { (name: "\(peer.member.name)", hasSource: $0) }
@@ -40,7 +40,7 @@ extension GossipService {
 
     /// Lets the other nodes know, within a second, whether a shared source has been loaded once.
     func advertise(source: String, isLoaded: Bool) {
-        ownTags.change { $0.loadedSources[GossipTags.short(source: source)] = isLoaded }
+        localTags.change { $0.loadedSources[GossipTags.short(source: source)] = isLoaded }
     }
 
     /// Returns the furthest state that any peer has reached in the initial load of a shared source.
@@ -59,18 +59,18 @@ extension GossipService {
     var isReady: Bool { readiness.isReady && notReady == nil }
 
     /// Refreshes this node's tags and gossips them if they have changed.
-    func tellTags() async throws(GossipNodeError) {
+    func advertiseTags() async throws(GossipNodeError) {
         let chain = try await node.keys()
-        ownTags.change { tags in
+        localTags.change { tags in
             tags.take(chain)
             tags.isReady = isReady
         }
-        guard presence.phase == .here, let news = ownTags.takeNews() else { return }
+        guard presence.phase == .here, let news = localTags.takeUpdate() else { return }
         try await node.update(meta: news.meta)
     }
 
     /// Advances to the next key epoch if a peer or the date requires it, and then advertises any changed tags.
-    func follow(_ view: GossipView) async throws(GossipNodeError) {
+    func follow(_ view: GossipSnapshot) async throws(GossipNodeError) {
         if view.keys.hasPassphrase, view.keys.epoch < .max {
             let next = view.keys.epoch + 1
             let due = choice.keys.followsDate ? GossipKeys.epoch(atUnix: clock.unixMilliseconds()) : 0
@@ -80,7 +80,7 @@ extension GossipService {
                 try await advance(to: next)
             }
         }
-        try await tellTags()
+        try await advertiseTags()
     }
 
     /// Switches to the passphrase-derived key for `epoch` and saves the epoch.

@@ -12,10 +12,10 @@ extension GossipService {
         } catch {
             return logger.error("failed to subscribe to cluster events", metadata: ["reason": "\(error)"])
         }
-        for await event in events { tell(event) }
+        for await event in events { logEvent(event) }
     }
 
-    private func tell(_ event: GossipEvent) {
+    private func logEvent(_ event: GossipEvent) {
         switch event {
         case .joined(let member) where member.name != node.name:
             logger.notice("member joined", metadata: ["member": "\(member.name)", "address": "\(member.address)"])
@@ -34,10 +34,10 @@ extension GossipService {
     /// Sleeps until the next sample. Returns false if the task was cancelled or the node has shut down.
     private func pauseWatching() async -> Bool {
         let end = ContinuousClock.now + Self.pause
-        while !ownTags.current.isReady, ContinuousClock.now < end {
+        while !localTags.current.isReady, ContinuousClock.now < end {
             guard (try? await Task.sleep(for: .milliseconds(100))) != nil else { return false }
             // Advertise readiness without waiting for the next sample.
-            if isReady { return (try? await tellTags()) != nil }
+            if isReady { return (try? await advertiseTags()) != nil }
         }
         return (try? await Task.sleep(until: end)) != nil
     }
@@ -50,7 +50,7 @@ extension GossipService {
                 let isReady = notReady == nil
                 let view = try await node.view()
                 sight.take(view)
-                if isReady { tellSize(view.members.count { !$0.state.isGone }) }
+                if isReady { reportSize(view.members.count { !$0.state.isGone }) }
                 try await follow(view)
             } catch {
                 // The node has shut down, so stop.
@@ -59,34 +59,34 @@ extension GossipService {
         } while await pauseWatching()
     }
 
-    private func tellSize(_ present: Int) {
-        switch sight.lookAtSize(present) {
+    private func reportSize(_ present: Int) {
+        switch sight.checkSize(present) {
         case .missing(let present):
             logger.error(
                 "cluster has fewer members than --cluster-size",
-                metadata: ["present": "\(present)", "cluster_size": "\(sight.wantedSize)"])
+                metadata: ["present": "\(present)", "cluster_size": "\(sight.expectedSize)"])
         case .whole: logger.notice("cluster is back to its expected size", metadata: ["present": "\(present)"])
         case nil: break
         }
-        guard presence.phase == .here, let trouble = sight.lookForOthers(present) else { return }
+        guard presence.phase == .here, let trouble = sight.checkIsolation(present) else { return }
         logger.warning("\(trouble.text)")
     }
 
     /// Returns the other regdns members that are neither dead nor have left.
-    func peers(_ view: GossipView) -> [(member: Member, tags: PeerTags)] {
+    func peers(_ view: GossipSnapshot) -> [(member: Member, tags: PeerTags)] {
         view.members.filter { $0.name != node.name && !$0.state.isGone }.map { ($0, PeerTags($0)) }
             .filter(\.1.isRegdns)
     }
 }
 
 /// The latest gossip view, and the cluster health that is derived from recent views.
-final class ClusterSight: Sendable {
+final class ClusterMonitor: Sendable {
     private struct State {
-        var view: GossipView?
+        var view: GossipSnapshot?
         /// The running total of undecryptable packets and streams, sampled with each view over the last minute.
         var undecryptable = [0]
-        var size: SizeWatch
-        var solitude: SolitudeWatch
+        var size: ClusterSizeMonitor
+        var solitude: IsolationMonitor
     }
 
     /// The number of samples in one minute.
@@ -94,15 +94,15 @@ final class ClusterSight: Sendable {
 
     private let state: Mutex<State>
 
-    init(size: SizeWatch, solitude: SolitudeWatch) { state = Mutex(State(size: size, solitude: solitude)) }
+    init(size: ClusterSizeMonitor, solitude: IsolationMonitor) { state = Mutex(State(size: size, solitude: solitude)) }
 
     /// The expected number of members.
-    var wantedSize: Int {
+    var expectedSize: Int {
         get { state.withLock { $0.size.wanted } }
-        set { state.withLock { if $0.size.wanted != newValue { $0.size = SizeWatch(wanted: newValue) } } }
+        set { state.withLock { if $0.size.wanted != newValue { $0.size = ClusterSizeMonitor(wanted: newValue) } } }
     }
 
-    func take(_ view: GossipView) {
+    func take(_ view: GossipSnapshot) {
         state.withLock { state in
             state.view = view
             state.undecryptable.append(view.transport.undecryptable + view.transport.undecryptableStreams)
@@ -111,18 +111,18 @@ final class ClusterSight: Sendable {
     }
 
     /// Nil until the first sample, at most a second after startup.
-    var view: GossipView? { state.withLock { $0.view } }
+    var view: GossipSnapshot? { state.withLock { $0.view } }
 
     /// Whether any undecryptable gossip arrived in the last minute.
     var isUndecryptableRising: Bool {
         state.withLock { ($0.undecryptable.last ?? 0) > ($0.undecryptable.first ?? 0) }
     }
 
-    var solitude: SolitudeWatch.Trouble? { state.withLock { $0.solitude.trouble } }
+    var solitude: IsolationMonitor.Trouble? { state.withLock { $0.solitude.trouble } }
 
     /// Records the number of members and returns a change in the cluster's size status, if there is one.
-    func lookAtSize(_ present: Int) -> SizeWatch.News? { state.withLock { $0.size.look(present) } }
+    func checkSize(_ present: Int) -> ClusterSizeMonitor.News? { state.withLock { $0.size.look(present) } }
 
     /// Records the number of members and returns a newly detected problem with this node being alone, if there is one.
-    func lookForOthers(_ present: Int) -> SolitudeWatch.Trouble? { state.withLock { $0.solitude.look(present) } }
+    func checkIsolation(_ present: Int) -> IsolationMonitor.Trouble? { state.withLock { $0.solitude.look(present) } }
 }

@@ -9,10 +9,10 @@ import ServiceLifecycle
 /// Runs this node's cluster membership: gossip, peer discovery and replication.
 final class GossipService: Service {
     /// The service's dependencies.
-    struct Needs: Sendable {
-        let choice: GossipChoice
+    struct Dependencies: Sendable {
+        let choice: ClusterConfiguration
         /// The sockets passed in by the service manager.
-        let sockets: GivenSockets
+        let sockets: InheritedSockets
         let registry: Registry
         /// Replicates `registry`.
         let replication: ReplicationService
@@ -32,27 +32,27 @@ final class GossipService: Service {
     static let leaveTime: Duration = .seconds(8)
 
     let node: GossipNode
-    let choice: GossipChoice
+    let choice: ClusterConfiguration
     let logger: Logger
     let lookup: NameLookup
     let clock: RegistryClock
     let replication: ReplicationService
-    let names = NameWatch()
-    let keyKeeper: GossipKeyKeeper
+    let names = NameConflictMonitor()
+    let keyManager: GossipKeyManager
     let readiness: Readiness
     let dns: DNSView
     let files: GossipFiles?
     let joiner: GossipJoiner
-    let ownTags: OwnTags
-    let sight: ClusterSight
-    let presence = GossipPresence()
+    let localTags: LocalTags
+    let sight: ClusterMonitor
+    let presence = MembershipState()
     /// Yields whenever the node must become ready: at startup and after each rejoin.
     let (arrivals, arriving) = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
 
     // MARK: Startup
 
     /// Loads the keys and binds the sockets. No peer is contacted until `run`.
-    static func start(_ needs: Needs) async throws(UserError) -> GossipService {
+    static func start(_ needs: Dependencies) async throws(UserError) -> GossipService {
         // Changes replicated before this node has chosen its revision marker also need revisions that clients can
         // resume from. A persisted registry continues its existing sequence.
         if needs.data == nil { needs.registry.beginRevisions(at: needs.clock.unixMilliseconds(), mark: 0) }
@@ -65,8 +65,8 @@ final class GossipService: Service {
         environment.clock = needs.clock.monotonicMilliseconds
         environment.logger = needs.logger
         var settings = needs.choice.settings(node: needs.registry.node, meta: tags.meta, chain: chain)
-        settings.openDatagrams = needs.sockets.ofGossip(isStream: false)
-        settings.openStreams = needs.sockets.ofGossip(isStream: true)
+        settings.openDatagrams = needs.sockets.gossipSocket(isStream: false)
+        settings.openStreams = needs.sockets.gossipSocket(isStream: true)
         do throws(GossipNodeError) {
             let node = try await GossipNode.start(
                 settings, application: needs.replication, environment: environment)
@@ -77,21 +77,21 @@ final class GossipService: Service {
         }
     }
 
-    private init(_ needs: Needs, _ node: GossipNode, _ tags: GossipTags, _ files: GossipFiles?) {
+    private init(_ needs: Dependencies, _ node: GossipNode, _ tags: GossipTags, _ files: GossipFiles?) {
         self.node = node
         self.files = files
         choice = needs.choice
-        keyKeeper = GossipKeyKeeper(needs.choice.keys)
+        keyManager = GossipKeyManager(needs.choice.keys)
         replication = needs.replication
         dns = needs.view
         readiness = needs.readiness
         logger = needs.logger
         lookup = needs.lookup
         clock = needs.clock
-        let solitude = SolitudeWatch(
-            isTold: needs.choice.isToldOfOthers, remembers: files != nil, knewPeers: files?.knowsPeers ?? false)
-        ownTags = OwnTags(tags)
-        sight = ClusterSight(size: SizeWatch(wanted: needs.choice.size), solitude: solitude)
+        let solitude = IsolationMonitor(
+            isTold: needs.choice.hasPeerDiscovery, remembers: files != nil, knewPeers: files?.knowsPeers ?? false)
+        localTags = LocalTags(tags)
+        sight = ClusterMonitor(size: ClusterSizeMonitor(wanted: needs.choice.size), solitude: solitude)
         joiner = GossipJoiner(
             node, needs.choice.joinSettings(own: node.address, candidates: files?.candidates), lookup: needs.lookup,
             clock: needs.clock.monotonicMilliseconds, wallClock: needs.clock.unixMilliseconds, logger: needs.logger)
@@ -146,7 +146,7 @@ final class GossipService: Service {
     // MARK: State
 
     /// Nil until the first sample, at most a second after startup.
-    var view: GossipView? { sight.view }
+    var view: GossipSnapshot? { sight.view }
 
-    var phase: GossipPresence.Phase { presence.phase }
+    var phase: MembershipState.Phase { presence.phase }
 }

@@ -35,7 +35,7 @@ struct GossipTags: Hashable, Sendable {
     static func short(_ fingerprint: String) -> String { String(fingerprint.prefix(fingerprintDigits)) }
 
     /// The maximum number of sources in the metadata, which is more than there are kinds of source.
-    private static let sourcesMax = 8
+    private static let maxSources = 8
 
     /// Returns a fixed-length hash of a source name, because names can be long and the metadata size is limited.
     static func short(source: String) -> String {
@@ -57,7 +57,7 @@ struct GossipTags: Hashable, Sendable {
         if revisionMark != 0 { tags["m"] = "\(revisionMark)" }
         if !keys.isEmpty { tags["k"] = keys.joined(separator: ",") }
         for (tag, flags) in [("s", sources), ("sl", loadedSources)] where !flags.isEmpty {
-            let names = flags.sorted { $0.key < $1.key }.prefix(Self.sourcesMax)
+            let names = flags.sorted { $0.key < $1.key }.prefix(Self.maxSources)
             tags[tag] = names.map { ($0.value ? "+" : "-") + $0.key }.joined(separator: ",")
         }
         return MemberTags.encode(tags)
@@ -65,7 +65,7 @@ struct GossipTags: Hashable, Sendable {
 }
 
 /// This node's current tags, and the tags that it last advertised.
-final class OwnTags: Sendable {
+final class LocalTags: Sendable {
     private let state: Mutex<(current: GossipTags, told: GossipTags)>
 
     init(_ tags: GossipTags) { state = Mutex((tags, tags)) }
@@ -75,7 +75,7 @@ final class OwnTags: Sendable {
     func change(_ body: (inout GossipTags) -> Void) { state.withLock { body(&$0.current) } }
 
     /// Returns the current tags and marks them as advertised, or returns nil if they have not changed.
-    func takeNews() -> GossipTags? {
+    func takeUpdate() -> GossipTags? {
         state.withLock { state in
             guard state.current != state.told else { return nil }
             state.told = state.current
@@ -84,7 +84,7 @@ final class OwnTags: Sendable {
     }
 
     /// Clears the ready flag for a rejoin, and returns the tags to advertise.
-    func beginAnew() -> GossipTags {
+    func resetForRejoin() -> GossipTags {
         state.withLock { state in
             state.current.isReady = false
             state.told = state.current

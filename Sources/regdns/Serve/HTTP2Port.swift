@@ -4,9 +4,9 @@ import HTTPServer
 
 extension GRPCServer {
     /// Creates an HTTP/2 server without gRPC routes, with the same limits as the port's HTTP/1.1 connections.
-    static func withoutCalls(_ limits: HTTPLimits, held: HeldBytes) -> GRPCServer {
+    static func withoutCalls(_ limits: HTTPLimits, held: MemoryBudget) -> GRPCServer {
         var configuration = GRPCServerConfiguration()
-        configuration.streamsMax = 256
+        configuration.maxStreams = 256
         // HTTP/2 counts 32 extra bytes per header field (RFC 9113 §6.5.2). The margin lets slightly oversized headers
         // get an error response. Until the client acknowledges this setting, NIO enforces 16 KiB and closes connections
         // that exceed it.

@@ -16,9 +16,9 @@ final class HTTPPart: Service, ServerPart {
     /// Nil if the port does not use TLS.
     private let tls: ListenerTLS?
     private let limits: HTTPLimits
-    private let held: HeldBytes
+    private let held: MemoryBudget
     private let http2: GRPCServer
-    private let listeners: Listeners
+    private let listeners: ConnectionLimiter
     private let logger: Logger
     /// Called with the bound addresses, including the actual port numbers.
     private let whenListening: @Sendable ([String]) -> Void
@@ -26,7 +26,7 @@ final class HTTPPart: Service, ServerPart {
 
     init(
         addresses: [ListenAddress], router: Router, browserGuard: BrowserGuard, counters: HTTPCounters,
-        hangReport: HangReport, tls: ListenerTLS?, listeners: Listeners, logger: Logger,
+        hangReport: HangReport, tls: ListenerTLS?, listeners: ConnectionLimiter, logger: Logger,
         whenListening: @escaping @Sendable ([String]) -> Void
     ) {
         self.addresses = addresses
@@ -41,7 +41,7 @@ final class HTTPPart: Service, ServerPart {
         // A client that connects and sends nothing gets the same timeout as for its first request head.
         limits.undecidedTimeout = limits.headTimeout
         self.limits = limits
-        held = HeldBytes(bound: limits.heldBytes)
+        held = MemoryBudget(bound: limits.heldBytes)
         http2 = GRPCServer.withoutCalls(limits, held: held)
         self.listeners = listeners
         self.logger = logger
@@ -51,7 +51,7 @@ final class HTTPPart: Service, ServerPart {
     func run() async throws {
         // With no addresses the port is disabled, but startup must still be reported as complete.
         let listener = addresses.isEmpty ? nil : try await listen()
-        listeners.startIsOver()
+        listeners.finishStartup()
         let real = zip(addresses, listener?.addresses ?? []).map {
             tls.shown(ListenAddress(host: $0.host, port: $1.port))
         }
@@ -67,14 +67,14 @@ final class HTTPPart: Service, ServerPart {
                 tls: tls?.front("--http", logger),
                 http2: { [http2] in try http2.configure($0, requests: $1, farewell: $2) },
                 browserGuard: browserGuard, eventLoopGroup: Composition.operatorLoops)
-            for socket in listener.sockets { await listeners.care(for: socket, "--http", mayTakeLast: true) }
+            for socket in listener.sockets { await listeners.manage(for: socket, "--http", usesReserve: true) }
             return listener
         } catch {
             throw .listener("--http", "\(error.address)", error.reason)
         }
     }
 
-    var facts: [Fact] { [(name: "http", value: StartLine.shown(bound.withLock { $0 }))] }
+    var facts: [Fact] { [(name: "http", value: StartupLine.shown(bound.withLock { $0 }))] }
     func metrics() -> [MetricFamily] { counters.families() + ServerMetrics.http2(http2.metrics.snapshot) }
-    func add(to line: inout StartLine) { line.http = bound.withLock { $0 } }
+    func add(to line: inout StartupLine) { line.http = bound.withLock { $0 } }
 }

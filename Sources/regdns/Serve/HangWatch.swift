@@ -10,10 +10,10 @@ import Synchronization
 ///
 /// The monitor never blocks. It runs on an event loop where nothing waits for a lock, and only records which components
 /// have made no progress since the last check.
-final class HangWatch: Service, ServerPart {
+final class HangMonitor: Service, ServerPart {
     private struct State {
-        var silence = SilenceCount(parts: 0)
-        var lastLook: NIODeadline?
+        var silence = StallCounter(parts: 0)
+        var lastCheck: NIODeadline?
         var silent: [String] = []
     }
 
@@ -24,13 +24,13 @@ final class HangWatch: Service, ServerPart {
 
     private let eventLoop: any EventLoop
     private let parts: ServerParts
-    private let questions: [Question]
+    private let probes: [Question]
     private let logger: Logger
     private let state = Mutex(State())
 
     /// A small job that a task runs on request, to show that it can still make progress.
     private struct Question: Sendable {
-        let sign: LifeSign
+        let sign: LivenessSignal
         private let echoes: AsyncStream<@Sendable () -> Void>
         private let work: @Sendable () -> Void
 
@@ -54,7 +54,7 @@ final class HangWatch: Service, ServerPart {
         _ parts: ServerParts, registry: Registry, view: DNSView, eventLoop: any EventLoop, logger: Logger
     ) {
         self.parts = parts
-        questions = [
+        probes = [
             Question("tasks"), Question("registry lock") { _ = registry.revision },
             Question("DNS view lock") { _ = view.counts },
         ]
@@ -66,25 +66,25 @@ final class HangWatch: Service, ServerPart {
     var notAlive: [String] { state.withLock { $0.silent }.map { "\($0): unresponsive" } }
 
     func run() async throws {
-        let signs = parts.signsOfLife + questions.map(\.sign)
-        state.withLock { $0.silence = SilenceCount(parts: signs.count) }
+        let signs = parts.livenessSignals + probes.map(\.sign)
+        state.withLock { $0.silence = StallCounter(parts: signs.count) }
         let looking = eventLoop.scheduleRepeatedTask(initialDelay: Self.period, delay: Self.period) { _ in
             self.look(signs)
         }
         await cancelWhenGracefulShutdown {
             await withDiscardingTaskGroup { group in
-                for question in self.questions { group.addTask { await question.answer() } }
+                for question in self.probes { group.addTask { await question.answer() } }
             }
         }
         looking.cancel()
     }
 
-    private func look(_ signs: [LifeSign]) {
+    private func look(_ signs: [LivenessSignal]) {
         let counts = signs.map { $0.count() }
         let now = eventLoop.now
         let (before, after) = state.withLock { state in
-            let isLate = state.lastLook.map { now - $0 > Self.period + Self.lateness } ?? true
-            state.lastLook = now
+            let isLate = state.lastCheck.map { now - $0 > Self.period + Self.lateness } ?? true
+            state.lastCheck = now
             let before = state.silent
             state.silent = state.silence.look(counts, isLate: isLate).map { signs[$0].name }
             return (before, state.silent)
@@ -99,11 +99,11 @@ final class HangWatch: Service, ServerPart {
 }
 
 /// Counts, for each component, the consecutive checks in which it made no progress.
-struct SilenceCount {
+struct StallCounter {
     /// The number of consecutive checks without progress after which a component counts as hung.
-    static let looksMax = 5
+    static let maxMissedChecks = 5
     /// The same limit for checks that ran late, so that hangs are still detected on a constantly overloaded host.
-    static let lateLooksMax = 30
+    static let maxMissedLateChecks = 30
 
     private var last: [UInt64?]
     private var missed: [(looks: Int, lateLooks: Int)]
@@ -123,7 +123,7 @@ struct SilenceCount {
                 return false
             }
             if isLate { missed[part].lateLooks += 1 } else { missed[part].looks += 1 }
-            return missed[part].looks >= Self.looksMax || missed[part].lateLooks >= Self.lateLooksMax
+            return missed[part].looks >= Self.maxMissedChecks || missed[part].lateLooks >= Self.maxMissedLateChecks
         }.map(\.0)
     }
 }

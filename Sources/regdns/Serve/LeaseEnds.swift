@@ -4,13 +4,13 @@ import Synchronization
 
 /// Logs instances whose leases expired, so that operators can find out why an instance disappeared.
 ///
-/// A few expiries get a line each, and larger numbers share one line. At most `linesMax` lines are written per second.
-final class LeaseEnds: RegistryObserver {
-    static let linesMax = 5
+/// A few expiries get a line each, and larger numbers share one line. At most `maxLines` lines are written per second.
+final class LeaseExpiryLogger: RegistryObserver {
+    static let maxLines = 5
 
     private struct State {
         var count = 0
-        /// The first expired entries, up to `linesMax`.
+        /// The first expired entries, up to `maxLines`.
         var first: [Entry] = []
     }
 
@@ -28,7 +28,7 @@ final class LeaseEnds: RegistryObserver {
             }
             state.withLock { state in
                 state.count += 1
-                if state.first.count < Self.linesMax { state.first.append(entry) }
+                if state.first.count < Self.maxLines { state.first.append(entry) }
             }
         }
     }

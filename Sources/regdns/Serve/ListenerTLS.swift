@@ -11,7 +11,7 @@ struct ListenerTLS: Sendable {
     /// How long before a certificate expires the status starts to warn about it.
     private static let noticeSeconds: Int64 = 14 * 86_400
 
-    fileprivate let source: TLSFromFiles<ServerTLS>
+    fileprivate let source: ReloadableTLS<ServerTLS>
 
     /// Loads the configured files. Returns nil if TLS is not configured.
     init?(_ values: SettingValues) throws(UserError) {
@@ -24,7 +24,7 @@ struct ListenerTLS: Sendable {
                 what: "\(first.place) \(first.path)", why: "TLS requires a server certificate",
                 remedy: "add --tls-cert and --tls-key")
         }
-        source = try TLSFromFiles(files, for: "the listeners") { (parts) throws(TLSPartError) in
+        source = try ReloadableTLS(files, for: "the listeners") { (parts) throws(TLSMaterialError) in
             // The listener enforces its own handshake timeout and counts the handshakes.
             try ServerTLS(
                 parts, protocols: ["h2", "http/1.1"], clients: files.authorities == nil ? .none : .required,
@@ -35,10 +35,10 @@ struct ListenerTLS: Sendable {
     /// Returns the hooks with which a listener adds TLS to its connections.
     ///
     /// - Parameter flag: The listener's flag, for log messages.
-    func front(_ flag: String, _ logger: Logger) -> TLSFront {
+    func front(_ flag: String, _ logger: Logger) -> TLSHooks {
         let warnings = WarningLimiter(intervalMilliseconds: 60_000, now: RegistryClock.system.monotonicMilliseconds)
-        return TLSFront(
-            secure: { [source] in try source.side.secure($0, position: .first) }, isAgreement: { $0 is TLSAgreement },
+        return TLSHooks(
+            secure: { [source] in try source.side.secure($0, position: .first) }, isHandshakeComplete: { $0 is TLSHandshakeResult },
             whenFailed: { peer, reason in
                 warnings.warn(
                     logger, "handshake", "\(flag): TLS handshake with \(peer ?? "a client") failed: \(reason)")
@@ -47,10 +47,10 @@ struct ListenerTLS: Sendable {
 
     // MARK: Status and metrics
 
-    func degradations(_ clock: RegistryClock = .system) -> [OperationsDoor.Degradation] {
-        var list: [OperationsDoor.Degradation] = []
+    func degradations(_ clock: RegistryClock = .system) -> [OperationsAPI.Degradation] {
+        var list: [OperationsAPI.Degradation] = []
         if let problem = source.problem { list.append(.init(what: "certificates", why: problem)) }
-        if let end = source.certificateEnd, let file = source.files.certificate {
+        if let end = source.certificateExpiry, let file = source.files.certificate {
             let now = clock.unixMilliseconds() / 1000
             let text = CivilTime(unixMilliseconds: end * 1000).rfc3339
             if end - now < Self.noticeSeconds {
@@ -66,7 +66,7 @@ struct ListenerTLS: Sendable {
             MetricFamily(
                 "regdns_tls_certificate_end_timestamp_seconds", .gauge,
                 help: "Expiry time of the --tls-cert certificate, in seconds since the Unix epoch.",
-                value: Int(clamping: source.certificateEnd ?? 0))
+                value: Int(clamping: source.certificateExpiry ?? 0))
         ]
     }
 }
@@ -83,7 +83,7 @@ struct ListenerTLSPart: Service, ServerPart {
     }
 
     func reload() async { tls.source.reload(logger) }
-    var degradations: [OperationsDoor.Degradation] { tls.degradations() }
+    var degradations: [OperationsAPI.Degradation] { tls.degradations() }
     func metrics() -> [MetricFamily] { tls.metrics() }
 }
 

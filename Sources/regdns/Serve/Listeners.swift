@@ -11,7 +11,7 @@ import Synchronization
 /// cluster peers, and other listeners pause when only those are left. A few are never given to connections, because the
 /// Swift runtime aborts if it has none left to inspect its threads. The start and end of a shortage are logged once for
 /// all listeners.
-final class Listeners: ServerPart {
+final class ConnectionLimiter: ServerPart {
     private struct State {
         /// The reason why each paused listener is paused.
         var waiting: [String: String] = [:]
@@ -21,16 +21,16 @@ final class Listeners: ServerPart {
     }
 
     private let logger: Logger
-    private let socketsMax: Int
+    private let maxOutgoingSockets: Int
     private let state = Mutex(State())
     private let connections = Atomic<Int>(0)
-    private let connectionsMax = Atomic<Int>(.max)
+    private let maxConnections = Atomic<Int>(.max)
     /// The connection limit including the reserve for operators and cluster peers.
-    private let allConnectionsMax = Atomic<Int>(.max)
+    private let maxConnectionsWithReserve = Atomic<Int>(.max)
 
-    /// - Parameter socketsMax: The maximum number of outgoing sockets that the server has open at a time.
-    init(socketsMax: Int, logger: Logger) {
-        self.socketsMax = socketsMax
+    /// - Parameter maxOutgoingSockets: The maximum number of outgoing sockets that the server has open at a time.
+    init(maxOutgoingSockets: Int, logger: Logger) {
+        self.maxOutgoingSockets = maxOutgoingSockets
         self.logger = logger
     }
 
@@ -38,18 +38,18 @@ final class Listeners: ServerPart {
     ///
     /// - Parameters:
     ///   - name: The listener's flag, for logs and status.
-    ///   - mayTakeLast: Whether it may use the descriptors reserved for operators and cluster peers.
-    func care(for listener: any Channel, _ name: String, mayTakeLast: Bool = false) async {
+    ///   - usesReserve: Whether it may use the descriptors reserved for operators and cluster peers.
+    func manage(for listener: any Channel, _ name: String, usesReserve: Bool = false) async {
         let address = listener.localAddress.map(SocketEndpoint.text(of:)) ?? ""
         do {
             try await listener.eventLoop.submit {
                 // Keep unsent responses in our own buffers, where a stalled client can be detected, and not in
                 // megabytes of kernel buffer. Accepted connections inherit this option.
-                try listener.syncOptions?.setOption(Self.unsentMax, value: 128 << 10)
+                try listener.syncOptions?.setOption(Self.notSentLowWatermark, value: 128 << 10)
                 // Accept one connection at a time, so that the limit is checked after each.
                 try listener.syncOptions?.setOption(.maxMessagesPerRead, value: 1)
                 try listener.pipeline.syncOperations.addHandler(
-                    ListenerHandler("\(name) \(address)", self, mayTakeLast: mayTakeLast), position: .first)
+                    ListenerHandler("\(name) \(address)", self, usesReserve: usesReserve), position: .first)
             }.get()
         } catch {
             logger.warning(
@@ -58,26 +58,26 @@ final class Listeners: ServerPart {
     }
 
     /// Linux's `TCP_NOTSENT_LOWAT` option, whose value is in bytes.
-    private static let unsentMax = ChannelOptions.Types.SocketOption(level: .tcp, name: .init(rawValue: 25))
+    private static let notSentLowWatermark = ChannelOptions.Types.SocketOption(level: .tcp, name: .init(rawValue: 25))
 
     /// Computes the connection limits from the descriptors that are still free. Call this once startup has opened
     /// everything else.
-    func startIsOver() {
-        guard let most = ProcessLimits.openFilesMax, let open = ProcessLimits.openFiles else { return }
-        let rest = most - open - socketsMax - max(4, min(64, most / 16))
-        allConnectionsMax.store(max(rest, 1), ordering: .relaxed)
-        connectionsMax.store(max(rest - min(256, most / 8), 1), ordering: .relaxed)
+    func finishStartup() {
+        guard let most = ProcessLimits.maxOpenFiles, let open = ProcessLimits.openFiles else { return }
+        let rest = most - open - maxOutgoingSockets - max(4, min(64, most / 16))
+        maxConnectionsWithReserve.store(max(rest, 1), ordering: .relaxed)
+        maxConnections.store(max(rest - min(256, most / 8), 1), ordering: .relaxed)
     }
 
     // MARK: Handler callbacks
 
-    fileprivate func took(_ connection: any Channel) {
+    fileprivate func markApplied(_ connection: any Channel) {
         connections.add(1, ordering: .relaxed)
         connection.closeFuture.whenComplete { _ in self.connections.subtract(1, ordering: .relaxed) }
     }
 
-    fileprivate func areFull(mayTakeLast: Bool) -> Bool {
-        let most = mayTakeLast ? allConnectionsMax.load(ordering: .relaxed) : connectionsMax.load(ordering: .relaxed)
+    fileprivate func areFull(usesReserve: Bool) -> Bool {
+        let most = usesReserve ? maxConnectionsWithReserve.load(ordering: .relaxed) : maxConnections.load(ordering: .relaxed)
         return connections.load(ordering: .relaxed) >= most
     }
 
@@ -91,12 +91,12 @@ final class Listeners: ServerPart {
         logger.error(
             "running out of file descriptors; delaying new connections",
             metadata: [
-                "listener": "\(name)", "reason": "\(reason)", "limit": "\(ProcessLimits.openFilesMax ?? 0)",
+                "listener": "\(name)", "reason": "\(reason)", "limit": "\(ProcessLimits.maxOpenFiles ?? 0)",
                 "connections": "\(connections.load(ordering: .relaxed))",
             ])
     }
 
-    fileprivate func goesOn(_ name: String) {
+    fileprivate func didResume(_ name: String) {
         let isLast = state.withLock { state in
             state.waiting.removeValue(forKey: name) != nil && state.waiting.isEmpty
         }
@@ -118,7 +118,7 @@ final class Listeners: ServerPart {
         state.withLock { $0.lost }.sorted { $0.key < $1.key }.map { "\($0.key) stopped listening: \($0.value)" }
     }
 
-    var degradations: [OperationsDoor.Degradation] {
+    var degradations: [OperationsAPI.Degradation] {
         state.withLock { $0.waiting }.sorted { $0.key < $1.key }.map { name, reason in
             .init(what: "connections", why: "\(name) is delaying new connections: \(reason)")
         }
@@ -139,7 +139,7 @@ final class Listeners: ServerPart {
         if let open = ProcessLimits.openFiles {
             families.append(MetricFamily("process_open_fds", .gauge, help: "Open file descriptors.", value: open))
         }
-        if let max = ProcessLimits.openFilesMax {
+        if let max = ProcessLimits.maxOpenFiles {
             families.append(
                 MetricFamily("process_max_fds", .gauge, help: "Maximum number of open file descriptors.", value: max))
         }
@@ -157,11 +157,11 @@ private final class ListenerHandler: ChannelDuplexHandler {
     private static let firstPause = TimeAmount.milliseconds(50)
     private static let longestPause = TimeAmount.seconds(1)
     /// A shortage counts as over after this long without another pause.
-    private static let calmTime = TimeAmount.seconds(5)
+    private static let recoveryTime = TimeAmount.seconds(5)
 
     private let name: String
-    private let listeners: Listeners
-    private let mayTakeLast: Bool
+    private let listeners: ConnectionLimiter
+    private let usesReserve: Bool
     private var pause = firstPause
     private var isWaiting = false
     private var isEnding = false
@@ -169,18 +169,18 @@ private final class ListenerHandler: ChannelDuplexHandler {
     /// The event loops of the accepted connections.
     private var eventLoops: [ObjectIdentifier: any EventLoop] = [:]
 
-    init(_ name: String, _ listeners: Listeners, mayTakeLast: Bool) {
+    init(_ name: String, _ listeners: ConnectionLimiter, usesReserve: Bool) {
         self.name = name
         self.listeners = listeners
-        self.mayTakeLast = mayTakeLast
+        self.usesReserve = usesReserve
     }
 
-    private var mayTakeMore: Bool { !listeners.areFull(mayTakeLast: mayTakeLast) }
+    private var mayTakeMore: Bool { !listeners.areFull(usesReserve: usesReserve) }
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
         let connection = unwrapInboundIn(data)
         eventLoops[ObjectIdentifier(connection.eventLoop)] = connection.eventLoop
-        listeners.took(connection)
+        listeners.markApplied(connection)
         context.fireChannelRead(data)
         if !mayTakeMore { wait(context, Self.full) }
     }
@@ -225,9 +225,9 @@ private final class ListenerHandler: ChannelDuplexHandler {
         isWaiting = false
         guard mayTakeMore else { return wait(context, Self.full) }
         setReading(true, context)
-        calm = context.eventLoop.assumeIsolated().scheduleTask(in: Self.calmTime) {
+        calm = context.eventLoop.assumeIsolated().scheduleTask(in: Self.recoveryTime) {
             self.pause = Self.firstPause
-            self.listeners.goesOn(self.name)
+            self.listeners.didResume(self.name)
         }
     }
 

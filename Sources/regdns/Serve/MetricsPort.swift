@@ -9,8 +9,8 @@ struct MetricsPort: ServerPart {
 
     var service: (any Service)? { listener }
     private var addresses: [String] { listener.addresses.map(\.description) }
-    var facts: [Fact] { [(name: "metrics", value: StartLine.shown(addresses))] }
-    func add(to line: inout StartLine) { line.metrics = addresses }
+    var facts: [Fact] { [(name: "metrics", value: StartupLine.shown(addresses))] }
+    func add(to line: inout StartupLine) { line.metrics = addresses }
 }
 
 extension Composition {
@@ -18,18 +18,18 @@ extension Composition {
     func makeMetricsPort(_ guards: ListenerGuards) async throws(UserError) -> MetricsPort? {
         guard !settings.metrics.isEmpty else { return nil }
         let parts = parts
-        let operation = Operation("Metrics", access: .open) { _ in OperationsDoor.page(parts.metrics()) }
+        let operation = Operation("Metrics", access: .open) { _ in OperationsAPI.page(parts.metrics()) }
         var routes = RouteTable<HTTPServer.Operation>()
         for method in [RequestMethod.get, .head] { routes.add(method, "/metrics", operation) }
         let router = Router(
-            routes: routes, manners: Amalgam8Manners(clock: clock), authenticator: OpenAuthenticator(),
+            routes: routes, manners: Amalgam8Dialect(clock: clock), authenticator: OpenAuthenticator(),
             counters: httpCounters, warnings: WarningLimiter(now: clock.monotonicMilliseconds),
             logger: logs.logger("metrics"))
         do throws(ListenError) {
             let listener = try await HTTPListener.bind(
                 settings.sockets.addresses(settings.metrics, .metrics), responder: router, counters: httpCounters,
                 browserGuard: guards.browserGuard, eventLoopGroup: Self.operatorLoops)
-            for socket in listener.sockets { await listeners.care(for: socket, "--metrics", mayTakeLast: true) }
+            for socket in listener.sockets { await listeners.manage(for: socket, "--metrics", usesReserve: true) }
             return MetricsPort(listener: listener)
         } catch {
             throw .listener("--metrics", "\(error.address)", error.reason)

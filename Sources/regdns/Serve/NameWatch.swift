@@ -5,23 +5,23 @@ import Replication
 import Synchronization
 
 /// Tracks other addresses that claim this node's name.
-final class NameWatch: Sendable {
+final class NameConflictMonitor: Sendable {
     /// The minimum interval between probes of one address, in milliseconds.
     private static let pause: Int64 = 10_000
     /// A claim expires if it is not repeated within this many milliseconds, which covers two full member list
     /// exchanges.
     private static let keep: Int64 = 70_000
     /// The maximum number of probed addresses to remember. When it is exceeded, all are probed again.
-    private static let addressesMax = 16
+    private static let maxAddresses = 16
 
     private struct State {
         var hasServed = false
         /// The address of another live node with the same name.
         var twin: GossipAddress?
         /// When each address was last probed.
-        var judged: [GossipAddress: Int64] = [:]
+        var lastProbed: [GossipAddress: Int64] = [:]
         /// The latest claim from an address that did not respond.
-        var vain: NameClaim?
+        var unansweredClaim: NameClaim?
     }
 
     private let state = Mutex(State())
@@ -35,15 +35,15 @@ final class NameWatch: Sendable {
     /// Returns an unresponsive address that peers recently listed under this node's name, if any.
     func former(now: Int64) -> GossipAddress? {
         state.withLock { state in
-            guard let vain = state.vain, now &- vain.at < Self.keep else { return nil }
-            return vain.address
+            guard let unansweredClaim = state.unansweredClaim, now &- unansweredClaim.at < Self.keep else { return nil }
+            return unansweredClaim.address
         }
     }
 
     /// Returns whether the claimed address should be probed now.
     func isDue(_ claim: NameClaim, now: Int64) -> Bool {
         state.withLock { state in
-            guard let last = state.judged[claim.address] else { return true }
+            guard let last = state.lastProbed[claim.address] else { return true }
             return now &- last >= Self.pause && (state.twin != nil || claim.at > last)
         }
     }
@@ -52,7 +52,7 @@ final class NameWatch: Sendable {
     func isInDoubt(_ claim: NameClaim?) -> Bool {
         state.withLock { state in
             guard let claim, !state.hasServed else { return false }
-            return state.judged[claim.address] == nil
+            return state.lastProbed[claim.address] == nil
         }
     }
 
@@ -60,13 +60,13 @@ final class NameWatch: Sendable {
     ///
     /// - Returns: The previous state: the conflicting node, and whether this address was already known to be
     ///   unresponsive.
-    func judge(_ claim: NameClaim, _ finding: Namesake, now: Int64) -> (twin: GossipAddress?, wasVain: Bool) {
+    func judge(_ claim: NameClaim, _ finding: Namesake, now: Int64) -> (twin: GossipAddress?, wasUnanswered: Bool) {
         state.withLock { state in
-            let before = (state.twin, state.vain?.address == claim.address)
-            if state.judged.count >= Self.addressesMax, state.judged[claim.address] == nil { state.judged = [:] }
-            state.judged[claim.address] = now
+            let before = (state.twin, state.unansweredClaim?.address == claim.address)
+            if state.lastProbed.count >= Self.maxAddresses, state.lastProbed[claim.address] == nil { state.lastProbed = [:] }
+            state.lastProbed[claim.address] = now
             state.twin = finding == .other ? claim.address : nil
-            state.vain = finding == .nobody ? claim : nil
+            state.unansweredClaim = finding == .nobody ? claim : nil
             return before
         }
     }
@@ -74,44 +74,45 @@ final class NameWatch: Sendable {
     /// Clears all results, so that every address is probed again.
     func forget() {
         state.withLock { state in
-            state.judged = [:]
+            state.lastProbed = [:]
             state.twin = nil
-            state.vain = nil
+            state.unansweredClaim = nil
         }
     }
 }
 
 extension GossipService {
-    /// The probe timeout in milliseconds during startup, which continues if it elapses. `namePatience` applies to later
-    /// probes.
-    static let firstNamePatience: Milliseconds = 1_000
-    private static let namePatience: Milliseconds = 3_000
+    /// The probe timeout in milliseconds during startup, which continues if it elapses. `nameProbeTimeout` applies to
+    /// later probes.
+    static let startupNameProbeTimeout: Milliseconds = 1_000
+    private static let nameProbeTimeout: Milliseconds = 3_000
 
     /// Probes each address that is reported to have this node's name, until the task is cancelled.
     ///
     /// - Throws: If another live node has the name and this node has not served yet.
     func watchName() async throws(UserError) {
-        repeat { try await judgeName() } while (try? await Task.sleep(for: .milliseconds(250))) != nil
+        repeat { try await checkNameConflict() } while (try? await Task.sleep(for: .milliseconds(250))) != nil
     }
 
     /// Probes the address that claims this node's name, if a probe is due.
     ///
-    /// - Parameter isHasty: Whether to use the short startup timeout, in which case a missing response is inconclusive.
-    func judgeName(isHasty: Bool = false) async throws(UserError) {
+    /// - Parameter isStartupCheck: Whether to use the short startup timeout, in which case a missing response is
+    ///   inconclusive.
+    func checkNameConflict(isStartupCheck: Bool = false) async throws(UserError) {
         let now = clock.monotonicMilliseconds()
         guard let claim = replication.nameClaim, names.isDue(claim, now: now) else { return }
         let finding = await replication.namesake(
-            at: claim.address, on: node, patience: isHasty ? Self.firstNamePatience : Self.namePatience)
-        guard !Task.isCancelled, !(isHasty && finding == .nobody) else { return }
+            at: claim.address, on: node, patience: isStartupCheck ? Self.startupNameProbeTimeout : Self.nameProbeTimeout)
+        guard !Task.isCancelled, !(isStartupCheck && finding == .nobody) else { return }
         let before = names.judge(claim, finding, now: clock.monotonicMilliseconds())
         switch finding {
         case .other:
-            guard names.hasServed else { throw twinError(claim.address) }
+            guard names.hasServed else { throw nameConflictError(claim.address) }
             guard before.twin != claim.address else { return }
             logger.error(
                 "another live node has the same name; give one of them a different --node",
                 metadata: ["member": "\(node.name)", "other_address": "\(claim.address)"])
-        case .nobody where before.twin == nil && !before.wasVain:
+        case .nobody where before.twin == nil && !before.wasUnanswered:
             logger.warning(
                 "peers still list this node at an old address; they will accept it when that entry expires",
                 metadata: ["member": "\(node.name)", "other_address": "\(claim.address)"])
@@ -122,7 +123,7 @@ extension GossipService {
         }
     }
 
-    private func twinError(_ address: GossipAddress) -> UserError {
+    private func nameConflictError(_ address: GossipAddress) -> UserError {
         UserError(
             what: "--node \(node.name)", why: "the name is already used by the live node at \(address)",
             remedy: "give each node a unique --node name, or stop the other node")

@@ -4,7 +4,7 @@ import Synchronization
 
 /// Counts the permanent entries from the data directory that peers replace or delete with changes made before this
 /// process started. That is how a cluster undoes an old copy of a data directory that an operator has put back.
-final class OverruledDataWatch: RegistryObserver {
+final class OverruledDataMonitor: RegistryObserver {
     /// The registry's revision after it loaded the data directory.
     private let loadedRevision: Int64
     /// In Unix milliseconds.

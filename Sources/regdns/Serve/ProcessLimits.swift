@@ -19,10 +19,10 @@ enum ProcessLimits {
     }
 
     /// The maximum number of open file descriptors, or nil if it is unknown.
-    static var openFilesMax: Int? { openFilesLimit.map { Int(clamping: $0.rlim_cur) } }
+    static var maxOpenFiles: Int? { openFilesLimit.map { Int(clamping: $0.rlim_cur) } }
 
     /// Returns an eighth of the open file limit, capped at `most`.
-    static func shareOfOpenFiles(most: Int) -> Int { openFilesMax.map { min(most, max(1, $0 / 8)) } ?? most }
+    static func shareOfOpenFiles(most: Int) -> Int { maxOpenFiles.map { min(most, max(1, $0 / 8)) } ?? most }
 
     /// The number of open file descriptors, or nil if it is unknown, for example because none is left to read `/proc`.
     static var openFiles: Int? {
@@ -37,7 +37,7 @@ enum ProcessLimits {
     ///
     /// Nothing has been served yet, so there is nothing to drain. Without a handler, PID 1 in a container would ignore
     /// these signals.
-    static func endAtStopSignals() {
+    static func exitOnStopSignals() {
         for number in [SIGTERM, SIGINT] { signal(number) { _ in _exit(0) } }
     }
 }

@@ -30,8 +30,8 @@ enum ProcessMetrics {
     private static let ticksPerSecond = Double(max(1, sysconf(Int32(_SC_CLK_TCK))))
     private static let pageSize = Double(max(1, sysconf(Int32(_SC_PAGESIZE))))
     /// The boot time in Unix seconds, or nil if `/proc` cannot be read.
-    private static let machineStart: Double? = (try? String(contentsOfFile: "/proc/stat", encoding: .utf8))
-        .flatMap(ProcessUsage.machineStart)
+    private static let bootTime: Double? = (try? String(contentsOfFile: "/proc/stat", encoding: .utf8))
+        .flatMap(ProcessUsage.bootTime)
 
     private static func families(_ usage: ProcessUsage) -> [MetricFamily] {
         func family(_ name: String, _ kind: MetricFamily.Kind, _ help: String, _ value: Double) -> MetricFamily {
@@ -49,11 +49,11 @@ enum ProcessMetrics {
                 "process_virtual_memory_bytes", .gauge, "Virtual memory size, in bytes.",
                 usage.virtualBytes),
         ]
-        if let machineStart {
+        if let bootTime {
             families.append(
                 family(
                     "process_start_time_seconds", .gauge, "Start time of the process, in seconds since the Unix epoch.",
-                    machineStart + usage.startSeconds))
+                    bootTime + usage.startSeconds))
         }
         return families
     }
@@ -103,7 +103,7 @@ struct ProcessUsage: Equatable {
     }
 
     /// Parses the boot time, in Unix seconds, from the content of `/proc/stat`.
-    static func machineStart(_ text: String) -> Double? {
+    static func bootTime(_ text: String) -> Double? {
         text.split(separator: "\n").first { $0.hasPrefix("btime ") }.flatMap { Double($0.dropFirst(6)) }
     }
 }

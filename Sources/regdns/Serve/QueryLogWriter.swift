@@ -18,15 +18,15 @@ final class QueryLogWriter: Service {
     let tap: QueryTap
     private let logs: LogFactory
     /// The log file, or nil to write to standard error.
-    private let file: Mutex<BoundedFile?>
+    private let file: Mutex<RotatingFile?>
     private let logger: Logger
     private let queue = DispatchQueue(label: "queries")
     private let isWriting = Atomic<Bool>(false)
     private let total = Atomic<Int>(0)
-    /// The number of queries lost to write errors. `toldLeftOut` counts the buffer overflows that have already been
+    /// The number of queries lost to write errors. `reportedDrops` counts the buffer overflows that have already been
     /// logged.
     private let lost = Atomic<Int>(0)
-    private let toldLeftOut = Atomic<Int>(0)
+    private let reportedDrops = Atomic<Int>(0)
     /// Whether the last write failed, so that a run of failures is logged only once.
     private let hasFailed = Atomic<Bool>(false)
 
@@ -39,9 +39,9 @@ final class QueryLogWriter: Service {
     }
 
     /// Returns the log file, or nil if the query log is disabled or goes to standard error.
-    private static func open(_ settings: ServeSettings) throws(UserError) -> BoundedFile? {
+    private static func open(_ settings: ServeSettings) throws(UserError) -> RotatingFile? {
         guard settings.queryLog != nil, let path = settings.queryLogFile else { return nil }
-        let file = BoundedFile(path: path)
+        let file = RotatingFile(path: path)
         do {
             try file.append([])
             return file
@@ -93,15 +93,15 @@ final class QueryLogWriter: Service {
         let (file, format) = (file.withLock { $0 }, logs.format)
         // Journal priority prefixes only belong on standard error.
         func mark(_ level: Logger.Level) -> [UInt8] { file == nil ? JournalPriority.mark(level) : [] }
-        let ofQuestion = mark(.info)
+        let queryPrefix = mark(.info)
         var lines: [UInt8] = []
         var questions = 0
         tap.take { question in
-            lines += ofQuestion + Self.line(question, format)
+            lines += queryPrefix + Self.line(question, format)
             questions += 1
         }
-        let leftOutInAll = tap.leftOut
-        let leftOut = leftOutInAll - toldLeftOut.exchange(leftOutInAll, ordering: .relaxed)
+        let totalDropped = tap.leftOut
+        let leftOut = totalDropped - reportedDrops.exchange(totalDropped, ordering: .relaxed)
         guard questions > 0 || leftOut > 0 else { return }
         if leftOut > 0 {
             lines += mark(.warning)
@@ -129,7 +129,7 @@ final class QueryLogWriter: Service {
     }
 
     /// Formats a query as a log line.
-    static func line(_ entry: TappedQuestion, _ format: LogFormat) -> [UInt8] {
+    static func line(_ entry: TappedQuery, _ format: LogFormat) -> [UInt8] {
         let question = entry.question
         var fields = [
             ("name", question.map { "\($0.name)" } ?? "unreadable"), ("type", question?.type.name ?? "unreadable"),
@@ -144,7 +144,7 @@ final class QueryLogWriter: Service {
 }
 
 /// An append-only file that is rotated to `<path>.1` when it is full, so that at most twice the size limit is used.
-struct BoundedFile: Sendable {
+struct RotatingFile: Sendable {
     let path: String
     var octetsMax: Int64 = 64 << 20
 
@@ -154,7 +154,7 @@ struct BoundedFile: Sendable {
         defer { try? file.close() }
         // Pipes and other special files cannot seek, and never count as full.
         let size = (try? file.seek(offset: 0, from: .end)) ?? 0
-        if size > 0, size + Int64(bytes.count) > octetsMax, !isOfSystem {
+        if size > 0, size + Int64(bytes.count) > octetsMax, !isSystemPath {
             try file.close()
             try makeRoom()
             file = try open()
@@ -164,7 +164,7 @@ struct BoundedFile: Sendable {
 
     /// Rotates the file to `<path>.1`, unless it is empty.
     func makeRoom() throws {
-        guard !isOfSystem, FileManager.default.fileExists(atPath: path) else { return }
+        guard !isSystemPath, FileManager.default.fileExists(atPath: path) else { return }
         let file = try open()
         let size = (try? file.seek(offset: 0, from: .end)) ?? 0
         try file.close()
@@ -175,7 +175,7 @@ struct BoundedFile: Sendable {
     }
 
     /// Whether the path is a system alias such as `/dev/stdout`, which must never be renamed.
-    private var isOfSystem: Bool { path.hasPrefix("/dev/") || path.hasPrefix("/proc/") }
+    private var isSystemPath: Bool { path.hasPrefix("/dev/") || path.hasPrefix("/proc/") }
 
     func open() throws -> FileDescriptor {
         if !FileManager.default.fileExists(atPath: path) {

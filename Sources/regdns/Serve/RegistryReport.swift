@@ -10,11 +10,11 @@ import ServiceLifecycle
 struct RegistryReport: Service, ServerPart {
     private let registry: Registry
     private let settings: ServeSettings
-    private let ends = LeaseEnds()
+    private let ends = LeaseExpiryLogger()
     private let logger: Logger
 
     /// The maximum number of skipped values logged individually per second. The rest are logged as a count.
-    static let valuesToldPerSecond = 10
+    static let maxLoggedValuesPerSecond = 10
 
     init(_ registry: Registry, _ settings: ServeSettings, logger: Logger) {
         self.registry = registry
@@ -25,37 +25,37 @@ struct RegistryReport: Service, ServerPart {
 
     func run() async throws {
         await cancelWhenGracefulShutdown {
-            var told = Told()
+            var told = LoggedValues()
             while (try? await Task.sleep(for: .seconds(1))) != nil {
-                tellSkipped(&told)
+                logSkippedValues(&told)
                 ends.tell(logger)
             }
         }
     }
 
     /// The skipped values that have already been logged.
-    private struct Told {
+    private struct LoggedValues {
         var total = 0
         var values: Set<SkippedValue> = []
     }
 
     /// Logs each newly skipped value once.
-    private func tellSkipped(_ told: inout Told) {
+    private func logSkippedValues(_ told: inout LoggedValues) {
         let total = registry.counts().skippedValuesTotal
         guard total > told.total else { return }
         told.total = total
         let current = registry.skippedValues()
         let new = current.filter { !told.values.contains($0) }
-        for value in new.prefix(Self.valuesToldPerSecond) {
+        for value in new.prefix(Self.maxLoggedValuesPerSecond) {
             logger.warning(
                 "skipping a stored value that is not a valid service record",
                 metadata: ["key": "\(String(decoding: value.key, as: UTF8.self))", "reason": "\(value.reason)"]
                     .merging(value.namespace == .default ? [:] : ["namespace": "\(value.namespace)"]) { $1 })
         }
-        if new.count > Self.valuesToldPerSecond {
+        if new.count > Self.maxLoggedValuesPerSecond {
             logger.warning(
                 "skipping more invalid stored values; GET /api/v1/skipped lists them",
-                metadata: ["count": "\(new.count - Self.valuesToldPerSecond)"])
+                metadata: ["count": "\(new.count - Self.maxLoggedValuesPerSecond)"])
         }
         told.values = Set(current)
     }
@@ -70,7 +70,7 @@ struct RegistryReport: Service, ServerPart {
         ] + all
     }
 
-    var degradations: [OperationsDoor.Degradation] {
+    var degradations: [OperationsAPI.Degradation] {
         let skipped = registry.counts().skippedValues
         guard skipped > 0 else { return [] }
         return [

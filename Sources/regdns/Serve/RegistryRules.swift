@@ -2,7 +2,7 @@ import HTTPServer
 import RegistryStore
 
 /// Applies reloaded settings for lease durations and namespace capacity.
-struct RegistryRules: ServerPart {
+struct RegistrySettingsPart: ServerPart {
     let registry: Registry
     let leases: LeasePolicy
 

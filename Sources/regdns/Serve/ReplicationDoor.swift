@@ -4,7 +4,7 @@ import RegistryStore
 import Replication
 
 /// Exposes replication to the cluster API, the status endpoints and metrics.
-struct ReplicationDoor: ReplicationControl, ServerPart {
+struct ReplicationPart: ReplicationControl, ServerPart {
     let service: ReplicationService
     let node: GossipNode
     let clock: RegistryClock
@@ -50,18 +50,18 @@ struct ReplicationDoor: ReplicationControl, ServerPart {
     }
 
     var facts: [Fact] { service.status.facts }
-    var degradations: [OperationsDoor.Degradation] { service.status.degradations }
+    var degradations: [OperationsAPI.Degradation] { service.status.degradations }
     func metrics() -> [MetricFamily] { ReplicationMetrics.families(service.status) }
 }
 
 extension GossipService {
-    var replicationDoor: ReplicationDoor { ReplicationDoor(service: replication, node: node, clock: clock) }
+    var replicationPart: ReplicationPart { ReplicationPart(service: replication, node: node, clock: clock) }
 }
 
 extension ReplicationStatus {
     /// Replication problems that do not stop the node from serving.
-    var degradations: [OperationsDoor.Degradation] {
-        var list: [OperationsDoor.Degradation] = []
+    var degradations: [OperationsAPI.Degradation] {
+        var list: [OperationsAPI.Degradation] = []
         func add(_ why: String) { list.append(.init(what: "replication", why: why)) }
         switch clock {
         case .fine: break

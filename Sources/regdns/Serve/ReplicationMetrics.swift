@@ -153,7 +153,7 @@ enum ReplicationMetrics {
             counter(
                 "leases_ended_as_steward",
                 "Leases that this node expired as the successor of a failed or departed owner.",
-                status.leases.endedAsSteward),
+                status.leases.expiredAsSuccessor),
             counter(
                 "heartbeat_batches", "Heartbeat batches forwarded to the nodes that own the leases.",
                 status.leases.batches),

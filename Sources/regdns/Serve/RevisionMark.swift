@@ -3,7 +3,7 @@ import RegistryStore
 import Replication
 
 /// The marker that distinguishes a node's etcd revisions and lease IDs from those of other nodes (see
-/// `CommonRevisions`).
+/// `ClusterRevisions`).
 ///
 /// Nodes of the first release may be in the same cluster, and store the marker in other bits of their revisions. A
 /// client that moves from such a node is refused with a greater revision, and one that moves to it is refused by that
@@ -32,7 +32,7 @@ enum RevisionMark {
 
 extension GossipService {
     /// How long to wait for peer discovery before choosing a marker, and for each exchange that announces it.
-    private static let patience: Duration = .milliseconds(1_500)
+    private static let peerTimeout: Duration = .milliseconds(1_500)
     /// The maximum number of markers to try.
     private static let tries = 8
     /// The number of members that must hear of a marker before it is final.
@@ -46,9 +46,9 @@ extension GossipService {
     ///
     /// - Throws: If another node has this node's name.
     func chooseRevisionMark() async throws(UserError) -> UInt8 {
-        if replication.notReady != nil { await withPatience { [joiner] in _ = try? await joiner.step() } }
+        if replication.notReady != nil { await runWithTimeout { [joiner] in _ = try? await joiner.step() } }
         do throws(UserError) {
-            try await judgeName(isHasty: true)
+            try await checkNameConflict(isStartupCheck: true)
         } catch {
             await node.shutdown()
             throw error
@@ -60,7 +60,7 @@ extension GossipService {
             await tell(mark)
             let witnesses = await others().prefix(Self.witnesses).map(\.address)
             guard !witnesses.isEmpty else { break }
-            await withPatience { [node] in _ = try? await node.exchange(with: witnesses) }
+            await runWithTimeout { [node] in _ = try? await node.exchange(with: witnesses) }
             guard await others().contains(where: { $0.mark == mark }) else { break }
         }
         return mark
@@ -74,8 +74,8 @@ extension GossipService {
         }
     }
 
-    /// Runs `body` and waits for it for at most `patience`. After that, it continues in the background.
-    private func withPatience(_ body: @escaping @Sendable () async -> Void) async {
+    /// Runs `body` and waits for it for at most `peerTimeout`. After that, it continues in the background.
+    private func runWithTimeout(_ body: @escaping @Sendable () async -> Void) async {
         let work = Task { await body() }
         let (ended, end) = AsyncStream<Void>.makeStream()
         Task {
@@ -84,7 +84,7 @@ extension GossipService {
         }
         await withTaskGroup(of: Void.self) { group in
             group.addTask { for await _ in ended {} }
-            group.addTask { try? await Task.sleep(for: Self.patience) }
+            group.addTask { try? await Task.sleep(for: Self.peerTimeout) }
             await group.next()
             group.cancelAll()
         }

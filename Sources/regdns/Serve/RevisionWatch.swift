@@ -3,7 +3,7 @@ import RegistryStore
 import ServiceLifecycle
 
 /// Samples the registry's revision once a second, so that the dashboard can show when entries changed.
-struct RevisionWatch: Service, ServerPart {
+struct RevisionSampler: Service, ServerPart {
     let registry: Registry
     let times = RevisionTimes()
 

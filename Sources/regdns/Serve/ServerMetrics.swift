@@ -186,7 +186,7 @@ enum ServerMetrics {
         ]
     }
 
-    private static func wide(_ counts: WideKeyspace.Counts) -> [MetricFamily] {
+    private static func wide(_ counts: FullKeyspace.Counts) -> [MetricFamily] {
         [
             gauge(
                 "regdns_etcd_wide_followed",

@@ -1,5 +1,5 @@
 /// Detects when a cluster falls below its expected size, and when it recovers.
-struct SizeWatch: Sendable {
+struct ClusterSizeMonitor: Sendable {
     enum News: Hashable, Sendable {
         /// The cluster is too small. Reported again whenever the member count changes.
         case missing(present: Int)

@@ -1,22 +1,22 @@
 /// Detects a node that is unexpectedly alone, or that would be after a restart. Such a node still serves.
-struct SolitudeWatch: Sendable {
+struct IsolationMonitor: Sendable {
     enum Trouble: Hashable, Sendable {
         /// Seed nodes are configured, but no peer has been seen since startup.
-        case nobodyAnswers
+        case noPeerResponds
         /// The previous run had peers, but no seed nodes are configured and no peer has been seen since startup.
-        case nobodyIsNamed
+        case noSeedsConfigured
         /// The node has peers, but could not find them after a restart.
-        case willForget
+        case peersNotPersisted
 
         var text: String {
             switch self {
-            case .nobodyAnswers:
+            case .noPeerResponds:
                 "no other member has responded since startup, so names registered on other nodes get NXDOMAIN; "
                     + "check --join or --join-dir, and that the other nodes are running and reachable"
-            case .nobodyIsNamed:
+            case .noSeedsConfigured:
                 "no seed nodes are configured and no previous peer responds, so names registered on other "
                     + "nodes get NXDOMAIN; list all nodes in --join"
-            case .willForget:
+            case .peersNotPersisted:
                 "no seed nodes are configured: after a restart, names registered on other nodes get NXDOMAIN "
                     + "until a peer reconnects, for up to 30 s; list all nodes in --join"
             }
@@ -43,10 +43,10 @@ struct SolitudeWatch: Sendable {
         hasPeers = hasPeers || present > 1
         let now: Trouble? =
             switch (hasPeers, isTold) {
-            case (true, false): remembers ? nil : .willForget
+            case (true, false): remembers ? nil : .peersNotPersisted
             case (true, true): nil
-            case (false, true): .nobodyAnswers
-            case (false, false): knewPeers ? .nobodyIsNamed : nil
+            case (false, true): .noPeerResponds
+            case (false, false): knewPeers ? .noSeedsConfigured : nil
             }
         defer { trouble = now }
         return now == trouble ? nil : now

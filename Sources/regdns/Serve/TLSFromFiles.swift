@@ -4,16 +4,16 @@ import TLS
 
 /// A TLS configuration whose certificates can be replaced for future connections.
 protocol RenewableTLS: Sendable {
-    func renew(_ parts: TLSParts) throws(TLSPartError)
+    func renew(_ parts: TLSMaterial) throws(TLSMaterialError)
 }
 
 extension ClientTLS: RenewableTLS {}
 extension ServerTLS: RenewableTLS {}
 
 /// A client or server TLS configuration that is loaded from files and can be reloaded.
-final class TLSFromFiles<Side: RenewableTLS>: Sendable {
+final class ReloadableTLS<Side: RenewableTLS>: Sendable {
     private struct State {
-        var followed: FollowedFiles
+        var followed: WatchedFiles
         /// The current certificate's expiry time in Unix seconds, or nil if there is no certificate.
         var end: Int64?
         /// The error from the last reload.
@@ -30,15 +30,15 @@ final class TLSFromFiles<Side: RenewableTLS>: Sendable {
 
     /// Loads the files and builds the configuration with `make`.
     init(
-        _ files: CertificateFiles, for purpose: String, _ make: (TLSParts) throws(TLSPartError) -> Side
+        _ files: CertificateFiles, for purpose: String, _ make: (TLSMaterial) throws(TLSMaterialError) -> Side
     ) throws(UserError) {
         self.files = files
         self.purpose = purpose
-        var followed = FollowedFiles()
+        var followed = WatchedFiles()
         let parts = try files.read(&followed)
         do {
             side = try make(parts)
-            state = Mutex(State(followed: followed, end: try parts.certificateEnd))
+            state = Mutex(State(followed: followed, end: try parts.certificateExpiry))
         } catch {
             throw files.error(error)
         }
@@ -47,40 +47,41 @@ final class TLSFromFiles<Side: RenewableTLS>: Sendable {
     /// The error from the last reload, or nil if it succeeded.
     var problem: String? { state.withLock { $0.problem?.place } }
 
-    var certificateEnd: Int64? { state.withLock { $0.end } }
+    var certificateExpiry: Int64? { state.withLock { $0.end } }
 
     /// Reloads the files if they have changed. An error is reported only if it persists until the next call.
     func look(_ logger: Logger) {
         let (haveChanged, isDoubtful) = state.withLock { ($0.followed.haveChanged, $0.isDoubtful) }
-        if haveChanged || isDoubtful { reload(logger, isSure: isDoubtful && !haveChanged) }
+        if haveChanged || isDoubtful { reload(logger, acceptsEmptyFile: isDoubtful && !haveChanged) }
     }
 
     /// Reloads the files for future connections. If they are invalid, the current certificates stay in use and the
     /// error is logged once.
     ///
-    /// - Parameter isSure: Whether the files are known to be completely written. If not, an error is not reported yet.
-    func reload(_ logger: Logger, isSure: Bool = true) {
-        var followed = FollowedFiles()
+    /// - Parameter acceptsEmptyFile: Whether the files are known to be completely written. If not, an error is not
+    ///   reported yet.
+    func reload(_ logger: Logger, acceptsEmptyFile: Bool = true) {
+        var followed = WatchedFiles()
         do throws(UserError) {
             let end = try renew(&followed)
             state.withLock { $0 = State(followed: followed, end: end) }
             logger.notice("reloaded TLS certificates for \(purpose)")
         } catch {
             let isNew = state.withLock { state in
-                defer { if isSure { state.problem = error } }
+                defer { if acceptsEmptyFile { state.problem = error } }
                 state.followed = followed
-                state.isDoubtful = !isSure
-                return isSure && state.problem != error
+                state.isDoubtful = !acceptsEmptyFile
+                return acceptsEmptyFile && state.problem != error
             }
             if isNew { logger.error("\(error.place); keeping the current certificates") }
         }
     }
 
-    private func renew(_ followed: inout FollowedFiles) throws(UserError) -> Int64? {
+    private func renew(_ followed: inout WatchedFiles) throws(UserError) -> Int64? {
         let parts = try files.read(&followed)
         do {
             try side.renew(parts)
-            return try parts.certificateEnd
+            return try parts.certificateExpiry
         } catch {
             throw files.error(error)
         }
@@ -88,12 +89,12 @@ final class TLSFromFiles<Side: RenewableTLS>: Sendable {
 }
 
 /// The TLS configuration for connections to the external store.
-typealias StoreTLS = TLSFromFiles<ClientTLS>
+typealias StoreTLS = ReloadableTLS<ClientTLS>
 
 extension StoreTLS {
     /// - Parameter protocols: The ALPN protocol names to offer.
     convenience init(_ files: CertificateFiles, protocols: [String]) throws(UserError) {
-        try self.init(files, for: "the store") { (parts) throws(TLSPartError) in
+        try self.init(files, for: "the store") { (parts) throws(TLSMaterialError) in
             try ClientTLS(parts, protocols: protocols)
         }
     }

@@ -18,9 +18,9 @@ struct ZoneFile: Sendable {
 }
 
 /// The result of reading one zone's files.
-struct ZoneReading: Sendable {
+struct ZoneLoadResult: Sendable {
     /// The zone file and the files that it includes.
-    private(set) var files = FollowedFiles()
+    private(set) var files = WatchedFiles()
     let zone: Result<ZoneFile, UserError>
     /// The zone's name, even if the file is invalid. Nil if it cannot be determined.
     let apex: OwnerName?
@@ -29,9 +29,9 @@ struct ZoneReading: Sendable {
     var isGone = false
 
     /// Reads and parses the files, or reuses the zone in `known` if their content is unchanged.
-    init(_ source: ZoneSource, _ view: DNSView, after known: ZoneReading? = nil) {
+    init(_ source: ZoneSource, _ view: DNSView, after known: ZoneLoadResult? = nil) {
         if let known, case .success = known.zone,
-            let files = known.files.withSameContent(maxBytes: ZoneFileParser.fileOctetsMax)
+            let files = known.files.withSameContent(maxBytes: ZoneFileParser.maxFileBytes)
         {
             self = known
             self.files = files

@@ -12,35 +12,35 @@ import Synchronization
 final class ZoneFiles: Service, ServerPart {
     /// The result of the last scan. Only one thread at a time modifies it.
     private struct State {
-        var folder: ZoneFolder?
+        var folder: ZoneDirectory?
         /// The error that currently prevents reading the directory.
         var absence: UserError?
         /// Warnings about the directory's contents.
         var complaints: [UserError] = []
-        var readings: [ZoneSource: ZoneReading] = [:]
+        var readings: [ZoneSource: ZoneLoadResult] = [:]
         var selection = ZoneSelection()
     }
 
     /// The maximum number of problems that are listed individually.
-    private static let shownMax = 20
+    private static let maxListedProblems = 20
 
-    private let wantedPlaces: Mutex<ZonePlaces>
+    private let configuredLocations: Mutex<ZoneLocations>
     private let view: DNSView
     private let logger: Logger
     private let state = Mutex(State())
-    private let follower = FileFollower()
+    private let follower = FilePoller()
 
-    init(_ places: ZonePlaces, view: DNSView, logger: Logger) {
-        wantedPlaces = Mutex(places)
+    init(_ places: ZoneLocations, view: DNSView, logger: Logger) {
+        configuredLocations = Mutex(places)
         self.view = view
         self.logger = logger
     }
 
-    private var places: ZonePlaces { wantedPlaces.withLock { $0 } }
+    private var places: ZoneLocations { configuredLocations.withLock { $0 } }
 
     var facts: [Fact] { [(name: "zones", value: "\(state.withLock { $0.selection.zones.count })")] }
 
-    var degradations: [OperationsDoor.Degradation] { problems.map { .init(what: "zones", why: $0) } }
+    var degradations: [OperationsAPI.Degradation] { problems.map { .init(what: "zones", why: $0) } }
 
     /// The current problems with the zone files.
     private var problems: [String] {
@@ -48,28 +48,28 @@ final class ZoneFiles: Service, ServerPart {
         var all = state.absence.map { ["\($0.place); still serving the previously loaded zones"] } ?? []
         all += state.complaints.map(\.line)
         all += state.selection.problems.sorted { $0.key < $1.key }.map(\.value.description)
-        guard all.count > Self.shownMax else { return all }
-        return Array(all.prefix(Self.shownMax)) + ["\(all.count - Self.shownMax) more (see the log)"]
+        guard all.count > Self.maxListedProblems else { return all }
+        return Array(all.prefix(Self.maxListedProblems)) + ["\(all.count - Self.maxListedProblems) more (see the log)"]
     }
 
     /// Loads all files before the server starts serving. Throws only if the directory cannot be read.
     func loadFirst() throws(UserError) {
         var next = State()
         let places = places
-        try lookIntoFolder(places, &next, all: true)
-        for source in sources(places, next) { next.readings[source] = ZoneReading(source, view) }
-        settle(next, after: nil, all: true)
+        try scanDirectory(places, &next, all: true)
+        for source in sources(places, next) { next.readings[source] = ZoneLoadResult(source, view) }
+        publish(next, after: nil, all: true)
     }
 
     /// Validates all files without serving them. Unlike at startup, any invalid file is an error.
     ///
     /// - Returns: Warnings that do not prevent loading.
-    static func check(_ places: ZonePlaces) throws(UserError) -> [UserError] {
-        let folder = try places.folder.map { path throws(UserError) in try ZoneFolder(path, places) }
+    static func check(_ places: ZoneLocations) throws(UserError) -> [UserError] {
+        let folder = try places.folder.map { path throws(UserError) in try ZoneDirectory(path, places) }
         var owners: [OwnerName: ZoneSource] = [:]
         var warnings = folder?.complaints ?? []
         for source in (places.named.map(ZoneSource.init) + (folder?.sources ?? [])).sorted() {
-            var files = FollowedFiles()
+            var files = WatchedFiles()
             let octets = try source.read(&files)
             let zone = try source.parse(octets, &files)
             if let owner = owners[zone.origin] { throw source.clash(over: zone.origin, with: owner) }
@@ -81,34 +81,34 @@ final class ZoneFiles: Service, ServerPart {
 
     /// As at startup, an unreadable directory is an error, but an invalid file is not.
     func prepare(_ change: SettingChange) throws(UserError) -> SettingChange.Step? {
-        guard change.concerns(AnswerSettings.zones.spec, AnswerSettings.zone.spec) else { return nil }
+        guard change.concerns(DNSSettings.zones.spec, DNSSettings.zone.spec) else { return nil }
         let next = change.settings.zones
-        if let path = next.folder { _ = try ZoneFolder(path, next) }
+        if let path = next.folder { _ = try ZoneDirectory(path, next) }
         return {
-            self.wantedPlaces.withLock { $0 = next }
-            self.follower.lookNow(all: true)
+            self.configuredLocations.withLock { $0 = next }
+            self.follower.pollNow(all: true)
         }
     }
 
-    func run() async throws { try await follower.run { self.look(all: $0) } }
+    func run() async throws { try await follower.run { self.scan(all: $0) } }
 
     /// Requests a reload of all files. Unchanged zones are not rebuilt.
-    func reload() async { follower.lookNow(all: true) }
+    func reload() async { follower.pollNow(all: true) }
 
     // MARK: Scanning on the polling thread
 
-    private func sources(_ places: ZonePlaces, _ state: State) -> [ZoneSource] {
+    private func sources(_ places: ZoneLocations, _ state: State) -> [ZoneSource] {
         places.named.map(ZoneSource.init) + (state.folder?.sources ?? [])
     }
 
     /// Reads the changed files, or all of them. Returns whether a file has just disappeared, which calls for an early
     /// rescan.
-    private func look(all: Bool) -> Bool {
+    private func scan(all: Bool) -> Bool {
         let (places, old) = (places, state.withLock { $0 })
         if places.isEmpty, old.readings.isEmpty, old.folder == nil { return false }
         var next = old
         do throws(UserError) {
-            try lookIntoFolder(places, &next, all: all)
+            try scanDirectory(places, &next, all: all)
         } catch {
             // The directory may come back, so keep serving the loaded zones.
             next.absence = error
@@ -121,7 +121,7 @@ final class ZoneFiles: Service, ServerPart {
             if let known, isAway || !(all || known.isGone || known.files.haveChanged) {
                 next.readings[source] = known
             } else {
-                next.readings[source] = ZoneReading(source, view, after: known)
+                next.readings[source] = ZoneLoadResult(source, view, after: known)
                 hasRead = true
             }
         }
@@ -130,13 +130,13 @@ final class ZoneFiles: Service, ServerPart {
             next.readings[source] = reading
             next.readings[source]?.isGone = true
         }
-        let isNews = all || hasRead || next.readings.count != old.readings.count
-        if isNews || !old.selection.conflicts.isEmpty {
-            settle(next, after: old.selection, all: all)
+        let hasChanges = all || hasRead || next.readings.count != old.readings.count
+        if hasChanges || !old.selection.conflicts.isEmpty {
+            publish(next, after: old.selection, all: all)
         } else {
             keep(next)
         }
-        if isNews {
+        if hasChanges {
             let (zones, broken) = state.withLock { ($0.selection.zones.count, $0.selection.problems.count) }
             logger.notice("zones reloaded", metadata: ["zones": "\(zones)", "broken": "\(broken)"])
         }
@@ -144,12 +144,12 @@ final class ZoneFiles: Service, ServerPart {
     }
 
     /// Lists the directory and stores the result in `next`.
-    private func lookIntoFolder(_ places: ZonePlaces, _ next: inout State, all: Bool) throws(UserError) {
+    private func scanDirectory(_ places: ZoneLocations, _ next: inout State, all: Bool) throws(UserError) {
         guard let path = places.folder else {
             (next.folder, next.absence, next.complaints) = (nil, nil, [])
             return
         }
-        let folder = try ZoneFolder(path, places)
+        let folder = try ZoneDirectory(path, places)
         let before = next.folder
         if !all, let before, folder.isEmptied(before) {
             throw UserError(
@@ -162,22 +162,22 @@ final class ZoneFiles: Service, ServerPart {
         guard all || before?.isLike(folder) != true else { return }
         next.complaints = folder.complaints
         guard !folder.others.isEmpty, before?.others != folder.others else { return }
-        let more = folder.others.count - Self.shownMax
-        let names = folder.others.prefix(Self.shownMax) + (more > 0 ? ["\(more) more"] : [])
+        let more = folder.others.count - Self.maxListedProblems
+        let names = folder.others.prefix(Self.maxListedProblems) + (more > 0 ? ["\(more) more"] : [])
         logger.info(
             "skipped files that are not named NAME.zone, db.NAME or NAME.db",
             metadata: ["folder": "\(path)", "files": "\(names.joined(separator: ", "))"])
     }
 
     /// Selects the zones to serve and publishes them to the view.
-    private func settle(_ state: State, after old: ZoneSelection?, all: Bool) {
+    private func publish(_ state: State, after old: ZoneSelection?, all: Bool) {
         var next = state
         next.selection = ZoneSelection(state.readings, after: old, checksAll: all, view)
         let served = next.selection.served
         if !served.elementsEqual(old?.served ?? [], by: ===) { view.setZones(served) }
         for (source, zone) in next.selection.zones.sorted(by: { $0.key < $1.key })
         where zone.served !== old?.zones[source]?.served {
-            tell(zone, source.file)
+            logLoaded(zone, source.file)
         }
         keep(next)
     }
@@ -200,7 +200,7 @@ final class ZoneFiles: Service, ServerPart {
         }
     }
 
-    private func tell(_ zone: ZoneFile, _ file: String) {
+    private func logLoaded(_ zone: ZoneFile, _ file: String) {
         for warning in zone.warnings { logger.warning("\(warning)") }
         logger.info(
             "zone loaded", metadata: ["zone": "\(zone.origin)", "serial": "\(zone.serial)", "file": "\(file)"])

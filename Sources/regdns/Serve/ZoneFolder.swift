@@ -5,12 +5,12 @@ import Persistence
 import TextFiles
 
 /// A listing of the `--zones` directory, classified by file name.
-struct ZoneFolder: Sendable {
+struct ZoneDirectory: Sendable {
     let path: String
     /// The flag or variable that configured the directory, for error messages.
     private let place: String
     /// The identity of the directory, after resolving symbolic links.
-    private let trace: FileTrace?
+    private let trace: FileStatus?
     private(set) var sources: [ZoneSource] = []
     /// The sorted names of skipped files. Hidden files are omitted, because ConfigMap volumes contain some.
     private(set) var others: [String] = []
@@ -18,10 +18,10 @@ struct ZoneFolder: Sendable {
     private let hasNamed: Bool
 
     /// - Parameter places: The zone settings. Files listed in `--zone` are excluded, so that they are not loaded twice.
-    init(_ path: String, _ places: ZonePlaces) throws(UserError) {
+    init(_ path: String, _ places: ZoneLocations) throws(UserError) {
         self.path = path
         place = places.folderPlace
-        let trace = FileTrace(path)
+        let trace = FileStatus(path)
         self.trace = trace
         let names = try Self.names(path, places.folderPlace).sorted()
         let taken = Set(places.named.compactMap { Self.name(of: $0.file, in: trace) })
@@ -46,7 +46,7 @@ struct ZoneFolder: Sendable {
     }
 
     private static func names(_ path: String, _ place: String) throws(UserError) -> [String] {
-        if let kind = FileTrace(path)?.kind, kind != .folder {
+        if let kind = FileStatus(path)?.kind, kind != .folder {
             throw UserError(
                 what: "\(place) \(path)", why: "is not a directory",
                 remedy: "pass a directory, or use --zone NAME=\(path) for a single file")
@@ -63,31 +63,31 @@ struct ZoneFolder: Sendable {
     private func file(_ name: String) -> String { path.hasSuffix("/") ? path + name : path + "/" + name }
 
     /// Returns the name of `file` within `folder`, or nil if it is in another directory.
-    private static func name(of file: String, in folder: FileTrace?) -> String? {
+    private static func name(of file: String, in folder: FileStatus?) -> String? {
         let start = file.lastIndex(of: "/").map(file.index(after:)) ?? file.startIndex
-        let parent = FileTrace(start == file.startIndex ? "." : String(file[..<start]))
+        let parent = FileStatus(start == file.startIndex ? "." : String(file[..<start]))
         guard let folder, let parent, folder.isSame(as: parent) else { return nil }
         return String(file[start...])
     }
 
     /// Returns whether a directory with zones was replaced by one without, as happens when a volume is unmounted.
-    func isEmptied(_ before: ZoneFolder) -> Bool {
+    func isEmptied(_ before: ZoneDirectory) -> Bool {
         guard sources.isEmpty, !before.sources.isEmpty, let trace, let old = before.trace else { return false }
         return !trace.isSame(as: old)
     }
 
     /// Returns whether both listings have the same file names.
-    func isLike(_ other: ZoneFolder) -> Bool { sources == other.sources && others == other.others }
+    func isLike(_ other: ZoneDirectory) -> Bool { sources == other.sources && others == other.others }
 
     // MARK: Skipped files
 
     /// The maximum number of skipped files to inspect and, below, the number of bytes read from each.
-    private static let looksMax = 100
-    private static let lookOctets = 1 << 16
+    private static let maxMissedChecks = 100
+    private static let inspectedBytes = 1 << 16
 
     /// Warnings about skipped files that look like zone files, and about a directory without any.
     var complaints: [UserError] {
-        var list = others.filter { ZoneFileName($0) == .other }.prefix(Self.looksMax).filter { holdsZone(file($0)) }
+        var list = others.filter { ZoneFileName($0) == .other }.prefix(Self.maxMissedChecks).filter { holdsZone(file($0)) }
             .map { name in
                 UserError(
                     what: file(name), why: "looks like a zone file but is skipped because of its name",
@@ -103,9 +103,9 @@ struct ZoneFolder: Sendable {
     }
 
     private func holdsZone(_ file: String) -> Bool {
-        guard FileTrace(file)?.kind == .file, let file = OpenFile(file, creating: false) else { return false }
+        guard FileStatus(file)?.kind == .file, let file = OpenFile(file, creating: false) else { return false }
         var decoder = TextDecoder(invalidBytes: .keep)
-        guard let text = try? decoder.decode(chunk: file.beginning(octets: Self.lookOctets), isLast: false) else {
+        guard let text = try? decoder.decode(chunk: file.beginning(octets: Self.inspectedBytes), isLast: false) else {
             return false
         }
         return ZoneFileParser.apex(text, origin: .root) != nil

@@ -29,7 +29,7 @@ struct ZoneSelection: Sendable {
     ///   - previous: The previous selection, or nil at startup.
     ///   - checksAll: Whether zones that are already served are checked again for conflicts with instances.
     init(
-        _ readings: [ZoneSource: ZoneReading], after previous: ZoneSelection?, checksAll: Bool, _ view: DNSView
+        _ readings: [ZoneSource: ZoneLoadResult], after previous: ZoneSelection?, checksAll: Bool, _ view: DNSView
     ) {
         var owners: [OwnerName: ZoneSource] = [:]
         for (source, reading) in Self.inOrder(readings, previous) {
@@ -68,9 +68,9 @@ struct ZoneSelection: Sendable {
     /// Orders files by priority: those that already serve their zone, then new claimants, then files that have
     /// disappeared.
     private static func inOrder(
-        _ readings: [ZoneSource: ZoneReading], _ previous: ZoneSelection?
-    ) -> [(source: ZoneSource, reading: ZoneReading)] {
-        var ranks: [[(source: ZoneSource, reading: ZoneReading)]] = [[], [], []]
+        _ readings: [ZoneSource: ZoneLoadResult], _ previous: ZoneSelection?
+    ) -> [(source: ZoneSource, reading: ZoneLoadResult)] {
+        var ranks: [[(source: ZoneSource, reading: ZoneLoadResult)]] = [[], [], []]
         for source in readings.keys.sorted() {
             guard let reading = readings[source] else { continue }
             var rank = previous?.zones[source] == nil ? 1 : 0
@@ -88,7 +88,7 @@ struct ZoneSelection: Sendable {
 
     /// Describes the consequence of a file's problem, and adds a SERVFAIL placeholder if no file can serve its zone.
     private mutating func effect(
-        of source: ZoneSource, _ reading: ZoneReading?, _ owners: [OwnerName: ZoneSource], _ previous: ZoneSelection?,
+        of source: ZoneSource, _ reading: ZoneLoadResult?, _ owners: [OwnerName: ZoneSource], _ previous: ZoneSelection?,
         _ view: DNSView
     ) -> String {
         if let zone = zones[source] {

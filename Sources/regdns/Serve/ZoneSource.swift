@@ -25,9 +25,9 @@ struct ZoneSource: Hashable, Sendable {
 
     /// Returns the file's content. All of a zone's files are read through `files`, so that changes to them are
     /// detected.
-    func read(_ files: inout FollowedFiles) throws(UserError) -> [UInt8] {
+    func read(_ files: inout WatchedFiles) throws(UserError) -> [UInt8] {
         do {
-            return try files.readText(file, maxBytes: ZoneFileParser.fileOctetsMax)
+            return try files.readText(file, maxBytes: ZoneFileParser.maxFileBytes)
         } catch {
             throw UserError(
                 what: file, why: error.why,
@@ -36,7 +36,7 @@ struct ZoneSource: Hashable, Sendable {
     }
 
     /// Parses the zone in `octets`, reading any files that it includes.
-    func parse(_ octets: [UInt8], _ files: inout FollowedFiles) throws(UserError) -> Zone {
+    func parse(_ octets: [UInt8], _ files: inout WatchedFiles) throws(UserError) -> Zone {
         let found: Zone
         do {
             found = try ZoneFileParser.parse(octets, file: file, origin: zone ?? .root) {

@@ -3,7 +3,7 @@ import TextFiles
 import Tokens
 
 /// The validated settings for authentication, HTTPS enforcement, trusted proxies and rate limits.
-struct AccessChoice: Sendable {
+struct AccessConfiguration: Sendable {
     enum Mode: String, Sendable {
         case none, trusted, jwt
     }
@@ -15,7 +15,7 @@ struct AccessChoice: Sendable {
     /// The file that holds the operator token.
     let operatorToken: SecretFile?
     /// The user file, or nil if there are no users.
-    let users: UsersPlace?
+    let users: UserFileLocation?
     let requiresHTTPS: Bool
     /// The networks of trusted proxies. If nil, only loopback is trusted.
     let trustedProxies: [NetworkText]?
@@ -30,7 +30,7 @@ struct AccessChoice: Sendable {
         tokens = modes.contains(.jwt) ? try TokenFiles(values) : nil
         operatorToken = modes == [.none] ? nil : SecretFile(AccessSettings.operatorTokenFile, values)
         _ = try operatorToken.map { file throws(UserError) in try Self.operatorToken(file) }
-        users = modes == [.none] ? nil : CertificateFiles.File(AccessSettings.usersFile, values).map(UsersPlace.init)
+        users = modes == [.none] ? nil : CertificateFiles.File(AccessSettings.usersFile, values).map(UserFileLocation.init)
         _ = try users?.read()
         requiresHTTPS = values.value(ListenerSettings.requireHTTPS) ?? false
         let proxies = values.list(ListenerSettings.trustedProxies)
@@ -39,12 +39,12 @@ struct AccessChoice: Sendable {
     }
 
     /// Reads and validates the operator token.
-    static func operatorToken(_ file: SecretFile) throws(UserError) -> SecretOctets {
+    static func operatorToken(_ file: SecretFile) throws(UserError) -> SecretBytes {
         let token = try file.read()
         guard token.allSatisfy({ (0x21...0x7e).contains($0) }) else {
             throw file.error("contains a space, a line break or a character that is not printable ASCII")
         }
-        return SecretOctets(token)
+        return SecretBytes(token)
     }
 
     // MARK: Warnings
@@ -75,7 +75,7 @@ struct AccessChoice: Sendable {
     }
 
     /// Returns a warning for each non-loopback listener that does not authenticate its clients.
-    static func openDoors(_ doors: KeyValuePairs<String, [SocketEndpoint]>, _ values: SettingValues) -> [String] {
+    static func openListenerWarnings(_ doors: KeyValuePairs<String, [SocketEndpoint]>, _ values: SettingValues) -> [String] {
         let modes = values.list(AccessSettings.auth)
         let isTrusting = modes.contains("trusted")
         guard isTrusting || modes.contains("none") else { return [] }
@@ -93,7 +93,7 @@ struct AccessChoice: Sendable {
     /// Amalgam8's registry is open by default, so a listener configured through its variable only gets a warning.
     static func refuseOpenListener(_ listeners: [SocketEndpoint], _ values: SettingValues) throws(UserError) {
         guard values.list(AccessSettings.auth).contains("none"), values.value(AccessSettings.insecure) != true,
-            let open = listeners.first(where: { !$0.isLoopback }), !values.isForeign(ListenerSettings.http.spec)
+            let open = listeners.first(where: { !$0.isLoopback }), !values.isFromDropInVariable(ListenerSettings.http.spec)
         else { return }
         throw UserError(
             what: values.place("http") + " \(open)",
@@ -103,14 +103,14 @@ struct AccessChoice: Sendable {
 }
 
 /// The file that defines etcd users.
-struct UsersPlace: Sendable {
+struct UserFileLocation: Sendable {
     let file: CertificateFiles.File
 
-    private static let bytesMax = 16 << 20
+    private static let maxFileBytes = 16 << 20
 
     /// The text of the file. Only comments may be in another encoding: a name with a replaced byte would never match.
     private func text() throws(TextFile.ReadError) -> String {
-        let bytes = try TextFile.utf8(file.path, maxBytes: Self.bytesMax, invalidBytes: .keep)
+        let bytes = try TextFile.utf8(file.path, maxBytes: Self.maxFileBytes, invalidBytes: .keep)
         let lines = bytes.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false).map { line in
             line.first { $0 > UInt8(ascii: " ") } == UInt8(ascii: "#") ? [] : Array(line)
         }
@@ -139,15 +139,15 @@ struct TokenFiles: Sendable {
     private let keys: CertificateFiles.File?
     /// Whether tokens may be written as `jwt.TOKEN`, as in Amalgam8's manual. This is enabled when the secret comes
     /// from Amalgam8's variable.
-    let takesPrefix: Bool
+    let allowsPrefix: Bool
     let requirements: ClaimRequirements
 
-    private static let bytesMax = 1 << 20
+    private static let maxFileBytes = 1 << 20
 
     init(_ values: SettingValues) throws(UserError) {
         secret = SecretFile(AccessSettings.jwtSecretFile, values)
         keys = CertificateFiles.File(AccessSettings.jwtKeyFile, values)
-        takesPrefix = values.isForeign(AccessSettings.jwtSecretFile.spec)
+        allowsPrefix = values.isFromDropInVariable(AccessSettings.jwtSecretFile.spec)
         requirements = ClaimRequirements(
             issuer: values.value(AccessSettings.jwtIssuer), audiences: values.list(AccessSettings.jwtAudience))
         guard secret != nil || keys != nil else {
@@ -160,7 +160,7 @@ struct TokenFiles: Sendable {
 
     /// Reads the keys from their files.
     func read() throws(UserError) -> TokenKeys {
-        let shared = try secret.map { file throws(UserError) in TokenKey(secret: SecretOctets(try file.read())) }
+        let shared = try secret.map { file throws(UserError) in TokenKey(secret: SecretBytes(try file.read())) }
         return TokenKeys((shared.map { [$0] } ?? []) + (try keys.map(Self.read)?.keys ?? []))
     }
 
@@ -168,7 +168,7 @@ struct TokenFiles: Sendable {
         let expected: String
         let why: String
         do {
-            return try TokenKeys(file: TextFile.utf8(file.path, maxBytes: bytesMax, invalidBytes: .keep))
+            return try TokenKeys(file: TextFile.utf8(file.path, maxBytes: maxFileBytes, invalidBytes: .keep))
         } catch let error as TokenKeyError {
             (why, expected) = (error.why, error.expected)
         } catch {

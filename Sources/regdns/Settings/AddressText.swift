@@ -54,12 +54,12 @@ struct SocketEndpoint: Hashable, Sendable, CustomStringConvertible {
 }
 
 /// The value of a listener flag: an address, or `off`.
-enum ListenChoice: Hashable, Sendable, CustomStringConvertible {
+enum ListenSpec: Hashable, Sendable, CustomStringConvertible {
     case off
     case endpoint(SocketEndpoint)
 
-    static func parse(_ text: String) -> ListenChoice? {
-        text == "off" ? .off : SocketEndpoint.parse(text).map(ListenChoice.endpoint)
+    static func parse(_ text: String) -> ListenSpec? {
+        text == "off" ? .off : SocketEndpoint.parse(text).map(ListenSpec.endpoint)
     }
 
     var description: String {

@@ -1,8 +1,8 @@
 import HTTPServer
 
-extension ValueForm where Value == CORSPolicy.Entry {
+extension ValueParser where Value == CORSPolicy.Entry {
     /// A value of `--cors`.
-    static let corsOrigin = ValueForm(
+    static let corsOrigin = ValueParser(
         noun: "an origin", example: "SCHEME://HOST[:PORT] such as https://app.example.com, or * for every origin"
     ) { text in
         if text == "*" { return .everyOrigin }
@@ -11,9 +11,9 @@ extension ValueForm where Value == CORSPolicy.Entry {
     }
 }
 
-extension ValueForm where Value == String {
+extension ValueParser where Value == String {
     /// A value of `--allowed-hosts`.
-    static let hostPattern = ValueForm(
+    static let hostPattern = ValueParser(
         noun: "a host name", example: "a name without a port, such as registry.example.com, *.example.com, or *"
     ) { text in
         if text == "*" { return text }

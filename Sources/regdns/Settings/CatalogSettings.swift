@@ -45,7 +45,7 @@ extension CatalogSettings {
     /// Declares a setting that is reserved for a later version. Only `off` and `false` are accepted, since they request
     /// nothing.
     static func later<Value>(
-        _ name: String, _ placeholder: String, _ form: ValueForm<Value>, default defaultText: String? = nil,
+        _ name: String, _ placeholder: String, _ form: ValueParser<Value>, default defaultText: String? = nil,
         list: Bool = false, secret: Bool = false, variables: [DropInVariable] = [], _ help: String
     ) -> SettingSpec {
         Setting(

@@ -24,7 +24,7 @@ struct CertificateFiles: Sendable {
     let key: File?
 
     /// The maximum file size, which is far above that of any real certificate bundle.
-    private static let bytesMax = 4 << 20
+    private static let maxFileBytes = 4 << 20
 
     init(
         _ values: SettingValues, authorities: Setting<String>, certificate: Setting<String>, key: Setting<String>
@@ -59,17 +59,17 @@ struct CertificateFiles: Sendable {
     var first: File? { authorities ?? certificate ?? key }
 
     /// Reads the files and tracks them in `followed`.
-    func read(_ followed: inout FollowedFiles) throws(UserError) -> TLSParts {
-        TLSParts(
+    func read(_ followed: inout WatchedFiles) throws(UserError) -> TLSMaterial {
+        TLSMaterial(
             authorities: try Self.read(authorities, &followed), certificate: try Self.read(certificate, &followed),
             key: try Self.read(key, &followed))
     }
 
-    private static func read(_ file: File?, _ followed: inout FollowedFiles) throws(UserError) -> [UInt8]? {
+    private static func read(_ file: File?, _ followed: inout WatchedFiles) throws(UserError) -> [UInt8]? {
         guard let file else { return nil }
         do {
             // Text around the PEM blocks, such as a subject name, may be in any encoding.
-            return try TextDecoder.decode(followed.read(file.path, maxBytes: bytesMax), invalidBytes: .keep)
+            return try TextDecoder.decode(followed.read(file.path, maxBytes: maxFileBytes), invalidBytes: .keep)
         } catch {
             throw UserError(
                 what: "\(file.place) \(file.path)", why: error.why, remedy: "specify a readable PEM file")
@@ -78,7 +78,7 @@ struct CertificateFiles: Sendable {
 
     /// Reads the files and returns a TLS configuration for an HTTP/1.1 client.
     func clientTLS() throws(UserError) -> ClientTLS {
-        var followed = FollowedFiles()
+        var followed = WatchedFiles()
         let parts = try read(&followed)
         do {
             return try ClientTLS(parts, protocols: ["http/1.1"])
@@ -88,7 +88,7 @@ struct CertificateFiles: Sendable {
     }
 
     /// Converts an error in a file's content to one that names the file and its setting.
-    func error(_ error: TLSPartError) -> UserError {
+    func error(_ error: TLSMaterialError) -> UserError {
         let file =
             switch error.part {
             case .authorities: authorities

@@ -1,9 +1,9 @@
 import Basics
 import FoundationEssentials
 
-extension ValueForm where Value == String {
+extension ValueParser where Value == String {
     /// A URL that is advertised to clients, normalised to `scheme://host:port`. The scheme defaults to `http`.
-    static let clientURL = ValueForm(
+    static let clientURL = ValueParser(
         noun: "a URL that clients can connect to", example: "http://HOST:PORT such as http://10.0.0.1:2379"
     ) { text in
         guard let parts = URLComponents(string: text.contains("://") ? text : "http://" + text),

@@ -12,7 +12,7 @@ struct ServiceAccount: Sendable {
     let variables: @Sendable () -> [String: String]
 
     static let own = ServiceAccount(folder: "/var/run/secrets/kubernetes.io/serviceaccount") {
-        ProcessFacts.environment
+        ProcessEnvironment.environment
     }
 
     var tokenFile: String { folder + "/token" }
@@ -31,7 +31,7 @@ struct ServiceAccount: Sendable {
 /// The address and credentials of a Kubernetes API server.
 ///
 /// Kubernetes rotates these files, so certificates are read again for each connection and the token for each request.
-struct ClusterAccess: Sendable {
+struct KubernetesAccess: Sendable {
     /// An API server's address and TLS configuration.
     struct Server: Sendable {
         let origin: HTTPOrigin
@@ -52,7 +52,7 @@ struct ClusterAccess: Sendable {
     private let tokenFile: SecretFile?
     private let authority: CertificateFiles.File?
 
-    private static let configMax = 1 << 20
+    private static let maxConfigBytes = 1 << 20
 
     /// - Parameter text: The value of `--catalog-kubernetes`.
     init(_ text: String, _ values: SettingValues, account: ServiceAccount) throws(UserError) {
@@ -74,7 +74,7 @@ struct ClusterAccess: Sendable {
         // Deployments that use Amalgam8's variables usually run in a pod, so default to the pod's CA bundle.
         let ownAuthority = CertificateFiles.File(place: name, path: account.authorityFile)
         let hasOwn =
-            isInCluster || values.isForeign(setting) && FileManager.default.fileExists(atPath: ownAuthority.path)
+            isInCluster || values.isFromDropInVariable(setting) && FileManager.default.fileExists(atPath: ownAuthority.path)
         authority =
             CatalogSettings.text(KubernetesSettings.authority, values).map {
                 CertificateFiles.File(place: values.place(KubernetesSettings.authority.spec.name), path: $0)
@@ -111,10 +111,10 @@ struct ClusterAccess: Sendable {
             var server = try Self.server(config.server, name)
             server.serverName = config.serverName
             guard server.origin.isSecure else { return server }
-            let parts = TLSParts(
+            let parts = TLSMaterial(
                 authorities: try octets(config.authorities, path), certificate: try octets(config.certificate, path),
                 key: try octets(config.key, path))
-            do throws(TLSPartError) {
+            do throws(TLSMaterialError) {
                 server.tls = try ClientTLS(parts, protocols: ["http/1.1"])
             } catch {
                 throw UserError(
@@ -223,7 +223,7 @@ struct ClusterAccess: Sendable {
 
     private func read(_ path: String) throws(UserError) -> [UInt8] {
         do {
-            return try TextFile.utf8(path, maxBytes: Self.configMax, invalidBytes: .keep)
+            return try TextFile.utf8(path, maxBytes: Self.maxConfigBytes, invalidBytes: .keep)
         } catch {
             throw UserError(
                 what: name == path ? name : "\(name): \(path)", why: error.why,

@@ -71,14 +71,14 @@ enum ClusterSettings: SettingSection {
     static let settings = [gossip.spec] + others
 }
 
-extension ValueForm where Value == ListenChoice {
-    static let gossip = ValueForm(
+extension ValueParser where Value == ListenSpec {
+    static let gossip = ValueParser(
         noun: "a listen address", example: "IP:PORT such as 10.0.0.1:7946 or 0.0.0.0:7946, or off",
-        read: ListenChoice.parse)
+        read: ListenSpec.parse)
 }
 
-extension ValueForm where Value == Seed {
-    static let seed = ValueForm(
+extension ValueParser where Value == Seed {
+    static let seed = ValueParser(
         noun: "a member address", example: "HOST:PORT such as node1.example:7946 or 10.0.0.1:7946"
     ) { text in
         do throws(Seed.Malformed) { return try Seed(text) } catch { return nil }

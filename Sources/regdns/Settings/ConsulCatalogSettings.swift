@@ -13,7 +13,7 @@ enum ConsulCatalogSettings {
 }
 
 /// The validated settings of the Consul source.
-struct ConsulCatalogChoice: Sendable {
+struct ConsulCatalogConfiguration: Sendable {
     let addresses: RegistryAddresses
     /// The ACL token, or nil to send none.
     let token: String?

@@ -4,7 +4,7 @@ import Persistence
 /// The validated settings for persistence: the data directory and its sync mode.
 struct DataSettings: Sendable {
     let directory: String
-    let sync: RegistryKeeper.Sync
+    let sync: RegistryPersister.Sync
     /// The setting and its value, for error messages.
     let place: String
 
@@ -12,7 +12,7 @@ struct DataSettings: Sendable {
     init?(_ values: SettingValues) throws(UserError) {
         guard let directory = values.value(StoreSettings.dataDirectory) else { return nil }
         self.directory = directory
-        sync = values.value(StoreSettings.sync).flatMap { RegistryKeeper.Sync(rawValue: $0) } ?? .interval
+        sync = values.value(StoreSettings.sync).flatMap { RegistryPersister.Sync(rawValue: $0) } ?? .interval
         place = values.place(StoreSettings.dataDirectory.spec.name) + " \(directory)"
         // A missing directory is created at startup.
         guard FileManager.default.fileExists(atPath: directory) else { return }
@@ -28,7 +28,7 @@ struct DataSettings: Sendable {
     }
 
     /// Returns warnings about persistence settings that have no effect.
-    static func warnings(_ values: SettingValues, store: StoreChoice) -> [String] {
+    static func warnings(_ values: SettingValues, store: StoreConfiguration) -> [String] {
         let directory = StoreSettings.dataDirectory.spec.name
         let sync = StoreSettings.sync.spec.name
         let hasDirectory = values.value(StoreSettings.dataDirectory) != nil

@@ -1,7 +1,7 @@
 import Basics
 
 /// The destination of `--dnstap` messages.
-enum DnstapPlace: Hashable, Sendable, CustomStringConvertible {
+enum DnstapDestination: Hashable, Sendable, CustomStringConvertible {
     case off
     /// A collector on a Unix domain socket.
     case socket(path: String)
@@ -10,7 +10,7 @@ enum DnstapPlace: Hashable, Sendable, CustomStringConvertible {
     case file(path: String)
 
     /// Parses `off`, `unix:PATH`, `HOST:PORT` or a file path. A file path must contain a slash or have no colon.
-    static func parse(_ text: String) -> DnstapPlace? {
+    static func parse(_ text: String) -> DnstapDestination? {
         if text == "off" { return .off }
         if text.hasPrefix("unix:") {
             // Also accept the URL form `unix:///run/…`.
@@ -41,8 +41,8 @@ enum DnstapPlace: Hashable, Sendable, CustomStringConvertible {
     }
 }
 
-extension ValueForm where Value == DnstapPlace {
-    static let dnstap = ValueForm(
+extension ValueParser where Value == DnstapDestination {
+    static let dnstap = ValueParser(
         noun: "a dnstap destination", example: "unix:/run/dnstap.sock, HOST:PORT, the path of a file, or off",
-        read: DnstapPlace.parse)
+        read: DnstapDestination.parse)
 }

@@ -59,10 +59,10 @@ enum DockerSettings {
 }
 
 /// The validated settings of the Docker source: which engine to watch and how to register its containers.
-struct DockerChoice: Sendable {
+struct DockerSourceConfiguration: Sendable {
     let origin: HTTPOrigin
     /// Nil if the connection does not use TLS.
-    let tls: TLSFromFiles<ClientTLS>?
+    let tls: ReloadableTLS<ClientTLS>?
     var containers: ContainerRules
     /// The template for the tags of every container.
     let tags: TagTemplate
@@ -70,10 +70,10 @@ struct DockerChoice: Sendable {
     let hostAddress: String?
     /// Whether to remove instances left behind by Registrator.
     let cleansUp: Bool
-    /// Whether containers that exit with an error stay registered. `failedTime` limits this in milliseconds; if it is
-    /// nil, they stay until the engine removes them.
-    let keepsFailed: Bool
-    let failedTime: Int64?
+    /// Whether containers that exit with an error stay registered. `failedRetention` limits this in milliseconds; if it
+    /// is nil, they stay until the engine removes them.
+    let retainsFailed: Bool
+    let failedRetention: Int64?
     /// The lease duration, the renewal interval and the interval between full listings, in milliseconds.
     let (lease, renewal, relist): (Int64, Int64, Int64)
 
@@ -97,7 +97,7 @@ struct DockerChoice: Sendable {
         self.origin = origin
         tls =
             origin.isSecure
-            ? try TLSFromFiles(files, for: "the Docker engine") { (parts) throws(TLSPartError) in
+            ? try ReloadableTLS(files, for: "the Docker engine") { (parts) throws(TLSMaterialError) in
                 try ClientTLS(parts, protocols: ["http/1.1"])
             } : nil
 
@@ -128,9 +128,9 @@ struct DockerChoice: Sendable {
                 remedy: "use a value below --\(DockerSettings.lease.spec.name) (\(lease / 1000) seconds)")
         }
         cleansUp = values.value(DockerSettings.cleanup) ?? false
-        keepsFailed = values.value(DockerSettings.deregister) == "on-success"
+        retainsFailed = values.value(DockerSettings.deregister) == "on-success"
         let isLeaseGiven = values.entry(DockerSettings.lease.spec.name)?.origin != .byDefault
-        failedTime = isLeaseGiven ? lease : nil
+        failedRetention = isLeaseGiven ? lease : nil
     }
 
     private static func address(_ setting: Setting<String>, _ values: SettingValues) throws(UserError) -> String? {

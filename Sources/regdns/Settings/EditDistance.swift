@@ -34,7 +34,7 @@ extension EditDistance {
     /// string.
     ///
     /// - Parameter shown: Formats the suggestion as the user would type it.
-    static func meant(
+    static func suggestionText(
         _ word: String, among known: some Sequence<String>, shown: (String) -> String = { $0 }
     ) -> String {
         guard let nearest = nearest(to: word, among: Array(known)), nearest != word,

@@ -12,7 +12,7 @@ struct EtcdCluster: Sendable {
     static let addressExample = "--store-address http://10.0.0.1:2379,http://10.0.0.2:2379"
 
     init(_ values: SettingValues) throws(UserError) {
-        let values = values.leavingOut(Self.idle(values).map(\.name))
+        let values = values.removing(Self.idle(values).map(\.name))
         let files = try CertificateFiles(
             values, authorities: StoreSettings.authority, certificate: StoreSettings.certificate,
             key: StoreSettings.key)
@@ -54,7 +54,7 @@ struct EtcdCluster: Sendable {
     /// error.
     static func idle(_ values: SettingValues) -> [(name: String, why: String)] {
         func isSpare(_ setting: Setting<String>, without other: Setting<String>) -> Bool {
-            values.isForeign(setting.spec) && values.entry(other.spec.name) == nil
+            values.isFromDropInVariable(setting.spec) && values.entry(other.spec.name) == nil
         }
         var idle: [(name: String, why: String)] = []
         for (setting, other, why) in [
@@ -68,11 +68,11 @@ struct EtcdCluster: Sendable {
         let files = [StoreSettings.authority, StoreSettings.certificate, StoreSettings.key]
         // An address without a scheme uses HTTPS only if certificates come from regdns's own settings. The other
         // programs assume HTTP.
-        let wantsTLS = files.contains { values.entry($0.spec.name) != nil && !values.isForeign($0.spec) }
+        let wantsTLS = files.contains { values.entry($0.spec.name) != nil && !values.isFromDropInVariable($0.spec) }
         let addresses = values.list(StoreSettings.address).map { $0.lowercased() }
         guard addresses.allSatisfy({ $0.hasPrefix("http://") || !wantsTLS && !$0.contains("://") }) else { return idle }
         for setting in files
-        where values.isForeign(setting.spec) && !idle.contains(where: { $0.name == setting.spec.name }) {
+        where values.isFromDropInVariable(setting.spec) && !idle.contains(where: { $0.name == setting.spec.name }) {
             idle.append((setting.spec.name, "no store address uses https://"))
         }
         return idle

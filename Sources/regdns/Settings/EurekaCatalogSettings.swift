@@ -13,7 +13,7 @@ enum EurekaCatalogSettings {
 }
 
 /// The validated settings of the Eureka source.
-struct EurekaCatalogChoice: Sendable {
+struct EurekaCatalogConfiguration: Sendable {
     let addresses: RegistryAddresses
     let interval: Duration
 

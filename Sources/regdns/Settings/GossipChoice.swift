@@ -3,7 +3,7 @@ import Memberlist
 import Replication
 
 /// The validated cluster settings of this node.
-struct GossipChoice: Sendable {
+struct ClusterConfiguration: Sendable {
     let bind: GossipAddress
     /// The address to advertise, or nil to derive it from `bind`.
     let advertise: GossipAddress?
@@ -25,12 +25,12 @@ struct GossipChoice: Sendable {
     let isInsecure: Bool
 
     /// Returns nil for a standalone node.
-    init?(_ values: SettingValues, store: StoreChoice) throws(UserError) {
+    init?(_ values: SettingValues, store: StoreConfiguration) throws(UserError) {
         try Self.rejectZones(values)
         guard case .endpoint(let endpoint)? = values.value(ClusterSettings.gossip),
-            let bind = GossipAddress(endpoint), !Self.isIdle(values, store)
+            let bind = GossipAddress(endpoint), !Self.isIgnored(values, store)
         else {
-            try Self.refuseIdle(values)
+            try Self.rejectUnusedSettings(values)
             return nil
         }
         self.bind = bind
@@ -118,8 +118,8 @@ struct GossipChoice: Sendable {
 
     /// Throws if a cluster setting is given without `--gossip`, unless it comes from the variable of a program that
     /// regdns replaces.
-    private static func refuseIdle(_ values: SettingValues) throws(UserError) {
-        for spec in ClusterSettings.others where isGiven(spec, values) && !values.isForeign(spec) {
+    private static func rejectUnusedSettings(_ values: SettingValues) throws(UserError) {
+        for spec in ClusterSettings.others where isGiven(spec, values) && !values.isFromDropInVariable(spec) {
             throw UserError(
                 what: values.place(spec.name), why: "clustering is off without --gossip",
                 remedy: "add --gossip IP:PORT such as 10.0.0.1:7946, or remove this setting")
@@ -128,19 +128,19 @@ struct GossipChoice: Sendable {
 
     /// Returns whether Amalgam8 variables request a cluster although an external store is configured. Amalgam8 allows
     /// this, so the request is ignored.
-    private static func isIdle(_ values: SettingValues, _ store: StoreChoice) -> Bool {
+    private static func isIgnored(_ values: SettingValues, _ store: StoreConfiguration) -> Bool {
         store.account.isExternal && Amalgam8Cluster.asks(values)
     }
 
     /// Returns warnings about ignored cluster variables and about unencrypted gossip.
-    static func warnings(_ values: SettingValues, store: StoreChoice) -> [String] {
+    static func warnings(_ values: SettingValues, store: StoreConfiguration) -> [String] {
         let place = values.place(ClusterSettings.gossip.spec.name)
         guard case .endpoint(let bind)? = values.value(ClusterSettings.gossip) else {
             return ClusterSettings.others.filter { isGiven($0, values) }.map {
                 "\(values.place($0.name)) has no effect: clustering is off without --gossip"
             }
         }
-        if isIdle(values, store) {
+        if isIgnored(values, store) {
             return ["\(place) has no effect: the store is \(store.account.name), so the nodes already share their data"]
         }
         let keys = [ClusterSettings.key.spec, ClusterSettings.keyFile.spec, ClusterSettings.passphraseFile.spec]
@@ -168,7 +168,7 @@ struct GossipChoice: Sendable {
     // MARK: Component settings
 
     /// Whether any seed node or other way to discover peers is configured.
-    var isToldOfOthers: Bool { !seeds.isEmpty || !names.isEmpty || directory != nil }
+    var hasPeerDiscovery: Bool { !seeds.isEmpty || !names.isEmpty || directory != nil }
 
     /// - Parameters:
     ///   - meta: The node's initial metadata.
@@ -187,7 +187,7 @@ struct GossipChoice: Sendable {
     /// - Parameter isKnown: Whether peers are known from a previous run.
     func replicatorSettings(node: String, isKnown: Bool) -> ReplicatorSettings {
         var settings = ReplicatorSettings(
-            node: node, expectsPeers: isKnown || isToldOfOthers)
+            node: node, expectsPeers: isKnown || hasPeerDiscovery)
         settings.soloAfter = joinTimeout.wholeMilliseconds
         settings.minPeers = minPeers
         settings.allowsSkew = allowsSkew

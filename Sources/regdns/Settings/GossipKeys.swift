@@ -7,7 +7,7 @@ import TextFiles
 struct GossipKeys: Sendable {
     let given: [GossipKey]
     /// The flag or variable that supplied `given`, or nil if there are no such keys.
-    let givenPlace: String?
+    let givenSource: String?
     let fromFile: [GossipKey]
     let file: GossipKeyFile?
     let passphrase: String?
@@ -19,7 +19,7 @@ struct GossipKeys: Sendable {
 
     init(_ values: SettingValues) throws(UserError) {
         given = try Self.keys(values)
-        givenPlace = given.isEmpty ? nil : values.place(ClusterSettings.key.spec.name)
+        givenSource = given.isEmpty ? nil : values.place(ClusterSettings.key.spec.name)
         file = values.value(ClusterSettings.keyFile).map { path in
             GossipKeyFile(place: values.place(ClusterSettings.keyFile.spec.name) + " \(path)", path: path)
         }

@@ -1,6 +1,6 @@
 /// An environment variable of a replaced program that regdns does not support. Setting it causes a warning at startup,
 /// because the user expects it to work.
-struct IdleVariable: Sendable {
+struct UnsupportedVariable: Sendable {
     let name: String
     /// Why the variable has no effect, and what to use instead.
     let reason: String
@@ -14,18 +14,18 @@ struct IdleVariable: Sendable {
     }
 
     static let all = [
-        IdleVariable(
+        UnsupportedVariable(
             "SKYDNS_SYSTEMD",
             "systemd passed no sockets; set the listen address with --dns"
         ) {
-            ValueForm<Bool>.boolean.read($0) == true
+            ValueParser<Bool>.boolean.read($0) == true
         },
         // If a Kubernetes service is named `prometheus`, every pod gets a `PROMETHEUS_PORT` that holds a URL.
-        IdleVariable("PROMETHEUS_PORT", metrics) { Int($0) != nil },
-        IdleVariable("PROMETHEUS_PATH", metrics),
-        IdleVariable("PROMETHEUS_NAMESPACE", metrics),
-        IdleVariable("PROMETHEUS_SUBSYSTEM", metrics),
-        IdleVariable("P2P_BOOTSTRAPS", "use --join to list cluster members"),
+        UnsupportedVariable("PROMETHEUS_PORT", metrics) { Int($0) != nil },
+        UnsupportedVariable("PROMETHEUS_PATH", metrics),
+        UnsupportedVariable("PROMETHEUS_NAMESPACE", metrics),
+        UnsupportedVariable("PROMETHEUS_SUBSYSTEM", metrics),
+        UnsupportedVariable("P2P_BOOTSTRAPS", "use --join to list cluster members"),
     ]
 
     private static let metrics = "metrics have fixed names and are served at /metrics on the --http port"

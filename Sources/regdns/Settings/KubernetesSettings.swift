@@ -33,8 +33,8 @@ enum KubernetesSettings {
 }
 
 /// The validated settings of the Kubernetes source: which cluster to watch and how to register its services.
-struct KubernetesChoice: Sendable {
-    let access: ClusterAccess
+struct KubernetesConfiguration: Sendable {
+    let access: KubernetesAccess
     /// The Kubernetes namespaces to watch, or empty for all.
     let namespaces: [String]
     let rules: KubernetesRules
@@ -42,15 +42,15 @@ struct KubernetesChoice: Sendable {
     let scope: String
 
     /// The maximum number of namespaces. Each needs its own watch connections.
-    private static let namespacesMax = 32
+    private static let maxNamespaces = 32
 
     /// Returns nil if no API server is configured.
     init?(_ values: SettingValues, account: ServiceAccount = .own) throws(UserError) {
         guard let text = CatalogSettings.text(KubernetesSettings.server, values) else { return nil }
-        access = try ClusterAccess(text, values, account: account)
+        access = try KubernetesAccess(text, values, account: account)
         // Amalgam8's registry watches a single namespace and derives version tags from names, so its variable changes
         // those defaults.
-        let isAmalgam8 = values.isForeign(KubernetesSettings.server.spec)
+        let isAmalgam8 = values.isFromDropInVariable(KubernetesSettings.server.spec)
         let named = Self.texts(KubernetesSettings.namespaces, values)
         namespaces = named.isEmpty && isAmalgam8 ? ["default"] : Array(Set(named)).sorted()
         let place = values.place(KubernetesSettings.namespaces.spec.name)
@@ -59,9 +59,9 @@ struct KubernetesChoice: Sendable {
                 what: place, why: "\(PlainText.quoted(name)) is not a valid Kubernetes namespace",
                 remedy: "use a name such as default")
         }
-        guard namespaces.count <= Self.namespacesMax else {
+        guard namespaces.count <= Self.maxNamespaces else {
             throw UserError(
-                what: place, why: "lists more than \(Self.namespacesMax) namespaces",
+                what: place, why: "lists more than \(Self.maxNamespaces) namespaces",
                 remedy: "omit it to watch all namespaces")
         }
         let tags = values.value(KubernetesSettings.tags).flatMap(KubernetesRules.Tags.init)
@@ -77,7 +77,7 @@ struct KubernetesChoice: Sendable {
     }
 
     /// Returns warnings about Kubernetes settings that have no effect or are unsafe.
-    static func warnings(_ values: SettingValues, _ choice: KubernetesChoice?) -> [String] {
+    static func warnings(_ values: SettingValues, _ choice: KubernetesConfiguration?) -> [String] {
         guard let choice else {
             return CatalogSettings.warnings(
                 KubernetesSettings.others, values, "--catalog-kubernetes is not set")

@@ -30,7 +30,7 @@ struct Multiaddress: Hashable, Sendable {
     static func bootstraps(_ line: GoFlags) -> (texts: [String], place: String) {
         if let texts = line.given["bootstrap"] { return (texts, "-bootstrap") }
         let variable = "P2P_BOOTSTRAPS"
-        let texts = ProcessFacts.environment[variable]?.split(whereSeparator: \.isWhitespace).map(String.init)
+        let texts = ProcessEnvironment.environment[variable]?.split(whereSeparator: \.isWhitespace).map(String.init)
         return (texts ?? [], variable)
     }
 }

@@ -38,6 +38,6 @@ enum OffSwitch {
 
     private static func boolean(_ text: String) -> Bool? {
         // Single letters and digits can be names.
-        text.count > 1 ? ValueForm<Bool>.boolean.read(text) : nil
+        text.count > 1 ? ValueParser<Bool>.boolean.read(text) : nil
     }
 }

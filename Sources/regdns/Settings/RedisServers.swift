@@ -17,7 +17,7 @@ struct RedisServers: Sendable {
     static let addressExample = "--store-address redis://10.0.0.1:6379"
 
     init(_ values: SettingValues) throws(UserError) {
-        let values = values.leavingOut(Self.idle(values).map(\.name))
+        let values = values.removing(Self.idle(values).map(\.name))
         let files = try CertificateFiles(
             values, authorities: StoreSettings.authority, certificate: StoreSettings.certificate,
             key: StoreSettings.key)
@@ -134,16 +134,16 @@ struct RedisServers: Sendable {
     // MARK: Credentials
 
     private static func credentials(
-        _ values: SettingValues, _ ofAddress: RESPConfiguration.Credentials?
+        _ values: SettingValues, _ urlCredentials: RESPConfiguration.Credentials?
     ) throws(UserError) -> RESPConfiguration.Credentials? {
         let user = values.value(StoreSettings.user)
-        guard ofAddress == nil || values.value(StoreSettings.passwordFile) == nil else {
+        guard urlCredentials == nil || values.value(StoreSettings.passwordFile) == nil else {
             throw UserError(
                 what: values.place("store-password-file"), why: "--store-address also contains a password",
                 remedy: "remove one of the two passwords")
         }
         guard let password = try values.storePassword() else {
-            guard let user else { return ofAddress }
+            guard let user else { return urlCredentials }
             throw UserError(
                 what: values.place("store-user") + " \(user)", why: "the user has no password",
                 remedy: "add --store-password-file")

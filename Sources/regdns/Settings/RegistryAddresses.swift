@@ -50,7 +50,7 @@ struct RegistryAddresses: Sendable {
 
     let servers: [Server]
     /// Nil if no server uses TLS.
-    let tls: TLSFromFiles<ClientTLS>?
+    let tls: ReloadableTLS<ClientTLS>?
 
     /// Returns nil if no server is configured.
     init?(_ flags: Flags, _ values: SettingValues, example: String) throws(UserError) {
@@ -78,7 +78,7 @@ struct RegistryAddresses: Sendable {
             tls = nil
             return
         }
-        tls = try TLSFromFiles(files, for: "--\(flags.urls.spec.name)") { (parts) throws(TLSPartError) in
+        tls = try ReloadableTLS(files, for: "--\(flags.urls.spec.name)") { (parts) throws(TLSMaterialError) in
             try ClientTLS(parts, protocols: ["http/1.1"])
         }
     }

@@ -18,7 +18,7 @@ enum SSDPSettings {
 }
 
 /// The validated settings of the SSDP source: where to listen, and which devices to register.
-struct SSDPChoice: Sendable {
+struct SSDPConfiguration: Sendable {
     /// The interfaces in order of preference: a device seen on several is registered with its address on the first. Nil
     /// means all except loopback, as they appear.
     let interfaces: [String]?
@@ -28,15 +28,15 @@ struct SSDPChoice: Sendable {
     let search: Duration?
 
     /// The shortest search interval in seconds. On a large network, the responses take several seconds.
-    private static let searchMin = 10
+    private static let minSearchSeconds = 10
     /// The maximum number of interfaces. Each needs its own sockets.
-    static let interfacesMax = 64
+    static let maxInterfaces = 64
 
     /// Returns nil if no interface is configured.
     init?(_ values: SettingValues) throws(UserError) {
         var names: [String] = []
         for name in values.list(SSDPSettings.interfaces) where !["off", "false"].contains(name) {
-            guard ValueForm.interface.read(name) != nil else {
+            guard ValueParser.interface.read(name) != nil else {
                 throw UserError(
                     what: values.place(SSDPSettings.interfaces.spec.name),
                     why: "\(PlainText.quoted(name)) is not a valid interface name", remedy: "use a name such as eth0")
@@ -44,10 +44,10 @@ struct SSDPChoice: Sendable {
             if !names.contains(name) { names.append(name) }
         }
         guard !names.isEmpty else { return nil }
-        guard names.count <= Self.interfacesMax else {
+        guard names.count <= Self.maxInterfaces else {
             throw UserError(
                 what: values.place(SSDPSettings.interfaces.spec.name), why: "lists \(names.count) interfaces",
-                remedy: "use at most \(Self.interfacesMax)")
+                remedy: "use at most \(Self.maxInterfaces)")
         }
         guard !names.contains("all") || names.count == 1 else {
             throw UserError(
@@ -58,7 +58,7 @@ struct SSDPChoice: Sendable {
         interfaces = names == ["all"] ? nil : names
         urns = CatalogSettings.text(SSDPSettings.urns, values)
         let pause = values.value(SSDPSettings.search) ?? .seconds(600)
-        search = pause == .zero ? nil : max(pause, .seconds(Self.searchMin))
+        search = pause == .zero ? nil : max(pause, .seconds(Self.minSearchSeconds))
     }
 
     /// Returns warnings about SSDP settings that have no effect.

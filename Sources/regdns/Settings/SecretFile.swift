@@ -9,7 +9,7 @@ struct SecretFile: Sendable {
     /// The secret itself, if it came from an environment variable.
     private let secret: String?
 
-    private static let bytesMax = 65_536
+    private static let maxFileBytes = 65_536
 
     private static let keyRemedy = "specify a file that contains only the secret; create one with 'regdns keygen token'"
 
@@ -41,7 +41,7 @@ struct SecretFile: Sendable {
         // Spaces in a variable are deliberate, and the programs that regdns replaces use them as they are.
         if let secret { return Array(PlainText.trimmed(secret) { ["\n", "\r", "\r\n"].contains($0) }.utf8) }
         do {
-            return try TextDecoder.secret(TextFile.read(path, maxBytes: Self.bytesMax))
+            return try TextDecoder.secret(TextFile.read(path, maxBytes: Self.maxFileBytes))
         } catch {
             throw self.error(error.why)
         }

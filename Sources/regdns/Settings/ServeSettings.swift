@@ -28,7 +28,7 @@ struct ServeSettings: Sendable {
 
     /// The namespaces served over DNS, with their domains and allowed clients.
     let tenants: TenantSettings
-    let zones: ZonePlaces
+    let zones: ZoneLocations
     let ttl: UInt32
     let minTTL: UInt32
     let priority: Int
@@ -61,24 +61,24 @@ struct ServeSettings: Sendable {
     let leaseMin: Duration
     let leaseMax: Duration
     let namespaceCapacity: Int
-    let access: AccessChoice
-    let store: StoreChoice
+    let access: AccessConfiguration
+    let store: StoreConfiguration
     /// Nil if the registry is not persisted to a data directory.
     let data: DataSettings?
     /// Nil for a standalone node.
-    let gossip: GossipChoice?
+    let gossip: ClusterConfiguration?
 
     /// The directory of catalog files, if there is one.
     let catalogFiles: String?
     /// The Docker source, if it is enabled.
-    let docker: DockerChoice?
+    let docker: DockerSourceConfiguration?
     /// The Kubernetes source, if it is enabled.
-    let kubernetes: KubernetesChoice?
+    let kubernetes: KubernetesConfiguration?
     /// The Eureka source, if it is enabled.
-    let eureka: EurekaCatalogChoice?
-    let consul: ConsulCatalogChoice?
+    let eureka: EurekaCatalogConfiguration?
+    let consul: ConsulCatalogConfiguration?
     /// The SSDP source, if it is enabled.
-    let ssdp: SSDPChoice?
+    let ssdp: SSDPConfiguration?
 
     let node: String
     let logLevel: Logger.Level
@@ -87,20 +87,20 @@ struct ServeSettings: Sendable {
     let queryLog: QueryTap.Choice?
     /// The query log's path, or nil for standard error.
     let queryLogFile: String?
-    let dnstap: DnstapPlace
+    let dnstap: DnstapDestination
     /// The trace exporter's settings, or nil if tracing is off.
-    let traces: TraceChoice?
+    let traces: TraceConfiguration?
     let lameDuck: Duration
     /// Warnings for the log and `regdns status`: settings without effect, unknown variables and unauthenticated
     /// listeners.
     var warnings: [String]
     /// The sockets inherited from the service manager, which replace the configured listen addresses.
-    var sockets = GivenSockets.none
+    var sockets = InheritedSockets.none
     /// The key of the shared settings in the external store, if it could not be read at startup.
     var unreadSettings: [UInt8]?
 
     /// The resolv.conf file that supplies the upstreams when `--forward` is not set.
-    static let resolverFile = ProcessFacts.resolverFile()
+    static let resolverFile = ProcessEnvironment.resolverFile()
 
     /// Where queries for external names are forwarded.
     enum Forwarding: Hashable, Sendable {
@@ -126,20 +126,20 @@ struct ServeSettings: Sendable {
         allowedHosts = values.list(ListenerSettings.allowedHosts)
 
         tenants = try TenantSettings(values)
-        zones = try ZonePlaces(values)
-        ttl = UInt32(values.value(AnswerSettings.ttl) ?? 3_600)
-        minTTL = UInt32(values.value(AnswerSettings.minTTL) ?? 60)
-        priority = values.value(AnswerSettings.priority) ?? 10
+        zones = try ZoneLocations(values)
+        ttl = UInt32(values.value(DNSSettings.ttl) ?? 3_600)
+        minTTL = UInt32(values.value(DNSSettings.minTTL) ?? 60)
+        priority = values.value(DNSSettings.priority) ?? 10
         hostmaster = try Self.hostmaster(values)
-        local = try Self.name(AnswerSettings.local, values)
-        ndots = values.value(AnswerSettings.ndots) ?? 2
-        pathPrefix = values.value(AnswerSettings.pathPrefix) ?? "skydns"
-        roundRobin = values.value(AnswerSettings.roundRobin) ?? true
+        local = try Self.name(DNSSettings.local, values)
+        ndots = values.value(DNSSettings.ndots) ?? 2
+        pathPrefix = values.value(DNSSettings.pathPrefix) ?? "skydns"
+        roundRobin = values.value(DNSSettings.roundRobin) ?? true
         consulDomain = try tenants.consulDomain(values)
-        consulDatacenter = values.value(AnswerSettings.consulDatacenter) ?? "dc1"
-        udpSize = values.value(AnswerSettings.udpSize) ?? 1_232
-        udpSizeLocal = max(udpSize, values.value(AnswerSettings.udpSizeLocal) ?? 8_192)
-        stubZones = values.value(AnswerSettings.stubZones) ?? false
+        consulDatacenter = values.value(DNSSettings.consulDatacenter) ?? "dc1"
+        udpSize = values.value(DNSSettings.udpSize) ?? 1_232
+        udpSizeLocal = max(udpSize, values.value(DNSSettings.udpSizeLocal) ?? 8_192)
+        stubZones = values.value(DNSSettings.stubZones) ?? false
 
         forward = try Self.forwarding(values)
         forwardPolicy = values.value(ForwardSettings.policy)
@@ -155,17 +155,17 @@ struct ServeSettings: Sendable {
         leaseMax = values.value(RegistrySettings.leaseMax) ?? .seconds(600)
         namespaceCapacity = values.value(RegistrySettings.namespaceCapacity) ?? -1
 
-        access = try AccessChoice(values)
-        store = try StoreChoice(values)
+        access = try AccessConfiguration(values)
+        store = try StoreConfiguration(values)
         data = store.account.isExternal ? nil : try DataSettings(values)
-        gossip = try GossipChoice(values, store: store)
+        gossip = try ClusterConfiguration(values, store: store)
 
         catalogFiles = CatalogSettings.text(CatalogSettings.files, values)
-        docker = try DockerChoice(values, hostName: hostName)
-        kubernetes = try KubernetesChoice(values)
-        eureka = try EurekaCatalogChoice(values)
-        consul = try ConsulCatalogChoice(values)
-        ssdp = try SSDPChoice(values)
+        docker = try DockerSourceConfiguration(values, hostName: hostName)
+        kubernetes = try KubernetesConfiguration(values)
+        eureka = try EurekaCatalogConfiguration(values)
+        consul = try ConsulCatalogConfiguration(values)
+        ssdp = try SSDPConfiguration(values)
 
         node = values.value(OperationSettings.node) ?? hostName
         logLevel = values.value(OperationSettings.logLevel) ?? .info
@@ -174,10 +174,10 @@ struct ServeSettings: Sendable {
         queryLogFile = values.value(OperationSettings.queryLogFile)
         dnstap = values.value(OperationSettings.dnstap) ?? .off
         var traceWarnings: [String] = []
-        traces = try TraceChoice(values, warnings: &traceWarnings)
+        traces = try TraceConfiguration(values, warnings: &traceWarnings)
         lameDuck = values.value(OperationSettings.lameDuck) ?? .zero
-        warnings = Self.warnings(values, store: store) + AccessChoice.openDoors(["http": http, "etcd": etcd], values)
-        warnings += KubernetesChoice.warnings(values, kubernetes) + traceWarnings + (gossip?.keys.warnings ?? [])
+        warnings = Self.warnings(values, store: store) + AccessConfiguration.openListenerWarnings(["http": http, "etcd": etcd], values)
+        warnings += KubernetesConfiguration.warnings(values, kubernetes) + traceWarnings + (gossip?.keys.warnings ?? [])
         try check(values)
     }
 
@@ -186,7 +186,7 @@ struct ServeSettings: Sendable {
 
     // MARK: Parsing
 
-    static func endpoints(_ addresses: [ListenChoice]) -> [SocketEndpoint] {
+    static func endpoints(_ addresses: [ListenSpec]) -> [SocketEndpoint] {
         addresses.compactMap { address in
             if case .endpoint(let endpoint) = address { return endpoint }
             return nil
@@ -224,7 +224,7 @@ struct ServeSettings: Sendable {
 
     /// Converts the SOA email address to a domain name: the first `@` becomes a dot, and dots before it are escaped.
     private static func hostmaster(_ values: SettingValues) throws(UserError) -> OwnerName? {
-        let setting = AnswerSettings.hostmaster
+        let setting = DNSSettings.hostmaster
         guard let given = values.value(setting) else { return nil }
         let parts = given.split(separator: "@", maxSplits: 1, omittingEmptySubsequences: false)
         let local = parts.count == 2 ? parts[0].replacing(".", with: "\\.") + "." : ""
@@ -257,7 +257,7 @@ struct ServeSettings: Sendable {
         return servers.isEmpty ? .file(resolverFile) : .servers(servers)
     }
 
-    private static func warnings(_ values: SettingValues, store: StoreChoice) -> [String] {
+    private static func warnings(_ values: SettingValues, store: StoreConfiguration) -> [String] {
         var lines = values.notes
         for spec in SettingTable.all {
             guard case .withoutEffect(let warning) = spec.availability, let entry = values.entry(spec.name),
@@ -265,16 +265,16 @@ struct ServeSettings: Sendable {
             else { continue }
             lines.append("\(values.place(spec.name)) has no effect: \(warning)")
         }
-        let logsQuestions = values.value(OperationSettings.queryLog).flatMap(QueryTap.Choice.init) != nil
-        if !logsQuestions, values.value(OperationSettings.queryLogFile) != nil {
+        let logsQueries = values.value(OperationSettings.queryLog).flatMap(QueryTap.Choice.init) != nil
+        if !logsQueries, values.value(OperationSettings.queryLogFile) != nil {
             lines.append(
                 "\(values.place("query-log-file")) has no effect: --query-log is off; set it to sampled or all")
         }
-        lines += AccessChoice.warnings(values) + store.warnings(values) + DataSettings.warnings(values, store: store)
-        lines += GossipChoice.warnings(values, store: store) + DockerChoice.warnings(values)
+        lines += AccessConfiguration.warnings(values) + store.warnings(values) + DataSettings.warnings(values, store: store)
+        lines += ClusterConfiguration.warnings(values, store: store) + DockerSourceConfiguration.warnings(values)
         lines += RegistryAddresses.warnings(EurekaCatalogSettings.flags, EurekaCatalogSettings.others, values)
         lines += RegistryAddresses.warnings(ConsulCatalogSettings.flags, ConsulCatalogSettings.others, values)
-        lines += SSDPChoice.warnings(values) + TraceChoice.warnings(values)
+        lines += SSDPConfiguration.warnings(values) + TraceConfiguration.warnings(values)
         for (name, nearest) in values.unknownVariables {
             lines.append("\(name) is not a regdns variable" + (nearest.map { "; did you mean \($0)?" } ?? ""))
         }
@@ -292,10 +292,10 @@ struct ServeSettings: Sendable {
         }
         guard leaseMin <= leaseMax else {
             let (shortest, longest) = (DurationText.format(leaseMin), DurationText.format(leaseMax))
-            let isMinSaid = values.entry("lease-min")?.origin != .byDefault
+            let isMinExplicit = values.entry("lease-min")?.origin != .byDefault
             throw UserError(
-                what: values.place(isMinSaid ? "lease-min" : "lease-max"),
-                why: isMinSaid
+                what: values.place(isMinExplicit ? "lease-min" : "lease-max"),
+                why: isMinExplicit
                     ? "\(shortest) is longer than the maximum lease, \(longest)"
                     : "\(longest) is shorter than the minimum lease, \(shortest)",
                 remedy: "lower --lease-min or raise --lease-max")
@@ -307,7 +307,7 @@ struct ServeSettings: Sendable {
                     + DurationText.format(cacheMaxTTL),
                 remedy: "lower --cache-min-ttl or raise --cache-max-ttl")
         }
-        try AccessChoice.refuseOpenListener(http, values)
+        try AccessConfiguration.refuseOpenListener(http, values)
         guard pathPrefix.contains(where: { $0 != "/" }), pathPrefix.utf8.count <= 255 else {
             throw UserError(
                 what: values.place("path-prefix"),

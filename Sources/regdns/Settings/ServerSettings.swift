@@ -66,7 +66,7 @@ enum ListenerSettings: SettingSection {
     ]
 }
 
-enum AnswerSettings: SettingSection {
+enum DNSSettings: SettingSection {
     static let title = "DNS"
 
     static let domain = Setting(
@@ -186,8 +186,8 @@ enum ForwardTarget: Hashable, Sendable {
     case server(SocketEndpoint)
 }
 
-extension ValueForm where Value == ForwardTarget {
-    static let forward = ValueForm(
+extension ValueParser where Value == ForwardTarget {
+    static let forward = ValueParser(
         noun: "a DNS server", example: "IP:PORT such as 9.9.9.9:53, an absolute path such as /etc/resolv.conf, or off"
     ) { text in
         if text == "off" { return .off }

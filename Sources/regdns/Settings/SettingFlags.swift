@@ -57,7 +57,7 @@ struct SettingOptions: ParsableArguments {
     var config: String?
 
     @OptionGroup(title: ListenerSettings.title) var listeners: SettingFlags<ListenerSettings>
-    @OptionGroup(title: AnswerSettings.title) var answers: SettingFlags<AnswerSettings>
+    @OptionGroup(title: DNSSettings.title) var answers: SettingFlags<DNSSettings>
     @OptionGroup(title: ForwardSettings.title) var forwarding: SettingFlags<ForwardSettings>
     @OptionGroup(title: RegistrySettings.title) var registrations: SettingFlags<RegistrySettings>
     @OptionGroup(title: AccessSettings.title) var access: SettingFlags<AccessSettings>
@@ -76,7 +76,7 @@ struct SettingOptions: ParsableArguments {
 
     /// The path of the configuration file, if there is one.
     var file: String? {
-        config ?? ProcessFacts.environment[ClientVariables.config].flatMap { $0.isEmpty ? nil : $0 }
+        config ?? ProcessEnvironment.environment[ClientVariables.config].flatMap { $0.isEmpty ? nil : $0 }
     }
 
     /// Merges the flags, the environment and the configuration file by precedence.

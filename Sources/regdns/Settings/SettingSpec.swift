@@ -101,10 +101,10 @@ struct DropInVariable: Sendable {
 /// A setting together with the parser for its values.
 struct Setting<Value: Sendable>: Sendable {
     let spec: SettingSpec
-    let form: ValueForm<Value>
+    let form: ValueParser<Value>
 
     init(
-        _ name: String, _ placeholder: String?, _ form: ValueForm<Value>, default defaultText: String? = nil,
+        _ name: String, _ placeholder: String?, _ form: ValueParser<Value>, default defaultText: String? = nil,
         note: String? = nil, list: Bool = false, secret: Bool = false, reloadable: Bool = false,
         _ availability: Availability = .now, variables: [DropInVariable] = [], help: String
     ) {
@@ -126,7 +126,7 @@ protocol SettingSection: SendableMetatype {
 /// All settings of `regdns serve`. Every other list of settings is derived from this table.
 enum SettingTable {
     static let sections: [any SettingSection.Type] = [
-        ListenerSettings.self, AnswerSettings.self, ForwardSettings.self, RegistrySettings.self,
+        ListenerSettings.self, DNSSettings.self, ForwardSettings.self, RegistrySettings.self,
         AccessSettings.self, StoreSettings.self, ClusterSettings.self, CatalogSettings.self, OperationSettings.self,
     ]
     static let all: [SettingSpec] = sections.flatMap { $0.settings }
@@ -134,9 +134,9 @@ enum SettingTable {
 
     /// Returns a "did you mean" hint for an unknown setting name, based on longer names that start with it or on
     /// similar spelling.
-    static func meant(_ name: String) -> String {
+    static func suggestionText(_ name: String) -> String {
         let longer = all.map(\.name).filter { $0.hasPrefix(name + "-") }
         guard longer.isEmpty else { return "did you mean \(longer.joined(separator: " or "))? " }
-        return EditDistance.meant(name, among: all.map(\.name))
+        return EditDistance.suggestionText(name, among: all.map(\.name))
     }
 }

@@ -49,7 +49,7 @@ struct SettingValues: Sendable {
     ///   - file: The configuration file, if there is one.
     init(flags: [String: [String]], environment: [String: String], file: SettingsFile? = nil) throws(UserError) {
         let environment = environment.filter { !$0.value.isEmpty }
-        var notes = IdleVariable.notes(environment)
+        var notes = UnsupportedVariable.notes(environment)
         let dropIns = Self.dropIns(environment, &notes)
         let flags = Self.joined(flags)
         var entries: [String: Entry] = [:]
@@ -93,7 +93,7 @@ struct SettingValues: Sendable {
     func place(_ name: String) -> String { Self.place(name, entries[name]?.origin ?? .byDefault) }
 
     /// Returns whether the value came from another program's variable, whose user may not know what it means to regdns.
-    func isForeign(_ spec: SettingSpec) -> Bool {
+    func isFromDropInVariable(_ spec: SettingSpec) -> Bool {
         guard case .variable(let name)? = entries[spec.name]?.origin else { return false }
         return name != spec.environmentName
     }
@@ -101,7 +101,7 @@ struct SettingValues: Sendable {
     // MARK: Overrides
 
     /// Returns a copy in which the named settings are unset.
-    func leavingOut(_ names: some Sequence<String>) -> SettingValues {
+    func removing(_ names: some Sequence<String>) -> SettingValues {
         var values = self
         for name in names { values.entries[name] = nil }
         return values
@@ -114,7 +114,7 @@ struct SettingValues: Sendable {
     mutating func note(_ line: String) { notes.append(line) }
 
     /// Removes the warnings about a variable.
-    mutating func withdrawNotes(on variable: String) { notes.removeAll { $0.hasPrefix(variable + " ") } }
+    mutating func removeNotes(on variable: String) { notes.removeAll { $0.hasPrefix(variable + " ") } }
 
     /// Returns a copy in which the shared settings from the store override the local ones.
     func overruled(by stored: StoredSettings) -> SettingValues {
@@ -215,7 +215,7 @@ struct SettingValues: Sendable {
 
     private static func isHarmless(_ text: String, _ spec: SettingSpec, _ harmless: [String]) -> Bool {
         text == spec.defaultText || harmless.contains(text)
-            || (spec.defaultText == "false" && ValueForm<Bool>.boolean.read(text) == false)
+            || (spec.defaultText == "false" && ValueParser<Bool>.boolean.read(text) == false)
     }
 
     private static func place(_ name: String, _ origin: SettingOrigin) -> String {

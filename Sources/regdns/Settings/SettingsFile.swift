@@ -144,6 +144,6 @@ struct SettingsFile: Sendable {
     private static func unknownKey(_ name: String, place: String) -> UserError {
         UserError(
             what: place, why: "is not a known setting",
-            remedy: SettingTable.meant(name) + "see 'regdns serve --help' for all settings")
+            remedy: SettingTable.suggestionText(name) + "see 'regdns serve --help' for all settings")
     }
 }

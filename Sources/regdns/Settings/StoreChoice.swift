@@ -2,7 +2,7 @@
 ///
 /// To add an external store, add a case here, its `--store` value to `external`, its description to `account`, and a
 /// factory to `Composition.makeStore`.
-enum StoreChoice: Sendable {
+enum StoreConfiguration: Sendable {
     /// The in-process registry.
     case memory
     /// An external etcd cluster, which this node mirrors.
@@ -28,16 +28,16 @@ enum StoreChoice: Sendable {
         /// A noun phrase for logs and metrics, such as "the etcd cluster".
         let noun: String
         /// The phrase that completes the log message "registrations are stored …".
-        let whereabouts: String
+        let locationPhrase: String
         /// Whether the store is external. It then shares and persists the registry itself, so `--gossip` is rejected
         /// and `--data-dir` has no effect.
         let isExternal: Bool
 
         fileprivate static let memory = Account(
-            name: "memory", noun: "memory", whereabouts: "in memory only (lost on restart)", isExternal: false)
+            name: "memory", noun: "memory", locationPhrase: "in memory only (lost on restart)", isExternal: false)
 
         fileprivate static func external(_ name: String, _ noun: String) -> Account {
-            Account(name: name, noun: noun, whereabouts: "in \(noun)", isExternal: true)
+            Account(name: name, noun: noun, locationPhrase: "in \(noun)", isExternal: true)
         }
     }
 

@@ -30,20 +30,20 @@ struct StoredSettings: Sendable {
     }
 
     private static let fields = [
-        Field("domain", AnswerSettings.domain.spec, \.stringValue),
+        Field("domain", DNSSettings.domain.spec, \.stringValue),
         Field("nameservers", ForwardSettings.forward.spec) {
             $0.arrayValue?.compactMap(\.stringValue).joined(separator: ",")
         },
         // This must follow `nameservers`, so that disabling recursion overrides them.
         Field("no_rec", ForwardSettings.forward.spec) { $0.boolValue.map { $0 ? "off" : "" } },
         Field("ns_rotate", ForwardSettings.policy.spec) { $0.boolValue.map { $0 ? "" : "sequential" } },
-        Field("ttl", AnswerSettings.ttl.spec, number),
-        Field("min_ttl", AnswerSettings.minTTL.spec, number),
-        Field("priority", AnswerSettings.priority.spec, number),
-        Field("ndot", AnswerSettings.ndots.spec, number),
-        Field("hostmaster", AnswerSettings.hostmaster.spec, \.stringValue),
-        Field("local", AnswerSettings.local.spec, \.stringValue),
-        Field("round_robin", AnswerSettings.roundRobin.spec) { $0.boolValue.map { "\($0)" } },
+        Field("ttl", DNSSettings.ttl.spec, number),
+        Field("min_ttl", DNSSettings.minTTL.spec, number),
+        Field("priority", DNSSettings.priority.spec, number),
+        Field("ndot", DNSSettings.ndots.spec, number),
+        Field("hostmaster", DNSSettings.hostmaster.spec, \.stringValue),
+        Field("local", DNSSettings.local.spec, \.stringValue),
+        Field("round_robin", DNSSettings.roundRobin.spec) { $0.boolValue.map { "\($0)" } },
     ]
 
     /// The fields that regdns ignores, each with the reason.
@@ -93,8 +93,8 @@ extension ServeSettings {
     static func load(
         _ options: SettingOptions, _ manager: ServiceManager? = nil
     ) async throws(UserError) -> (values: SettingValues, settings: ServeSettings) {
-        var values = try options.resolve(environment: ProcessFacts.environment)
-        let sockets = try GivenSockets(manager?.sockets ?? [], &values)
+        var values = try options.resolve(environment: ProcessEnvironment.environment)
+        let sockets = try InheritedSockets(manager?.sockets ?? [], &values)
         for warning in manager?.warnings ?? [] { values.note(warning) }
         var (found, settings) = try await load(values)
         settings.sockets = sockets
@@ -104,7 +104,7 @@ extension ServeSettings {
     private static func load(
         _ values: SettingValues
     ) async throws(UserError) -> (values: SettingValues, settings: ServeSettings) {
-        var own = try ServeSettings(values, hostName: ProcessFacts.hostName)
+        var own = try ServeSettings(values, hostName: ProcessEnvironment.hostName)
         guard case .etcd(let cluster) = own.store else { return (values, own) }
         let place = own.layout.prefixBytes
         let key = place + Array("config".utf8)

@@ -11,8 +11,8 @@ struct TenantSettings: Sendable {
     private(set) var others: [Tenant] = []
 
     init(_ values: SettingValues) throws(UserError) {
-        let place = values.place(AnswerSettings.domain.spec.name)
-        let domains = try values.list(AnswerSettings.domain).map { text throws(UserError) in
+        let place = values.place(DNSSettings.domain.spec.name)
+        let domains = try values.list(DNSSettings.domain).map { text throws(UserError) in
             try Self.domain(text, place)
         }
         guard let first = domains.first else {
@@ -35,8 +35,8 @@ struct TenantSettings: Sendable {
 
     /// Parses `--consul-domain`, which must not be the domain of any namespace.
     func consulDomain(_ values: SettingValues) throws(UserError) -> OwnerName? {
-        guard let text = values.value(AnswerSettings.consulDomain), text != "off" else { return nil }
-        let place = values.place(AnswerSettings.consulDomain.spec.name)
+        guard let text = values.value(DNSSettings.consulDomain), text != "off" else { return nil }
+        let place = values.place(DNSSettings.consulDomain.spec.name)
         let domain = try Self.domain(text, place)
         guard let owner = ([own] + others).first(where: { $0.domains.contains(domain) }) else { return domain }
         throw UserError(
@@ -114,16 +114,16 @@ struct NamespaceClients: Sendable {
     let network: ClientNetwork
 }
 
-extension ValueForm where Value == NamespaceDomain {
-    static let namespaceDomain = ValueForm(
+extension ValueParser where Value == NamespaceDomain {
+    static let namespaceDomain = ValueParser(
         noun: "a namespace and a domain", example: "NS=DOMAIN such as team=team.example"
     ) { text in
         parts(text).map { NamespaceDomain(namespace: Namespace($0), domain: $1) }
     }
 }
 
-extension ValueForm where Value == NamespaceClients {
-    static let namespaceClients = ValueForm(
+extension ValueParser where Value == NamespaceClients {
+    static let namespaceClients = ValueParser(
         noun: "a namespace and a network", example: "NS=CIDR such as team=10.0.0.0/8"
     ) { text in
         guard let (namespace, network) = parts(text), let network = NetworkText.parse(network),
@@ -133,7 +133,7 @@ extension ValueForm where Value == NamespaceClients {
     }
 }
 
-extension ValueForm {
+extension ValueParser {
     /// Splits `text` at the last `=`, because a namespace name may contain one. Returns nil if either side is empty.
     fileprivate static func parts(_ text: String) -> (String, String)? {
         guard let sign = text.lastIndex(of: "=") else { return nil }

@@ -17,7 +17,7 @@ enum TraceSettings {
 }
 
 /// The validated settings for exporting traces of HTTP requests.
-struct TraceChoice: Sendable {
+struct TraceConfiguration: Sendable {
     let addresses: RegistryAddresses
     let service: String
     /// The sampling ratio, from 0 to 1.
@@ -40,7 +40,7 @@ struct TraceChoice: Sendable {
         sample = values.value(TraceSettings.sample) ?? 1
 
         let ratio = TraceSettings.sample.spec
-        let usesSampler = values.isForeign(ratio) || values.entry(ratio.name)?.origin == .byDefault
+        let usesSampler = values.isFromDropInVariable(ratio) || values.entry(ratio.name)?.origin == .byDefault
         followsParent = !(usesSampler && variables.samplerIgnoresParent)
         if usesSampler, let warning = variables.unsupportedSampler { warnings.append(warning) }
 
@@ -50,8 +50,8 @@ struct TraceChoice: Sendable {
             path = "/v1/traces"
         }
         // The headers usually hold credentials, so they go only to the collector that they were set for.
-        headers = values.isForeign(urls) ? variables.headers(warnings: &warnings) : [:]
-        if !values.isForeign(urls), let name = variables.option("HEADERS")?.name {
+        headers = values.isFromDropInVariable(urls) ? variables.headers(warnings: &warnings) : [:]
+        if !values.isFromDropInVariable(urls), let name = variables.option("HEADERS")?.name {
             warnings.append("\(name) has no effect: it applies only to \(OpenTelemetryVariables.endpoint)")
         }
     }
@@ -61,7 +61,7 @@ struct TraceChoice: Sendable {
     ) throws(UserError) -> RegistryAddresses? {
         let flags = TraceSettings.flags
         var values = values
-        if values.isForeign(flags.urls.spec), values.list(flags.urls).contains(where: { $0.hasPrefix("https://") }) {
+        if values.isFromDropInVariable(flags.urls.spec), values.list(flags.urls).contains(where: { $0.hasPrefix("https://") }) {
             let files = [
                 (flags.authority, "CERTIFICATE"), (flags.certificate, "CLIENT_CERTIFICATE"), (flags.key, "CLIENT_KEY"),
             ]
@@ -83,13 +83,13 @@ struct TraceChoice: Sendable {
     static func warnings(_ values: SettingValues) -> [String] {
         // Do not warn about `OTEL_*` variables, which are often set for other programs.
         let others = (TraceSettings.flags.others + [TraceSettings.service.spec, TraceSettings.sample.spec])
-            .filter { !values.isForeign($0) }
+            .filter { !values.isFromDropInVariable($0) }
         return RegistryAddresses.warnings(TraceSettings.flags, others, values)
     }
 }
 
-extension ValueForm where Value == Double {
-    static let share = ValueForm(noun: "a ratio", example: "a number from 0 to 1, such as 0.05") { text in
+extension ValueParser where Value == Double {
+    static let share = ValueParser(noun: "a ratio", example: "a number from 0 to 1, such as 0.05") { text in
         Double(text).flatMap { 0...1 ~= $0 ? $0 : nil }
     }
 }

@@ -1,7 +1,7 @@
 import DNSWire
 
 /// Where zone files are read from, according to `--zones` and `--zone`.
-struct ZonePlaces: Sendable {
+struct ZoneLocations: Sendable {
     /// The directory of zone files, if there is one.
     let folder: String?
     /// The flag or variable that set `folder`, for error messages.
@@ -10,9 +10,9 @@ struct ZonePlaces: Sendable {
     let named: [NamedZone]
 
     init(_ values: SettingValues) throws(UserError) {
-        folder = values.value(AnswerSettings.zones)
+        folder = values.value(DNSSettings.zones)
         folderPlace = values.place("zones")
-        named = values.list(AnswerSettings.zone)
+        named = values.list(DNSSettings.zone)
         var files: [OwnerName: String] = [:]
         for one in named {
             guard let other = files.updateValue(one.file, forKey: one.zone) else { continue }
@@ -31,8 +31,8 @@ struct NamedZone: Hashable, Sendable {
     let file: String
 }
 
-extension ValueForm where Value == NamedZone {
-    static let namedZone = ValueForm(
+extension ValueParser where Value == NamedZone {
+    static let namedZone = ValueParser(
         noun: "a zone and its file", example: "NAME=FILE, such as example.test=/etc/bind/db.example"
     ) { text in
         let parts = text.split(separator: "=", maxSplits: 1)

@@ -27,7 +27,7 @@ struct TopModel: Sendable {
     /// The last polling error, which means that the displayed data may be stale.
     var trouble: String?
 
-    static let changesMax = 100
+    static let maxChanges = 100
 
     /// Replaces all instances, preserving each service's change count.
     mutating func list(_ instances: [(service: String, id: String, isUp: Bool)]) {
@@ -47,7 +47,7 @@ struct TopModel: Sendable {
         services[record.service]?.changes += 1
         let change = Change(event: event, service: record.service, id: record.id, endpoint: record.endpoint)
         changes.insert(change, at: 0)
-        if changes.count > Self.changesMax { changes.removeLast() }
+        if changes.count > Self.maxChanges { changes.removeLast() }
     }
 
     static func isUp(_ status: String) -> Bool { status.isEmpty || status.uppercased() == "UP" }

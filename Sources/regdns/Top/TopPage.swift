@@ -51,7 +51,7 @@ struct TopPage {
         lines.append(StatusReport.headline(status, on: screen))
         func figure(_ name: String) -> String? {
             guard case .number(let text)? = status.member("figures")?.member(name) else { return nil }
-            return Double(text).flatMap(FigureText.rounded)
+            return Double(text).flatMap(NumberFormat.rounded)
         }
         func count(_ name: String) -> Int64 { status.member("counts")?.member(name)?.int64Value ?? 0 }
         var figures = ["Services: \(count("services"))", "Instances: \(count("instances"))"]

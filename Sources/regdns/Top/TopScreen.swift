@@ -16,17 +16,17 @@ struct TopScreen: Sendable {
     private static let queue = DispatchQueue(label: "keys")
 
     func run() async throws {
-        let manner = TerminalDevice.takeKeys()
+        let attributes = TerminalDevice.enterCbreakMode()
         write(Self.enter)
         defer {
             write(Self.leave)
-            if let manner { TerminalDevice.restore(manner) }
+            if let attributes { TerminalDevice.restore(attributes) }
         }
         try await Interruption.run(at: [.sigint, .sigterm, .sighup, .sigquit]) {
             await withTaskGroup(of: Void.self) { group in
-                group.addTask { await watcher.keepAsking() }
+                group.addTask { await watcher.pollContinuously() }
                 group.addTask { await watcher.follow() }
-                group.addTask { await show(hasKeys: manner != nil) }
+                group.addTask { await show(hasKeys: attributes != nil) }
                 // The other two tasks run until cancelled, so this waits for `show`.
                 await group.next()
                 group.cancelAll()

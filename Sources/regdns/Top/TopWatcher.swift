@@ -25,7 +25,7 @@ final class TopWatcher: Sendable {
 
     /// Polls status, members and sources once. Data that the token may not read is left empty.
     func ask() async throws(UserError) {
-        let server = KeptServer(api, connections: 0)
+        let server = PinnedServer(api, connections: 0)
         let status = try await optional(server, "/api/v1/status")
         let members = try await optional(server, "/api/v1/cluster/members")?.member("members")?.arrayValue
         let sources = try await optional(server, "/api/v1/sources")?.member("sources")?.arrayValue
@@ -38,7 +38,7 @@ final class TopWatcher: Sendable {
     }
 
     /// Returns the document at `path`, or nil if the server refuses the request.
-    private func optional(_ server: KeptServer, _ path: String) async throws(UserError) -> JSONValue? {
+    private func optional(_ server: PinnedServer, _ path: String) async throws(UserError) -> JSONValue? {
         do throws(UserError) {
             return try await server.document(path)
         } catch {
@@ -48,7 +48,7 @@ final class TopWatcher: Sendable {
     }
 
     /// Polls once per second until the task is cancelled.
-    func keepAsking() async {
+    func pollContinuously() async {
         while (try? await Task.sleep(for: .seconds(1))) != nil {
             do throws(UserError) {
                 try await ask()
@@ -64,7 +64,7 @@ final class TopWatcher: Sendable {
     func list() async throws {
         var instances: [(service: String, id: String, isUp: Bool)] = []
         let path = "/api/v1/instances?status=ALL&fields=service_name,status"
-        try await KeptServer(api, connections: 0).objects(path, .within(1)) { record in
+        try await PinnedServer(api, connections: 0).objects(path, .within(1)) { record in
             guard let service = record.member("service_name")?.stringValue, let id = record.member("id")?.stringValue
             else { return }
             instances.append((service, id, TopModel.isUp(record.member("status")?.stringValue ?? "")))
@@ -81,15 +81,15 @@ final class TopWatcher: Sendable {
         var revision = max(0, start - backlog)
         while !Task.isCancelled {
             do {
-                try await KeptServer(api, connections: 0).events(after: revision) { event in
+                try await PinnedServer(api, connections: 0).events(after: revision) { event in
                     if let id = event.id.flatMap({ Int64($0) }) { revision = id }
                     // The server no longer has the requested revision.
-                    if event.name == "compacted" { throw Missed() }
+                    if event.name == "compacted" { throw RevisionCompacted() }
                     backlog = 0
                     guard let instance = try? JSONValue.parse(Array(event.data.utf8)).member("instance") else { return }
                     state.withLock { $0.take(event.name, instance) }
                 }
-            } catch is Missed {
+            } catch is RevisionCompacted {
                 // A recently started server has a shorter history, so retry with a smaller backlog.
                 backlog = backlog > 10 ? backlog / 2 : backlog - 1
                 if backlog > 0 {
@@ -114,7 +114,7 @@ final class TopWatcher: Sendable {
     }
 
     /// Waits until the backlog of changes has arrived, or for about 1.5 seconds if there is none.
-    func hearBacklog() async {
+    func waitForBacklog() async {
         let end = ContinuousClock.now + .milliseconds(1500)
         while ContinuousClock.now < end, model.changes.isEmpty {
             guard (try? await Task.sleep(for: .milliseconds(50))) != nil else { return }
@@ -123,5 +123,5 @@ final class TopWatcher: Sendable {
         try? await Task.sleep(for: .milliseconds(100))
     }
 
-    private struct Missed: Error {}
+    private struct RevisionCompacted: Error {}
 }

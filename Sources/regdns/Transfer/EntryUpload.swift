@@ -6,7 +6,7 @@ import NIOHTTP1
 
 /// Sends one entry of an export file to a server.
 struct EntryUpload: Sendable {
-    let server: KeptServer
+    let server: PinnedServer
     /// False for a server that predates `TransferAPI`.
     let hasTransferAPI: Bool
 
@@ -19,10 +19,10 @@ struct EntryUpload: Sendable {
         }
         guard isDry else { return nil }
         switch entry.kind {
-        case .instance where !hasTransferAPI: return BodyCheck.refusal(ofInstance: (entry.body ?? .null).serialized())
+        case .instance where !hasTransferAPI: return BodyValidator.refusal(ofInstance: (entry.body ?? .null).serialized())
         case .instance(_, let details):
-            return BodyCheck.refusal(ofImported: (entry.body ?? .null).serialized(), isPlain: details == nil)
-        case .definition(let service, let text): return BodyCheck.refusal(ofDefinition: text, of: service)
+            return BodyValidator.refusal(ofImported: (entry.body ?? .null).serialized(), isPlain: details == nil)
+        case .definition(let service, let text): return BodyValidator.refusal(ofDefinition: text, of: service)
         case .key, .directory, .consulNode, .consulSession: return nil
         }
     }

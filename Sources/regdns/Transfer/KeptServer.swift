@@ -6,13 +6,13 @@ import RegistryClient
 
 /// A client pinned to one server, for commands that send many requests. It pools connections and retries when the
 /// server is busy.
-struct KeptServer: Sendable {
+struct PinnedServer: Sendable {
     private let api: APIClient
     private let link: ServerLink
 
     /// How long to retry while the server responds with 429 or 503, for example during shutdown or when its disk is
     /// full.
-    private static let patience: Duration = .seconds(20)
+    private static let retryTimeout: Duration = .seconds(20)
     /// The idle timeout for streamed lists and events.
     private static let silence: Duration = .seconds(60)
 
@@ -24,7 +24,7 @@ struct KeptServer: Sendable {
 
     /// Sends an idempotent request, retrying after a 429 or 503 response.
     func send(_ method: HTTPMethod, _ path: String, type: String, body: [UInt8]) async throws(UserError) -> HTTPReply {
-        let end = ContinuousClock.now + Self.patience
+        let end = ContinuousClock.now + Self.retryTimeout
         while true {
             let reply: HTTPReply
             do throws(RegdnsError) {
@@ -120,7 +120,7 @@ struct KeptServer: Sendable {
     }
 
     private func next(_ body: inout HTTPBody) async throws(UserError) -> ByteBuffer? {
-        do throws(HTTPFailure) {
+        do throws(HTTPRequestError) {
             return try await body.next()
         } catch {
             throw UserError(link.failure(error))

@@ -12,10 +12,10 @@ struct LineReader {
     static let octetsMax = 16 << 20
 
     private let file: StreamFile
-    private var piece: [UInt8] = []
-    private var place = 0
+    private var chunk: [UInt8] = []
+    private var offset = 0
     private var number = 0
-    private var isOver = false
+    private var isAtEnd = false
     /// The number of bytes read so far.
     private(set) var octets = 0
 
@@ -30,17 +30,17 @@ struct LineReader {
     mutating func next() async throws(StreamFile.Failure) -> Line? {
         var line: [UInt8] = []
         var length = 0
-        while !isOver {
-            if place == piece.count {
-                piece = try await file.read()
-                (place, octets, isOver) = (0, octets + piece.count, piece.isEmpty)
+        while !isAtEnd {
+            if offset == chunk.count {
+                chunk = try await file.read()
+                (offset, octets, isAtEnd) = (0, octets + chunk.count, chunk.isEmpty)
                 continue
             }
-            let end = piece[place...].firstIndex(of: UInt8(ascii: "\n"))
-            let part = piece[place..<(end ?? piece.count)]
+            let end = chunk[offset...].firstIndex(of: UInt8(ascii: "\n"))
+            let part = chunk[offset..<(end ?? chunk.count)]
             length += part.count
             if length <= Self.octetsMax { line += part }
-            place = end.map { $0 + 1 } ?? piece.count
+            offset = end.map { $0 + 1 } ?? chunk.count
             if end != nil { return ended(line, length) }
         }
         return length == 0 ? nil : ended(line, length)

@@ -13,7 +13,7 @@ struct NamespaceExport {
     let registry: Registry
     /// The etcd store's keys outside the SkyDNS prefix, or nil for other stores.
     let outside: Registry?
-    let consul: ConsulDoor
+    let consul: ConsulAPI
     let namespace: Namespace
     /// Whether to include the instances that sources discovered.
     let includesSources: Bool
@@ -25,14 +25,14 @@ struct NamespaceExport {
     func run(_ take: (TransferEntry) async throws -> Void) async throws {
         // Read all lists first, so that a slow client still gets the entries as of one point in time.
         let definitions = Self.entries(registry, namespace.with(.definitions))
-        let ofConsul = Self.entries(registry, namespace.with(.consul))
+        let consulRoutes = Self.entries(registry, namespace.with(.consul))
         let registrations = Self.entries(registry, namespace)
         let outsideKeys = outside.map { Self.entries($0, namespace) } ?? []
         let directories = Keyspace.explicitDirectories(in: outside ?? registry, of: namespace)
 
         for entry in definitions.compactMap(definition) { try await take(entry) }
-        for node in ofConsul.compactMap(consul.exportedNode) { try await take(TransferEntry(kind: .consulNode(node))) }
-        for session in ofConsul.compactMap(consul.exportedSession) {
+        for node in consulRoutes.compactMap(consul.exportedNode) { try await take(TransferEntry(kind: .consulNode(node))) }
+        for session in consulRoutes.compactMap(consul.exportedSession) {
             try await take(TransferEntry(kind: .consulSession(session)))
         }
         // When entries share an instance ID, the last one written owns it, so export the others first.
@@ -41,7 +41,7 @@ struct NamespaceExport {
         if let outside {
             try await keys(outsideKeys.filter { !$0.key.starts(with: registry.layout.prefixBytes) }, in: outside, take)
         }
-        try await keys(ofConsul.filter { ConsulDoor.isKV($0.key) }, in: registry, take)
+        try await keys(consulRoutes.filter { ConsulAPI.isKV($0.key) }, in: registry, take)
         for (path, expiry) in directories {
             let seconds = expiry.map { Self.seconds($0 &- clock.unixMilliseconds()) }
             try await take(TransferEntry(kind: .directory(path), lease: .init(seconds: seconds)))
@@ -103,7 +103,7 @@ struct NamespaceExport {
             seconds = lease.map { Self.seconds($0.lengthMilliseconds) }
             if let lease, lease.isSuspended != instance.suspendsLease { details.isSuspended = lease.isSuspended }
             details.origin = instance.origin
-            details.extra = instance.origin == ConsulDoor.origin ? consul.exportedExtra(of: entry) : instance.extra
+            details.extra = instance.origin == ConsulAPI.origin ? consul.exportedExtra(of: entry) : instance.extra
         }
         let metadata = instance.metadata.flatMap(InstanceDetails.embeddable)
         if metadata == nil || metadata == .null { details.metadata = instance.metadata }
@@ -141,7 +141,7 @@ struct NamespaceExport {
         while let current = registry.entry(namespace: entry.namespace, key: entry.key) {
             guard let id = current.lease else { return nil }
             if let lease = registry.lease(id) { return lease }
-            guard ContinuousClock.now < deadline else { throw BrokenOff() }
+            guard ContinuousClock.now < deadline else { throw StreamAbortedError() }
             try await Task.sleep(for: .milliseconds(50))
         }
         return nil

@@ -4,14 +4,14 @@ import RegistryStore
 /// Reads all entries that a server holds for one namespace.
 struct RegistryDump {
     private let api: APIClient
-    private let server: KeptServer
+    private let server: PinnedServer
     /// Whether to include instances discovered by sources such as Docker.
-    private let hasSources: Bool
+    private let includesSources: Bool
 
-    init(_ api: APIClient, _ server: KeptServer, hasSources: Bool = false) {
+    init(_ api: APIClient, _ server: PinnedServer, includesSources: Bool = false) {
         self.api = api
         self.server = server
-        self.hasSources = hasSources
+        self.includesSources = includesSources
     }
 
     /// Passes each entry to `take`.
@@ -19,7 +19,7 @@ struct RegistryDump {
     /// - Returns: False if the server predates `TransferAPI`. The entries are then limited to what its other APIs show.
     func run(_ take: (TransferEntry) async throws -> Void) async throws -> Bool {
         var isComplete = false
-        let hasTransferAPI = try await server.lines(TransferAPI.exportPath + "?sources=\(hasSources)") { line in
+        let hasTransferAPI = try await server.lines(TransferAPI.exportPath + "?sources=\(includesSources)") { line in
             isComplete = line == TransferAPI.endLine
             guard !isComplete else { return }
             let entry: TransferEntry
@@ -51,7 +51,7 @@ struct RegistryDump {
         var leases: [String: Int64] = [:]
         // The identities of all other instances, so that their copies in the etcd API can be skipped.
         var known: Set<Int> = []
-        try await server.objects(Self.instances, earlier: Self.instancesEarlier, .within(1)) { record in
+        try await server.objects(Self.instances, earlier: Self.legacyInstancesPath, .within(1)) { record in
             let source = record.member("source")?.stringValue
             if let key = record.member("key")?.stringValue, source == nil || source == SkyDNSMessage.etcdOrigin {
                 if let seconds = record.member("ttl")?.int64Value { leases[key] = seconds }
@@ -62,7 +62,7 @@ struct RegistryDump {
                 let entry = try? TransferEntry(instance: record, id: id, details: nil, lease: lease)
             else { return }
             known.insert(entry.trace.identity)
-            if hasSources || source?.contains("@") != true { try await take(entry) }
+            if includesSources || source?.contains("@") != true { try await take(entry) }
         }
         try await server.objects("/v2/keys/?recursive=true", .innermost) { node in
             guard let key = node.member("key")?.stringValue, let value = node.member("value")?.stringValue,
@@ -74,9 +74,9 @@ struct RegistryDump {
         }
     }
 
-    private static let instancesEarlier = "/api/v1/instances?status=ALL"
+    private static let legacyInstancesPath = "/api/v1/instances?status=ALL"
     private static let instances =
-        instancesEarlier
+        legacyInstancesPath
         + "&fields=service_name,ttl,status,metadata,tags,priority,weight,text,ttl_answer,key,source"
 
     /// Returns whether a key's value represents an instance that has already been read.

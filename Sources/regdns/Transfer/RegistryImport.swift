@@ -24,22 +24,22 @@ struct RegistryImport {
 
     struct Summary {
         var counts: [Outcome: Int] = [:]
-        /// The first `refusalsMax` refusals.
+        /// The first `maxRefusals` refusals.
         var refusals: [Refusal] = []
         /// The number of entries that expire unless they are renewed.
         var leases = 0
 
         /// The limit on stored refusals. `counts` still includes all of them.
-        static let refusalsMax = 1000
+        static let maxRefusals = 1000
 
         mutating func add(_ refusal: Refusal) {
             counts[.refused, default: 0] += 1
-            if refusals.count < Self.refusalsMax { refusals.append(refusal) }
+            if refusals.count < Self.maxRefusals { refusals.append(refusal) }
         }
     }
 
     /// The limit on concurrent requests.
-    static let requestsMax = 16
+    static let maxConcurrentRequests = 16
 
     let upload: EntryUpload
     /// The content hash of each entry on the server, keyed by identity hash.
@@ -86,7 +86,7 @@ struct RegistryImport {
                 guard let entry = read(line) else { continue }
                 let trace = entry.trace
                 // Entries depend on those of earlier kinds, such as a lock on its session.
-                let limit = entry.identity.kind == lastKind ? Self.requestsMax : 1
+                let limit = entry.identity.kind == lastKind ? Self.maxConcurrentRequests : 1
                 lastKind = entry.identity.kind
                 // Lines for the same entry or the same instance ID are written in order, so that the later one wins.
                 let claim = entry.claimedID
@@ -134,7 +134,7 @@ struct RegistryImport {
         }
     }
 
-    private func outcome(of entry: TransferEntry, _ trace: TransferEntry.Trace) -> Outcome {
+    private func outcome(of entry: TransferEntry, _ trace: TransferEntry.Fingerprint) -> Outcome {
         guard let content = present[trace.identity] else { return .new }
         return content != trace.content ? .replaced : entry.lease.isEnding ? .renewed : .unchanged
     }

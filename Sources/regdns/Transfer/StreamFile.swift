@@ -57,7 +57,7 @@ import Persistence
 
     /// The regular file that a path resolves to. Links such as `/dev/stdout` name an open stream and are not followed.
     private static func linkTarget(of path: String) -> String? {
-        guard !path.hasPrefix("/dev/"), !path.hasPrefix("/proc/"), FileTrace(path)?.kind == .file,
+        guard !path.hasPrefix("/dev/"), !path.hasPrefix("/proc/"), FileStatus(path)?.kind == .file,
             let resolved = unsafe realpath(path, nil)
         else { return nil }
         defer { unsafe free(resolved) }

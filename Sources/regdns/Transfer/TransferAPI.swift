@@ -20,28 +20,28 @@ struct TransferAPI: Sendable {
     let registry: Registry
     let writer: any RegistryWriter
     /// The etcd store's keys outside the SkyDNS prefix, or nil for other stores.
-    let wide: WideKeyspace?
-    let consul: ConsulDoor
+    let wide: FullKeyspace?
+    let consul: ConsulAPI
     let leases: LeasePolicy
     let clock: RegistryClock
 
     func addRoutes(to routes: inout RouteTable<Operation>) {
         func add(
             _ method: RequestMethod, _ path: String, _ name: String,
-            _ handle: @escaping @Sendable (Invocation) async throws(APIError) -> HTTPAnswer
+            _ handle: @escaping @Sendable (Invocation) async throws(APIError) -> HTTPResponse
         ) {
             routes.add(method, path, Operation(name, access: .tenant, handle: handle))
         }
         add(.get, Self.exportPath, "Export") { invocation throws(APIError) in try await export(invocation) }
         add(.post, Self.importPath, "Import") { invocation throws(APIError) in
             try await write(invocation)
-            return HTTPAnswer(status: .ok)
+            return HTTPResponse(status: .ok)
         }
     }
 
     // MARK: Export
 
-    private func export(_ invocation: Invocation) async throws(APIError) -> HTTPAnswer {
+    private func export(_ invocation: Invocation) async throws(APIError) -> HTTPResponse {
         let query = invocation.call.query ?? ""
         guard ["", "sources=true", "sources=false"].contains(query) else {
             throw APIError(.badRequest, "Failed to export", detail: "query: expected sources=true or sources=false")
@@ -51,7 +51,7 @@ struct TransferAPI: Sendable {
         let export = NamespaceExport(
             registry: registry, outside: namespace == .default ? try await wide?.store().registry : nil,
             consul: consul, namespace: namespace, includesSources: query == "sources=true", clock: clock)
-        return HTTPAnswer(
+        return HTTPResponse(
             status: .ok, headers: [.contentType: "application/x-ndjson"],
             body: .stream { send in
                 var chunk: [UInt8] = []
@@ -99,22 +99,22 @@ struct TransferAPI: Sendable {
     ) async throws(APIError) {
         let registration = try Self.registration(of: entry, details)
         guard let instance = registration.instance else { throw Self.failure }
-        let isOfConsul = instance.origin == ConsulDoor.origin
+        let isOfConsul = instance.origin == ConsulAPI.origin
         let length: Int64? =
             switch entry.lease {
             case .never: nil
             // DeregisterCriticalServiceAfter is not subject to --lease-min and --lease-max.
             case .seconds(let seconds) where isOfConsul && seconds > 0: seconds * 1_000
-            case .seconds(let seconds): leases.milliseconds(askedSeconds: UInt32(clamping: seconds))
-            case .usual: leases.milliseconds(askedSeconds: 0)
+            case .seconds(let seconds): leases.milliseconds(requestedSeconds: UInt32(clamping: seconds))
+            case .usual: leases.milliseconds(requestedSeconds: 0)
             }
         let isSuspended = details?.isSuspended ?? instance.suspendsLease
         let lease: LeaseRequest =
             length.map { isSuspended ? .suspended(milliseconds: $0) : .own(milliseconds: $0) } ?? .permanent
         let (call, namespace) = (invocation.call, invocation.namespace)
         if isOfConsul {
-            let isFromHere = PeerText.isFromHere(call.origin.peer) { call.headers[FieldName($0)] }
-            return try await consul.importService(registration, lease: lease, isFromHere: isFromHere, in: namespace)
+            let isLocalRequest = PeerText.isLocalRequest(call.origin.peer) { call.headers[HeaderName($0)] }
+            return try await consul.importService(registration, lease: lease, isLocalRequest: isLocalRequest, in: namespace)
         }
         let key = registry.layout.primaryKey(service: instance.service, id: instance.id)
         try await Self.apply(
@@ -133,7 +133,7 @@ struct TransferAPI: Sendable {
                 request = .shared(id)
             }
         }
-        if ConsulDoor.isKV(key.key) {
+        if ConsulAPI.isKV(key.key) {
             return try await consul.importKV(
                 key.key, value: key.value, attributes: key.consul, lease: request, in: namespace)
         }

@@ -134,20 +134,20 @@ struct TransferEntry: Sendable {
     // MARK: Comparing
 
     /// Hashes of an entry's identity and of its content.
-    struct Trace: Hashable, Sendable {
+    struct Fingerprint: Hashable, Sendable {
         let identity: Int
         let content: Int
     }
 
     /// The hashes for comparing entries. A lease's length and ID are excluded, because the server may assign different
     /// ones.
-    var trace: Trace {
+    var trace: Fingerprint {
         var plain = self
         plain.replaceLease(with: lease.isEnding ? .usual : .never)
         var content = Hasher()
         content.combine(lease.isEnding)
         content.combine(plain.line)
-        return Trace(identity: Self.hash(identity.kind, identity.names), content: content.finalize())
+        return Fingerprint(identity: Self.hash(identity.kind, identity.names), content: content.finalize())
     }
 
     /// Returns the identity hash of an instance, as in `trace`.

@@ -7,12 +7,12 @@ import Testing
 
 @Suite("v3: the JSON gateway")
 struct V3GatewayTests {
-    private let door: Door
+    private let api: EtcdFixture
 
-    init() throws { door = try Door() }
+    init() throws { api = try EtcdFixture() }
 
-    private func post(_ path: String, _ json: String) async throws -> Door.Answer {
-        try await door.send("POST", path, body: Array(json.utf8))
+    private func post(_ path: String, _ json: String) async throws -> EtcdFixture.Answer {
+        try await api.send("POST", path, body: Array(json.utf8))
     }
 
     private func base64(_ text: String) -> String { text.data.base64EncodedString() }
@@ -32,7 +32,7 @@ struct V3GatewayTests {
         #expect(answer.text.contains("\"raft_term\":\"2\""))
         #expect(answer.fields["access-control-allow-origin"] == "*")
         // Both puts went to the shared store. The key is not a path, so v2 cannot see it.
-        #expect(door.registry.revision == 3)
+        #expect(api.registry.revision == 3)
     }
 
     @Test(
@@ -83,14 +83,14 @@ struct V3GatewayTests {
         let lock = try await post("/v3/lock/lock", "{\"name\":\"\(base64("l"))\",\"lease\":\"77\"}")
         #expect(lock.status == 200 && lock.text.hasSuffix("\"key\":\"\(base64("l/4d"))\"}"))
         #expect(try await post("/v3/lock/unlock", "{\"key\":\"\(base64("l/4d"))\"}").status == 200)
-        #expect(door.registry.entry(namespace: .default, key: Array("l/4d".utf8)) == nil)
+        #expect(api.registry.entry(namespace: .default, key: Array("l/4d".utf8)) == nil)
     }
 
     @Test("The member list contains the address that the client connected to")
     func members() async throws {
-        let door = try Door(etcdAddresses: [EtcdAddress(host: "0.0.0.0", port: 2379)])
+        let api = try EtcdFixture(etcdAddresses: [EtcdAddress(host: "0.0.0.0", port: 2379)])
         let arrival = EtcdAddress(host: "::ffff:10.0.0.5", port: 2379)
-        let reply = try await door.reply("POST", "/v3/cluster/member/list", arrival: arrival)
+        let reply = try await api.reply("POST", "/v3/cluster/member/list", arrival: arrival)
         guard case .bytes(let bytes) = reply.body else { throw Missing() }
         #expect(String(decoding: bytes, as: UTF8.self).contains("\"clientURLs\":[\"http://10.0.0.5:2379\"]"))
     }
@@ -101,7 +101,7 @@ struct V3GatewayTests {
         #expect(try await post("/v3/kv/range", "[]").status == 400)
         #expect(try await post("/v3/kv/nothing", "{}").status == 404)
         #expect(try await post("/v3alpha/kv/range", "{}").status == 404)
-        let wrong = try await door.send("GET", "/v3/kv/range")
+        let wrong = try await api.send("GET", "/v3/kv/range")
         #expect(wrong.status == 405 && wrong.text == "Method Not Allowed\n")
     }
 
@@ -116,13 +116,13 @@ struct V3GatewayTests {
     @Test("A watch streams JSON lines until the client disconnects", .timeLimit(.minutes(1)))
     func watch() async throws {
         let body = "{\"create_request\":{\"key\":\"\(base64("k"))\"}}"
-        let reply = try await door.reply("POST", "/v3/watch", body: Array(body.utf8))
+        let reply = try await api.reply("POST", "/v3/watch", body: Array(body.utf8))
         guard case .events(let events) = reply.body else { throw Missing() }
         func next() async throws -> String { String(decoding: try required(await events.next()), as: UTF8.self) }
         #expect(try await next().hasSuffix("\"created\":true}}\n"))
         // Exceed the line queue's limit, so that the watch pauses and resumes.
         for value in 0..<100 {
-            try door.registry.apply([
+            try api.registry.apply([
                 .put(namespace: .default, key: [107], value: .bytes(Array("\(value)".utf8)), lease: .permanent)
             ])
         }

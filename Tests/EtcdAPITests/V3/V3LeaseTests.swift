@@ -11,27 +11,27 @@ import Testing
 
 @Suite("v3: leases")
 struct V3LeaseTests {
-    private let door: V3Door
+    private let api: V3Fixture
 
-    init() throws { door = try V3Door() }
+    init() throws { api = try V3Fixture() }
 
     private func granted(_ seconds: Int64, id: Int64 = 0) throws(GRPCStatus) -> EtcdLeaseGrantResponse {
         var request = EtcdLeaseGrantRequest()
         request.ttl = seconds
         request.id = id
-        return try door.v3.lease.grant(request)
+        return try api.v3.lease.grant(request)
     }
 
     private func revoke(_ id: Int64) throws(GRPCStatus) -> EtcdLeaseRevokeResponse {
         var request = EtcdLeaseRevokeRequest()
         request.id = id
-        return try door.v3.lease.revoke(request)
+        return try api.v3.lease.revoke(request)
     }
 
     private func keepAlive(_ id: Int64) throws(GRPCStatus) -> EtcdLeaseKeepAliveResponse {
         var request = EtcdLeaseKeepAliveRequest()
         request.id = id
-        return try door.v3.lease.keepAlive(request)
+        return try api.v3.lease.keepAlive(request)
     }
 
     @Test(
@@ -40,7 +40,7 @@ struct V3LeaseTests {
     func grant(asked: Int64, granted: Int64) throws {
         let lease = try self.granted(asked)
         #expect(lease.ttl == granted && lease.id > 0)
-        #expect(try door.timeToLive(lease.id).grantedTtl == granted)
+        #expect(try api.timeToLive(lease.id).grantedTtl == granted)
     }
 
     @Test("Excessive TTLs, duplicate IDs and unknown leases are rejected")
@@ -51,8 +51,8 @@ struct V3LeaseTests {
         #expect(throws: GRPCStatus.leaseExists) { try granted(60, id: -5) }
         #expect(throws: GRPCStatus.leaseNotFound) { try revoke(7) }
         #expect(throws: GRPCStatus.leaseNotFound) { try revoke(0) }
-        #expect(throws: GRPCStatus.leaseNotFound) { try door.put("k", "v", lease: 7) }
-        let unknown = try door.timeToLive(7)
+        #expect(throws: GRPCStatus.leaseNotFound) { try api.put("k", "v", lease: 7) }
+        let unknown = try api.timeToLive(7)
         #expect(unknown.ttl == -1 && unknown.grantedTtl == 0 && unknown.id == 7)
         #expect(try keepAlive(7).ttl == 0)
     }
@@ -60,85 +60,85 @@ struct V3LeaseTests {
     @Test("In a cluster, only this node's own leases are reported as expired", arguments: [UInt8(1), 77, 255])
     func elsewhere(mark: UInt8) throws {
         var configuration = EtcdV3Configuration()
-        configuration.hasSeveralMembers = true
-        let door = try V3Door(configuration: configuration, mark: mark)
+        configuration.isGossipEnabled = true
+        let api = try V3Fixture(configuration: configuration, mark: mark)
         func keepAlive(_ id: Int64) throws(GRPCStatus) -> Int64 {
             var request = EtcdLeaseKeepAliveRequest()
             request.id = id
-            return try door.v3.lease.keepAlive(request).ttl
+            return try api.v3.lease.keepAlive(request).ttl
         }
-        let own = try door.grant(60)
+        let own = try api.grant(60)
         #expect(own > 0 && own >> 55 == Int64(mark))
         #expect(try keepAlive(own) == 60)
-        door.clock.advance(milliseconds: 61_000)
-        door.registry.expireDue()
+        api.clock.advance(milliseconds: 61_000)
+        api.registry.expireDue()
         #expect(try keepAlive(own) == 0)
         for foreign in [0, 7, -5, own ^ 1 << 55] {
-            #expect(throws: GRPCStatus.leaseElsewhere) { try keepAlive(foreign) }
+            #expect(throws: GRPCStatus.leaseOnAnotherNode) { try keepAlive(foreign) }
         }
         // A client-chosen ID works regardless of its tag bits.
-        _ = try door.grant(60, id: 7)
+        _ = try api.grant(60, id: 7)
         #expect(try keepAlive(7) == 60)
     }
 
     @Test("Revoking deletes the keys in one revision, and uses no revision if there are none")
     func revoking() throws {
         let lease = try granted(60).id
-        for key in ["b", "a"] { try door.put(key, "v", lease: lease) }
-        try door.put("c", "v", lease: lease)
-        try door.put("c", "v")
-        #expect(try door.timeToLive(lease).keys == ["a".data, "b".data])
+        for key in ["b", "a"] { try api.put(key, "v", lease: lease) }
+        try api.put("c", "v", lease: lease)
+        try api.put("c", "v")
+        #expect(try api.timeToLive(lease).keys == ["a".data, "b".data])
         #expect(try revoke(lease).header.revision == 6)
-        #expect(try door.range("a", "z").kvs.map(\.text) == ["c=v"])
+        #expect(try api.range("a", "z").kvs.map(\.text) == ["c=v"])
         #expect(try revoke(try granted(60).id).header.revision == 6)
     }
 
     @Test("A lease lives while it is renewed, and then expires with its keys")
     func life() throws {
         let lease = try granted(10).id
-        try door.put("k", "v", lease: lease)
-        door.wait(seconds: 8)
-        #expect(try door.timeToLive(lease).ttl == 2)
+        try api.put("k", "v", lease: lease)
+        api.wait(seconds: 8)
+        #expect(try api.timeToLive(lease).ttl == 2)
         #expect(try keepAlive(lease).ttl == 10)
-        door.wait(seconds: 8)
-        #expect(try door.range("k").count == 1)
-        door.wait(seconds: 3)
-        #expect(try door.range("k").count == 0)
-        #expect(try door.timeToLive(lease).ttl == -1)
+        api.wait(seconds: 8)
+        #expect(try api.range("k").count == 1)
+        api.wait(seconds: 3)
+        #expect(try api.range("k").count == 0)
+        #expect(try api.timeToLive(lease).ttl == -1)
     }
 
     @Test("A v2 TTL is a lease that can be queried, renewed and revoked, but is not listed")
     func ownLease() throws {
-        try door.registry.apply([
+        try api.registry.apply([
             .put(namespace: .default, key: [107], value: .bytes([118]), lease: .own(milliseconds: 10_000))
         ])
-        let lease = try #require(try door.range("k").kvs.first).lease
+        let lease = try #require(try api.range("k").kvs.first).lease
         let shared = try granted(60).id
-        let listed = try door.v3.lease.leases(EtcdLeaseLeasesRequest()).leases.map(\.id)
+        let listed = try api.v3.lease.leases(EtcdLeaseLeasesRequest()).leases.map(\.id)
         #expect(listed == [shared])
-        door.wait(seconds: 8)
+        api.wait(seconds: 8)
         #expect(try keepAlive(lease).ttl == 10)
-        door.wait(seconds: 8)
-        #expect(try door.timeToLive(lease).ttl == 2)
+        api.wait(seconds: 8)
+        #expect(try api.timeToLive(lease).ttl == 2)
         #expect(try revoke(lease).header.revision == 3)
-        #expect(try door.range("k").kvs.isEmpty)
+        #expect(try api.range("k").kvs.isEmpty)
     }
 
     @Test("Leases are listed in order of expiry")
     func list() throws {
         let long = try granted(100).id
         let short = try granted(5).id
-        #expect(try door.v3.lease.leases(EtcdLeaseLeasesRequest()).leases.map(\.id) == [short, long])
+        #expect(try api.v3.lease.leases(EtcdLeaseLeasesRequest()).leases.map(\.id) == [short, long])
     }
 
     @Test("A keep-alive stream responds immediately, and is ended if the client does not read")
     func stream() throws {
         var configuration = EtcdV3Configuration()
-        configuration.unreadAnswersMax = 3
-        let door = try V3Door(configuration: configuration)
-        let lease = try door.grant(60)
+        configuration.maxUnreadResponses = 3
+        let api = try V3Fixture(configuration: configuration)
+        let lease = try api.grant(60)
         let stream = FakeStream(loop: EmbeddedEventLoop())
-        let handler = KeepAliveStream(stream: stream, service: door.v3.lease)
+        let handler = KeepAliveStream(stream: stream, service: api.v3.lease)
         func ask(_ id: Int64) throws {
             var request = EtcdLeaseKeepAliveRequest()
             request.id = id
@@ -151,7 +151,7 @@ struct V3LeaseTests {
         for _ in 0..<5 { try ask(lease) }
         #expect(stream.takeBytes().count == 3)
         #expect(stream.status?.code == .resourceExhausted)
-        #expect(door.v3.counters.streamsUnread == 1)
+        #expect(api.v3.counters.streamsUnread == 1)
         handler.received(ByteBuffer(bytes: [0xff, 0xff]))
         #expect(stream.status?.code == .internalError)
         handler.endOfRequests()

@@ -79,19 +79,19 @@ struct V3LockTests {
     func refusal(index: Int) throws {
         let (what, request, isServed) = Self.transactions[index]
         let isLock = Self.locks.contains(what)
-        for (hasSeveralMembers, comparesLocally) in [(false, false), (true, false), (true, true)] {
+        for (isGossipEnabled, comparesLocally) in [(false, false), (true, false), (true, true)] {
             var configuration = EtcdV3Configuration()
-            configuration.hasSeveralMembers = hasSeveralMembers
+            configuration.isGossipEnabled = isGossipEnabled
             configuration.comparesLocally = comparesLocally
-            let door = try V3Door(configuration: configuration)
-            _ = try door.grant(60, id: Self.lease)
-            let before = door.registry.revision
-            if hasSeveralMembers && (comparesLocally ? isLock : !isServed) {
+            let api = try V3Fixture(configuration: configuration)
+            _ = try api.grant(60, id: Self.lease)
+            let before = api.registry.revision
+            if isGossipEnabled && (comparesLocally ? isLock : !isServed) {
                 let status: GRPCStatus = isLock ? .locksRefused : .comparisonRefused
-                #expect(throws: status, "\(what)") { try door.v3.kv.txn(request) }
-                #expect(door.registry.revision == before && door.v3.counters.locksRefused == 1, "\(what)")
+                #expect(throws: status, "\(what)") { try api.v3.kv.txn(request) }
+                #expect(api.registry.revision == before && api.v3.counters.locksRefused == 1, "\(what)")
             } else {
-                _ = try door.v3.kv.txn(request)
+                _ = try api.v3.kv.txn(request)
             }
         }
     }

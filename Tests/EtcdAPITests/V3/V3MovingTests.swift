@@ -11,7 +11,7 @@ struct V3MovingTests {
     @Test("A watch that moves to another node is cancelled once, and then sees the next change", arguments: [1, 200])
     func moves(changes: Int) throws {
         let loop = EmbeddedEventLoop()
-        let (here, there) = (try V3Door(mark: 200), try V3Door(mark: 3))
+        let (here, there) = (try V3Fixture(mark: 200), try V3Fixture(mark: 3))
         for _ in 0..<changes { try here.put("k", "1") }
         let asked = here.registry.revision + 1
         let client = WatchClient(there.v3, on: loop)
@@ -29,15 +29,15 @@ struct V3MovingTests {
     @Test("Existing watches continue after another watch has advanced the revision")
     func leap() throws {
         let loop = EmbeddedEventLoop()
-        let door = try V3Door(mark: 3)
-        let (quiet, foreign) = (WatchClient(door.v3, on: loop), WatchClient(door.v3, on: loop))
+        let api = try V3Fixture(mark: 3)
+        let (quiet, foreign) = (WatchClient(api.v3, on: loop), WatchClient(api.v3, on: loop))
         try quiet.create("k")
-        try foreign.create("k", start: door.registry.revision + 1 << 20)
+        try foreign.create("k", start: api.registry.revision + 1 << 20)
         #expect(try foreign.responses().last?.canceled == true)
-        let late = WatchClient(door.v3, on: loop)
-        try late.create("k", start: door.registry.revision)
-        try door.put("k", "1")
-        let revision = door.registry.revision
+        let late = WatchClient(api.v3, on: loop)
+        try late.create("k", start: api.registry.revision)
+        try api.put("k", "1")
+        let revision = api.registry.revision
         #expect(try quiet.events() == ["+k=1@\(revision)"])
         #expect(try late.events() == ["+k=1@\(revision)"])
         try quiet.askProgress()
@@ -46,7 +46,7 @@ struct V3MovingTests {
 
     @Test("A read at another node's revision fails")
     func past() throws {
-        let (here, there) = (try V3Door(mark: 200), try V3Door(mark: 3))
+        let (here, there) = (try V3Fixture(mark: 200), try V3Fixture(mark: 3))
         let revision = try here.put("k", "1").header.revision
         #expect(try here.range("k") { $0.revision = revision }.count == 1)
         #expect(throws: (any Error).self) { try there.range("k") { $0.revision = revision } }

@@ -7,9 +7,9 @@ import Testing
 
 @Suite("v3: reading")
 struct V3RangeTests {
-    private let door: V3Door
+    private let api: V3Fixture
 
-    init() throws { door = try V3Door() }
+    init() throws { api = try V3Fixture() }
 
     private func keys(_ response: EtcdRangeResponse) -> String {
         response.kvs.map { String(decoding: $0.key, as: UTF8.self) }.joined()
@@ -41,8 +41,8 @@ struct V3RangeTests {
 
     @Test("Sorting matches etcd: ties stay in key order, even when descending", arguments: sorts)
     func sorting(_ sort: Sort) throws {
-        for (key, value) in [("c", "2"), ("d", "1"), ("a", "1"), ("b", "0"), ("b", "1")] { try door.put(key, value) }
-        let response = try door.range("a", "e") { request in
+        for (key, value) in [("c", "2"), ("d", "1"), ("a", "1"), ("b", "0"), ("b", "1")] { try api.put(key, value) }
+        let response = try api.range("a", "e") { request in
             request.sortTarget = sort.target
             request.sortOrder = sort.order
             request.limit = sort.limit
@@ -59,8 +59,8 @@ struct V3RangeTests {
             ("b", "b", ""), ("x", "", ""), ("bb", "d", "c"),
         ])
     func bounds(key: String, end: String, expected: String) throws {
-        for key in ["a", "b", "c", "d"] { try door.put(key) }
-        let response = try door.range(key, end)
+        for key in ["a", "b", "c", "d"] { try api.put(key) }
+        let response = try api.range(key, end)
         #expect(keys(response) == expected)
         #expect(response.count == Int64(expected.utf8.count))
         #expect(!response.more)
@@ -68,23 +68,23 @@ struct V3RangeTests {
 
     @Test("limit, count_only and keys_only shape the result but not the count", arguments: [(0, 3, false), (-1, 3, false), (1, 1, true), (3, 3, false), (4, 3, false)])
     func limits(limit: Int64, given: Int, more: Bool) throws {
-        for key in ["a", "b", "c"] { try door.put(key, "v") }
-        let response = try door.range("a", "z") { $0.limit = limit }
+        for key in ["a", "b", "c"] { try api.put(key, "v") }
+        let response = try api.range("a", "z") { $0.limit = limit }
         #expect(response.kvs.count == given && response.more == more && response.count == 3)
-        let counted = try door.range("a", "z") { request in
+        let counted = try api.range("a", "z") { request in
             request.limit = limit
             request.countOnly = true
         }
         #expect(counted.kvs.isEmpty && counted.count == 3 && !counted.more)
-        #expect(try door.range("a", "z") { $0.keysOnly = true }.kvs.allSatisfy(\.value.isEmpty))
+        #expect(try api.range("a", "z") { $0.keysOnly = true }.kvs.allSatisfy(\.value.isEmpty))
     }
 
     @Test("Revision filters select keys, and the count ignores them")
     func selection() throws {
-        for key in ["a", "b", "c"] { try door.put(key) }
-        try door.put("a", "again")
+        for key in ["a", "b", "c"] { try api.put(key) }
+        try api.put("a", "again")
         func selected(_ change: (inout EtcdRangeRequest) -> Void) throws -> String {
-            let response = try door.range("a", "z", change)
+            let response = try api.range("a", "z", change)
             #expect(response.count == 3)
             return keys(response)
         }
@@ -96,12 +96,12 @@ struct V3RangeTests {
 
     @Test("Past revisions are readable, but future and compacted ones are not")
     func past() throws {
-        try door.put("a", "1")  // 2
-        try door.put("b", "1")  // 3
-        try door.delete("a")  // 4
-        try door.put("b", "2")  // 5
+        try api.put("a", "1")  // 2
+        try api.put("b", "1")  // 3
+        try api.delete("a")  // 4
+        try api.put("b", "2")  // 5
         func at(_ revision: Int64) throws(GRPCStatus) -> [String] {
-            let response = try door.range("a", "z") { $0.revision = revision }
+            let response = try api.range("a", "z") { $0.revision = revision }
             #expect(response.header.revision == 5)
             return response.kvs.map(\.text)
         }
@@ -111,21 +111,21 @@ struct V3RangeTests {
         #expect(try at(5) == ["b=2"])
         #expect(try at(-7) == ["b=2"])
         #expect(throws: GRPCStatus.futureRevision) { try at(6) }
-        try door.compact(4)
+        try api.compact(4)
         #expect(try at(4) == ["b=1"])
         #expect(throws: GRPCStatus.compacted) { try at(3) }
-        #expect(throws: GRPCStatus.compacted) { try door.compact(4) }
-        #expect(throws: GRPCStatus.compacted) { try door.compact(2) }
-        #expect(throws: GRPCStatus.futureRevision) { try door.compact(6) }
-        try door.compact(5)
+        #expect(throws: GRPCStatus.compacted) { try api.compact(4) }
+        #expect(throws: GRPCStatus.compacted) { try api.compact(2) }
+        #expect(throws: GRPCStatus.futureRevision) { try api.compact(6) }
+        try api.compact(5)
         #expect(try at(5) == ["b=2"])
     }
 
     @Test("A revision from another node or an earlier run is reported as compacted")
     func foreign() throws {
-        try door.put("a", "1")
+        try api.put("a", "1")
         for number in [1 << 45, (3 << 45) + 7] as [Int64] {
-            #expect(throws: GRPCStatus.compacted) { try door.range("a") { $0.revision = number } }
+            #expect(throws: GRPCStatus.compacted) { try api.range("a") { $0.revision = number } }
         }
     }
 
@@ -135,21 +135,21 @@ struct V3RangeTests {
             service: "web", id: "1", tags: [], status: "UP", endpointType: "tcp", endpoint: "10.0.0.1:80",
             metadata: nil, extra: nil, origin: "")
         let registration = Registration(host: .ipv4(0x0a00_0001), port: 80, instance: instance)
-        let key = door.registry.layout.primaryKey(service: "web", id: "1")
-        try door.registry.apply([
+        let key = api.registry.layout.primaryKey(service: "web", id: "1")
+        try api.registry.apply([
             .put(
                 namespace: .default, key: key, value: .registration(registration), lease: .own(milliseconds: 30_500))
         ])
-        let found = try #require(try door.range(String(decoding: key, as: UTF8.self)).kvs.first)
+        let found = try #require(try api.range(String(decoding: key, as: UTF8.self)).kvs.first)
         #expect(String(decoding: found.value, as: UTF8.self).contains("\"host\":\"10.0.0.1\""))
-        let lease = try door.timeToLive(found.lease)
+        let lease = try api.timeToLive(found.lease)
         #expect(lease.grantedTtl == 31 && lease.ttl == 30)
         #expect(lease.keys == [found.key])
     }
 
     @Test("An empty key is rejected")
     func emptyKey() throws {
-        #expect(throws: GRPCStatus.emptyKey) { try door.range("") }
-        #expect(throws: GRPCStatus.emptyKey) { try door.range("", "\\0") }
+        #expect(throws: GRPCStatus.emptyKey) { try api.range("") }
+        #expect(throws: GRPCStatus.emptyKey) { try api.range("", "\\0") }
     }
 }

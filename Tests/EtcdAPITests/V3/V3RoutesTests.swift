@@ -9,17 +9,17 @@ import Testing
 
 @Suite("v3: routes and messages")
 struct V3RoutesTests {
-    private let door: V3Door
+    private let api: V3Fixture
 
-    init() throws { door = try V3Door() }
+    init() throws { api = try V3Fixture() }
 
     private func call(_ path: String, _ request: ByteBuffer = ByteBuffer()) throws -> ByteBuffer {
         guard case .now(let answer) = try begin(path, request) else { throw Missing() }
         return answer
     }
 
-    private func begin(_ path: String, _ request: ByteBuffer) throws -> GRPCAnswer {
-        switch try #require(door.v3.routes.methods[path]) {
+    private func begin(_ path: String, _ request: ByteBuffer) throws -> GRPCResponse {
+        switch try #require(api.v3.routes.methods[path]) {
         case .immediate(let body): return .now(try body(request, GRPCCall(path: path)))
         case .immediateOrLater(let body): return try body(request, GRPCCall(path: path))
         case .unary, .streaming: throw Missing()
@@ -36,24 +36,24 @@ struct V3RoutesTests {
         let first: EtcdPutResponse = try call("/etcdserverpb.KV/Put", put)
         #expect(!first.hasPrevKv && first.header.revision == 2)
         let second: EtcdPutResponse = try call("/etcdserverpb.KV/Put", put)
-        #expect(second.header == door.v3.context.header() && second.prevKv.text == "k=value")
-        try door.put("k2", "", lease: try door.grant(60, id: -1))
+        #expect(second.header == api.v3.context.header() && second.prevKv.text == "k=value")
+        try api.put("k2", "", lease: try api.grant(60, id: -1))
         for change in [{ _ in }, { $0.keysOnly = true }, { $0.limit = 1 }, { $0.countOnly = true }]
             as [(inout EtcdRangeRequest) -> Void]
         {
             let request = EtcdRangeRequest.range("k", "l", change)
             let answer: EtcdRangeResponse = try call("/etcdserverpb.KV/Range", request)
-            #expect(answer == (try door.v3.kv.range(request)))
+            #expect(answer == (try api.v3.kv.range(request)))
         }
     }
 
     @Test("Operations on many keys run off the event loop and give the same result", arguments: [999, 1001])
-    func longAnswers(count: Int) async throws {
-        for number in 0..<count { try door.put("k\(number)", "value") }
+    func largeResponseBuilder(count: Int) async throws {
+        for number in 0..<count { try api.put("k\(number)", "value") }
         let range = EtcdRangeRequest.range("k", "l")
         var removal = EtcdDeleteRangeRequest.delete("k", "l")
         removal.prevKv = true
-        let whole = try door.v3.kv.range(range)
+        let whole = try api.v3.kv.range(range)
         let requests = [
             ("Range", try Messages.write(range)),
             ("Txn", try Messages.write(EtcdTxnRequest.txn(then: [.range("k", "l")]))),
@@ -77,26 +77,26 @@ struct V3RoutesTests {
 
     @Test("A single key, a count and a page are served immediately, however many keys exist")
     func shortAnswers() throws {
-        for number in 0..<1200 { try door.put("k\(number)") }
+        for number in 0..<1200 { try api.put("k\(number)") }
         let requests: [EtcdRangeRequest] = [
             .range("k7"), .range("k", "l") { $0.countOnly = true }, .range("k", "l") { $0.limit = 900 },
         ]
         for request in requests {
             let answer: EtcdRangeResponse = try call("/etcdserverpb.KV/Range", request)
-            #expect(answer == (try door.v3.kv.range(request)))
+            #expect(answer == (try api.v3.kv.range(request)))
         }
     }
 
     @Test("A response larger than a connection's buffer limit is rejected", arguments: [false, true])
     func hugeAnswers(inTransaction: Bool) async throws {
-        for number in 0..<10 { try door.put("k\(number)", String(repeating: "x", count: 1 << 20)) }
+        for number in 0..<10 { try api.put("k\(number)", String(repeating: "x", count: 1 << 20)) }
         // Seven times ten MiB.
         let reads = Array(repeating: EtcdRequestOp.range("k", "l"), count: 7)
         let error = #expect(throws: GRPCStatus.self) {
             if inTransaction {
-                _ = try door.txn(then: reads)
+                _ = try api.txn(then: reads)
             } else {
-                var room = AnswerRoom()
+                var room = ResponseSizeBudget()
                 for _ in 0..<7 { try room.take(10 << 20) }
             }
         }
@@ -149,7 +149,7 @@ struct V3RoutesTests {
     func memberURLs() throws {
         func urls(advertised: [String]) throws -> [String] {
             let v3 = EtcdV3(
-                keyspace: door.keyspace, advertised: advertised,
+                keyspace: api.keyspace, advertised: advertised,
                 etcdAddresses: { [EtcdAddress(host: "0.0.0.0", port: 2379)] })
             let path = "/etcdserverpb.Cluster/MemberList"
             guard case .immediate(let list)? = v3.routes.methods[path] else { throw Missing() }
@@ -164,18 +164,18 @@ struct V3RoutesTests {
 
     @Test("The key space hash depends on the content at a revision")
     func hashes() async throws {
-        let hash = KeyspaceHash(context: door.v3.context)
+        let hash = KeyspaceHash(context: api.v3.context)
         func kept(_ revision: Int64) async throws -> UInt32 {
             var request = EtcdHashKVRequest()
             request.revision = revision
             return try await hash.upToRevision(request).hash
         }
-        for number in 0..<1200 { try door.put("k\(number)", "value") }
-        let revision = door.v3.context.header().revision
+        for number in 0..<1200 { try api.put("k\(number)", "value") }
+        let revision = api.v3.context.header().revision
         let whole = try await kept(0)
         #expect(try await kept(revision) == whole)
         #expect(try await hash.ofAll(EtcdEmptyRequest()).hash == whole)
-        try door.put("k1100", "other")
+        try api.put("k1100", "other")
         #expect(try await kept(0) != whole)
         #expect(try await kept(revision) == whole)
         await #expect(throws: GRPCStatus.futureRevision) { _ = try await kept(revision + 2) }

@@ -9,7 +9,7 @@ import RegistryStore
 @testable import EtcdAPI
 
 /// The v3 services over their own store, without a listener. Revisions start at 1, as in a new etcd.
-struct V3Door {
+struct V3Fixture {
     let clock = VirtualClock()
     let registry: Registry
     let keyspace: Keyspace

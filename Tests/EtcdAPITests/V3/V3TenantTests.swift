@@ -17,7 +17,7 @@ import Testing
 @Suite("v3: tenants and methods", .timeLimit(.minutes(1)))
 struct V3TenantTests {
     /// Treats every token as a tenant's name.
-    private struct Gate: EtcdGate {
+    private struct Gate: EtcdAuthenticator {
         func admit(token: String?) -> EtcdAdmission {
             token.map { .admitted(.keys(Namespace($0), prefixes: [])) } ?? .refused
         }
@@ -27,7 +27,7 @@ struct V3TenantTests {
     }
 
     /// Sample requests for every method that tenants may call. A new method must be added here.
-    private static let questions: [String: [any Message]] = [
+    private static let requests: [String: [any Message]] = [
         "/etcdserverpb.KV/Range": [
             EtcdRangeRequest.range("k"), .range("\\0", "\\0"), .range("\\0", "\\0") { $0.countOnly = true },
             .range("\\0", "\\0") { $0.revision = 5 },
@@ -74,15 +74,15 @@ struct V3TenantTests {
 
     /// A server on which another tenant has keys, leases, a lock and an election.
     private struct World {
-        let door: V3Door
+        let api: V3Fixture
         let handler: EtcdHTTPHandler
         let tenants: EtcdTenants
         let others: String
 
         init(others: String) async throws {
             self.others = others
-            door = try V3Door()
-            handler = EtcdHTTPHandler(keyspace: door.keyspace, v3: door.v3, gate: Gate())
+            api = try V3Fixture()
+            handler = EtcdHTTPHandler(keyspace: api.keyspace, v3: api.v3, gate: Gate())
             tenants = EtcdTenants(handler)
             for (path, request) in [
                 ("Lease/LeaseGrant", V3TenantTests.lease(7)), ("Lease/LeaseGrant", V3TenantTests.lease(8)),
@@ -97,7 +97,7 @@ struct V3TenantTests {
             _ = try await ask("/v3lockpb.Lock/Lock", V3TenantTests.lock, of: others)
             _ = try await ask("/v3electionpb.Election/Campaign", V3TenantTests.campaign, of: others)
             _ = try await ask("/etcdserverpb.Lease/LeaseGrant", V3TenantTests.lease(8), of: "mine")
-            door.clock.advance(milliseconds: 5_000)
+            api.clock.advance(milliseconds: 5_000)
         }
 
         /// Returns the response bytes as text, or the error message.
@@ -141,7 +141,7 @@ struct V3TenantTests {
 
         /// Returns the other tenant's keys, its leases with their remaining time, and a historical read.
         func content() throws -> [String] {
-            let (registry, tenant) = (door.registry, Namespace(others))
+            let (registry, tenant) = (api.registry, Namespace(others))
             let past = try tenants.use(of: tenant).handler.v3?.kv.range(.range("k") { $0.revision = 4 }).kvs
             let entries = registry.range(namespace: tenant, lower: [], upper: nil).entries
             let leases = registry.leases(in: tenant).map { ($0, registry.lease($0, in: tenant)) }
@@ -154,12 +154,12 @@ struct V3TenantTests {
     func isolation() async throws {
         let methods = try await World(others: "theirs").handler.routes.methods.keys.filter { path in
             let names = path.split(separator: "/")
-            if case .tenant = EtcdNeed(service: names[0], method: names[1]) { return true }
+            if case .tenant = EtcdAccessLevel(service: names[0], method: names[1]) { return true }
             return false
         }
-        #expect(Set(Self.questions.keys) == Set(methods), "each method that tenants may call has its row, and no other")
-        for (path, questions) in Self.questions {
-            for question in questions {
+        #expect(Set(Self.requests.keys) == Set(methods), "each method that tenants may call has its row, and no other")
+        for (path, requests) in Self.requests {
+            for question in requests {
                 let (theirs, third) = (try await World(others: "theirs"), try await World(others: "third"))
                 let before = try theirs.content()
                 #expect(before.count == 7, "\(before)")

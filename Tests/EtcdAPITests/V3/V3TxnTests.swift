@@ -9,14 +9,14 @@ import Testing
 
 @Suite("v3: transactions")
 struct V3TxnTests {
-    private let door: V3Door
+    private let api: V3Fixture
 
-    init() throws { door = try V3Door() }
+    init() throws { api = try V3Fixture() }
 
     @Test("All writes share one revision, and inner headers have the revision that each operation sees")
     func headers() throws {
-        try door.put("a", "1")
-        let response = try door.txn(then: [
+        try api.put("a", "1")
+        let response = try api.txn(then: [
             .range("a"), .delete("none"), .put("b", "1"), .range("a", "z"), .delete("none"),
             .txn(then: [.put("c", "1"), .range("c")]),
         ])
@@ -30,48 +30,48 @@ struct V3TxnTests {
         let inner = response.responses[5].responseTxn
         #expect(inner.hasHeader && inner.header == EtcdResponseHeader() && inner.succeeded)
         #expect(inner.responses[1].responseRange.kvs.map(\.modRevision) == [3])
-        #expect(try door.txn(then: [.range("a")]).header.revision == 3)
+        #expect(try api.txn(then: [.range("a")]).header.revision == 3)
     }
 
     @Test("A historical range inside a transaction does not see the transaction's writes")
     func past() throws {
-        try door.put("a", "1")
-        try door.put("a", "2")
-        let response = try door.txn(then: [
+        try api.put("a", "1")
+        try api.put("a", "2")
+        let response = try api.txn(then: [
             .put("a", "3"), .range("a", revision: 2), .range("a", revision: 3), .range("a"),
         ])
         #expect(response.responses[1...].map { $0.responseRange.kvs.map(\.text) } == [["a=1"], ["a=2"], ["a=3"]])
-        #expect(throws: GRPCStatus.futureRevision) { try door.txn(then: [.put("x"), .range("a", revision: 5)]) }
-        #expect(try door.range("x").kvs.isEmpty)
+        #expect(throws: GRPCStatus.futureRevision) { try api.txn(then: [.put("x"), .range("a", revision: 5)]) }
+        #expect(try api.range("x").kvs.isEmpty)
     }
 
     @Test("Nested comparisons are evaluated before any write")
     func nested() throws {
-        let response = try door.txn(
+        let response = try api.txn(
             if: [.absent("a")],
             then: [
                 .put("a", "1"),
                 .txn(if: [.absent("a")], then: [.put("b", "still absent")], else: [.put("b", "no")]),
             ])
         #expect(response.succeeded)
-        #expect(try door.range("b").kvs.map(\.text) == ["b=still absent"])
-        #expect(!(try door.txn(if: [.absent("a")], then: [.put("c")], else: [.range("a")]).succeeded))
-        #expect(try door.range("c").kvs.isEmpty)
+        #expect(try api.range("b").kvs.map(\.text) == ["b=still absent"])
+        #expect(!(try api.txn(if: [.absent("a")], then: [.put("c")], else: [.range("a")]).succeeded))
+        #expect(try api.range("c").kvs.isEmpty)
     }
 
     @Test("One failing operation rolls back the whole transaction")
     func rollBack() throws {
-        try door.put("a", "1")
+        try api.put("a", "1")
         #expect(throws: GRPCStatus.leaseNotFound) {
-            try door.txn(then: [.put("a", "2"), .put("b", "2", lease: 77)])
+            try api.txn(then: [.put("a", "2"), .put("b", "2", lease: 77)])
         }
         #expect(throws: GRPCStatus.keyNotFound) {
-            try door.txn(then: [
+            try api.txn(then: [
                 .put("a", "2"), .make { $0.requestPut = .put("none") { $0.ignoreValue = true } },
             ])
         }
-        #expect(try door.range("a", "z").kvs.map(\.text) == ["a=1"])
-        #expect(door.registry.revision == 2)
+        #expect(try api.range("a", "z").kvs.map(\.text) == ["a=1"])
+        #expect(api.registry.revision == 2)
     }
 
     // MARK: Comparisons
@@ -91,15 +91,15 @@ struct V3TxnTests {
 
     @Test("Every comparison works on an existing key", arguments: 0..<5)
     func compare(target: Int) throws {
-        try door.put("k", "")
-        try door.put("k", "m")
+        try api.put("k", "")
+        try api.put("k", "m")
         let (target, values) = Self.values[target]
         for (place, value) in values.enumerated() {
             let expected: [(EtcdCompare.CompareResult, Bool)] = [
                 (.equal, place == 1), (.notEqual, place != 1), (.greater, place == 0), (.less, place == 2),
             ]
             for (result, holds) in expected {
-                let response = try door.txn(if: [.compare("k", target, result, value)])
+                let response = try api.txn(if: [.compare("k", target, result, value)])
                 #expect(response.succeeded == holds, "\(target) \(result) \(value)")
             }
         }
@@ -112,16 +112,16 @@ struct V3TxnTests {
             (.equal, true), (.notEqual, false), (.greater, false), (.less, false),
         ]
         for (result, holds) in expected {
-            let response = try door.txn(if: [.compare("none", target, result)])
+            let response = try api.txn(if: [.compare("none", target, result)])
             #expect(response.succeeded == (holds && target != .value), "\(target) \(result)")
         }
-        #expect(!(try door.txn(if: [.compare("none", .value, .notEqual, .value("x".data))]).succeeded))
+        #expect(!(try api.txn(if: [.compare("none", .value, .notEqual, .value("x".data))]).succeeded))
     }
 
     @Test("A range comparison must hold for every key, and an empty range compares as an absent key")
     func compareRange() throws {
-        for key in ["k/1", "k/2", "k/2"] { try door.put(key, "v") }
-        func holds(_ compare: EtcdCompare) throws -> Bool { try door.txn(if: [compare]).succeeded }
+        for key in ["k/1", "k/2", "k/2"] { try api.put(key, "v") }
+        func holds(_ compare: EtcdCompare) throws -> Bool { try api.txn(if: [compare]).succeeded }
         #expect(try holds(.compare("k/", to: "k0", .version, .greater, .version(0))))
         #expect(!(try holds(.compare("k/", to: "k0", .version, .equal, .version(1)))))
         #expect(try holds(.compare("x/", to: "x0", .version, .equal, .version(0))))
@@ -154,10 +154,10 @@ struct V3TxnTests {
     func overlap(index: Int) throws {
         let (operations, isTaken) = Self.overlaps[index]
         if isTaken {
-            #expect(throws: Never.self) { try door.txn(then: operations) }
+            #expect(throws: Never.self) { try api.txn(then: operations) }
         } else {
-            #expect(throws: GRPCStatus.duplicateKey) { try door.txn(then: operations) }
-            #expect(throws: GRPCStatus.duplicateKey) { try door.txn(else: operations) }
+            #expect(throws: GRPCStatus.duplicateKey) { try api.txn(then: operations) }
+            #expect(throws: GRPCStatus.duplicateKey) { try api.txn(else: operations) }
         }
     }
 
@@ -167,16 +167,16 @@ struct V3TxnTests {
 
     @Test("A transaction has at most 128 operations, including those of enclosing transactions")
     func operations() throws {
-        #expect(throws: GRPCStatus.tooManyOperations) { try door.txn(then: puts(129)) }
-        #expect(throws: GRPCStatus.tooManyOperations) { try door.txn(then: [.txn(then: puts(128))]) }
+        #expect(throws: GRPCStatus.tooManyOperations) { try api.txn(then: puts(129)) }
+        #expect(throws: GRPCStatus.tooManyOperations) { try api.txn(then: [.txn(then: puts(128))]) }
         #expect(throws: GRPCStatus.tooManyOperations) {
-            try door.txn(if: Array(repeating: .absent("x"), count: 129))
+            try api.txn(if: Array(repeating: .absent("x"), count: 129))
         }
-        #expect(try door.txn(then: [.txn(then: puts(127))]).responses[0].responseTxn.responses.count == 127)
-        #expect(try door.txn(then: puts(128)).responses.count == 128)
-        #expect(throws: GRPCStatus.keyNotFound) { try door.txn(then: [EtcdRequestOp()]) }
-        #expect(throws: GRPCStatus.emptyKey) { try door.txn(if: [.absent("")]) }
-        #expect(throws: GRPCStatus.emptyKey) { try door.txn(else: [.delete("")]) }
+        #expect(try api.txn(then: [.txn(then: puts(127))]).responses[0].responseTxn.responses.count == 127)
+        #expect(try api.txn(then: puts(128)).responses.count == 128)
+        #expect(throws: GRPCStatus.keyNotFound) { try api.txn(then: [EtcdRequestOp()]) }
+        #expect(throws: GRPCStatus.emptyKey) { try api.txn(if: [.absent("")]) }
+        #expect(throws: GRPCStatus.emptyKey) { try api.txn(else: [.delete("")]) }
     }
 
     @Test("KeyRangeSet agrees with checking each range", arguments: 0..<20 * SeededRandom.effort)

@@ -23,9 +23,9 @@ struct V3WatchHistoryTests {
     @Test("Every watch sees each event in its range since its start, once and in order", arguments: 0..<20)
     func histories(seed: Int) throws {
         var random = SeededRandom(seed: UInt64(seed))
-        let door = try V3Door()
+        let api = try V3Fixture()
         let loop = EmbeddedEventLoop()
-        let clients = (0..<4).map { _ in WatchClient(door.v3, on: loop) }
+        let clients = (0..<4).map { _ in WatchClient(api.v3, on: loop) }
         var history: [(key: String, revision: Int64, text: String)] = []
         var watched: [Watched] = []
 
@@ -43,13 +43,13 @@ struct V3WatchHistoryTests {
             if random.below(3) == 0 {
                 let upper = random.below(2) == 0 ? "" : key + "~"
                 let keys = KeyRange(key: key.data, end: upper.data)
-                let present = try door.range("\\0", "\\0").kvs.map { String(decoding: $0.key, as: UTF8.self) }
-                let revision = try door.delete(key, upper).header.revision
+                let present = try api.range("\\0", "\\0").kvs.map { String(decoding: $0.key, as: UTF8.self) }
+                let revision = try api.delete(key, upper).header.revision
                 for name in present where keys.contains(Array(name.utf8)) {
                     history.append((name, revision, "-\(name)@\(revision)"))
                 }
             } else {
-                let revision = try door.put(key, "\(history.count)").header.revision
+                let revision = try api.put(key, "\(history.count)").header.revision
                 history.append((key, revision, "+\(key)=\(history.count)@\(revision)"))
             }
         }
@@ -57,7 +57,7 @@ struct V3WatchHistoryTests {
             let key = Self.names[random.below(Self.names.count)]
             let end = ["", key + "0", "\\0", String(key.dropLast()) + "c"][random.below(4)]
             let keys = KeyRange(key: key.data, end: end.data)
-            let now = door.keyspace.index
+            let now = api.keyspace.index
             let start = [0, 2, now, now + 1, now + 3, max(2, now - 5)][random.below(6)]
             let client = random.below(clients.count)
             let id = Int64(watched.count + 1)

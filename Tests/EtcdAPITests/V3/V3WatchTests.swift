@@ -13,14 +13,14 @@ struct V3WatchTests {
 
     private func setUp(
         limits: RegistryLimits = .init(), configuration: EtcdV3Configuration = .init()
-    ) throws -> (V3Door, WatchClient) {
-        let door = try V3Door(limits: limits, configuration: configuration)
-        return (door, WatchClient(door.v3, on: loop))
+    ) throws -> (V3Fixture, WatchClient) {
+        let api = try V3Fixture(limits: limits, configuration: configuration)
+        return (api, WatchClient(api.v3, on: loop))
     }
 
     @Test("A write just before the first watch is admitted does not leave the hub behind")
     func writeBeforeFirstWatch() throws {
-        let fixture = try V3Door()
+        let fixture = try V3Fixture()
         let hub = fixture.v3.watch.hub(on: EmbeddedEventLoop())
         hub.catchUp()
         try fixture.put("a", "1")
@@ -30,19 +30,19 @@ struct V3WatchTests {
 
     @Test("A watch is created, gets each revision in one response, and can be cancelled")
     func live() throws {
-        let (door, client) = try setUp()
-        try door.put("a/1", "before")
+        let (api, client) = try setUp()
+        try api.put("a/1", "before")
         try client.create("a/", "a0")
         let created = try client.responses()
         #expect(created.count == 1 && created[0].created && !created[0].canceled && created[0].watchID == 0)
         #expect(created[0].header.revision == 2)
-        try door.put("a/1", "1")
-        try door.put("b", "other")
+        try api.put("a/1", "1")
+        try api.put("b", "other")
         let first = try client.responses()
         #expect(first.map { $0.events.map(\.text) } == [["+a/1=1@3"]])
         #expect(first[0].events[0].kv.createRevision == 2 && first[0].events[0].kv.version == 2)
         #expect(!first[0].events[0].hasPrevKv)
-        _ = try door.txn(then: [.put("a/2", "2"), .delete("a/1"), .put("a/0", "0")])
+        _ = try api.txn(then: [.put("a/2", "2"), .delete("a/1"), .put("a/0", "0")])
         let batch = try client.responses()
         #expect(batch.map { $0.events.map(\.text) } == [["+a/2=2@5", "-a/1@5", "+a/0=0@5"]])
         #expect(batch[0].header.revision == 5)
@@ -50,7 +50,7 @@ struct V3WatchTests {
         try client.cancel(0)
         let cancelled = try client.responses()
         #expect(cancelled.count == 1 && cancelled[0].canceled && cancelled[0].compactRevision == 0)
-        try door.put("a/1", "after")
+        try api.put("a/1", "after")
         #expect(try client.responses().isEmpty)
         try client.cancel(0)
         #expect(try client.responses().isEmpty)
@@ -59,49 +59,49 @@ struct V3WatchTests {
 
     @Test("A watch from the current revision gets no earlier changes, even undistributed ones")
     func fromNow() throws {
-        let (door, client) = try setUp()
+        let (api, client) = try setUp()
         try client.create("k")
         _ = try client.responses()
-        try door.put("k", "1")
-        let late = WatchClient(door.v3, on: loop)
+        try api.put("k", "1")
+        let late = WatchClient(api.v3, on: loop)
         try late.create("k")
-        try door.put("k", "2")
+        try api.put("k", "2")
         #expect(try client.events() == ["+k=1@2", "+k=2@3"])
         #expect(try late.events() == ["+k=2@3"])
     }
 
     @Test("An identical put produces an event, but a TTL renewal does not")
     func renewals() throws {
-        let (door, client) = try setUp()
+        let (api, client) = try setUp()
         try client.create("k")
         let put = Intent.put(namespace: .default, key: [107], value: .bytes([118]), lease: .own(milliseconds: 9_000))
-        try door.registry.apply([put])
-        try door.registry.apply([.renew(namespace: .default, key: [107])])
+        try api.registry.apply([put])
+        try api.registry.apply([.renew(namespace: .default, key: [107])])
         for length in [9_000, 20_000] as [Int64] {
-            try door.registry.apply([
+            try api.registry.apply([
                 .put(namespace: .default, key: [107], value: nil, lease: .own(milliseconds: length))
             ])
         }
         #expect(try client.events() == ["+k=v@2"])
-        try door.put("k", "v")
-        try door.put("k", "v")
+        try api.put("k", "v")
+        try api.put("k", "v")
         #expect(try client.events() == ["+k=v@5", "+k=v@6"])
-        let lease = try door.grant(60)
-        try door.put("k", "v", lease: lease)
-        door.wait(seconds: 61)
+        let lease = try api.grant(60)
+        try api.put("k", "v", lease: lease)
+        api.wait(seconds: 61)
         #expect(try client.events() == ["+k=v@7", "-k@8"])
     }
 
     @Test("Filters drop events, and prev_kv adds previous values")
     func filters() throws {
-        let (door, client) = try setUp()
+        let (api, client) = try setUp()
         try client.create("k", id: 1) { $0.filters = [.noput] }
         try client.create("k", id: 2) { $0.filters = [.nodelete] }
         try client.create("k", id: 3) { $0.prevKv = true }
         _ = try client.responses()
-        try door.put("k", "1")
-        try door.put("k", "2")
-        try door.delete("k")
+        try api.put("k", "1")
+        try api.put("k", "2")
+        try api.delete("k")
         let responses = try client.responses()
         func of(_ id: Int64) -> [EtcdEvent] { responses.filter { $0.watchID == id }.flatMap(\.events) }
         #expect(of(1).map(\.text) == ["-k@4"])
@@ -142,9 +142,9 @@ struct V3WatchTests {
 
     @Test("A watch can start in the past or the future, but not before the compaction revision")
     func starts() throws {
-        let (door, client) = try setUp()
-        for value in 2...6 { try door.put("k", "\(value)") }
-        try door.compact(3)
+        let (api, client) = try setUp()
+        for value in 2...6 { try api.put("k", "\(value)") }
+        try api.compact(3)
         try client.create("k", start: 3, id: 3)
         try client.create("k", start: 6, id: 6)
         try client.create("k", start: 7, id: 7)
@@ -160,42 +160,42 @@ struct V3WatchTests {
             #expect(answers.map(\.created) == [true, false] && answers.map(\.canceled) == [false, true])
             #expect(answers.last?.compactRevision == 3 && answers.last?.cancelReason == "", "\(start)")
         }
-        for value in 7...9 { try door.put("k", "\(value)") }
+        for value in 7...9 { try api.put("k", "\(value)") }
         events = [:]
         for response in try client.responses() { events[response.watchID, default: []] += response.events.map(\.text) }
         #expect(events[7] == ["+k=7@7", "+k=8@8", "+k=9@9"])
         #expect(events[9] == ["+k=9@9"])
-        try door.put("k", "10")
+        try api.put("k", "10")
         #expect(try client.events().count == 4)
-        #expect(door.v3.counters.watchersCompacted == 3)
+        #expect(api.v3.counters.watchersCompacted == 3)
     }
 
     @Test("A watch from a future revision is woken even if it is the only one")
     func future() throws {
-        let (door, client) = try setUp()
+        let (api, client) = try setUp()
         try client.create("k", start: 4)
         _ = try client.responses()
         for value in 2...3 {
-            try door.put("k", "\(value)")
+            try api.put("k", "\(value)")
             #expect(try client.events().isEmpty)
         }
-        try door.put("k", "4")
+        try api.put("k", "4")
         #expect(try client.events() == ["+k=4@4"])
     }
 
     @Test("A blocked stream resumes where it stopped, and does not delay others")
     func slow() throws {
-        let (door, slow) = try setUp()
-        let quick = WatchClient(door.v3, on: loop)
+        let (api, slow) = try setUp()
+        let quick = WatchClient(api.v3, on: loop)
         for client in [slow, quick] {
             try client.create("k")
             _ = try client.responses()
         }
         slow.stream.isWritable = false
-        for value in 2...400 { try door.put("k", "\(value)") }
+        for value in 2...400 { try api.put("k", "\(value)") }
         #expect(try quick.events().count == 399)
         #expect(try slow.events().isEmpty)
-        #expect(door.v3.counters.watchersBehind == 1)
+        #expect(api.v3.counters.watchersBehind == 1)
         slow.stream.isWritable = true
         slow.stream.room = 1
         slow.handler.becameWritable()
@@ -205,7 +205,7 @@ struct V3WatchTests {
         slow.stream.room = nil
         slow.handler.becameWritable()
         #expect(try some + slow.events() == (2...400).map { "+k=\($0)@\($0)" })
-        try door.put("k", "401")
+        try api.put("k", "401")
         #expect(try slow.events() == ["+k=401@401"])
     }
 
@@ -213,13 +213,13 @@ struct V3WatchTests {
     func tooSlow() throws {
         var limits = RegistryLimits()
         limits.feedEvents = 10
-        let (door, client) = try setUp(limits: limits)
+        let (api, client) = try setUp(limits: limits)
         try client.create("k")
         try client.create("other", id: 9)
         _ = try client.responses()
         client.stream.isWritable = false
         for value in 2...30 {
-            try door.put("k", "\(value)")
+            try api.put("k", "\(value)")
             loop.run()
         }
         client.stream.isWritable = true
@@ -228,7 +228,7 @@ struct V3WatchTests {
         #expect(answers.map(\.watchID) == [0] && answers[0].canceled && answers[0].events.isEmpty)
         // The feed has the last ten changes: from 21 on.
         #expect(answers[0].compactRevision == 21)
-        try door.put("other", "31")
+        try api.put("other", "31")
         #expect(try client.events() == ["+other=31@31"])
     }
 
@@ -236,10 +236,10 @@ struct V3WatchTests {
     func burst() throws {
         var limits = RegistryLimits()
         limits.feedEvents = 10
-        let (door, client) = try setUp(limits: limits)
+        let (api, client) = try setUp(limits: limits)
         try client.create("k")
         _ = try client.responses()
-        for value in 2...30 { try door.put("k", "\(value)") }
+        for value in 2...30 { try api.put("k", "\(value)") }
         let answers = try client.responses()
         #expect(answers.map(\.canceled) == [true] && answers[0].compactRevision == 21)
         try client.create("k", start: 21)
@@ -248,17 +248,17 @@ struct V3WatchTests {
 
     @Test("A progress response follows the events that precede it")
     func progress() throws {
-        let (door, client) = try setUp()
+        let (api, client) = try setUp()
         try client.create("k")
         _ = try client.responses()
-        try door.put("k", "1")
+        try api.put("k", "1")
         try client.askProgress()
         let answers = try client.responses()
         #expect(answers.map(\.watchID) == [0, -1])
         #expect(answers[0].events.map(\.text) == ["+k=1@2"] && answers[1].header.revision == 2)
         #expect(answers[1].events.isEmpty && !answers[1].created)
         client.stream.isWritable = false
-        try door.put("k", "2")
+        try api.put("k", "2")
         try client.askProgress()
         #expect(try client.responses().isEmpty)
         client.stream.isWritable = true
@@ -268,15 +268,15 @@ struct V3WatchTests {
 
     @Test("An idle watch with progress_notify periodically gets the current revision")
     func notifications() throws {
-        let (door, client) = try setUp()
+        let (api, client) = try setUp()
         try client.create("k", id: 1) { $0.progressNotify = true }
         try client.create("k", id: 2)
         _ = try client.responses()
-        try door.put("other", "1")
+        try api.put("other", "1")
         loop.advanceTime(by: .minutes(10))
         let told = try client.responses()
         #expect(told.map(\.watchID) == [1] && told[0].header.revision == 2 && told[0].events.isEmpty)
-        try door.put("k", "1")
+        try api.put("k", "1")
         _ = try client.responses()
         loop.advanceTime(by: .minutes(10))
         #expect(try client.responses().isEmpty)
@@ -289,12 +289,12 @@ struct V3WatchTests {
 
     @Test("Large responses are split between revisions, or within one if fragments are allowed")
     func fragments() throws {
-        let (door, client) = try setUp()
+        let (api, client) = try setUp()
         try client.create("k", "l", id: 1)
         try client.create("k", "l", id: 2) { $0.fragment = true }
         _ = try client.responses()
         let value = String(repeating: "v", count: 700_000)
-        for place in 0..<3 { try door.put("k\(place)", value) }
+        for place in 0..<3 { try api.put("k\(place)", value) }
         var responses = try client.responses()
         for id in [1, 2] as [Int64] {
             let sizes = responses.filter { $0.watchID == id }.map(\.events.count)
@@ -302,13 +302,13 @@ struct V3WatchTests {
         }
         #expect(responses.filter { $0.watchID == 2 }.map(\.fragment) == [true, false])
         #expect(responses.allSatisfy { $0.watchID == 2 || !$0.fragment })
-        _ = try door.txn(then: (0..<4).map { .put("k\($0)", value) })
+        _ = try api.txn(then: (0..<4).map { .put("k\($0)", value) })
         responses = try client.responses()
         #expect(responses.filter { $0.watchID == 1 }.map(\.events.count) == [4])
         #expect(responses.filter { $0.watchID == 2 }.map(\.events.count) == [2, 2])
         #expect(responses.filter { $0.watchID == 2 }.map(\.fragment) == [true, false])
         // Clients end a stream whose message is longer than 4 MiB.
-        _ = try door.txn(then: (0..<7).map { .put("k\($0)", value) })
+        _ = try api.txn(then: (0..<7).map { .put("k\($0)", value) })
         responses = try client.responses().filter { $0.watchID == 1 }
         #expect(responses.map(\.events.count) == [5, 2])
         #expect(responses.allSatisfy { !$0.fragment })
@@ -317,18 +317,18 @@ struct V3WatchTests {
     @Test("Watch limits are enforced, and closing a stream frees its watches")
     func bounds() throws {
         var configuration = EtcdV3Configuration()
-        configuration.watchersPerStreamMax = 2
-        configuration.watchersMax = 3
-        configuration.unreadAnswersMax = 4
-        let (door, first) = try setUp(configuration: configuration)
-        let second = WatchClient(door.v3, on: loop)
+        configuration.maxWatchersPerStream = 2
+        configuration.maxWatchers = 3
+        configuration.maxUnreadResponses = 4
+        let (api, first) = try setUp(configuration: configuration)
+        let second = WatchClient(api.v3, on: loop)
         for client in [first, second] { for _ in 0..<3 { try client.create("k") } }
         #expect(try first.responses().map(\.canceled) == [false, false, true])
         #expect(try second.responses().map(\.canceled) == [false, true, true])
-        #expect(door.v3.counters.watchersOverLimit == 3)
-        #expect(door.v3.counters.watchers == 3 && door.v3.counters.watchStreams == 2)
+        #expect(api.v3.counters.watchersOverLimit == 3)
+        #expect(api.v3.counters.watchers == 3 && api.v3.counters.watchStreams == 2)
         first.handler.closed()
-        #expect(door.v3.counters.watchers == 1 && door.v3.counters.watchStreams == 1)
+        #expect(api.v3.counters.watchers == 1 && api.v3.counters.watchStreams == 1)
         try second.create("k")
         #expect(try second.responses().map(\.canceled) == [false])
         second.stream.isWritable = false
@@ -336,8 +336,8 @@ struct V3WatchTests {
         #expect(try second.responses().count == 4)
         #expect(second.stream.status?.code == .resourceExhausted)
         second.handler.closed()
-        #expect(door.v3.counters.watchers == 0)
-        try door.put("k", "1")
+        #expect(api.v3.counters.watchers == 0)
+        try api.put("k", "1")
         loop.run()
         #expect(second.stream.takeBytes().isEmpty)
     }

@@ -10,30 +10,30 @@ import Testing
 
 @Suite("v3: writing")
 struct V3WriteTests {
-    private let door: V3Door
+    private let api: V3Fixture
 
-    init() throws { door = try V3Door() }
+    init() throws { api = try V3Fixture() }
 
     @Test("Every put creates a revision, even an identical one, and versions count from creation")
     func numbers() throws {
         for revision in 2...4 as ClosedRange<Int64> {
-            #expect(try door.put("a", "same").header.revision == revision)
+            #expect(try api.put("a", "same").header.revision == revision)
         }
-        let found = try #require(try door.range("a").kvs.first)
+        let found = try #require(try api.range("a").kvs.first)
         #expect((found.createRevision, found.modRevision, found.version) == (2, 4, 3))
-        try door.delete("a")
-        try door.put("a", "new")
-        let again = try #require(try door.range("a").kvs.first)
+        try api.delete("a")
+        try api.put("a", "new")
+        let again = try #require(try api.range("a").kvs.first)
         #expect((again.createRevision, again.modRevision, again.version) == (6, 6, 1))
     }
 
     @Test("The previous value is returned only with prev_kv")
     func previous() throws {
-        #expect(!(try door.put("a", "1") { $0.prevKv = true }.hasPrevKv))
-        #expect(try door.put("a", "2") { $0.prevKv = true }.prevKv.text == "a=1")
-        #expect(!(try door.put("a", "3").hasPrevKv))
-        #expect(try door.delete("a", prevKv: true).prevKvs.map(\.text) == ["a=3"])
-        #expect(try door.delete("a", prevKv: true).deleted == 0)
+        #expect(!(try api.put("a", "1") { $0.prevKv = true }.hasPrevKv))
+        #expect(try api.put("a", "2") { $0.prevKv = true }.prevKv.text == "a=1")
+        #expect(!(try api.put("a", "3").hasPrevKv))
+        #expect(try api.delete("a", prevKv: true).prevKvs.map(\.text) == ["a=3"])
+        #expect(try api.delete("a", prevKv: true).deleted == 0)
     }
 
     struct Flags: Sendable, CustomTestStringConvertible {
@@ -61,10 +61,10 @@ struct V3WriteTests {
 
     @Test("ignore_value and ignore_lease behave as in etcd", arguments: flagCases)
     func keeping(_ flags: Flags) throws {
-        if flags.exists { try door.put("k", "old") }
-        let before = door.registry.revision
+        if flags.exists { try api.put("k", "old") }
+        let before = api.registry.revision
         let result = Result { () throws(GRPCStatus) in
-            try door.put("k", flags.value, lease: flags.lease) { request in
+            try api.put("k", flags.value, lease: flags.lease) { request in
                 request.ignoreValue = flags.ignoreValue
                 request.ignoreLease = flags.ignoreLease
             }
@@ -72,34 +72,34 @@ struct V3WriteTests {
         switch result {
         case .success:
             #expect(flags.error == nil)
-            let value = try #require(try door.range("k").kvs.first).text
+            let value = try #require(try api.range("k").kvs.first).text
             #expect(value == (flags.ignoreValue ? "k=old" : "k=\(flags.value)"))
         case .failure(let error):
             #expect(error == flags.error)
-            #expect(door.registry.revision == before)
+            #expect(api.registry.revision == before)
         }
     }
 
     @Test("Deletes by key, by prefix and to the end each use one revision")
     func delete() throws {
-        for key in ["a", "a/1", "a/2", "b"] { try door.put(key, "v") }
-        #expect(try door.delete("a/", "a0").deleted == 2)
-        #expect(try door.delete("a/", "a0").header.revision == 6)
-        #expect(try door.delete("b", "a").deleted == 0)
-        #expect(try door.delete("a", "\\0", prevKv: true).prevKvs.map(\.text) == ["a=v", "b=v"])
-        #expect(throws: GRPCStatus.emptyKey) { try door.delete("") }
+        for key in ["a", "a/1", "a/2", "b"] { try api.put(key, "v") }
+        #expect(try api.delete("a/", "a0").deleted == 2)
+        #expect(try api.delete("a/", "a0").header.revision == 6)
+        #expect(try api.delete("b", "a").deleted == 0)
+        #expect(try api.delete("a", "\\0", prevKv: true).prevKvs.map(\.text) == ["a=v", "b=v"])
+        #expect(throws: GRPCStatus.emptyKey) { try api.delete("") }
     }
 
     @Test("Write requests have the same size limit as in etcd", arguments: [(0, true), (1, false)])
     func size(excess: Int, isTaken: Bool) throws {
         var request = EtcdPutRequest.put("big")
         // The request's other fields and etcd's overhead take 26 bytes (measured).
-        request.value = Data(repeating: 120, count: KVService.requestBytesMax - 26 + excess)
+        request.value = Data(repeating: 120, count: KVService.maxRequestBytes - 26 + excess)
         let bytes = try Messages.write(request).readableBytes
         if isTaken {
-            #expect(throws: Never.self) { try door.v3.kv.put(request, bytes: bytes) }
+            #expect(throws: Never.self) { try api.v3.kv.put(request, bytes: bytes) }
         } else {
-            #expect(throws: GRPCStatus.requestTooLarge) { try door.v3.kv.put(request, bytes: bytes) }
+            #expect(throws: GRPCStatus.requestTooLarge) { try api.v3.kv.put(request, bytes: bytes) }
         }
     }
 
@@ -125,11 +125,11 @@ struct V3WriteTests {
     func full() throws {
         var limits = RegistryLimits()
         limits.maxEntries = 1
-        let small = try V3Door(limits: limits)
+        let small = try V3Fixture(limits: limits)
         try small.put("a", "1")
         #expect(throws: GRPCStatus.noSpace) { try small.put("b", "1") }
         let error = #expect(throws: GRPCStatus.self) {
-            try door.put(String(repeating: "k", count: door.registry.limits.maxKeyBytes + 1))
+            try api.put(String(repeating: "k", count: api.registry.limits.maxKeyBytes + 1))
         }
         #expect(error?.code == .invalidArgument)
     }

@@ -4,7 +4,7 @@ import Testing
 @testable import RegistryStore
 
 /// Bulk-loading a blank store from a sync session must be equivalent to merging each operation.
-struct FillingTests {
+struct BulkLoadTests {
     /// What happens between the first page and the last.
     enum Meanwhile: CaseIterable, Sendable {
         case nothing
@@ -71,12 +71,12 @@ struct FillingTests {
         merging.registry.startReplicating()
         for _ in 0..<random.below(120) { try Self.change(pair.a, &random) }
         let nodes = [pair.b, merging]
-        var sessions = [pair.b.registry.beginSession(mayHold: true), merging.registry.beginSession()]
+        var sessions = [pair.b.registry.beginSession(mayBuffer: true), merging.registry.beginSession()]
         #expect(sessions[0].filling != nil && sessions[1].filling == nil)
         var source = pair.a.registry.openSync(to: sessions[0].context)
         var states = [SyncProgress.State.open, .open]
         let pageSize = 1 + random.below(30)
-        while let page = pair.a.registry.nextPage(of: &source, operationsMax: pageSize) {
+        while let page = pair.a.registry.nextPage(of: &source, maxOperations: pageSize) {
             if meanwhile == .breaksOff, page.number == 2 { break }
             if meanwhile == .ownWrite, page.number == 1 {
                 for node in nodes { try node.put(node.key("own"), "1") }
@@ -88,7 +88,7 @@ struct FillingTests {
                 for _ in 0..<4 { try Self.change(pair.a, &random) }
             }
         }
-        if states[0] == .open { pair.b.registry.takeHeld(of: &sessions[0]) }
+        if states[0] == .open { pair.b.registry.applyBuffered(of: &sessions[0]) }
         #expect(sessions[0].filling == nil)
         #expect(states[0] == states[1])
         #expect(
@@ -122,7 +122,7 @@ struct FillingTests {
         for number in 0..<count {
             try Self.put(giver, giver.key("s/k\(number)"), naming: "i\(number < count / 2 ? 0 : number)")
         }
-        var session = taker.registry.beginSession(mayHold: true)
+        var session = taker.registry.beginSession(mayBuffer: true)
         var state = SyncProgress.State.open
         for page in SyncPair.pages(giver.registry, to: taker.registry, size: 7) {
             state = try taker.registry.receive(page, in: &session).state

@@ -4,11 +4,11 @@ import Testing
 @testable import RegistryStore
 
 /// Lease ownership, as far as the store decides it.
-struct HomeTests {
+struct LeaseOwnershipTests {
     /// Returns two nodes, where `a` owns a registration that has been synced to `b`, and `b` forwards heartbeats.
-    private static func pair(forwards: Bool = true, heartbeatsMax: Int = 10) throws -> (SyncPair, LeaseID) {
+    private static func pair(forwards: Bool = true, maxHeartbeats: Int = 10) throws -> (SyncPair, LeaseID) {
         let pair = try SyncPair()
-        if forwards { pair.b.registry.startForwarding(heartbeatsMax: heartbeatsMax) }
+        if forwards { pair.b.registry.startForwarding(maxHeartbeats: maxHeartbeats) }
         try pair.a.register("s", "i", lease: .own(milliseconds: 10_000))
         try SyncPair.sync(pair.a.registry, to: pair.b.registry)
         return (pair, try #require(pair.a.entry(id: "i")?.lease))
@@ -22,10 +22,10 @@ struct HomeTests {
         try pair.b.registry.renew(namespace: .default, id: "i")
         pair.clock.advance(milliseconds: 5)
         try pair.b.registry.apply([.renew(namespace: .default, key: key)])
-        #expect(try pair.b.registry.keepAlive(lease).home == "a")
+        #expect(try pair.b.registry.keepAlive(lease).ownerNode == "a")
         #expect(pair.b.registry.revision == revision)
         #expect(
-            pair.b.registry.takeHeartbeats() == [ForwardedHeartbeat(id: lease, home: "a", at: pair.clock.now)])
+            pair.b.registry.takeHeartbeats() == [ForwardedHeartbeat(id: lease, ownerNode: "a", at: pair.clock.now)])
         #expect(pair.b.registry.takeHeartbeats().isEmpty)
     }
 
@@ -37,10 +37,10 @@ struct HomeTests {
         let version = try #require(pair.b.entry(id: "i")?.version)
         try pair.b.register("s", "i", lease: .own(milliseconds: 10_000))
         #expect(pair.b.entry(id: "i")?.version == version)
-        #expect(pair.b.registry.lease(lease)?.home == "a")
+        #expect(pair.b.registry.lease(lease)?.ownerNode == "a")
         #expect(pair.b.registry.takeHeartbeats().map(\.id) == [lease])
         try pair.b.register("s", "i", endpoint: "10.0.0.2:80", lease: .own(milliseconds: 10_000))
-        #expect(pair.b.registry.lease(lease)?.home == "b")
+        #expect(pair.b.registry.lease(lease)?.ownerNode == "b")
         #expect(pair.b.registry.takeHeartbeats().isEmpty)
         #expect(pair.b.inconsistency == nil)
     }
@@ -54,7 +54,7 @@ struct HomeTests {
         try pair.a.registry.apply(
             keys.map { .put(namespace: .default, key: $0, value: .bytes([1]), lease: .shared(lease)) })
         try SyncPair.sync(pair.a.registry, to: pair.b.registry)
-        #expect(try pair.b.registry.keepAlive(lease).home == "a")
+        #expect(try pair.b.registry.keepAlive(lease).ownerNode == "a")
         try pair.a.registry.apply([.delete(namespace: .default, key: [1])])
         try SyncPair.sync(pair.a.registry, to: pair.b.registry)
         #expect(pair.b.registry.lease(lease) != nil)
@@ -72,9 +72,9 @@ struct HomeTests {
 
     @Test("A node takes ownership of a lease when its heartbeat queue is full")
     func noRoom() throws {
-        let (pair, lease) = try Self.pair(heartbeatsMax: 0)
+        let (pair, lease) = try Self.pair(maxHeartbeats: 0)
         try pair.b.registry.renew(namespace: .default, id: "i")
-        #expect(pair.b.registry.lease(lease)?.home == "b")
+        #expect(pair.b.registry.lease(lease)?.ownerNode == "b")
     }
 
     @Test(
@@ -87,7 +87,7 @@ struct HomeTests {
         let keys = (0..<3).map { a.key("k\($0)") }
         for key in keys { try a.put(key, "1", lease: .shared(lease)) }
         try SyncPair.sync(a.registry, to: b.registry)
-        #expect(b.registry.lease(lease)?.home == "a")
+        #expect(b.registry.lease(lease)?.ownerNode == "a")
         // The lease remains while some keys are left.
         try a.delete(keys[0])
         try SyncPair.sync(a.registry, to: b.registry)
@@ -106,7 +106,7 @@ struct HomeTests {
         #expect(b.registry.leases(includingOwn: true).isEmpty && b.registry.counts().leases == 0)
         #expect(throws: RegistryError.unknownLease(lease)) { try b.registry.keepAlive(lease) }
         // The ID is now free on `b`, and the owner has the lease until it ends.
-        #expect(try b.registry.grantLease(id: lease, milliseconds: 5000).home == "b")
+        #expect(try b.registry.grantLease(id: lease, milliseconds: 5000).ownerNode == "b")
         #expect((a.registry.lease(lease) != nil) == !["revoked", "run out"].contains(how))
         #expect(a.inconsistency == nil && b.inconsistency == nil)
     }
@@ -158,9 +158,9 @@ struct HomeTests {
     }
 
     @Test("A successor expires the failed owner's leases by version, but not those that changed owner")
-    func steward() throws {
+    func successor() throws {
         let (pair, lease) = try Self.pair()
-        #expect(pair.b.registry.homes() == ["a"])
+        #expect(pair.b.registry.ownerNodes() == ["a"])
         #expect(pair.b.registry.leases(countedBy: "a").map(\.id) == [lease])
         let due = pair.b.registry.describe([lease, LeaseID(9)], countedBy: "a")
         #expect(due == [DueLease(id: lease, namespace: .default, service: "s", serviceCount: 1)])
@@ -174,7 +174,7 @@ struct HomeTests {
         #expect(pair.a.entry(id: "i") != nil)
         try SyncPair.sync(pair.a.registry, to: pair.b.registry)
         try pair.b.registry.adopt(lease)
-        #expect(pair.b.registry.homes() == ["b"])
+        #expect(pair.b.registry.ownerNodes() == ["b"])
         #expect(pair.b.registry.expire([lease], countedBy: "a").changes.isEmpty)
         #expect(pair.b.registry.expire([lease], countedBy: "b").changes.isEmpty, "it runs")
         #expect(throws: RegistryError.unknownLease(LeaseID(9))) { try pair.b.registry.adopt(LeaseID(9)) }
@@ -216,24 +216,24 @@ struct HomeTests {
 
     @Test("The write with the greatest version sets a granted lease's owner, in any order")
     func sharedHome() throws {
-        let operations = [("k1", 5, "n1"), ("k2", 9, "n2"), ("k3", 7, "n3")].map { name, hlc, home in
+        let operations = [("k1", 5, "n1"), ("k2", 9, "n2"), ("k3", 7, "n3")].map { name, hlc, ownerNode in
             var operation = MergeTests.operation(
                 name, Version(hlc: UInt64(hlc) << 16, kind: .write, origin: 1, sequence: UInt64(hlc)))
             operation.lease = RemoteOperation.RemoteLease(
-                id: LeaseID(5), milliseconds: 1000, isShared: true, isSuspended: false, home: home)
+                id: LeaseID(5), milliseconds: 1000, isShared: true, isSuspended: false, ownerNode: ownerNode)
             return operation
         }
         for order in [[0, 1, 2], [0, 2, 1], [1, 0, 2], [1, 2, 0], [2, 0, 1], [2, 1, 0]] {
             let fixture = try Fixture()
             for index in order { fixture.registry.merge([operations[index]]) }
-            #expect(fixture.registry.lease(LeaseID(5))?.home == "n2")
+            #expect(fixture.registry.lease(LeaseID(5))?.ownerNode == "n2")
             #expect(fixture.registry.keys(of: LeaseID(5)).count == 3)
         }
     }
 
     @Test("Owner numbers are reused once no lease has them, and names are compared by bytes")
     func homeNumbers() {
-        var names = HomeNames(node: "here", capacity: 4)
+        var names = OwnerNodeNames(node: "here", capacity: 4)
         #expect(names.number(of: "here") == 0)
         #expect(["é", "e\u{301}", "c"].map { names.add($0, inUse: []) } == [1, 2, 3])
         #expect(names.isFull)

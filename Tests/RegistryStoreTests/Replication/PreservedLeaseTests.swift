@@ -97,7 +97,7 @@ struct PreservedLeaseTests {
     }
 
     @Test("A successor's preserved mark is cleared when the owner returns, writes, or is replaced")
-    func steward() throws {
+    func successor() throws {
         let pair = try SyncPair()
         for id in ["x", "y", "z"] { try pair.a.register("s", id, lease: .own(milliseconds: 10_001)) }
         try SyncPair.sync(pair.a.registry, to: pair.b.registry)

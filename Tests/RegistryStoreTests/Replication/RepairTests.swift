@@ -41,7 +41,7 @@ struct RepairTests {
         var session = to.beginSession(isRepair: true)
         var source = from.openSync(to: session.context, isRepair: true)
         var last: SyncProgress?
-        while let page = from.nextPage(of: &source, operationsMax: size) {
+        while let page = from.nextPage(of: &source, maxOperations: size) {
             last = try to.receive(page, in: &session)
             if last?.state != .open { break }
         }
@@ -184,7 +184,7 @@ struct RepairTests {
         for index in 0..<9 { try pair.a.put(pair.a.key("k\(index)"), "v") }
         var source = pair.a.registry.openSync(to: pair.b.registry.context(), isRepair: true)
         var pages: [SyncPage] = []
-        while let page = pair.a.registry.nextPage(of: &source, operationsMax: 2) { pages.append(page) }
+        while let page = pair.a.registry.nextPage(of: &source, maxOperations: 2) { pages.append(page) }
         var unasked = pair.b.registry.beginSession()
         #expect(throws: SyncError.malformed) { try pair.b.registry.receive(pages[0], in: &unasked) }
         var session = pair.b.registry.beginSession(isRepair: true)
@@ -216,10 +216,10 @@ struct RepairTests {
         var source = node.registry.openSync(to: CausalContext(limits: limits))
         var pages = 0
         var end: SyncEnd?
-        while let page = node.registry.nextPage(of: &source, operationsMax: 2) {
+        while let page = node.registry.nextPage(of: &source, maxOperations: 2) {
             pages += 1
             end = page.end
         }
-        #expect(end == .void && pages < 10 * SyncSource.roundsMax)
+        #expect(end == .void && pages < 10 * SyncSource.maxRounds)
     }
 }

@@ -46,7 +46,7 @@ extension ReplicaModel {
 
     /// Sends one page, or all of them if the session is quick. Returns true when the session has ended.
     func advance(_ session: inout Session) throws -> Bool {
-        while var page = nodes[session.from].registry.nextPage(of: &session.source, operationsMax: session.pageSize) {
+        while var page = nodes[session.from].registry.nextPage(of: &session.source, maxOperations: session.pageSize) {
             if fault == .noCatchUp, session.source.covered != session.source.peer { page.operations = [] }
             if try receive(page, &session) { return true }
             if !session.isQuick { return false }

@@ -94,14 +94,14 @@ final class ReplicaModel {
 
     let fault: ModelFault?
     /// Lets partitions outlast the tombstone retention time, which the design does not promise to survive.
-    let hasLongSplits: Bool
+    let hasLongPartitions: Bool
     let layout: KeyLayout
     let limits: RegistryLimits
     var random: SeededRandom
     var nodes: [Node] = []
     var keyCount = 1
     var groups: [Int] = []
-    var splitUntil = 0
+    var partitionUntil = 0
     var lossPercent = 0
     var wire: [Packet] = []
     var sessions: [Session] = []
@@ -119,9 +119,9 @@ final class ReplicaModel {
     /// Whether an operation arrived after the tombstone retention time, in which case no guarantee applies.
     var hasLateArrival = false
 
-    init(seed: UInt64, fault: ModelFault? = nil, hasLongSplits: Bool = false) throws {
+    init(seed: UInt64, fault: ModelFault? = nil, hasLongPartitions: Bool = false) throws {
         self.fault = fault
-        self.hasLongSplits = hasLongSplits
+        self.hasLongPartitions = hasLongPartitions
         random = SeededRandom(seed: seed)
         layout = KeyLayout(prefix: "skydns", domain: try OwnerName("skydns.local"))
         var limits = RegistryLimits()
@@ -189,10 +189,10 @@ final class ReplicaModel {
     private var isQuietSoon: Bool { now >= Self.length - 50 }
 
     private func changeGroups() {
-        if splitUntil <= now, random.below(100) < 2 {
+        if partitionUntil <= now, random.below(100) < 2 {
             groups = groups.map { _ in random.below(2) }
-            splitUntil = now + 5 + random.below(hasLongSplits ? 396 : Self.tombstoneTicks / 2 - 4)
-        } else if splitUntil <= now {
+            partitionUntil = now + 5 + random.below(hasLongPartitions ? 396 : Self.tombstoneTicks / 2 - 4)
+        } else if partitionUntil <= now {
             groups = groups.map { _ in 0 }
         }
     }
@@ -204,14 +204,14 @@ final class ReplicaModel {
         guard !isQuietSoon else { return }
         // With long partitions, write rarely, so that keys stay untouched long enough for discarded tombstones to
         // matter.
-        if random.below(1000) < (hasLongSplits ? 6 : 40) { try write(index) }
+        if random.below(1000) < (hasLongPartitions ? 6 : 40) { try write(index) }
         if random.below(2000) < 3 { boot(&nodes[index]) }
     }
 
     private func renew(_ index: Int) {
         for key in nodes[index].renewed.sorted() {
             guard let entry = entry(index, key), let lease = entry.lease,
-                nodes[index].registry.lease(lease)?.home == nodes[index].registry.node
+                nodes[index].registry.lease(lease)?.ownerNode == nodes[index].registry.node
             else {
                 nodes[index].renewed.remove(key)
                 continue
@@ -242,10 +242,10 @@ final class ReplicaModel {
         if chance < 80 {
             nodes[index].renewed.remove(key)
             try after(registry.apply([.delete(namespace: .default, key: self.key(key))]).changes, at: index)
-        } else if let lease = entry.lease, let home = registry.lease(lease)?.home {
+        } else if let lease = entry.lease, let ownerNode = registry.lease(lease)?.ownerNode {
             // Stop renewing a local lease so that it expires. Expire another node's lease as its successor would.
             nodes[index].renewed.remove(key)
-            try after(registry.expire([lease], countedBy: home).changes, at: index)
+            try after(registry.expire([lease], countedBy: ownerNode).changes, at: index)
         }
     }
 
@@ -286,7 +286,7 @@ final class ReplicaModel {
         let operation = nodes[index].registry.operation(namespace: .default, key: change.key)
         guard let version = operation?.version else { return }
         if version.kind == .write, let delete = nodes[index].deletes[key], version < delete {
-            if !hasLongSplits, isLate(change) {
+            if !hasLongPartitions, isLate(change) {
                 hasLateArrival = true
                 return
             }
@@ -294,8 +294,8 @@ final class ReplicaModel {
         }
         if version.kind == .delete { nodes[index].deletes[key] = max(version, nodes[index].deletes[key] ?? version) }
         nodes[index].known[key] = max(version, nodes[index].known[key] ?? version)
-        let home = change.current?.lease.flatMap { nodes[index].registry.lease($0)?.home }
-        if home != nodes[index].registry.node { nodes[index].renewed.remove(key) }
+        let ownerNode = change.current?.lease.flatMap { nodes[index].registry.lease($0)?.ownerNode }
+        if ownerNode != nodes[index].registry.node { nodes[index].renewed.remove(key) }
     }
 
     /// Returns whether a write is older than the tombstone retention time.
@@ -320,7 +320,7 @@ final class ReplicaModel {
 
     func isRenewedHere(_ entry: Entry, at index: Int) -> Bool {
         guard let lease = entry.lease, let info = nodes[index].registry.lease(lease) else { return false }
-        return info.home == nodes[index].registry.node && (info.remainingMilliseconds ?? 0) > 0
+        return info.ownerNode == nodes[index].registry.node && (info.remainingMilliseconds ?? 0) > 0
     }
 
     func check(

@@ -36,13 +36,13 @@ struct ReplicaModelPropertyTests {
     func plantedFaults(fault: ModelFault) throws {
         // Discarded tombstones only matter if partitions outlast them. A run without the fault may then fail too, in
         // which case the seed is skipped.
-        let hasLongSplits = fault == .noFloor || fault == .holesIgnored
+        let hasLongPartitions = fault == .noFloor || fault == .holesIgnored
         for seed in 0..<UInt64(1000) {
-            let broken = try ReplicaModel(seed: seed, fault: fault, hasLongSplits: hasLongSplits)
+            let broken = try ReplicaModel(seed: seed, fault: fault, hasLongPartitions: hasLongPartitions)
             do {
                 try broken.run()
             } catch let failure as ModelFailure {
-                let sound = try ReplicaModel(seed: seed, hasLongSplits: hasLongSplits)
+                let sound = try ReplicaModel(seed: seed, hasLongPartitions: hasLongPartitions)
                 do {
                     try sound.run()
                 } catch {

@@ -21,7 +21,7 @@ struct SyncPair {
     static func pages(_ from: Registry, to: Registry, size: Int = 2) -> [SyncPage] {
         var source = from.openSync(to: to.context())
         var pages: [SyncPage] = []
-        while let page = from.nextPage(of: &source, operationsMax: size) { pages.append(page) }
+        while let page = from.nextPage(of: &source, maxOperations: size) { pages.append(page) }
         return pages
     }
 
@@ -134,7 +134,7 @@ struct SyncTests {
         var source = pair.a.registry.openSync(to: pair.b.registry.context())
         var session = pair.b.registry.beginSession()
         var step = 0
-        while let page = pair.a.registry.nextPage(of: &source, operationsMax: 2) {
+        while let page = pair.a.registry.nextPage(of: &source, maxOperations: 2) {
             try pair.b.registry.receive(page, in: &session)
             // For the first few pages, change entries both behind and ahead of the scan.
             if step < 6 {
@@ -193,13 +193,13 @@ struct SyncTests {
         for index in 0..<6 { try pair.a.delete(pair.a.key("k\(index)")) }
         var source = pair.a.registry.openSync(to: pair.b.registry.context())
         var session = pair.b.registry.beginSession()
-        let first = try #require(pair.a.registry.nextPage(of: &source, operationsMax: 1))
+        let first = try #require(pair.a.registry.nextPage(of: &source, maxOperations: 1))
         try pair.b.registry.receive(first, in: &session)
         pair.clock.advance(milliseconds: 1001)
         pair.a.registry.expireDue()
         let before = pair.b.registry.context()
         var last: SyncProgress?
-        while let page = pair.a.registry.nextPage(of: &source, operationsMax: 1) {
+        while let page = pair.a.registry.nextPage(of: &source, maxOperations: 1) {
             last = try pair.b.registry.receive(page, in: &session)
         }
         #expect(last?.state == .void)
@@ -305,7 +305,7 @@ struct SyncTests {
         for fixture in [pair.a, third] { fixture.registry.expireDue() }
         var source = pair.a.registry.openSync(to: pair.b.registry.context())
         var session = pair.b.registry.beginSession()
-        let first = try #require(pair.a.registry.nextPage(of: &source, operationsMax: 1, bytesMax: 1))
+        let first = try #require(pair.a.registry.nextPage(of: &source, maxOperations: 1, bytesMax: 1))
         #expect(!first.live.isEmpty)
         try pair.b.registry.receive(first, in: &session)
         #expect(try SyncPair.sync(third.registry, to: pair.a.registry).dropped == 1)

@@ -14,20 +14,20 @@ struct ClusterAPIServer {
     init(_ registry: Registry, on node: ClusterNode) {
         let clock = node.registryClock
         let counters = HTTPCounters()
-        let dialect = Amalgam8Manners(clock: clock)
+        let dialect = Amalgam8Dialect(clock: clock)
         let leases = LeasePolicy(minMilliseconds: 1_000, maxMilliseconds: 3_600_000)
         var routes = RouteTable<HTTPServer.Operation>()
-        Amalgam8Door(
+        Amalgam8API(
             registry: registry, writer: registry, leases: leases,
             feed: EventFeed(registry: registry, counters: counters)
         ).addRoutes(to: &routes)
-        DefinitionsDoor(registry: registry, writer: registry).addRoutes(to: &routes)
-        EurekaDoor(registry: registry, writer: registry, leases: leases, manners: dialect, clock: clock)
+        DefinitionsAPI(registry: registry, writer: registry).addRoutes(to: &routes)
+        EurekaAPI(registry: registry, writer: registry, leases: leases, manners: dialect, clock: clock)
             .addRoutes(to: &routes)
-        ConsulDoor(
+        ConsulAPI(
             registry: registry, writer: registry,
             agent: ConsulAgent(node: node.name, address: "10.0.0.1", version: "1"), manners: dialect,
-            looksAtTokens: false, decidesAlone: false
+            requiresTokens: false, supportsConditionalWrites: false
         ).addRoutes(to: &routes)
         router = Router(
             routes: routes, manners: dialect, authenticator: OpenAuthenticator(), counters: counters,
@@ -37,7 +37,7 @@ struct ClusterAPIServer {
         let numbers = RevisionNumbers(startUnixMilliseconds: clock.unixMilliseconds())
         let keyspace = Keyspace(registry: registry, numbers: numbers.tagged(UInt8(node.number + 1)), clock: clock)
         var configuration = EtcdV3Configuration()
-        configuration.hasSeveralMembers = true
+        configuration.isGossipEnabled = true
         etcd = EtcdHTTPHandler(keyspace: keyspace, v3: EtcdV3(keyspace: keyspace, configuration: configuration))
     }
 

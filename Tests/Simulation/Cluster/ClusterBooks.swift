@@ -38,7 +38,7 @@ package struct ClusterViolation: Error, Hashable, Sendable, CustomStringConverti
 }
 
 /// The checker's ledger: every operation ever created, and the versions that each node has seen of each key.
-struct ClusterBooks {
+struct ClusterLedger {
     struct Made {
         let key: Int
         let version: Version

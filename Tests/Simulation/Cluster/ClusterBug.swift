@@ -175,7 +175,7 @@ package struct ClusterHooks: Sendable {
 }
 
 /// Injects a planted bug into a run.
-struct ClusterPlanted {
+struct BugInjector {
     let bug: ClusterBug?
     private var seen: [Int: Set<String>] = [:]
     /// An offset subtracted from a registry's clock while it is restored.
@@ -201,10 +201,10 @@ struct ClusterPlanted {
             unixMilliseconds: clock.unixMilliseconds)
     }
 
-    func restore(_ content: KeptContent, _ registry: Registry, now: Int64) {
+    func restore(_ content: DurableContent, _ registry: Registry, now: Int64) {
         var content = content
         if bug == .oldDiskWiped, now - (content.clock?.syncedAt ?? now) >= ClusterWorld.month {
-            content = KeptContent()
+            content = DurableContent()
         }
         if bug == .floorsForgotten { for origin in content.origins.keys { content.origins[origin]?.floor = 0 } }
         shift.advance(milliseconds: 60_000)
@@ -218,9 +218,9 @@ struct ClusterPlanted {
         switch bug {
         case .preservedForEver: rules.max = .max / 4
         case .preservedNot:
-            rules.leasesMin = 1_000
+            rules.minLeases = 1_000
             rules.membersPercent = 100
-            rules.instancesMin = 1_000
+            rules.minInstances = 1_000
         default: break
         }
         return rules
@@ -254,8 +254,8 @@ struct ClusterPlanted {
                     default: true
                     }
                 }, from: sender)
-        case .pushPullAnswer(let dial, let state?):
-            return .pushPullAnswer(dial: dial, state: without(own, state))
+        case .pushPullResult(let dial, let state?):
+            return .pushPullResult(dial: dial, state: without(own, state))
         case .streamRequest(.pushPull(let state), let stream, let sender):
             return .streamRequest(.pushPull(without(own, state)), stream: stream, from: sender)
         default: return event
@@ -279,7 +279,7 @@ struct ClusterPlanted {
         switch frame.body {
         case .renew(let renew) where bug == .unacknowledged:
             let sender = FrameExtension(type: 1, bytes: Array(name.utf8))
-            let answer = Frame(.renewAnswer(RenewAnswerFrame(batch: renew.batch, refused: [])), extensions: [sender])
+            let answer = Frame(.renewAnswer(RenewResponseFrame(batch: renew.batch, refused: [])), extensions: [sender])
             world.heap.insert(.message(node: node.number, boot: node.boots, answer.encoded()), at: world.now + 1)
             return []
         case .want(let want) where bug == .gapsForgotten:
@@ -326,7 +326,7 @@ struct ClusterPlanted {
     ) -> RemoteOperation? {
         var operation = operation
         switch bug {
-        case .twoHomes: operation.lease?.home = node.name
+        case .twoHomes: operation.lease?.ownerNode = node.name
         case .futureRefused: if isFuture(operation, at: node) { return nil }
         case .preservedUnremovable: if isOfPreserved(operation, registry) { return nil }
         case .duplicatesAsNew:

@@ -88,7 +88,7 @@ extension ClusterWorld {
             let ids = kind == .granted ? (0..<3).map { "\(name)-\($0)" } : [name]
             let keys =
                 resource.map { [$0.key] } ?? ids.map { layout.primaryKey(service: "s\(clients.count % 3)", id: $0) }
-            for key in keys { _ = books.number(of: key) }
+            for key in keys { _ = ledger.number(of: key) }
             clients.append(
                 ClusterClient(
                     kind: kind, name: name, keys: keys, resource: resource, location: clientRandom.below(nodes.count),

@@ -120,7 +120,7 @@ extension ClusterWorld {
         if fault.kind == .gone { stopClients(of: node) }
         if fault.kind != .crash, fault.kind != .gone, scenario.hasDisk {
             node.kept = node.disk.read(losesPower: fault.amount == 1, now: now)
-            if fault.amount == 1 { noteDataLoss(on: node, since: now - ClusterDisk.syncPause - Self.flushInterval) }
+            if fault.amount == 1 { noteDataLoss(on: node, since: now - ClusterDisk.syncInterval - Self.flushInterval) }
         } else {
             node.disk = ClusterDisk()
             watch.lossAt = now
@@ -139,7 +139,7 @@ extension ClusterWorld {
             for index in content.tombstones.indices { content.tombstones[index].removedAt -= Self.month }
             node.kept = content
         }
-        books.age(at: now)
+        ledger.age(at: now)
         noteTombstonesExpired(before: now)
     }
 
@@ -149,7 +149,7 @@ extension ClusterWorld {
             if node.process != nil { crash(node, fault, place) }
             node.clock.shiftWallClock(milliseconds: Self.month)
         }
-        books.age(at: now)
+        ledger.age(at: now)
         noteTombstonesExpired(before: now)
     }
 
@@ -179,7 +179,7 @@ extension ClusterWorld {
             $0.version.origin != registry.origin
                 && !context.contains(origin: $0.version.origin, sequence: $0.version.sequence)
         }
-        if isNews { books.noteRevived(at: now) }
+        if isNews { ledger.noteRevived(at: now) }
     }
 
     /// Injects a recorded or malformed message.

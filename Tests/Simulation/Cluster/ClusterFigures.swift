@@ -1,7 +1,7 @@
 import Replication
 
 /// The statistics of a run. For several runs, counts are summed and the worst case of each limit is retained.
-package struct ClusterFigures: Sendable {
+package struct ClusterStatistics: Sendable {
     package var runs = 0
     package var virtualSeconds: Int64 = 0
     package var events = 0
@@ -23,11 +23,11 @@ package struct ClusterFigures: Sendable {
     package var operations = 0
     package var lateKeys = 0
     package var adopted = 0
-    package var endedAsSteward = 0
+    package var expiredAsSuccessor = 0
     /// Runs with preservation, leases preserved, and expiries checked against the preservation rules.
     package var preservingRuns = 0
     package var preserved = 0
-    package var keepingChecks = 0
+    package var preservationChecks = 0
     package var stickChecks = 0
     /// Times that a node did not know a previously acknowledged client.
     package var lostRegistrations = 0
@@ -40,8 +40,8 @@ package struct ClusterFigures: Sendable {
     package var convergenceMilliseconds: Int64 = 0
     package var staleMilliseconds: Int64 = 0
     package var readyMilliseconds: Int64 = 0
-    package var queuedMax = 0
-    package var gapsMax = 0
+    package var maxQueued = 0
+    package var maxGaps = 0
     /// A histogram of replication delays, with the buckets of `delayBounds` plus an overflow bucket.
     package var delays = [Int](repeating: 0, count: delayBounds.count + 1)
 
@@ -54,9 +54,9 @@ package struct ClusterFigures: Sendable {
         runs = 1
         preservingRuns = world.scenario.preservation > 0 ? 1 : 0
         virtualSeconds = world.now / 1_000_000
-        operations = world.books.made.count
-        lateKeys = world.books.late.count
-        for delay in world.books.delays {
+        operations = world.ledger.made.count
+        lateKeys = world.ledger.late.count
+        for delay in world.ledger.delays {
             delays[Self.delayBounds.firstIndex { delay <= $0 } ?? Self.delayBounds.count] += 1
         }
         for node in world.nodes {
@@ -67,31 +67,31 @@ package struct ClusterFigures: Sendable {
             rejoins += replicator.counters.freshStarts
             repairs += replicator.counters.repairs
             adopted += replicator.keeper.counts.adopted
-            endedAsSteward += replicator.keeper.counts.endedAsSteward
+            expiredAsSuccessor += replicator.keeper.counts.expiredAsSuccessor
             preserved += replicator.keeper.counts.preserved
         }
     }
 
-    package mutating func add(_ other: ClusterFigures) {
+    package mutating func add(_ other: ClusterStatistics) {
         for path in Self.sums { self[keyPath: path] += other[keyPath: path] }
         virtualSeconds += other.virtualSeconds
         for (kind, count) in other.faults { faults[kind, default: 0] += count }
         for place in delays.indices { delays[place] += other.delays[place] }
         for path in Self.worsts { self[keyPath: path] = max(self[keyPath: path], other[keyPath: path]) }
-        queuedMax = max(queuedMax, other.queuedMax)
-        gapsMax = max(gapsMax, other.gapsMax)
+        maxQueued = max(maxQueued, other.maxQueued)
+        maxGaps = max(maxGaps, other.maxGaps)
     }
 
-    private static var sums: [WritableKeyPath<ClusterFigures, Int>] {
+    private static var sums: [WritableKeyPath<ClusterStatistics, Int>] {
         [
             \.runs, \.events, \.packets, \.packetBytes, \.flipped, \.unreadable, \.babbled, \.pulls, \.pullsFailed,
             \.pages, \.sessions, \.packetSessions, \.packetSessionsFailed, \.resets, \.repairs, \.divergences,
-            \.rejoins, \.operations, \.lateKeys, \.adopted, \.endedAsSteward, \.stickChecks, \.lostRegistrations,
-            \.preservingRuns, \.preserved, \.keepingChecks, \.acknowledgedWrites, \.writeChecks,
+            \.rejoins, \.operations, \.lateKeys, \.adopted, \.expiredAsSuccessor, \.stickChecks, \.lostRegistrations,
+            \.preservingRuns, \.preserved, \.preservationChecks, \.acknowledgedWrites, \.writeChecks,
         ]
     }
 
-    private static var worsts: [WritableKeyPath<ClusterFigures, Int64>] {
+    private static var worsts: [WritableKeyPath<ClusterStatistics, Int64>] {
         [\.healMilliseconds, \.convergenceMilliseconds, \.staleMilliseconds, \.readyMilliseconds]
     }
 
@@ -116,15 +116,15 @@ package struct ClusterFigures: Sendable {
             sessions: \(packetSessions) by packets (\(packetSessionsFailed) given up), \(pulls) pulls \
             (\(pullsFailed) failed), \(pages) pages, \(sessions) whole, \(resets) resets, \(divergences) divergences, \
             \(repairs) repairs, \(rejoins) rejoins
-            leases: \(adopted) adopted, \(endedAsSteward) ended by stewards, \(lostRegistrations) registered again, \
+            leases: \(adopted) adopted, \(expiredAsSuccessor) ended by stewards, \(lostRegistrations) registered again, \
             \(stickChecks) looks at clients that stay with a node
             APIs: \(acknowledgedWrites) writes acknowledged, \(writeChecks) reads checked
-            preservation: \(preservingRuns) runs, \(preserved) leases kept, \(keepingChecks) ends looked at
+            preservation: \(preservingRuns) runs, \(preserved) leases kept, \(preservationChecks) ends looked at
             arrival of operations, ms: p50 \(share(0.5)), p90 \(share(0.9)), p99 \(share(0.99)); keys set aside: \
             \(lateKeys)
             worst: heal \(healMilliseconds) ms, equal after \(convergenceMilliseconds) ms (I3), stopped and there \
-            \(staleMilliseconds) ms (I7), ready after \(readyMilliseconds) ms (I12), queue \(queuedMax) octets, gaps \
-            \(gapsMax) (I10)
+            \(staleMilliseconds) ms (I7), ready after \(readyMilliseconds) ms (I12), queue \(maxQueued) octets, gaps \
+            \(maxGaps) (I10)
             """
     }
 }

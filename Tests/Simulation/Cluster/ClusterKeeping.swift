@@ -3,7 +3,7 @@ import Replication
 
 /// An independent model of what one process's lease preservation should do. Times are monotonic milliseconds on that
 /// machine.
-struct ClusterKeeping {
+struct PreservationModel {
     /// The entries whose leases expired since the last tick began.
     var ended: [Entry] = []
     /// The leases that the process owned before the tick, and those of them that were overdue.
@@ -44,7 +44,7 @@ struct ClusterKeeping {
             overdue[id] = now
             lapses.append(now)
         }
-        let many = max(rules.leasesMin, own.count * rules.leasesPercent / 100)
+        let many = max(rules.minLeases, own.count * rules.leasesPercent / 100)
         lapses.removeAll { now - $0 > rules.window + 1_000 }
         let present = overdue.count { over.contains($0.key) }
         pausedSince = lapses.count > many || present > many ? pausedSince ?? now : nil
@@ -88,10 +88,10 @@ extension ClusterWorld {
     }
 
     /// Whether expiries have stopped and had time to spread. With preservation they can continue for a long time.
-    var isToldOfEnds: Bool { scenario.preservation == 0 || now - books.lastMade > bound + 1_000_000 }
+    var haveExpiriesSettled: Bool { scenario.preservation == 0 || now - ledger.lastMade > bound + 1_000_000 }
 
     /// Checks after a tick that every expiry was allowed and every remaining overdue lease is marked as preserved.
-    func checkKeeping(of node: ClusterNode, _ process: ClusterProcess, _ rules: Preservation) {
+    func checkPreservation(of node: ClusterNode, _ process: ClusterProcess, _ rules: Preservation) {
         let registry = process.registry
         let time = node.moment.monotonic
         let stillOver = registry.leases(countedBy: registry.node).filter { $0.remainingMilliseconds == 0 }.map(\.id)
@@ -123,11 +123,11 @@ extension ClusterWorld {
         now time: Int64
     ) {
         guard let entry = entries.first else { return }
-        figures.keepingChecks += 1
+        figures.preservationChecks += 1
         let keeping = process.keeping
         let isOwn = keeping.own.contains(lease)
         let since = isOwn ? (keeping.isPaused ? keeping.pausedSince : nil) : keeping.orphans?.since
-        if let since, time - since < rules.max - ClusterKeeping.slack {
+        if let since, time - since < rules.max - PreservationModel.slack {
             fail(
                 .preservation,
                 "n\(node.number) ends the lease of \(name(of: entry)) \(time - since) ms after too many "
@@ -142,7 +142,7 @@ extension ClusterWorld {
                 "n\(node.number) ends \(name(of: entry)), the last of its service, while leases are preserved")
         }
         let recent = process.keeping.noteEnds(of: service, count, rules, now: time)
-        let share = max(rules.instancesMin, (present + recent + count) * rules.instancesPercent / 100)
+        let share = max(rules.minInstances, (present + recent + count) * rules.instancesPercent / 100)
         if recent > 0, recent + count > share {
             fail(
                 .preservation,
@@ -156,12 +156,12 @@ extension ClusterWorld {
     func mayStay(_ key: [UInt8]) -> Bool {
         guard let rules = scenario.rules else { return false }
         for node in nodes {
-            guard let process = node.running, home(of: key, process) == node.name,
+            guard let process = node.running, ownerNode(of: key, process) == node.name,
                 let entry = process.registry.entry(namespace: .default, key: key), let lease = entry.lease,
                 let service = entry.indexedService, process.registry.deadlines.isPreserved(entry.deadlineSlot)
             else { continue }
             let own = process.registry.ownLeases()
-            let isPaused = own.preserved > max(rules.leasesMin, own.counted * rules.leasesPercent / 100)
+            let isPaused = own.preserved > max(rules.minLeases, own.counted * rules.leasesPercent / 100)
             let others = process.registry.keys(of: lease).count { $0.indexedService == service }
             return isPaused && instances(of: service, process) == others
         }
@@ -173,7 +173,7 @@ extension ClusterWorld {
         guard scenario.preservation > 0 else { return }
         for (node, process) in live {
             guard let last = client.acks[node.number], now - last < (scenario.lease - 100) * 1_000 else { continue }
-            for key in client.keys where home(of: key, process) == node.name {
+            for key in client.keys where ownerNode(of: key, process) == node.name {
                 guard let entry = process.registry.entry(namespace: .default, key: key),
                     process.registry.deadlines.isPreserved(entry.deadlineSlot)
                 else { continue }
@@ -185,8 +185,8 @@ extension ClusterWorld {
     }
 
     private func instances(of service: String, _ process: ClusterProcess) -> Int {
-        books.keys.count { process.registry.entry($0)?.indexedService == service }
+        ledger.keys.count { process.registry.entry($0)?.indexedService == service }
     }
 
-    private func name(of entry: Entry) -> String { books.name(books.number(of: entry.key)) }
+    private func name(of entry: Entry) -> String { ledger.name(ledger.number(of: entry.key)) }
 }

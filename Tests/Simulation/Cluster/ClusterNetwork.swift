@@ -16,7 +16,7 @@ struct ClusterNetwork {
     private(set) var recorded: [(to: Int, bytes: [UInt8])] = []
     var isRecording = false
 
-    static let recordedMax = 200
+    static let maxRecorded = 200
 
     func isCut(_ from: Int, _ to: Int) -> Bool { cuts[Direction(from: from, to: to)] != nil }
 
@@ -37,7 +37,7 @@ struct ClusterNetwork {
 
     mutating func record(_ bytes: [UInt8], to node: Int) {
         guard isRecording else { return }
-        if recorded.count >= Self.recordedMax { recorded.removeFirst() }
+        if recorded.count >= Self.maxRecorded { recorded.removeFirst() }
         recorded.append((node, bytes))
     }
 }
@@ -205,11 +205,11 @@ extension ClusterWorld {
         streams[id] = nil
         if let ping = stream.ping {
             let isAcked = if case .ack(let ack) = answer { ack.sequence == ping.sequence } else { false }
-            give(.pingAnswer(dial: stream.dial, isAcked: isAcked), to: node)
+            give(.pingResult(dial: stream.dial, isAcked: isAcked), to: node)
         } else if case .pushPull(let state) = answer {
-            give(.pushPullAnswer(dial: stream.dial, state: state), to: node)
+            give(.pushPullResult(dial: stream.dial, state: state), to: node)
         } else {
-            give(.pushPullAnswer(dial: stream.dial, state: nil), to: node)
+            give(.pushPullResult(dial: stream.dial, state: nil), to: node)
         }
     }
 }

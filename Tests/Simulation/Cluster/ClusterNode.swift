@@ -22,14 +22,14 @@ final class ClusterNode {
     /// When the process last resumed from a pause, in microseconds.
     var resumedAt: Int64 = 0
     /// The input that arrived while the process was paused.
-    var inbox: [ClusterHappening] = []
+    var inbox: [SimulationEvent] = []
     /// The maximum tick delay in milliseconds.
     var late: Int64 = 0
     var isLeaving = false
     /// The index of the last fault that stopped or paused the process.
     var trouble: Int?
     /// The persisted state of a stopped process.
-    var kept: KeptContent?
+    var kept: DurableContent?
     /// The boot numbers of the processes that crashed.
     var crashedBoots: Set<Int> = []
 
@@ -78,7 +78,7 @@ final class ClusterProcess {
     /// When an entry was last removed here by the expiry of a later write that this process never received.
     var supersededAt: [[UInt8]: Int64] = [:]
     /// The model that checks its lease preservation.
-    var keeping = ClusterKeeping()
+    var keeping = PreservationModel()
 
     init(
         member: SimulatedNode, replicator: Replicator, registry: Registry, observer: ClusterObserver, boot: Int,
@@ -136,24 +136,24 @@ final class ClusterObserver: RegistryObserver {
 /// A simulated data directory.
 struct ClusterDisk {
     private struct Row {
-        var entry: KeptEntry?
-        var tombstone: KeptTombstone?
+        var entry: DurableEntry?
+        var tombstone: DurableTombstone?
     }
 
     private var rows: [EntryKey: Row] = [:]
-    private var leases: [LeaseID: KeptLease] = [:]
-    private var origins: [UInt64: KeptOrigin] = [:]
+    private var leases: [LeaseID: DurableLease] = [:]
+    private var origins: [UInt64: DurableOrigin] = [:]
     private var repeatedWrites: [EntryKey: UInt64] = [:]
-    private var clock: KeptClock?
+    private var clock: DurableClock?
     /// The writes that are not yet synced, oldest first.
-    private var waiting: [(at: Int64, group: KeptGroup)] = []
+    private var waiting: [(at: Int64, group: DurableGroup)] = []
 
     /// The microseconds until a write is synced.
-    static let syncPause: Int64 = 1_000_000
+    static let syncInterval: Int64 = 1_000_000
 
-    mutating func write(_ group: KeptGroup, now: Int64) {
+    mutating func write(_ group: DurableGroup, now: Int64) {
         waiting.append((now, group))
-        sync(before: now - Self.syncPause)
+        sync(before: now - Self.syncInterval)
     }
 
     private mutating func sync(before time: Int64) {
@@ -162,10 +162,10 @@ struct ClusterDisk {
         waiting.removeFirst(count)
     }
 
-    private mutating func fill(_ group: KeptGroup) {
+    private mutating func fill(_ group: DurableGroup) {
         if group.isWhole { (rows, leases, repeatedWrites) = ([:], [:], [:]) }
         for (key, time) in group.repeatedWrites { repeatedWrites[key] = time == 0 ? nil : time }
-        var notes: [EntryKey: EntryNote] = [:]
+        var notes: [EntryKey: JournalRecord] = [:]
         for note in group.notes { notes[EntryKey(note.entry.namespace, note.entry.key)] = note }
         var tombstones: [EntryKey: Tombstone] = [:]
         for tombstone in group.tombstones { tombstones[EntryKey(tombstone.namespace, tombstone.key)] = tombstone }
@@ -180,26 +180,26 @@ struct ClusterDisk {
         origins = [:]
         for origin in Set(group.context.origins.keys).union(group.floors.keys) {
             let known = group.context.origins[origin]
-            origins[origin] = KeptOrigin(
+            origins[origin] = DurableOrigin(
                 head: known?.head ?? 0, gaps: known?.gaps ?? [], floor: group.floors[origin] ?? 0)
         }
         clock = group.clock
     }
 
-    private func row(_ note: EntryNote?, _ tombstone: Tombstone?, _ now: Moment) -> Row? {
-        if case .put(let entry, let lease)? = note { return Row(entry: KeptEntry(entry, ownLease: lease)) }
+    private func row(_ note: JournalRecord?, _ tombstone: Tombstone?, _ now: Moment) -> Row? {
+        if case .put(let entry, let lease)? = note { return Row(entry: DurableEntry(entry, ownLease: lease)) }
         guard let tombstone, tombstone.version >= note?.entry.version ?? tombstone.version else { return nil }
-        let kept = KeptTombstone(
+        let kept = DurableTombstone(
             namespace: tombstone.namespace, key: tombstone.key, version: tombstone.version,
             removedAt: now.unix - max(0, now.monotonic - tombstone.removedAt), wasLeased: tombstone.wasLeased)
         return Row(tombstone: kept)
     }
 
     /// Returns what a restarted process reads. After a power loss, unsynced writes are gone.
-    mutating func read(losesPower: Bool, now: Int64) -> KeptContent {
-        sync(before: losesPower ? now - Self.syncPause : .max)
+    mutating func read(losesPower: Bool, now: Int64) -> DurableContent {
+        sync(before: losesPower ? now - Self.syncInterval : .max)
         waiting = []
-        var content = KeptContent()
+        var content = DurableContent()
         let sorted = rows.sorted { a, b in
             a.key.namespace == b.key.namespace
                 ? a.key.key.lexicographicallyPrecedes(b.key.key) : a.key.namespace < b.key.namespace

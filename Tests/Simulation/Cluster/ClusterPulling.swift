@@ -21,7 +21,7 @@ struct ClusterPull {
 
 extension ClusterWorld {
     /// The maximum number of streams that a node serves concurrently.
-    private static let servedMax = 4
+    private static let maxServedSessions = 4
     /// The microseconds without data after which a stream times out.
     private static let stallAfter: Int64 = 10_000_000
 
@@ -71,7 +71,7 @@ extension ClusterWorld {
         guard let process = node.process else { return endPull(id, .failed(reason: "refused")) }
         guard !node.isPaused else { return node.inbox.append(.want(pull: id, bytes)) }
         let served = pulls.values.count { $0.from == pull.from && $0.source != nil }
-        guard served < Self.servedMax, !node.isLeaving else { return endPull(id, .busy(retryAfter: 500)) }
+        guard served < Self.maxServedSessions, !node.isLeaving else { return endPull(id, .busy(retryAfter: 500)) }
         guard case .want(let want)? = try? Frame(decoding: bytes).body,
             let context = CausalContext(checking: want.context, limits: limits)
         else {
@@ -91,7 +91,7 @@ extension ClusterWorld {
             return endPull(id, .failed(reason: "closed"))
         }
         node.setClock(now)
-        guard let page = process.registry.nextPage(of: &source, operationsMax: scenario.page) else { return }
+        guard let page = process.registry.nextPage(of: &source, maxOperations: scenario.page) else { return }
         pull.source = source
         pulls[id] = pull
         let changed = planted.page(page, from: node)
@@ -136,7 +136,7 @@ extension ClusterWorld {
         case .complete:
             figures.sessions += 1
             check { () throws(ClusterViolation) in
-                try books.checkContext(of: node.number, process.registry, now: now)
+                try ledger.checkContext(of: node.number, process.registry, now: now)
             }
             deliverEnd(id, .complete)
         case .void, .refused: deliverEnd(id, .failed(reason: "\(progress.state)"))
@@ -159,7 +159,7 @@ extension ClusterWorld {
         pulls[id] = nil
         if outcome != .complete { figures.pullsFailed += 1 }
         give(.pulled(id: pull.id, outcome), to: node)
-        lookAtPhase(of: node)
+        checkReadiness(of: node)
     }
 
     /// Handles the exit of a node's process: drops its own pulls and fails those that it was serving.

@@ -2,7 +2,7 @@
 package struct ClusterResult: Sendable {
     package let scenario: ClusterScenario
     package let violation: ClusterViolation?
-    package let figures: ClusterFigures
+    package let figures: ClusterStatistics
     package let trace: UInt64
 }
 
@@ -20,11 +20,11 @@ package enum ClusterRunner {
     /// - Returns: The combined statistics, and the failed runs sorted by seed.
     package static func run(
         seeds: Range<UInt64>, threads: Int
-    ) async throws -> (figures: ClusterFigures, failed: [ClusterResult]) {
-        try await withThrowingTaskGroup(of: (ClusterFigures, [ClusterResult]).self) { group in
+    ) async throws -> (figures: ClusterStatistics, failed: [ClusterResult]) {
+        try await withThrowingTaskGroup(of: (ClusterStatistics, [ClusterResult]).self) { group in
             for thread in 0..<UInt64(threads) {
                 group.addTask {
-                    var figures = ClusterFigures()
+                    var figures = ClusterStatistics()
                     var failed: [ClusterResult] = []
                     for seed in seeds where seed % UInt64(threads) == thread {
                         let result = try await run(.draw(seed: seed))
@@ -34,7 +34,7 @@ package enum ClusterRunner {
                     return (figures, failed)
                 }
             }
-            var figures = ClusterFigures()
+            var figures = ClusterStatistics()
             var failed: [ClusterResult] = []
             for try await (part, broken) in group {
                 figures.add(part)
@@ -52,17 +52,17 @@ package struct ClusterShrinker {
     package private(set) var scenario: ClusterScenario
     package private(set) var violation: ClusterViolation
     package private(set) var runs = 0
-    private let runsMax: Int
+    private let maxRuns: Int
 
-    /// - Parameter runsMax: The maximum number of scenarios to try.
+    /// - Parameter maxRuns: The maximum number of scenarios to try.
     package init(
-        _ scenario: ClusterScenario, _ violation: ClusterViolation, runsMax: Int = 150,
+        _ scenario: ClusterScenario, _ violation: ClusterViolation, maxRuns: Int = 150,
         fails: @escaping (ClusterScenario) async throws -> ClusterViolation?
     ) {
         self.scenario = scenario
         self.violation = violation
         invariant = violation.invariant
-        self.runsMax = runsMax
+        self.maxRuns = maxRuns
         self.fails = fails
     }
 
@@ -70,7 +70,7 @@ package struct ClusterShrinker {
     /// violated.
     package mutating func shrink() async throws {
         var hasShrunk = true
-        while hasShrunk, runs < runsMax {
+        while hasShrunk, runs < maxRuns {
             hasShrunk = false
             for kind in ClusterFault.Kind.allCases {
                 hasShrunk = try await attempt { $0.faults.removeAll { $0.kind == kind } } || hasShrunk
@@ -102,7 +102,7 @@ package struct ClusterShrinker {
     private mutating func attempt(_ change: (inout ClusterScenario) -> Void) async throws -> Bool {
         var smaller = scenario
         change(&smaller)
-        guard smaller != scenario, runs < runsMax else { return false }
+        guard smaller != scenario, runs < maxRuns else { return false }
         runs += 1
         guard let found = try await fails(smaller), found.invariant == invariant else { return false }
         (scenario, violation) = (smaller, found)

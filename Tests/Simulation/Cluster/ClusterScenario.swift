@@ -90,8 +90,8 @@ package struct ClusterScenario: Hashable, Sendable {
         var rules = Preservation()
         rules.window = preservation
         rules.max = preservedMax
-        rules.leasesMin = 1
-        rules.instancesMin = 2
+        rules.minLeases = 1
+        rules.minInstances = 2
         return rules
     }
 
@@ -192,21 +192,21 @@ package struct ClusterScenario: Hashable, Sendable {
         if kinds.isEmpty { kinds = [all[random.below(all.count)]] }
         for kind in kinds {
             switch kind {
-            case .loss, .duplicate, .flip, .babble: drawWeather(kind, &random)
+            case .loss, .duplicate, .flip, .babble: drawNetworkFault(kind, &random)
             case .gone:
                 // Only larger clusters lose a node for good, so that enough remain.
-                if nodes > 3 { drawTrouble(kind, &random) }
+                if nodes > 3 { drawTimedFault(kind, &random) }
             case .offset, .drift:
                 for node in 0..<nodes where random.oneIn(2) { drawClock(kind, of: node, &random) }
             default:
-                for _ in 0..<1 + random.below(3) { drawTrouble(kind, &random) }
+                for _ in 0..<1 + random.below(3) { drawTimedFault(kind, &random) }
             }
         }
         sortFaults()
     }
 
     /// Generates a network fault that lasts until the fault phase ends.
-    private mutating func drawWeather(_ kind: ClusterFault.Kind, _ random: inout SeededRandom) {
+    private mutating func drawNetworkFault(_ kind: ClusterFault.Kind, _ random: inout SeededRandom) {
         var fault = ClusterFault(kind, at: 0, length: calmAt)
         switch kind {
         case .loss: fault.amount = Int64([5, 10, 20, 30, 40][random.below(5)])
@@ -230,7 +230,7 @@ package struct ClusterScenario: Hashable, Sendable {
         faults.append(ClusterFault(kind, at: 0, length: calmAt, node: node, amount: amount))
     }
 
-    private mutating func drawTrouble(_ kind: ClusterFault.Kind, _ random: inout SeededRandom) {
+    private mutating func drawTimedFault(_ kind: ClusterFault.Kind, _ random: inout SeededRandom) {
         // Usually shorter than the tombstone retention, beyond which a node has to rejoin.
         let longest = hasShortRetention && !random.oneIn(4) ? tombstones * 500 : 30_000
         let length = Int64(100 + random.below(Int(random.oneIn(3) ? 3_000 : longest)))

@@ -49,20 +49,20 @@ extension ClusterWorld {
     func sample() {
         heap.insert(.sample, at: now + 500_000)
         watch.samples += 1
-        lookAtCalm()
+        updateCalmState()
         let live = live
         for (node, _) in live { node.setClock(now) }
         checkClients(live)
         if watch.samples.isMultiple(of: 4) {
             for (node, process) in live {
-                check { () throws(ClusterViolation) in try books.look(at: node.number, process.registry, now: now) }
+                check { () throws(ClusterViolation) in try ledger.look(at: node.number, process.registry, now: now) }
             }
         }
-        if watch.samples.isMultiple(of: 40) { checkBooks(live) }
+        if watch.samples.isMultiple(of: 40) { checkLedger(live) }
         guard now >= scenario.calmAt * 1_000 else { return }
         checkEquality(live)
         let rest = staleBound + 2_000_000
-        if let since = watch.calmSince, now >= max(since, scenario.calmAt * 1_000) + rest, isToldOfEnds {
+        if let since = watch.calmSince, now >= max(since, scenario.calmAt * 1_000) + rest, haveExpiriesSettled {
             checkEnd(live)
             watch.isOver = true
         } else if watch.calmSince == nil, now > scenario.calmAt * 1_000 + Self.healBound {
@@ -71,7 +71,7 @@ extension ClusterWorld {
         }
     }
 
-    private func lookAtCalm() {
+    private func updateCalmState() {
         let live = live
         let isTroubled = active.contains { place in
             let kind = scenario.faults[place].kind
@@ -119,7 +119,7 @@ extension ClusterWorld {
                         .absence,
                         "\(client.name) renews since \(client.steadySince / 1_000) ms, all is well since "
                             + "\(calm / 1_000) ms, and n\(node.number) does not answer with it; it is home "
-                            + (home(of: key, process) ?? "gone"))
+                            + (ownerNode(of: key, process) ?? "gone"))
                 }
             }
         }
@@ -142,7 +142,7 @@ extension ClusterWorld {
                 .absence,
                 "\(client.name) renews at n\(client.stickNode) alone since \(client.stickSince / 1_000) ms, last "
                     + "\(client.lastAck / 1_000) ms, which does not answer with it; it is home "
-                    + (home(of: key, process) ?? "gone"))
+                    + (ownerNode(of: key, process) ?? "gone"))
         }
     }
 
@@ -150,10 +150,10 @@ extension ClusterWorld {
     /// fail, no other node may either, because successors wait longer.
     func checkExpiry(of key: [UInt8], _ ended: Version?, by node: ClusterNode, _ process: ClusterProcess) {
         // Skip this if a newer write exists, because the heartbeat may have been for that one.
-        guard let ended, !books.byKey[books.number(of: key)].contains(where: { $0.version > ended }) else { return }
+        guard let ended, !ledger.byKey[ledger.number(of: key)].contains(where: { $0.version > ended }) else { return }
         guard let client = clients.first(where: { $0.isOn && $0.isLeased && $0.keys.contains(key) }) else { return }
         // A first heartbeat at another node may arrive too late if it is sent just before the expiry.
-        let mindsOthers = hasSoundNetwork && client.steadySince < now - lease
+        let mindsOthers = hasReliableNetwork && client.steadySince < now - lease
         let last = client.acks.filter { $0.key == node.number || mindsOthers && isSteady($0.key) }.map(\.value).max()
         // Allow for clock drift and the tick interval.
         guard let last, now - last < lease - 100_000, !process.isFenced else { return }
@@ -183,7 +183,7 @@ extension ClusterWorld {
                 + change.version.brief)
     }
 
-    private var hasSoundNetwork: Bool {
+    private var hasReliableNetwork: Bool {
         scenario.faults.allSatisfy { [.pause, .stop, .duplicate, .drift, .flip, .babble, .late].contains($0.kind) }
     }
 
@@ -193,11 +193,11 @@ extension ClusterWorld {
         return since == 0 || now - since > lease + grace + 10_000_000
     }
 
-    func home(of key: [UInt8], _ process: ClusterProcess) -> String? {
+    func ownerNode(of key: [UInt8], _ process: ClusterProcess) -> String? {
         guard let entry = process.registry.entry(namespace: .default, key: key), let lease = entry.lease else {
             return nil
         }
-        return process.registry.lease(lease)?.home
+        return process.registry.lease(lease)?.ownerNode
     }
 
     private func checkAbsence(
@@ -206,13 +206,13 @@ extension ClusterWorld {
         for (node, process) in live where process.isReady {
             for key in client.keys where process.answers(key, now: node.clock.now) {
                 figures.staleMilliseconds = max(figures.staleMilliseconds, (now - since) / 1_000)
-                guard now - since > staleBound, !books.late.contains(books.number(of: key)), !mayStay(key) else {
+                guard now - since > staleBound, !ledger.late.contains(ledger.number(of: key)), !mayStay(key) else {
                     continue
                 }
                 fail(
                     .staleness,
                     "\(client.name) stopped at \(client.offSince / 1_000) ms, all is well since \(since / 1_000) ms, "
-                        + "and n\(node.number) still answers; its home is \(home(of: key, process) ?? "none")")
+                        + "and n\(node.number) still answers; its home is \(ownerNode(of: key, process) ?? "none")")
             }
         }
     }
@@ -230,7 +230,7 @@ extension ClusterWorld {
         guard let calm = watch.calmSince else { return }
         // A replayed message can introduce an unknown operation that changes no entry, so also count from the last time
         // of equality.
-        let since = max(calm, books.lastMade, scenario.calmAt * 1_000, watch.equalAt)
+        let since = max(calm, ledger.lastMade, scenario.calmAt * 1_000, watch.equalAt)
         figures.convergenceMilliseconds = max(figures.convergenceMilliseconds, (now - since) / 1_000)
         guard now - since > bound else { return }
         fail(
@@ -240,12 +240,12 @@ extension ClusterWorld {
     }
 
     private func difference(_ a: ClusterProcess, _ b: ClusterProcess) -> String {
-        for key in books.keys.indices {
-            let mine = a.registry.operation(books.keys[key])
-            let theirs = b.registry.operation(books.keys[key])
+        for key in ledger.keys.indices {
+            let mine = a.registry.operation(ledger.keys[key])
+            let theirs = b.registry.operation(ledger.keys[key])
             if mine?.version != theirs?.version, mine?.value != nil || theirs?.value != nil {
                 let words = [mine, theirs].map { $0?.version.brief ?? "nothing" }
-                return "\(books.name(key)) is \(words[0]) and \(words[1])"
+                return "\(ledger.name(key)) is \(words[0]) and \(words[1])"
             }
         }
         let (mine, theirs) = (a.registry.context(), b.registry.context())
@@ -261,10 +261,10 @@ extension ClusterWorld {
 
     // MARK: Contexts and limits
 
-    private func checkBooks(_ live: [(node: ClusterNode, process: ClusterProcess)]) {
+    private func checkLedger(_ live: [(node: ClusterNode, process: ClusterProcess)]) {
         for (node, process) in live {
             check { () throws(ClusterViolation) in
-                try books.checkContext(of: node.number, process.registry, now: now)
+                try ledger.checkContext(of: node.number, process.registry, now: now)
             }
             checkBounds(node, process)
         }
@@ -282,16 +282,16 @@ extension ClusterWorld {
         if queues.bytes > 4_194_304 || queues.userBytes > 8_388_608 {
             fail(.bounds, "the membership of n\(node.number) queues \(queues.bytes + queues.userBytes) octets")
         }
-        figures.queuedMax = max(figures.queuedMax, queued.bytes)
+        figures.maxQueued = max(figures.maxQueued, queued.bytes)
         let context = process.registry.context()
         let gaps = context.origins.values.map(\.gaps.count).max() ?? 0
         if gaps > limits.maxGapsPerOrigin { fail(.bounds, "n\(node.number) remembers \(gaps) gaps of one origin") }
-        figures.gapsMax = max(figures.gapsMax, gaps)
+        figures.maxGaps = max(figures.maxGaps, gaps)
     }
 
     // MARK: Readiness
 
-    func lookAtPhase(of node: ClusterNode) {
+    func checkReadiness(of node: ClusterNode) {
         guard let process = node.process, process.readyAt == nil else { return }
         let phase = process.replicator.phase
         guard phase == .ready else { return }
@@ -319,12 +319,12 @@ extension ClusterWorld {
     // MARK: Final checks
 
     private func checkEnd(_ live: [(node: ClusterNode, process: ClusterProcess)]) {
-        checkBooks(live)
+        checkLedger(live)
         checkIncarnations(live)
         guard let first = live.first?.process.registry else { return }
         let contexts = live.map { $0.process.registry.context() }
-        for key in books.keys.indices {
-            let stored = books.keys[key]
+        for key in ledger.keys.indices {
+            let stored = ledger.keys[key]
             let shown = first.entry(stored).flatMap { _ in
                 first.operation(stored)
             }
@@ -335,7 +335,7 @@ extension ClusterWorld {
                 if other != shown {
                     fail(
                         .convergence,
-                        "\(books.name(key)) is \(shown?.version.brief ?? "nothing") at n\(live[0].node.number) and "
+                        "\(ledger.name(key)) is \(shown?.version.brief ?? "nothing") at n\(live[0].node.number) and "
                             + "\(other?.version.brief ?? "nothing") at n\(node.number) in the end; leases "
                             + "\(shown?.lease.map { "\($0)" } ?? "-"), \(other?.lease.map { "\($0)" } ?? "-")")
                 }
@@ -348,14 +348,14 @@ extension ClusterWorld {
     /// Checks that the final value has the highest version ever created, except for versions lost in a crash before
     /// they were replicated. Removals with no effect need not have reached every node.
     private func checkLastWriter(of key: Int, _ shown: RemoteOperation?, _ contexts: [CausalContext]) {
-        guard !books.late.contains(key) else { return }
-        let lasting = books.byKey[key].filter { made in
+        guard !ledger.late.contains(key) else { return }
+        let lasting = ledger.byKey[key].filter { made in
             let isEverywhere = contexts.allSatisfy {
                 $0.contains(origin: made.version.origin, sequence: made.version.sequence)
             }
             return isEverywhere || !nodes[made.node].crashedBoots.contains(made.boot) && isOfRunningProcess(made)
         }
-        let name = books.name(key)
+        let name = ledger.name(key)
         if let best = lasting.max(by: { $0.version < $1.version }) {
             let words = "\(best.version.brief), made by n\(best.node) at \(best.at / 1_000) ms"
             if best.version.kind == .write, shown.map({ $0.version < best.version }) ?? true {
@@ -365,7 +365,7 @@ extension ClusterWorld {
             }
         }
         guard let shown else { return }
-        guard let made = books.made[shown.version.dot] else {
+        guard let made = ledger.made[shown.version.dot] else {
             return fail(.lastWriter, "\(name) is \(shown.version.brief), which nobody made")
         }
         if shown.value.map(Self.text) != made.value.map(Self.text) {
@@ -374,7 +374,7 @@ extension ClusterWorld {
     }
 
     /// A process that has left may have taken operations with it that no other node had received.
-    private func isOfRunningProcess(_ made: ClusterBooks.Made) -> Bool { nodes[made.node].process?.boot == made.boot }
+    private func isOfRunningProcess(_ made: ClusterLedger.Made) -> Bool { nodes[made.node].process?.boot == made.boot }
 
     private static func text(_ value: PutValue) -> String {
         switch value {
@@ -386,7 +386,7 @@ extension ClusterWorld {
     /// Checks on all nodes that renewing clients resolve and stopped ones do not.
     private func checkTruth(_ live: [(node: ClusterNode, process: ClusterProcess)]) {
         for client in clients where client.isLeased {
-            for key in client.keys where !books.late.contains(books.number(of: key)) {
+            for key in client.keys where !ledger.late.contains(ledger.number(of: key)) {
                 for (node, process) in live {
                     let isThere = process.answers(key, now: node.clock.now)
                     let isSteady =

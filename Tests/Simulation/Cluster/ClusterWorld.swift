@@ -6,7 +6,7 @@ import RegistryStore
 import Replication
 
 /// A scheduled event in the simulation.
-enum ClusterHappening {
+enum SimulationEvent {
     /// The timer of a process's membership core fires.
     case wake(node: Int, boot: Int, at: Milliseconds)
     /// An injected message arrives.
@@ -46,7 +46,7 @@ package final class ClusterWorld {
     let limits: RegistryLimits
     /// Microseconds since the start of the run.
     var now: Int64 = 0
-    var heap = EventHeap<ClusterHappening>()
+    var heap = EventHeap<SimulationEvent>()
     var nodes: [ClusterNode] = []
     var numbers: [GossipAddress: Int] = [:]
     var network = ClusterNetwork()
@@ -55,11 +55,11 @@ package final class ClusterWorld {
     var lastStream: UInt64 = 0
     /// The indices of the active faults in the scenario.
     var active: Set<Int> = []
-    var books: ClusterBooks
+    var ledger: ClusterLedger
     var clients: [ClusterClient] = []
     var writers: [ClusterWriter] = []
     var watch = ClusterWatch()
-    package var figures = ClusterFigures()
+    package var figures = ClusterStatistics()
     /// A hash of everything that was delivered.
     package var trace: UInt64 { delivered.value }
     var delivered = FNV1a()
@@ -70,13 +70,13 @@ package final class ClusterWorld {
     var coreRandom: SeededRandom
     var clientRandom: SeededRandom
     var writerRandom: SeededRandom
-    var planted: ClusterPlanted
+    var planted: BugInjector
 
     package init(_ scenario: ClusterScenario, bug: ClusterBug? = nil, hooks: ClusterHooks = ClusterHooks()) throws {
         self.scenario = scenario
         self.bug = bug
         self.hooks = hooks
-        planted = ClusterPlanted(bug)
+        planted = BugInjector(bug)
         var seeds = SeededRandom(seed: scenario.seed ^ 0x5eed_c105_7e12)
         networkRandom = SeededRandom(seed: seeds.next())
         coreRandom = SeededRandom(seed: seeds.next())
@@ -89,7 +89,7 @@ package final class ClusterWorld {
         limits.tombstoneMilliseconds = scenario.tombstones * 1_000
         if scenario.hasShortRetention { limits.permanentTombstoneMilliseconds = limits.tombstoneMilliseconds }
         self.limits = limits
-        books = ClusterBooks(nodes: scenario.nodes, tombstoneMilliseconds: limits.tombstoneMilliseconds)
+        ledger = ClusterLedger(nodes: scenario.nodes, tombstoneMilliseconds: limits.tombstoneMilliseconds)
         for number in 0..<scenario.nodes {
             let node = ClusterNode(number: number)
             numbers[node.address] = number
@@ -131,7 +131,7 @@ package final class ClusterWorld {
     }
 
     func fail(_ invariant: ClusterViolation.Invariant, _ text: String) {
-        if violation == nil { violation = books.violation(invariant, now, text) }
+        if violation == nil { violation = ledger.violation(invariant, now, text) }
     }
 
     /// Writes a line to the event log, if there is one.
@@ -141,7 +141,7 @@ package final class ClusterWorld {
         do throws(ClusterViolation) { try body() } catch { if violation == nil { violation = error } }
     }
 
-    private func happen(_ event: ClusterHappening) async {
+    private func happen(_ event: SimulationEvent) async {
         switch event {
         case .wake(let number, let boot, let time): wake(nodes[number], boot, time)
         case .message(let number, let boot, let bytes):
@@ -176,7 +176,7 @@ package final class ClusterWorld {
     // MARK: Processes
 
     /// Starts a process on a machine, optionally from persisted state.
-    func boot(_ node: ClusterNode, from content: KeptContent?) {
+    func boot(_ node: ClusterNode, from content: DurableContent?) {
         node.boots += 1
         node.isPaused = false
         node.isLeaving = false
@@ -195,7 +195,7 @@ package final class ClusterWorld {
         core.leaveTimeout = 2_000
         let member = SimulatedNode(settings: core, security: security)
         var settings = ReplicatorSettings(node: node.name, expectsPeers: true)
-        settings.queuedBytesMax = scenario.queue
+        settings.maxQueuedBytes = scenario.queue
         settings.announcedBytesPerSecond = scenario.rate
         settings.preservation = planted.rules(scenario.rules)
         let replicator = Replicator(settings, registry: registry, now: node.moment)
@@ -204,7 +204,7 @@ package final class ClusterWorld {
             startedAt: now)
         if scenario.usesAPIs { process.apis = ClusterAPIServer(registry, on: node) }
         node.process = process
-        books.begin(node.number, boot: node.boots, registry, isEmpty: content == nil)
+        ledger.begin(node.number, boot: node.boots, registry, isEmpty: content == nil)
         registry.addObserver(observer)
         _ = observer.take()
         give(.start, to: node)
@@ -267,11 +267,11 @@ package final class ClusterWorld {
             node.setClock(now)
             process.keeping.beforeTick(process.registry)
             give(.tick, to: node)
-            checkKeeping(of: node, process, rules)
+            checkPreservation(of: node, process, rules)
         } else {
             give(.tick, to: node)
         }
-        lookAtPhase(of: node)
+        checkReadiness(of: node)
     }
 
     /// Feeds an event to the membership core and performs its effects.
@@ -299,7 +299,7 @@ package final class ClusterWorld {
         }
     }
 
-    private func take(_ notice: CoreNotice, of node: ClusterNode, _ process: ClusterProcess) {
+    private func take(_ notice: CoreNotification, of node: ClusterNode, _ process: ClusterProcess) {
         switch notice {
         case .joined, .updated, .left, .failed: lookAtMembers(of: node, process)
         case .userMessage(let bytes, _): receive(bytes, at: node)
@@ -373,7 +373,7 @@ package final class ClusterWorld {
                     }
                 }
                 check { () throws(ClusterViolation) in
-                    try books.note(change, at: node.number, boot: process.boot, origin: process.origin, now: now)
+                    try ledger.note(change, at: node.number, boot: process.boot, origin: process.origin, now: now)
                 }
             }
         }

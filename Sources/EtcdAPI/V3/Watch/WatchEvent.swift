@@ -50,7 +50,7 @@ struct WatchResponses {
     static let bytesMax = 1_572_864
     /// The size above which even a single revision is split. Clients end the stream on messages over 4 MiB, and a new
     /// node's initial sync from its peers is one revision that can be larger.
-    static let bytesOfOneRevisionMax = 4_000_000
+    static let maxSingleRevisionBytes = 4_000_000
 
     /// Encodes the events, in order, as one or more responses. Every header carries `revision`, the watch's position
     /// after the last response.
@@ -61,7 +61,7 @@ struct WatchResponses {
         for (place, event) in events.enumerated() {
             let bytes = event.bytes(withPrevious: interest.withPrevious, context).readableBytes
             let mayCut =
-                interest.fragments || size + bytes > Self.bytesOfOneRevisionMax
+                interest.fragments || size + bytes > Self.maxSingleRevisionBytes
                 || (place > 0 && events[place - 1].revision != event.revision)
             if place > start, size + bytes > Self.bytesMax, mayCut {
                 responses.append(

@@ -11,7 +11,7 @@ final class WatchHub {
     let context: V3Context
     let responses: WatchResponses
     /// Whether the hub has watches and must be woken on changes.
-    let need = HubNeed()
+    let need = HubActiveFlag()
     /// The revision up to which synced watches have received events.
     private(set) var position: Int64
     private let loop: any EventLoop
@@ -19,7 +19,7 @@ final class WatchHub {
     private var index = WatchIndex()
     private var watchers = 0
     /// The streams with watches that start at a future revision.
-    private var expecting: [ObjectIdentifier: WatchStream] = [:]
+    private var streamsWithFutureWatches: [ObjectIdentifier: WatchStream] = [:]
     /// The last chunk built for an unsynced watch. It is cached because many watches fall behind and catch up together.
     private var lastChunk: Chunk?
 
@@ -38,7 +38,7 @@ final class WatchHub {
 
     /// Reserves a slot for a watch. Returns false if a watch limit is reached.
     func admit() -> Bool {
-        let limit = context.configuration.watchersMax
+        let limit = context.configuration.maxWatchers
         guard count.add(bound: limit) else { return false }
         guard context.keyspace.shared.v3Watches.acquire(for: context.namespace, limit: limit) else {
             count.remove(1)
@@ -71,8 +71,8 @@ final class WatchHub {
         if group.members.isEmpty { index.remove(group) }
     }
 
-    func expect(_ stream: WatchStream) { expecting[ObjectIdentifier(stream)] = stream }
-    func forget(_ stream: WatchStream) { expecting[ObjectIdentifier(stream)] = nil }
+    func expect(_ stream: WatchStream) { streamsWithFutureWatches[ObjectIdentifier(stream)] = stream }
+    func forget(_ stream: WatchStream) { streamsWithFutureWatches[ObjectIdentifier(stream)] = nil }
 
     /// Advances this node's revision past `foreign`, a revision that it did not issue.
     func move(above foreign: Int64) {
@@ -85,7 +85,7 @@ final class WatchHub {
     /// Called when the store has changed.
     func wake() {
         catchUp()
-        for stream in Array(expecting.values) { stream.advance() }
+        for stream in Array(streamsWithFutureWatches.values) { stream.advance() }
     }
 
     /// Sends all changes so far to the synced watches.
@@ -111,17 +111,17 @@ final class WatchHub {
     private func loseHistory() {
         var streams: [ObjectIdentifier: WatchStream] = [:]
         for watcher in index.all.flatMap(\.members) {
-            setApart(watcher, at: position)
+            markUnsynced(watcher, at: position)
             streams[ObjectIdentifier(watcher.stream)] = watcher.stream
         }
         position = context.registry.revision
         for stream in streams.values { stream.advance() }
     }
 
-    private func setApart(_ watcher: Watcher, at position: Int64) {
+    private func markUnsynced(_ watcher: Watcher, at position: Int64) {
         leave(watcher)
         watcher.position = position
-        watcher.stream.keepApart(watcher)
+        watcher.stream.addUnsynced(watcher)
     }
 
     private func distribute(_ batches: [ChangeBatch], through revision: Int64) {
@@ -169,7 +169,7 @@ final class WatchHub {
         var made: [Int64: [ByteBuffer]] = [:]
         for watcher in group.members where watcher.group === group {
             guard watcher.stream.isWritable else {
-                setApart(watcher, at: before)
+                markUnsynced(watcher, at: before)
                 pass.behind += 1
                 continue
             }

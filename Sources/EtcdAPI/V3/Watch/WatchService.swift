@@ -8,7 +8,7 @@ import Synchronization
 /// because any work it does delays all writers.
 final class WatchService: RegistryObserver {
     private let context: V3Context
-    private let doorbells = Mutex<[ObjectIdentifier: HubDoorbell]>([:])
+    private let wakers = Mutex<[ObjectIdentifier: HubWaker]>([:])
     private let watchers = WatcherCount()
 
     init(context: V3Context) {
@@ -19,27 +19,27 @@ final class WatchService: RegistryObserver {
     /// Returns the hub of an event loop. Must be called on that loop.
     func hub(on loop: any EventLoop) -> WatchHub {
         loop.preconditionInEventLoop()
-        let known = doorbells.withLock { $0[ObjectIdentifier(loop)] }
+        let known = wakers.withLock { $0[ObjectIdentifier(loop)] }
         if let known { return known.hub.value }
         let hub = WatchHub(loop: loop, context: context, count: watchers)
-        let doorbell = HubDoorbell(hub: hub, loop: loop)
-        doorbells.withLock { $0[ObjectIdentifier(loop)] = doorbell }
+        let waker = HubWaker(hub: hub, loop: loop)
+        wakers.withLock { $0[ObjectIdentifier(loop)] = waker }
         return hub
     }
 
     var readsContent: Bool { false }
 
     func registryDidChange(_ batch: ChangeBatch) {
-        doorbells.withLock { doorbells in for doorbell in doorbells.values { doorbell.ring() } }
+        wakers.withLock { wakers in for waker in wakers.values { waker.ring() } }
     }
 }
 
 /// Wakes a hub from any thread, with at most one wake-up pending on its event loop.
-final class HubDoorbell: Sendable {
+final class HubWaker: Sendable {
     let hub: NIOLoopBound<WatchHub>
     private let loop: any EventLoop
-    private let isRung = Atomic(false)
-    private let need: HubNeed
+    private let isWakeUpPending = Atomic(false)
+    private let need: HubActiveFlag
 
     init(hub: WatchHub, loop: any EventLoop) {
         self.hub = NIOLoopBound(hub, eventLoop: loop)
@@ -48,17 +48,17 @@ final class HubDoorbell: Sendable {
     }
 
     func ring() {
-        guard need.exists, !isRung.exchange(true, ordering: .acquiringAndReleasing) else { return }
+        guard need.exists, !isWakeUpPending.exchange(true, ordering: .acquiringAndReleasing) else { return }
         loop.execute {
             // Reset before the hub reads, so that any later change triggers another wake-up.
-            self.isRung.store(false, ordering: .releasing)
+            self.isWakeUpPending.store(false, ordering: .releasing)
             self.hub.value.wake()
         }
     }
 }
 
 /// Whether a hub has any watches. Written on the hub's event loop and read by the store's writers.
-final class HubNeed: Sendable {
+final class HubActiveFlag: Sendable {
     private let needed = Atomic(false)
 
     var exists: Bool { needed.load(ordering: .acquiring) }

@@ -13,11 +13,11 @@ final class WatchStream: GRPCStreamHandler {
     private var watchers: [Int64: Watcher] = [:]
     private var nextID: Int64 = 0
     /// The unsynced watches, which are not in a hub group.
-    private var apart: [Watcher] = []
+    private var unsynced: [Watcher] = []
     /// The number of progress requests waiting for unsynced watches to catch up.
     private var progressRequests = 0
     private var progressTicker: RepeatedTask?
-    private var unread = UnreadAnswers()
+    private var unread = UnreadResponseLimiter()
     /// Messages buffered until `flush`.
     private var outbox: [ByteBuffer] = []
     private var outboxBytes = 0
@@ -26,7 +26,7 @@ final class WatchStream: GRPCStreamHandler {
     private var isClosed = false
 
     /// The outbox size above which it is written to the stream, so that `isWritable` accounts for it.
-    private static let outboxBytesMax = 65_536
+    private static let maxOutboxBytes = 65_536
     /// The number of chunks read for this stream before it yields the event loop.
     private static let chunksPerTurn = 16
 
@@ -51,8 +51,8 @@ final class WatchStream: GRPCStreamHandler {
         case .cancelRequest(let cancel): self.cancel(cancel.watchID)
         case .progressRequest:
             hub.catchUp()
-            progressRequests = min(progressRequests + 1, context.configuration.unreadAnswersMax)
-            answerProgress()
+            progressRequests = min(progressRequests + 1, context.configuration.maxUnreadResponses)
+            respondToProgressRequests()
         case nil: break
         }
         flush()
@@ -74,7 +74,7 @@ final class WatchStream: GRPCStreamHandler {
         for watcher in watchers.values { hub.leave(watcher) }
         hub.release(watchers.count)
         watchers = [:]
-        apart = []
+        unsynced = []
         outbox = []
         context.metrics.count { $0.watchStreams -= 1 }
     }
@@ -89,7 +89,7 @@ final class WatchStream: GRPCStreamHandler {
         guard request.watchID == 0 || watchers[request.watchID] == nil else {
             return refuse("mvcc: duplicate watch ID provided on the WatchStream")
         }
-        guard watchers.count < context.configuration.watchersPerStreamMax, hub.admit() else {
+        guard watchers.count < context.configuration.maxWatchersPerStream, hub.admit() else {
             context.metrics.count { $0.watchersOverLimit += 1 }
             return refuse("regdns: too many watches")
         }
@@ -113,7 +113,7 @@ final class WatchStream: GRPCStreamHandler {
         if !canFollow { return endCompacted(watcher, at: hub.position) }
         if watcher.position == hub.position { return hub.join(watcher) }
         context.metrics.count { $0.watchersBehind += 1 }
-        keepApart(watcher)
+        addUnsynced(watcher)
         advance()
     }
 
@@ -147,7 +147,7 @@ final class WatchStream: GRPCStreamHandler {
 
     private func remove(_ watcher: Watcher) {
         watchers[watcher.id] = nil
-        apart.removeAll { $0 === watcher }
+        unsynced.removeAll { $0 === watcher }
         hub.leave(watcher)
         hub.release(1)
     }
@@ -167,10 +167,10 @@ final class WatchStream: GRPCStreamHandler {
     private func put(_ message: ByteBuffer) {
         outbox.append(message)
         outboxBytes += message.readableBytes
-        if outboxBytes > Self.outboxBytesMax { handOver() }
+        if outboxBytes > Self.maxOutboxBytes { writeOutbox() }
     }
 
-    private func handOver() {
+    private func writeOutbox() {
         guard !outbox.isEmpty else { return }
         stream.send(outbox)
         outbox.removeAll(keepingCapacity: true)
@@ -180,7 +180,7 @@ final class WatchStream: GRPCStreamHandler {
     func flush() {
         guard hasUnflushed, !isClosed else { return }
         hasUnflushed = false
-        handOver()
+        writeOutbox()
         stream.flush()
     }
 
@@ -191,29 +191,29 @@ final class WatchStream: GRPCStreamHandler {
     }
 
     /// Takes over a watch that is not in sync with the hub.
-    func keepApart(_ watcher: Watcher) { apart.append(watcher) }
+    func addUnsynced(_ watcher: Watcher) { unsynced.append(watcher) }
 
     /// Advances the unsynced watches while the stream is writable.
     func advance() {
         guard !isClosed else { return }
         var chunks = 0
         var waiting: [Watcher] = []
-        let candidates = apart
-        apart = []
+        let candidates = unsynced
+        unsynced = []
         for watcher in candidates where watchers[watcher.id] === watcher {
-            if !bringForward(watcher, &chunks) { waiting.append(watcher) }
+            if !catchUpWatcher(watcher, &chunks) { waiting.append(watcher) }
             if isClosed { return }
         }
-        apart = waiting + apart
-        let expects = apart.contains { $0.position > hub.position }
+        unsynced = waiting + unsynced
+        let expects = unsynced.contains { $0.position > hub.position }
         if expects { hub.expect(self) } else { hub.forget(self) }
-        answerProgress()
+        respondToProgressRequests()
         flush()
-        if stream.isWritable, apart.contains(where: { $0.position < hub.position }) { advanceLater() }
+        if stream.isWritable, unsynced.contains(where: { $0.position < hub.position }) { advanceLater() }
     }
 
     /// Advances one unsynced watch. Returns true if it has joined the hub or ended.
-    private func bringForward(_ watcher: Watcher, _ chunks: inout Int) -> Bool {
+    private func catchUpWatcher(_ watcher: Watcher, _ chunks: inout Int) -> Bool {
         while watcher.position < hub.position {
             guard stream.isWritable, chunks < Self.chunksPerTurn else { return false }
             chunks += 1
@@ -224,7 +224,7 @@ final class WatchStream: GRPCStreamHandler {
             watcher.position = chunk.through
             if !chunk.responses.isEmpty {
                 _ = send(chunk.responses, of: watcher)
-                handOver()
+                writeOutbox()
                 context.metrics.count { counters in
                     counters.watchEvents += chunk.events
                     counters.watchResponses += chunk.responses.count
@@ -249,8 +249,8 @@ final class WatchStream: GRPCStreamHandler {
     // MARK: Progress
 
     /// Responds to pending progress requests once no watch is behind the hub.
-    private func answerProgress() {
-        guard progressRequests > 0, !apart.contains(where: { $0.position < hub.position }) else { return }
+    private func respondToProgressRequests() {
+        guard progressRequests > 0, !unsynced.contains(where: { $0.position < hub.position }) else { return }
         for _ in 0..<progressRequests { answer(hub.responses.notice(id: -1, revision: hub.position)) }
         progressRequests = 0
     }
@@ -260,12 +260,12 @@ final class WatchStream: GRPCStreamHandler {
         let interval = TimeAmount(context.configuration.progressInterval)
         let bound = NIOLoopBound(self, eventLoop: stream.eventLoop)
         progressTicker = stream.eventLoop.scheduleRepeatedTask(initialDelay: interval, delay: interval) { _ in
-            bound.value.tellProgress()
+            bound.value.notifyProgress()
         }
     }
 
     /// Sends the current revision to the watches with `progress_notify` that had no events during the last interval.
-    private func tellProgress() {
+    private func notifyProgress() {
         hub.catchUp()
         for watcher in watchers.values where watcher.wantsProgress {
             if watcher.isQuiet, watcher.group != nil, stream.isWritable {

@@ -13,7 +13,7 @@ struct CatalogFileWarnings: Sendable {
     }
 
     /// Warns about a file whose name puts its instances in a namespace that nobody can query.
-    func unreachableNamespace(of file: CatalogFolder.Thing) -> String? {
+    func unreachableNamespace(of file: CatalogDirectory.Thing) -> String? {
         guard let reachableNamespaces, !reachableNamespaces.contains(file.namespace) else { return nil }
         let suffix = file.path.split(separator: ".").last ?? ""
         let namespace = PlainText.quoted(file.namespace.tenant)
@@ -28,7 +28,7 @@ struct CatalogFileWarnings: Sendable {
         return "\(path): skipped because of the .txt extension; rename the file to \(intended)"
     }
 
-    static func ignoredFields(of file: CatalogFolder.Thing) -> [String] {
+    static func ignoredFields(of file: CatalogDirectory.Thing) -> [String] {
         guard file.fault == nil else { return [] }
         return (file.content?.ignoredFields ?? []).map { field in
             let name = PlainText.quoted(field.prefix + field.name)
@@ -36,7 +36,7 @@ struct CatalogFileWarnings: Sendable {
             guard case .unknown(let valid) = field.reason else {
                 return "\(file.path):\(field.place): duplicate field \(name)\(count); only the last value is used"
             }
-            let suggestion = EditDistance.meant(field.name.lowercased(), among: valid)
+            let suggestion = EditDistance.suggestionText(field.name.lowercased(), among: valid)
             return "\(file.path):\(field.place): unknown field \(name) is ignored\(count); \(suggestion)"
                 + "expected \(valid.joined(separator: ", "))"
         }

@@ -9,7 +9,7 @@ import TextFiles
 /// A source that reads instances from the files in the `--catalog-files` directory. Each file covers one namespace.
 ///
 /// Paths come only from the directory listing and are never built from a namespace name.
-final class CatalogFolder: CatalogSource {
+final class CatalogDirectory: CatalogSource {
     /// The most recently read state of one file.
     struct Thing: Sendable {
         let path: String
@@ -23,22 +23,22 @@ final class CatalogFolder: CatalogSource {
         func place(of fault: CatalogFile.Fault) -> String { path + (fault.place.map { ":" + $0 } ?? "") }
     }
 
-    private struct Known: Sendable {
+    private struct TrackedObject: Sendable {
         var thing: Thing
-        var files = FollowedFiles()
+        var files = WatchedFiles()
         /// The state of the file when a change was noticed. The file is parsed only once it has stayed the same until
         /// the next scan, so that a partly written file is not loaded.
-        var changing: FollowedFiles?
+        var changing: WatchedFiles?
         /// Whether the file was missing in the last scan. It is dropped only if it is still missing in the next one,
         /// because some editors delete a file before writing the new version.
         var isGone = false
     }
 
     private struct State: Sendable {
-        var known: [String: Known] = [:]
+        var known: [String: TrackedObject] = [:]
         /// The identity of the directory, after resolving symbolic links.
-        var trace: FileTrace?
-        var follower: FileFollower?
+        var trace: FileStatus?
+        var follower: FilePoller?
         /// Whether the current call of `follow` has reported a full listing yet.
         var isTold = false
         /// Whether a reload of all files has been requested and is still pending.
@@ -50,7 +50,7 @@ final class CatalogFolder: CatalogSource {
     }
 
     /// The maximum size of a file.
-    static let fileOctetsMax = 16 << 20
+    static let maxFileBytes = 16 << 20
 
     private static let directoryRemedy = "pass a readable directory"
     /// The most warnings that are logged after one scan of the directory.
@@ -66,7 +66,7 @@ final class CatalogFolder: CatalogSource {
         self.path = path
         self.checks = checks
         self.logger = logger
-        do throws(CatalogFault) {
+        do throws(CatalogError) {
             _ = try Self.names(path)
         } catch {
             throw UserError(
@@ -74,12 +74,12 @@ final class CatalogFolder: CatalogSource {
         }
     }
 
-    private static func names(_ path: String) throws(CatalogFault) -> [String] {
-        if let kind = FileTrace(path)?.kind, kind != .folder { throw CatalogFault("is not a directory") }
+    private static func names(_ path: String) throws(CatalogError) -> [String] {
+        if let kind = FileStatus(path)?.kind, kind != .folder { throw CatalogError("is not a directory") }
         do {
             return try FileManager.default.contentsOfDirectory(atPath: path).sorted()
         } catch {
-            throw CatalogFault(TextFile.reason(of: error))
+            throw CatalogError(TextFile.reason(of: error))
         }
     }
 
@@ -89,7 +89,7 @@ final class CatalogFolder: CatalogSource {
             state.wantsAll = true
             return state.follower
         }
-        follower?.lookNow(all: false)
+        follower?.pollNow(all: false)
     }
 
     /// Warnings about files whose instances are not served because of the file name.
@@ -99,8 +99,8 @@ final class CatalogFolder: CatalogSource {
     ///
     /// - Throws: for the first file that is broken.
     static func check(_ path: String, checks: CatalogFileWarnings) throws(UserError) -> [String] {
-        let folder = try CatalogFolder(path, checks: checks)
-        do throws(CatalogFault) {
+        let folder = try CatalogDirectory(path, checks: checks)
+        do throws(CatalogError) {
             _ = try folder.look()
         } catch {
             throw UserError(what: "--catalog-files", why: error.reason, remedy: Self.directoryRemedy)
@@ -115,18 +115,18 @@ final class CatalogFolder: CatalogSource {
 
     // MARK: Watching the directory
 
-    func follow(_ tell: @escaping @Sendable (CatalogNews<Thing>) -> Void) async throws(CatalogFault) {
-        let follower = FileFollower()
+    func follow(_ tell: @escaping @Sendable (CatalogEvent<Thing>) -> Void) async throws(CatalogError) {
+        let follower = FilePoller()
         state.withLock { ($0.follower, $0.isTold) = (follower, false) }
-        let (faults, fault) = AsyncStream<CatalogFault>.makeStream(bufferingPolicy: .bufferingOldest(1))
-        let end = await withTaskGroup(of: CatalogFault?.self) { group in
+        let (faults, fault) = AsyncStream<CatalogError>.makeStream(bufferingPolicy: .bufferingOldest(1))
+        let end = await withTaskGroup(of: CatalogError?.self) { group in
             group.addTask {
                 // `run` only throws on cancellation, which is how this task is stopped.
                 try? await follower.run { _ in
-                    do throws(CatalogFault) {
-                        let (isNews, isSoon) = try self.look()
-                        if let things = self.news(isNews) { tell(.all(things)) }
-                        return isSoon
+                    do throws(CatalogError) {
+                        let (hasChanges, needsRescan) = try self.look()
+                        if let things = self.listingToReport(hasChanges) { tell(.all(things)) }
+                        return needsRescan
                     } catch {
                         fault.yield(error)
                         return false
@@ -135,7 +135,7 @@ final class CatalogFolder: CatalogSource {
                 return nil
             }
             group.addTask { await faults.first { _ in true } }
-            follower.lookNow(all: false)
+            follower.pollNow(all: false)
             let end = await group.next() ?? nil
             group.cancelAll()
             return end
@@ -145,9 +145,9 @@ final class CatalogFolder: CatalogSource {
 
     /// Returns the listing to report after a scan, or nil if nothing changed. Each call of `follow` reports at least
     /// one.
-    private func news(_ isNews: Bool) -> [String: Thing]? {
+    private func listingToReport(_ hasChanges: Bool) -> [String: Thing]? {
         state.withLock { state in
-            guard isNews || !state.isTold else { return nil }
+            guard hasChanges || !state.isTold else { return nil }
             state.isTold = true
             return state.known.mapValues(\.thing)
         }
@@ -157,44 +157,44 @@ final class CatalogFolder: CatalogSource {
     /// follower's thread.
     ///
     /// - Returns: Whether the listing changed, and whether another scan is needed soon.
-    private func look() throws(CatalogFault) -> (isNews: Bool, isSoon: Bool) {
+    private func look() throws(CatalogError) -> (hasChanges: Bool, needsRescan: Bool) {
         let old = state.withLock { $0 }
         let all = old.wantsAll
-        let trace = FileTrace(path)
+        let trace = FileStatus(path)
         let names: [String]
-        do throws(CatalogFault) {
+        do throws(CatalogError) {
             names = try Self.names(path)
         } catch {
-            throw CatalogFault("\(path) \(error.reason)")
+            throw CatalogError("\(path) \(error.reason)")
         }
         let kinds = names.compactMap { name in CatalogFile.kind(ofName: name).map { (name: name, kind: $0) } }
         if kinds.isEmpty, !old.known.isEmpty, !all, let trace, let before = old.trace, !trace.isSame(as: before) {
             // The volume may have been unmounted, so keep the instances.
-            throw CatalogFault("\(path) was replaced by an empty directory; restore it, or send SIGHUP to accept it")
+            throw CatalogError("\(path) was replaced by an empty directory; restore it, or send SIGHUP to accept it")
         }
-        var known: [String: Known] = [:]
-        var (isNews, isSoon) = (false, false)
+        var known: [String: TrackedObject] = [:]
+        var (hasChanges, needsRescan) = (false, false)
         for (name, kind) in kinds {
             let (next, isRead) = read(name, kind, after: old.known[name], all: all)
             known[name] = next
-            isNews = isNews || isRead
-            isSoon = isSoon || next.changing != nil
+            hasChanges = hasChanges || isRead
+            needsRescan = needsRescan || next.changing != nil
         }
         for (name, gone) in old.known where known[name] == nil {
             guard !all, !gone.isGone else {
-                isNews = true
+                hasChanges = true
                 continue
             }
             known[name] = gone
             known[name]?.isGone = true
-            isSoon = true
+            needsRescan = true
         }
         state.withLock { state in
             (state.known, state.trace) = (known, trace)
             if all { state.wantsAll = false }
         }
         updateWarnings(names: names, files: known.values.map(\.thing).sorted { $0.path < $1.path })
-        return (isNews, isSoon)
+        return (hasChanges, needsRescan)
     }
 
     /// Recomputes the warnings and logs the new ones.
@@ -215,8 +215,8 @@ final class CatalogFolder: CatalogSource {
     private func filePath(of name: String) -> String { path.hasSuffix("/") ? path + name : "\(path)/\(name)" }
 
     private func read(
-        _ name: String, _ kind: (namespace: Namespace, format: CatalogFile.Format), after before: Known?, all: Bool
-    ) -> (Known, isRead: Bool) {
+        _ name: String, _ kind: (namespace: Namespace, format: CatalogFile.Format), after before: TrackedObject?, all: Bool
+    ) -> (TrackedObject, isRead: Bool) {
         let file = filePath(of: name)
         if var before, !all {
             before.isGone = false
@@ -225,16 +225,16 @@ final class CatalogFolder: CatalogSource {
                 return (before, false)
             }
             guard let changing = before.changing, !changing.haveChanged else {
-                var changing = FollowedFiles()
+                var changing = WatchedFiles()
                 // Any error is reported later, when the file has stopped changing and is parsed.
-                _ = try? changing.read(file, maxBytes: Self.fileOctetsMax)
+                _ = try? changing.read(file, maxBytes: Self.maxFileBytes)
                 before.changing = changing
                 return (before, false)
             }
         }
-        var next = Known(thing: Thing(path: file, namespace: kind.namespace, content: before?.thing.content))
+        var next = TrackedObject(thing: Thing(path: file, namespace: kind.namespace, content: before?.thing.content))
         do throws(TextFile.ReadError) {
-            let octets = try next.files.readText(file, maxBytes: Self.fileOctetsMax)
+            let octets = try next.files.readText(file, maxBytes: Self.maxFileBytes)
             do throws(CatalogFile.Fault) {
                 next.thing.content = try CatalogFile(parsing: octets, namespace: kind.namespace, format: kind.format)
             } catch {

@@ -47,7 +47,7 @@ struct CatalogsPart: Service, ServerPart {
 
     // MARK: Status and metrics
 
-    private var accounts: [(source: Source, account: CatalogAccount)] { sources.map { ($0, $0.follower.account) } }
+    private var accounts: [(source: Source, account: CatalogStatus)] { sources.map { ($0, $0.follower.account) } }
 
     var notReady: String? {
         let names = accounts.filter { !$0.account.isSettled }.map(\.account.source)
@@ -60,20 +60,20 @@ struct CatalogsPart: Service, ServerPart {
         }
     }
 
-    var degradations: [OperationsDoor.Degradation] {
+    var degradations: [OperationsAPI.Degradation] {
         accounts.flatMap { source, account in
             let what = "catalog \(account.source)"
             let problem = account.problem.isEmpty ? [] : ["\(account.problem); keeping the last known instances"]
             let unread = account.awaitsInitialLoad ? ["no node has read it yet, so missing names get SERVFAIL"] : []
             return (problem + unread + Self.shown(source.warnings() + account.complaints)).map {
-                OperationsDoor.Degradation(what: what, why: $0)
+                OperationsAPI.Degradation(what: what, why: $0)
             }
         }
     }
 
-    var catalogs: [OperationsDoor.Catalog] {
+    var catalogs: [OperationsAPI.Catalog] {
         accounts.map { source, account in
-            OperationsDoor.Catalog(
+            OperationsAPI.Catalog(
                 source: account.source, place: source.place, state: account.state, problem: account.problem,
                 isWriter: account.isWriter, listedAt: account.listedAt, things: account.things,
                 registrations: account.registrations, entries: account.entries,
@@ -82,17 +82,17 @@ struct CatalogsPart: Service, ServerPart {
         }
     }
 
-    private static let shownMax = 20
+    private static let maxShownWarnings = 20
 
     private static func shown(_ complaints: [String]) -> [String] {
-        let more = complaints.count - shownMax
-        return complaints.prefix(shownMax) + (more > 0 ? ["\(more) more"] : [])
+        let more = complaints.count - maxShownWarnings
+        return complaints.prefix(maxShownWarnings) + (more > 0 ? ["\(more) more"] : [])
     }
 
     func metrics() -> [MetricFamily] {
         let accounts = accounts.map(\.account)
         func family(
-            _ name: String, _ kind: MetricFamily.Kind, _ help: String, _ value: (CatalogAccount) -> Int?
+            _ name: String, _ kind: MetricFamily.Kind, _ help: String, _ value: (CatalogStatus) -> Int?
         ) -> MetricFamily {
             let samples = accounts.compactMap { account in
                 value(account).map { MetricSample($0, labels: [("source", account.source)]) }

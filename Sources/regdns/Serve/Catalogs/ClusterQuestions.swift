@@ -6,8 +6,8 @@ import NIOHTTP1
 import RegistryStore
 
 /// A kind of Kubernetes object, in one namespace or in all of them, that can be listed and watched.
-struct ClusterResource: Hashable, Sendable {
-    let kind: ClusterPicture.Kind
+struct KubernetesResource: Hashable, Sendable {
+    let kind: KubernetesCache.Kind
     /// The API group's path prefix, such as `/api/v1` or `/apis/discovery.k8s.io/v1`.
     let group: String
     /// The resource name used in URLs and RBAC roles, such as `endpointslices`.
@@ -22,7 +22,7 @@ struct ClusterResource: Hashable, Sendable {
 }
 
 /// A client for the list and watch requests of a Kubernetes API server.
-struct ClusterQuestions: Sendable {
+struct KubernetesClient: Sendable {
     /// An error status from the API server.
     struct Refusal: Error {
         let status: Int
@@ -40,27 +40,27 @@ struct ClusterQuestions: Sendable {
         case forgotten
     }
 
-    private let access: ClusterAccess
-    private let server: ClusterAccess.Server
+    private let access: KubernetesAccess
+    private let server: KubernetesAccess.Server
     private let agent: HTTPAgent
     private let rules: KubernetesRules
 
     /// The number of objects requested per page.
     private static let pageSize = 500
     /// A safety limit on the size of a list, above that of any real cluster.
-    private static let objectsMax = 500_000
-    private static let refusalMax = 1 << 20
+    private static let maxObjects = 500_000
+    private static let maxErrorBodyBytes = 1 << 20
     /// The longest `Retry-After` delay that is honoured, in seconds.
-    private static let pauseMax: Int64 = 600
+    private static let maxRetryAfterSeconds: Int64 = 600
 
     /// Loads the current server address and TLS configuration from `access`.
-    init(_ access: ClusterAccess, _ rules: KubernetesRules) throws(CatalogFault) {
+    init(_ access: KubernetesAccess, _ rules: KubernetesRules) throws(CatalogError) {
         self.access = access
         self.rules = rules
         do throws(UserError) {
             server = try access.server()
         } catch {
-            throw CatalogFault(error.place)
+            throw CatalogError(error.place)
         }
         agent = HTTPAgent(server.origin, tls: server.tls, serverName: server.serverName)
     }
@@ -71,10 +71,10 @@ struct ClusterQuestions: Sendable {
     /// access is denied.
     func sliceVersions() async throws -> [String] {
         do {
-            let text = try await ask(ClusterResource.slicesGroup, accepting: Self.json) { body in
+            let text = try await ask(KubernetesResource.slicesGroup, accepting: Self.json) { body in
                 try await Self.text(&body)
             }
-            let versions = ClusterAnswer.versions(ofGroup: text)
+            let versions = KubernetesResponse.versions(ofGroup: text)
             return ["v1", "v1beta1"].filter(versions.contains)
         } catch let refusal as Refusal where [403, 404].contains(refusal.status) {
             return []
@@ -83,12 +83,12 @@ struct ClusterQuestions: Sendable {
 
     /// Whether the server responds to a discovery request in time.
     func isReachable(within timeout: Duration) async -> Bool {
-        guard let request = try? makeRequest(ClusterResource.slicesGroup, accepting: Self.json) else { return false }
+        guard let request = try? makeRequest(KubernetesResource.slicesGroup, accepting: Self.json) else { return false }
         return await agent.responds(to: request, within: timeout)
     }
 
     /// Returns whether the credentials are allowed to list `resource`.
-    func mayList(_ resource: ClusterResource) async throws -> Bool {
+    func mayList(_ resource: KubernetesResource) async throws -> Bool {
         do {
             _ = try await ask("\(resource.path)?limit=1", accepting: Self.json) { body in try await Self.text(&body) }
             return true
@@ -102,9 +102,9 @@ struct ClusterQuestions: Sendable {
     /// - Parameter onPage: Called after each page.
     /// - Returns: The objects and the resource version to watch from, which is empty if the server sent none.
     func list(
-        _ resource: ClusterResource, onPage: () -> Void
-    ) async throws -> (objects: [ClusterPicture.Object], version: String) {
-        var list = ClusterList(resource.kind, rules)
+        _ resource: KubernetesResource, onPage: () -> Void
+    ) async throws -> (objects: [KubernetesCache.Object], version: String) {
+        var list = KubernetesListParser(resource.kind, rules)
         var (version, next) = ("", "")
         repeat {
             let place = next.isEmpty ? "" : "&continue=\(PercentEncoding.part(next))"
@@ -116,8 +116,8 @@ struct ClusterQuestions: Sendable {
             onPage()
             // All pages belong to the resource version of the first one.
             if version.isEmpty { version = pageVersion }
-            guard list.objects.count <= Self.objectsMax, following.isEmpty || following != next else {
-                throw CatalogFault("\(server.origin) returned too many \(resource.plural) or repeated a page")
+            guard list.objects.count <= Self.maxObjects, following.isEmpty || following != next else {
+                throw CatalogError("\(server.origin) returned too many \(resource.plural) or repeated a page")
             }
             next = following
         } while !next.isEmpty
@@ -130,8 +130,8 @@ struct ClusterQuestions: Sendable {
     ///   - seconds: The timeout after which the server ends the watch.
     ///   - begin: Called once the server has accepted the watch.
     func watch(
-        _ resource: ClusterResource, after version: String, seconds: Int, begin: () -> Void,
-        take: (ClusterNews) throws -> Void
+        _ resource: KubernetesResource, after version: String, seconds: Int, begin: () -> Void,
+        take: (KubernetesWatchEvent) throws -> Void
     ) async throws -> End {
         var target = "\(resource.path)?watch=1&allowWatchBookmarks=true&timeoutSeconds=\(seconds)"
         if !version.isEmpty { target += "&resourceVersion=\(PercentEncoding.part(version))" }
@@ -140,12 +140,12 @@ struct ClusterQuestions: Sendable {
             return try await ask(target, accepting: accepting, silence: .seconds(seconds + 30)) { body in
                 begin()
                 do {
-                    try await body.forEachLine(max: ClusterList.objectMax) { line in
-                        let news = try ClusterNews(parsing: line, resource.kind, rules)
+                    try await body.forEachLine(max: KubernetesListParser.objectMax) { line in
+                        let news = try KubernetesWatchEvent(parsing: line, resource.kind, rules)
                         if case .forgotten = news { throw Refusal(status: 410, message: "", pause: 0) }
                         try take(news)
                     }
-                } catch let failure as HTTPFailure {
+                } catch let failure as HTTPRequestError {
                     switch failure.kind {
                     // The next watch resumes from here. If it cannot start, that error is reported instead.
                     case .connection, .time: break
@@ -167,12 +167,12 @@ struct ClusterQuestions: Sendable {
     /// size. Servers that do not support it send full objects.
     private static func metadata(_ kind: String) -> String { "\(json);as=\(kind);g=meta.k8s.io;v=v1,\(json)" }
 
-    private func makeRequest(_ target: String, accepting: String) throws(CatalogFault) -> HTTPRequest {
+    private func makeRequest(_ target: String, accepting: String) throws(CatalogError) -> HTTPRequest {
         var request = HTTPRequest(.GET, server.prefix + target, headers: ["Accept": accepting])
         do throws(UserError) {
             request.credentials = try access.credentials()
         } catch {
-            throw CatalogFault(error.place)
+            throw CatalogError(error.place)
         }
         return request
     }
@@ -188,36 +188,36 @@ struct ClusterQuestions: Sendable {
                 guard head.status == .ok else {
                     let pause = head.headers.first(name: "Retry-After").flatMap { Int64($0) } ?? 0
                     throw Refusal(
-                        status: Int(head.status.code), message: ClusterAnswer.message(try await Self.text(&body)),
-                        pause: min(max(0, pause), Self.pauseMax) * 1000)
+                        status: Int(head.status.code), message: KubernetesResponse.message(try await Self.text(&body)),
+                        pause: min(max(0, pause), Self.maxRetryAfterSeconds) * 1000)
                 }
                 return try await take(&body)
             }
-        } catch let failure as HTTPFailure {
-            throw CatalogFault("\(failure.server) \(failure.why)")
+        } catch let failure as HTTPRequestError {
+            throw CatalogError("\(failure.server) \(failure.why)")
         } catch let error as JSONError {
-            throw CatalogFault("\(server.origin) sent an invalid Kubernetes API response (\(error))")
+            throw CatalogError("\(server.origin) sent an invalid Kubernetes API response (\(error))")
         }
     }
 
     private static func text(_ body: inout HTTPBody) async throws -> [UInt8] {
         var text: [UInt8] = []
-        while let piece = try await body.next(), text.count <= refusalMax { text += piece.readableBytesView }
+        while let piece = try await body.next(), text.count <= maxErrorBodyBytes { text += piece.readableBytesView }
         return text
     }
 
     /// Converts an error status into a source error, with a hint on how to fix it.
-    func fault(_ refusal: Refusal, _ resource: ClusterResource?) -> CatalogFault {
+    func fault(_ refusal: Refusal, _ resource: KubernetesResource?) -> CatalogError {
         let what =
             resource.map { "\($0.plural)\($0.namespace.map { " in namespace \($0)" } ?? "")" } ?? "its API versions"
         let words = refusal.message.isEmpty ? "" : ": " + PlainText.oneLine(String(refusal.message.prefix(300)))
         let start = "\(server.origin) failed to list \(what) (status \(refusal.status))\(words)"
         switch refusal.status {
-        case 401: return CatalogFault("\(start); the credentials were rejected, so check that they are valid")
+        case 401: return CatalogError("\(start); the credentials were rejected, so check that they are valid")
         case 403:
             let hint = resource?.namespace == nil ? ", or set --catalog-kubernetes-namespace" : ""
-            return CatalogFault("\(start); bind a role that allows list and watch\(hint)")
-        default: return CatalogFault(start, pause: refusal.pause)
+            return CatalogError("\(start); bind a role that allows list and watch\(hint)")
+        default: return CatalogError(start, pause: refusal.pause)
         }
     }
 }

@@ -6,17 +6,17 @@ import Synchronization
 /// A source that mirrors the services of an external Consul cluster. It uses one blocking query for the service names
 /// and one for each service.
 final class ConsulCatalog: SharedCatalogSource {
-    typealias Thing = RememberedList<ConsulInstance>.Element
+    typealias Thing = RetainingList<ConsulInstance>.Element
 
     fileprivate struct State: Sendable {
-        var list = RememberedList<ConsulInstance>()
+        var list = RetainingList<ConsulInstance>()
         /// Whether Consul has been unreachable since the last full listing.
         var isBroken = false
     }
 
     /// The maximum number of concurrent service queries. Further services take turns. Consul allows 200 connections per
     /// client.
-    static let questionsMax = 100
+    static let maxConcurrentRequests = 100
 
     private let servers: RegistryServers
     private let clock: RegistryClock
@@ -27,10 +27,10 @@ final class ConsulCatalog: SharedCatalogSource {
         self.clock = clock
     }
 
-    func follow(_ tell: @escaping @Sendable (CatalogNews<Thing>) -> Void) async throws(CatalogFault) {
-        try await servers.follow { server throws(CatalogFault) in
-            do throws(CatalogFault) {
-                try await ConsulSession(server, questionsMax: Self.questionsMax) { news in
+    func follow(_ tell: @escaping @Sendable (CatalogEvent<Thing>) -> Void) async throws(CatalogError) {
+        try await servers.follow { server throws(CatalogError) in
+            do throws(CatalogError) {
+                try await ConsulSession(server, maxConcurrentRequests: Self.maxConcurrentRequests) { news in
                     let now = self.clock.monotonicMilliseconds()
                     let things = self.state.withLock { $0.take(news, now: now) }
                     if let things { tell(.all(things)) }

@@ -13,7 +13,7 @@ final class ConsulSession {
     }
 
     /// The index and delay for the next round of a blocking query.
-    private struct Turn: Sendable {
+    private struct QueryCursor: Sendable {
         /// The `X-Consul-Index` of the last response, or 0 to return without blocking.
         var index: UInt64 = 0
         /// The delay before the query, which stops a constantly changing service from keeping both sides busy.
@@ -29,62 +29,63 @@ final class ConsulSession {
     }
 
     private enum Event: Sendable {
-        case names(Set<String>, Turn)
-        case service(String, [ConsulInstance], Turn)
+        case names(Set<String>, QueryCursor)
+        case service(String, [ConsulInstance], QueryCursor)
         /// The timer for reporting the collected changes has fired.
-        case telling
+        case reportDue
         case look
     }
 
     private typealias Events = ThrowingTaskGroup<Event, any Error>
 
     private let server: RegistryServers.Server
-    private let questionsMax: Int
+    private let maxConcurrentRequests: Int
     private let tell: (News) -> Void
 
     /// The service names, or nil before the first response.
     private var names: Set<String>?
     /// Services that have not been queried yet. `waiting` holds those that wait for a free query slot.
     private var new: [String] = []
-    private var waiting: [(name: String, turn: Turn)] = []
+    private var waiting: [(name: String, turn: QueryCursor)] = []
     /// Services with a query in flight. The value is whether it is the service's first query.
-    private var asked: [String: Bool] = [:]
+    private var inFlight: [String: Bool] = [:]
     private var news: [String: [ConsulInstance]] = [:]
     private var isFirst = true
-    private var isTelling = false
+    private var isReportScheduled = false
 
     /// The maximum number of concurrent first queries for new services.
-    private static let newMax = 16
+    private static let maxInitialQueries = 16
     /// The blocking query wait times in seconds. The short one is used when services have to take turns.
     private static let (hold, shortHold) = (60, 2)
     /// How long changes are collected, so that related ones are reported together.
-    private static let tellPause: Duration = .milliseconds(50)
-    private static let lookPause: Duration = .seconds(10)
+    private static let batchDelay: Duration = .milliseconds(50)
+    private static let expiryInterval: Duration = .seconds(10)
 
     /// - Parameters:
-    ///   - questionsMax: The maximum number of concurrent service queries, not counting those for new services.
+    ///   - maxConcurrentRequests: The maximum number of concurrent service queries, not counting those for new
+    ///     services.
     ///   - tell: Receives the full listing first and then the changes, plus an empty update at regular intervals.
-    init(_ server: RegistryServers.Server, questionsMax: Int, tell: @escaping (News) -> Void) {
+    init(_ server: RegistryServers.Server, maxConcurrentRequests: Int, tell: @escaping (News) -> Void) {
         self.server = server
-        self.questionsMax = questionsMax
+        self.maxConcurrentRequests = maxConcurrentRequests
         self.tell = tell
     }
 
     /// Runs until the server fails, or the task is cancelled.
-    func run() async throws(CatalogFault) {
+    func run() async throws(CatalogError) {
         do {
             try await withThrowingTaskGroup(of: Event.self) { group in
                 defer { group.cancelAll() }
-                askNames(Turn(), &group)
-                wait(for: .look, Self.lookPause, &group)
+                queryNames(QueryCursor(), &group)
+                wait(for: .look, Self.expiryInterval, &group)
                 while let event = try await group.next() {
                     take(event, &group)
-                    askServices(&group)
-                    tellSoon(&group)
+                    queryServices(&group)
+                    scheduleReport(&group)
                 }
             }
         } catch {
-            throw error as? CatalogFault ?? server.fault("cannot be watched: \(error)")
+            throw error as? CatalogError ?? server.fault("cannot be watched: \(error)")
         }
     }
 
@@ -93,34 +94,34 @@ final class ConsulSession {
         case .names(let now, let turn):
             let known = names ?? []
             for name in known.subtracting(now) { news[name] = [] }
-            new = new.filter(now.contains) + now.subtracting(known).filter { asked[$0] == nil }.sorted()
+            new = new.filter(now.contains) + now.subtracting(known).filter { inFlight[$0] == nil }.sorted()
             waiting.removeAll { !now.contains($0.name) }
             names = now
-            askNames(turn, &group)
+            queryNames(turn, &group)
         case .service(let name, let instances, let turn):
-            asked[name] = nil
+            inFlight[name] = nil
             guard names?.contains(name) == true else { return }
             news[name] = instances
             waiting.append((name, turn))
-        case .telling:
-            isTelling = false
+        case .reportDue:
+            isReportScheduled = false
             tell(isFirst ? .all(news) : .some(news))
             isFirst = false
             news = [:]
         case .look:
             // An empty update lets the catalog drop instances that have been missing for too long.
             if !isFirst { tell(.some([:])) }
-            wait(for: .look, Self.lookPause, &group)
+            wait(for: .look, Self.expiryInterval, &group)
         }
     }
 
-    private func tellSoon(_ group: inout Events) {
+    private func scheduleReport(_ group: inout Events) {
         // Report nothing until every new service has had its first response.
-        guard names != nil, !isTelling, new.isEmpty, !asked.values.contains(true), isFirst || !news.isEmpty else {
+        guard names != nil, !isReportScheduled, new.isEmpty, !inFlight.values.contains(true), isFirst || !news.isEmpty else {
             return
         }
-        isTelling = true
-        wait(for: .telling, isFirst ? .zero : Self.tellPause, &group)
+        isReportScheduled = true
+        wait(for: .reportDue, isFirst ? .zero : Self.batchDelay, &group)
     }
 
     private func wait(for event: Event, _ time: Duration, _ group: inout Events) {
@@ -132,7 +133,7 @@ final class ConsulSession {
 
     // MARK: Queries
 
-    private func askNames(_ turn: Turn, _ group: inout Events) {
+    private func queryNames(_ turn: QueryCursor, _ group: inout Events) {
         let server = server
         group.addTask {
             let path = "/v1/catalog/services"
@@ -144,21 +145,21 @@ final class ConsulSession {
         }
     }
 
-    private func askServices(_ group: inout Events) {
-        while !new.isEmpty, asked.values.count(where: { $0 }) < Self.newMax {
+    private func queryServices(_ group: inout Events) {
+        while !new.isEmpty, inFlight.values.count(where: { $0 }) < Self.maxInitialQueries {
             let name = new.removeFirst()
-            asked[name] = true
-            ask(name, Turn(), hold: Self.hold, &group)
+            inFlight[name] = true
+            ask(name, QueryCursor(), hold: Self.hold, &group)
         }
-        let hold = waiting.count + asked.count > questionsMax ? Self.shortHold : Self.hold
-        while !waiting.isEmpty, asked.count < questionsMax {
+        let hold = waiting.count + inFlight.count > maxConcurrentRequests ? Self.shortHold : Self.hold
+        while !waiting.isEmpty, inFlight.count < maxConcurrentRequests {
             let (name, turn) = waiting.removeFirst()
-            asked[name] = false
+            inFlight[name] = false
             ask(name, turn, hold: hold, &group)
         }
     }
 
-    private func ask(_ name: String, _ turn: Turn, hold: Int, _ group: inout Events) {
+    private func ask(_ name: String, _ turn: QueryCursor, hold: Int, _ group: inout Events) {
         let server = server
         group.addTask {
             let path = "/v1/health/service/\(PercentEncoding.part(name))"
@@ -171,8 +172,8 @@ final class ConsulSession {
     }
 
     private static func ask(
-        _ server: RegistryServers.Server, _ path: String, _ turn: Turn, hold: Int
-    ) async throws(CatalogFault) -> (JSONValue, Turn) {
+        _ server: RegistryServers.Server, _ path: String, _ turn: QueryCursor, hold: Int
+    ) async throws(CatalogError) -> (JSONValue, QueryCursor) {
         try await RegistryServers.pause(turn.pause)
         let query = turn.index > 0 ? "?index=\(turn.index)&wait=\(hold)s" : ""
         // Consul adds up to 1/16 of the wait time as jitter.
@@ -181,6 +182,6 @@ final class ConsulSession {
         guard let index = reply.headers.first(name: "X-Consul-Index").flatMap({ UInt64($0) }), index > 0,
             let json = try? JSONValue.parse(reply.body)
         else { throw server.fault("sent a response that is not from the Consul API") }
-        return (json, Turn(after: turn.index, index))
+        return (json, QueryCursor(after: turn.index, index))
     }
 }

@@ -7,22 +7,22 @@ extension CatalogsPart {
     private static let start = "/v1/agent/check/"
 
     /// Wraps a Consul API operation so that heartbeats for container checks are handled here and never reach it.
-    func hearing(_ operation: HTTPServer.Operation, at pattern: String) -> HTTPServer.Operation {
+    func interceptingHeartbeats(_ operation: HTTPServer.Operation, at pattern: String) -> HTTPServer.Operation {
         guard pattern.hasPrefix(Self.start), let word = pattern.split(separator: "/").dropFirst(3).first,
             ["pass", "warn", "fail", "update"].contains(word)
         else { return operation }
         return operation.unless { invocation in
             guard invocation.namespace == .default else { return nil }
-            let isWell = word == "update" ? Self.isWell(invocation.call.body) : word != "fail"
-            guard let isWell else { return nil }
-            let isOurs = sources.contains { $0.checks?.beat(invocation.parameters[0], isWell: isWell) == true }
-            return isOurs ? HTTPAnswer(status: .ok) : nil
+            let isHealthy = word == "update" ? Self.isHealthy(invocation.call.body) : word != "fail"
+            guard let isHealthy else { return nil }
+            let isOurs = sources.contains { $0.checks?.beat(invocation.parameters[0], isHealthy: isHealthy) == true }
+            return isOurs ? HTTPResponse(status: .ok) : nil
         }
     }
 
     /// Returns whether the body of a check update reports a healthy status. Returns nil for an invalid status, which
     /// the Consul API then rejects.
-    private static func isWell(_ body: [UInt8]) -> Bool? {
+    private static func isHealthy(_ body: [UInt8]) -> Bool? {
         switch (try? JSONValue.parse(body))?.member("Status")?.stringValue {
         case "passing", "warning": true
         case "critical": false

@@ -21,24 +21,24 @@ final class ContainerChecks: Sendable {
         let id: String
     }
 
-    private struct One {
+    private struct CheckState {
         let wish: ServiceCheck
         /// The parsed check, or nil if it is invalid or unsupported and therefore skipped.
-        let check: FoundCheck?
+        let check: DiscoveredCheck?
         let complaint: String?
-        var isWell: Bool
-        var illSince: ContinuousClock.Instant
+        var isHealthy: Bool
+        var unhealthySince: ContinuousClock.Instant
         /// When the next probe is due or, for a TTL check, when the last heartbeat expires.
         var next: ContinuousClock.Instant
-        var isAsked = false
+        var isProbing = false
         var isOver = false
     }
 
     private struct State {
         /// All checks, by container ID and then instance ID.
-        var all: [String: [String: One]] = [:]
+        var all: [String: [String: CheckState]] = [:]
         /// Maps the instance ID of each TTL check to its container.
-        var beating: [String: String] = [:]
+        var ttlCheckOwners: [String: String] = [:]
         /// Containers whose results have changed and have not been reported yet.
         var changed: Set<String> = []
         /// Wakes the task that reports `changed`.
@@ -46,48 +46,48 @@ final class ContainerChecks: Sendable {
     }
 
     /// The maximum number of concurrent probes. Other due checks wait.
-    private static let questionsMax = 64
+    private static let maxConcurrentRequests = 64
     private static let step: Duration = .milliseconds(250)
     /// New checks start at a random time within this period, so that checks added together do not all probe at once.
     private static let spread: Duration = .seconds(1)
 
-    private let ask: @Sendable (CheckQuestion) async -> CheckOutcome
+    private let ask: @Sendable (ActiveCheck) async -> CheckOutcome
     /// Returns whether the registry lists the instance with the given ID as healthy.
-    private let wasWell: @Sendable (String) -> Bool
+    private let wasHealthy: @Sendable (String) -> Bool
     private let now: @Sendable () -> ContinuousClock.Instant
-    private let hearsBeats: Bool
+    private let acceptsHeartbeats: Bool
     private let state = Mutex(State())
 
-    /// - Parameter hearsBeats: Whether heartbeats can arrive through `beat`. If not, TTL checks are skipped.
+    /// - Parameter acceptsHeartbeats: Whether heartbeats can arrive through `beat`. If not, TTL checks are skipped.
     init(
-        hearsBeats: Bool = true, wasWell: @escaping @Sendable (String) -> Bool,
-        ask: @escaping @Sendable (CheckQuestion) async -> CheckOutcome = { await CheckProbe().ask($0) },
+        acceptsHeartbeats: Bool = true, wasHealthy: @escaping @Sendable (String) -> Bool,
+        ask: @escaping @Sendable (ActiveCheck) async -> CheckOutcome = { await CheckProbe().ask($0) },
         now: @escaping @Sendable () -> ContinuousClock.Instant = { .now }
     ) {
-        self.wasWell = wasWell
+        self.wasHealthy = wasHealthy
         self.ask = ask
         self.now = now
-        self.hearsBeats = hearsBeats
+        self.acceptsHeartbeats = acceptsHeartbeats
     }
 
     // MARK: Containers
 
     /// Sets a container's checks from its instances. Unchanged checks keep their state.
     ///
-    /// - Parameter wasThere: Whether the container was running before this process started. If so, its checks start
-    ///   with the health that the registry has.
-    func take(_ items: [CatalogItem], of container: String, wasThere: Bool = false) {
+    /// - Parameter predatesStartup: Whether the container was running before this process started. If so, its checks
+    ///   start with the health that the registry has.
+    func take(_ items: [CatalogItem], of container: String, predatesStartup: Bool = false) {
         state.withLock { state in
-            var found: [String: One] = [:]
+            var found: [String: CheckState] = [:]
             for service in items.compactMap({ PublishedService($0) }) {
                 guard let wish = service.check else { continue }
                 let known = state.all[container]?[service.key.id]
-                found[service.key.id] = known?.wish == wish ? known : make(wish, of: service, wasThere)
+                found[service.key.id] = known?.wish == wish ? known : make(wish, of: service, predatesStartup)
             }
-            for id in (state.all[container] ?? [:]).keys where state.beating[id] == container {
-                state.beating[id] = nil
+            for id in (state.all[container] ?? [:]).keys where state.ttlCheckOwners[id] == container {
+                state.ttlCheckOwners[id] = nil
             }
-            for (id, one) in found where one.check?.ttl != nil { state.beating[id] = container }
+            for (id, one) in found where one.check?.ttl != nil { state.ttlCheckOwners[id] = container }
             state.all[container] = found.isEmpty ? nil : found
         }
     }
@@ -97,21 +97,21 @@ final class ContainerChecks: Sendable {
 
     func forget(_ container: String) { take([], of: container) }
 
-    private func make(_ wish: ServiceCheck, of service: PublishedService, _ wasThere: Bool) -> One {
+    private func make(_ wish: ServiceCheck, of service: PublishedService, _ predatesStartup: Bool) -> CheckState {
         let now = now()
         do throws(APIError) {
-            let check = try FoundCheck(wish.json, at: service.address)
-            guard check.ttl == nil || hearsBeats else {
+            let check = try DiscoveredCheck(wish.json, at: service.address)
+            guard check.ttl == nil || acceptsHeartbeats else {
                 throw APIError(
                     .badRequest, "Invalid check", detail: "this program cannot receive heartbeats for TTL checks")
             }
             let next = check.ttl ?? min(Self.spread, check.question?.interval ?? .zero) * Double.random(in: 0..<1)
-            let isWell = check.startsWell || wasThere && wasWell(service.key.id)
-            return One(wish: wish, check: check, complaint: nil, isWell: isWell, illSince: now, next: now + next)
+            let isHealthy = check.startsHealthy || predatesStartup && wasHealthy(service.key.id)
+            return CheckState(wish: wish, check: check, complaint: nil, isHealthy: isHealthy, unhealthySince: now, next: now + next)
         } catch {
-            return One(
+            return CheckState(
                 wish: wish, check: nil, complaint: "\(service.key.id): skipped the health check: \(error.detail)",
-                isWell: true, illSince: now, next: now)
+                isHealthy: true, unhealthySince: now, next: now)
         }
     }
 
@@ -119,7 +119,7 @@ final class ContainerChecks: Sendable {
         state.withLock { state in
             var findings = Findings()
             for (id, one) in state.all[container] ?? [:] {
-                if !one.isWell { findings.ill.insert(id) }
+                if !one.isHealthy { findings.ill.insert(id) }
                 if one.isOver { findings.over.insert(id) }
                 if let complaint = one.complaint { findings.complaints.append(complaint) }
             }
@@ -163,20 +163,20 @@ final class ContainerChecks: Sendable {
 
     /// Expires overdue TTL checks, marks instances that have been unhealthy for too long, and returns the probes to
     /// start now.
-    private func takeDue() -> [(Place, CheckQuestion)] {
+    private func takeDue() -> [(Place, ActiveCheck)] {
         state.withLock { state in
             let now = now()
             var asked = 0
-            var due: [(next: ContinuousClock.Instant, place: Place, question: CheckQuestion)] = []
+            var due: [(next: ContinuousClock.Instant, place: Place, question: ActiveCheck)] = []
             for (container, checks) in state.all {
                 for (id, one) in checks {
                     let place = Place(container: container, id: id)
-                    if one.isAsked { asked += 1 }
+                    if one.isProbing { asked += 1 }
                     guard let check = one.check, !one.isOver else { continue }
-                    if !one.isWell, let time = check.deregisterAfter, one.illSince + time <= now {
+                    if !one.isHealthy, let time = check.deregisterAfter, one.unhealthySince + time <= now {
                         state.all[container]?[id]?.isOver = true
                         change(place, &state)
-                    } else if one.next <= now, !one.isAsked {
+                    } else if one.next <= now, !one.isProbing {
                         if let question = check.question?.text {
                             due.append((one.next, place, question))
                         } else {
@@ -185,26 +185,26 @@ final class ContainerChecks: Sendable {
                     }
                 }
             }
-            let next = due.sorted { $0.next < $1.next }.prefix(max(0, Self.questionsMax - asked))
-            for one in next { state.all[one.place.container]?[one.place.id]?.isAsked = true }
+            let next = due.sorted { $0.next < $1.next }.prefix(max(0, Self.maxConcurrentRequests - asked))
+            for one in next { state.all[one.place.container]?[one.place.id]?.isProbing = true }
             return next.map { ($0.place, $0.question) }
         }
     }
 
-    /// Records a probe result and schedules the next probe. `isWell` is nil if the probe was cancelled.
-    private func note(_ isWell: Bool?, at place: Place) {
+    /// Records a probe result and schedules the next probe. `isHealthy` is nil if the probe was cancelled.
+    private func note(_ isHealthy: Bool?, at place: Place) {
         state.withLock { state in
             guard var one = state.all[place.container]?[place.id], let question = one.check?.question else { return }
-            one.isAsked = false
+            one.isProbing = false
             one.next = now() + question.interval
             state.all[place.container]?[place.id] = one
-            if let isWell { set(isWell, at: place, &state) }
+            if let isHealthy { set(isHealthy, at: place, &state) }
         }
     }
 
-    private func set(_ isWell: Bool, at place: Place, _ state: inout State) {
-        guard var one = state.all[place.container]?[place.id], one.isWell != isWell else { return }
-        (one.isWell, one.illSince) = (isWell, now())
+    private func set(_ isHealthy: Bool, at place: Place, _ state: inout State) {
+        guard var one = state.all[place.container]?[place.id], one.isHealthy != isHealthy else { return }
+        (one.isHealthy, one.unhealthySince) = (isHealthy, now())
         state.all[place.container]?[place.id] = one
         change(place, &state)
     }
@@ -219,15 +219,15 @@ final class ContainerChecks: Sendable {
     /// Records a heartbeat sent through the Consul API. Returns false if no container has such a TTL check.
     ///
     /// - Parameter check: The Consul check ID, which is `service:` followed by the instance ID.
-    func beat(_ check: String, isWell: Bool) -> Bool {
+    func beat(_ check: String, isHealthy: Bool) -> Bool {
         guard check.hasPrefix("service:") else { return false }
         let id = String(check.dropFirst("service:".count))
         return state.withLock { state in
-            guard let container = state.beating[id], let ttl = state.all[container]?[id]?.check?.ttl else {
+            guard let container = state.ttlCheckOwners[id], let ttl = state.all[container]?[id]?.check?.ttl else {
                 return false
             }
             state.all[container]?[id]?.next = now() + ttl
-            set(isWell, at: Place(container: container, id: id), &state)
+            set(isHealthy, at: Place(container: container, id: id), &state)
             return true
         }
     }

@@ -16,7 +16,7 @@ final class DockerCatalog: CatalogSource {
     }
 
     /// The tracked state of one container.
-    private struct Known: Sendable {
+    private struct TrackedObject: Sendable {
         /// The container as last seen running, or nil if it never was.
         var seen: ContainerRules.Seen?
         /// The container's state after it failed.
@@ -28,32 +28,32 @@ final class DockerCatalog: CatalogSource {
         var trouble: String?
     }
 
-    private let choice: DockerChoice
-    private let engine: DockerQuestions
+    private let choice: DockerSourceConfiguration
+    private let engine: DockerContainerClient
     private let clock: RegistryClock
     private let checks: ContainerChecks?
     /// Updates are reported while holding this lock, so that an older one cannot follow a newer one.
-    private let known = Mutex<[String: Known]>([:])
+    private let known = Mutex<[String: TrackedObject]>([:])
     private let hostAddress: Mutex<String?>
     private let hasListed = Atomic<Bool>(false)
 
     /// The maximum number of concurrent inspect requests.
-    private static let questionsMax = 8
+    private static let maxConcurrentRequests = 8
 
     /// - Parameter checks: Runs the containers' health checks, or nil if an external registry runs them.
-    init(_ choice: DockerChoice, clock: RegistryClock, checks: ContainerChecks? = nil) {
+    init(_ choice: DockerSourceConfiguration, clock: RegistryClock, checks: ContainerChecks? = nil) {
         self.choice = choice
         self.clock = clock
         self.checks = checks
-        engine = DockerQuestions(choice.origin, tls: choice.tls?.side, tags: choice.tags)
+        engine = DockerContainerClient(choice.origin, tls: choice.tls?.side, tags: choice.tags)
         hostAddress = Mutex(choice.hostAddress)
     }
 
     // MARK: Watching containers
 
-    private typealias Tell = @Sendable (CatalogNews<Thing>) -> Void
+    private typealias Reporter = @Sendable (CatalogEvent<Thing>) -> Void
 
-    func follow(_ tell: @escaping @Sendable (CatalogNews<Thing>) -> Void) async throws(CatalogFault) {
+    func follow(_ tell: @escaping @Sendable (CatalogEvent<Thing>) -> Void) async throws(CatalogError) {
         do {
             try await withThrowingTaskGroup { group in
                 // Start one second in the past, because the engine responds shortly before it subscribes to events.
@@ -70,12 +70,12 @@ final class DockerCatalog: CatalogSource {
                                         })))
                         }
                     } each: { id in
-                        try await self.look(at: id)
+                        try await self.inspect(at: id)
                         self.tell(id, tell)
                     }
                 }
-                if choice.keepsFailed, choice.failedTime != nil {
-                    group.addTask { await self.giveUpFailed(tell) }
+                if choice.retainsFailed, choice.failedRetention != nil {
+                    group.addTask { await self.expireFailedContainers(tell) }
                 }
                 if let checks {
                     group.addTask { await checks.run { self.tell($0, tell) } }
@@ -84,15 +84,15 @@ final class DockerCatalog: CatalogSource {
                 try await group.next()
             }
         } catch {
-            throw error as? CatalogFault ?? CatalogFault("request to \(choice.origin) failed: \(error)")
+            throw error as? CatalogError ?? CatalogError("request to \(choice.origin) failed: \(error)")
         }
     }
 
-    private func tell(_ id: String, _ tell: Tell) {
+    private func tell(_ id: String, _ tell: Reporter) {
         known.withLock { known in tell(.one(id, known[id].flatMap { thing(id, $0) })) }
     }
 
-    private func thing(_ id: String, _ one: Known) -> Thing? {
+    private func thing(_ id: String, _ one: TrackedObject) -> Thing? {
         if let trouble = one.trouble { return .unreadable(id: id, why: trouble, before: one.seen) }
         guard var seen = one.seen else { return one.failed.map(Thing.failed) }
         guard let findings = checks?.findings(of: id) else { return .container(seen) }
@@ -107,24 +107,24 @@ final class DockerCatalog: CatalogSource {
             hostAddress.withLock { $0 = address }
         }
         // Exited containers are needed too if failed ones stay registered.
-        let listed = try await engine.running() + (choice.keepsFailed ? try await engine.ended() : [])
+        let listed = try await engine.running() + (choice.retainsFailed ? try await engine.ended() : [])
         var ids = Array(Set(listed).union(known.withLock { $0.keys })).sorted()[...]
         try await withThrowingTaskGroup(of: Void.self) { group in
             func ask() {
                 guard let id = ids.popFirst() else { return }
-                group.addTask { try await self.look(at: id) }
+                group.addTask { try await self.inspect(at: id) }
             }
-            for _ in 0..<Self.questionsMax { ask() }
+            for _ in 0..<Self.maxConcurrentRequests { ask() }
             while try await group.next() != nil { ask() }
         }
         hasListed.store(true, ordering: .relaxed)
     }
 
     /// Inspects a container and updates its tracked state.
-    private func look(at id: String) async throws(CatalogFault) {
+    private func inspect(at id: String) async throws(CatalogError) {
         switch try await engine.container(id) {
         case .absent: forget(id)
-        case .unreadable(let why): known.withLock { $0[id, default: Known()].trouble = why }
+        case .unreadable(let why): known.withLock { $0[id, default: TrackedObject()].trouble = why }
         case .found(let container):
             var owner: Container?
             if container.isRunning, let id = container.networkOwner,
@@ -134,9 +134,9 @@ final class DockerCatalog: CatalogSource {
             }
             let seen = ContainerRules.Seen(container, hostAddress: hostAddress.withLock { $0 }, networkOwner: owner)
             guard container.isRunning else { return note(ended: seen, id) }
-            let wasThere = !hasListed.load(ordering: .relaxed)
-            checks?.take(choice.containers.read(seen).items, of: id, wasThere: wasThere)
-            known.withLock { $0[id] = Known(seen: seen) }
+            let predatesStartup = !hasListed.load(ordering: .relaxed)
+            checks?.take(choice.containers.read(seen).items, of: id, predatesStartup: predatesStartup)
+            known.withLock { $0[id] = TrackedObject(seen: seen) }
         }
     }
 
@@ -151,15 +151,15 @@ final class DockerCatalog: CatalogSource {
         let now = clock.monotonicMilliseconds()
         // The container may have failed long before this process started.
         let age = seen.container.endedAt.map { max(0, clock.unixMilliseconds() - $0) } ?? 0
-        let end = choice.failedTime.map { now + max(0, $0 - age) }
-        guard choice.keepsFailed, seen.container.hasFailed, end ?? .max > now else { return forget(id) }
+        let end = choice.failedRetention.map { now + max(0, $0 - age) }
+        guard choice.retainsFailed, seen.container.hasFailed, end ?? .max > now else { return forget(id) }
         known.withLock { known in
-            known[id] = Known(seen: known[id]?.seen, failed: seen, end: known[id]?.end ?? end)
+            known[id] = TrackedObject(seen: known[id]?.seen, failed: seen, end: known[id]?.end ?? end)
         }
     }
 
     /// Once a second, drops the failed containers that were not restarted in time.
-    private func giveUpFailed(_ tell: Tell) async {
+    private func expireFailedContainers(_ tell: Reporter) async {
         while (try? await Task.sleep(for: .seconds(1))) != nil {
             let now = clock.monotonicMilliseconds()
             let over = known.withLock { $0.filter { $0.value.end ?? .max <= now }.map(\.key) }

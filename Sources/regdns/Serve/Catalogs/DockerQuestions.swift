@@ -7,7 +7,7 @@ import RegistryStore
 import TLS
 
 /// A client for the container and event endpoints of a Docker engine. It uses the engine's default API version.
-struct DockerQuestions: Sendable {
+struct DockerContainerClient: Sendable {
     enum Answer: Sendable {
         case found(Container)
         /// The container no longer exists.
@@ -20,8 +20,8 @@ struct DockerQuestions: Sendable {
         "start", "die", "pause", "unpause", "rename", "health_status", "destroy", "connect", "disconnect",
     ]
     /// The maximum size in bytes of one event and, below, of one response.
-    private static let eventMax = 1 << 20
-    private static let replyMax = 64 << 20
+    private static let maxEventBytes = 1 << 20
+    private static let maxResponseBytes = 64 << 20
 
     private let origin: HTTPOrigin
     private let agent: HTTPAgent
@@ -31,21 +31,21 @@ struct DockerQuestions: Sendable {
     init(_ origin: HTTPOrigin, tls: ClientTLS?, tags: TagTemplate) {
         self.origin = origin
         self.tags = tags
-        agent = HTTPAgent(origin, tls: tls, settings: HTTPAgent.Settings(keptMax: 8, bodyMax: Self.replyMax))
+        agent = HTTPAgent(origin, tls: tls, settings: HTTPAgent.Settings(maxIdleConnections: 8, bodyMax: Self.maxResponseBytes))
     }
 
     // MARK: Containers
 
     /// Returns the IDs of all running containers, including paused ones.
-    func running() async throws(CatalogFault) -> [String] { try await list("").map(\.id) }
+    func running() async throws(CatalogError) -> [String] { try await list("").map(\.id) }
 
     /// Returns the IDs of exited and dead containers, except those that exited with status 0.
-    func ended() async throws(CatalogFault) -> [String] {
+    func ended() async throws(CatalogError) -> [String] {
         let filters = PercentEncoding.part(#"{"status":["exited","dead"]}"#)
         return try await list("?filters=\(filters)").filter { !$0.status.hasPrefix("Exited (0)") }.map(\.id)
     }
 
-    private func list(_ query: String) async throws(CatalogFault) -> [(id: String, status: String)] {
+    private func list(_ query: String) async throws(CatalogError) -> [(id: String, status: String)] {
         let (status, json) = try await get("/containers/json" + query)
         guard status == 200, let list = json?.arrayValue else { throw refusal(status, json, "list containers") }
         return list.compactMap { one in
@@ -53,7 +53,7 @@ struct DockerQuestions: Sendable {
         }
     }
 
-    func container(_ id: String) async throws(CatalogFault) -> Answer {
+    func container(_ id: String) async throws(CatalogError) -> Answer {
         let (status, json) = try await get("/containers/\(PercentEncoding.part(id))/json")
         switch status {
         case 200:
@@ -64,8 +64,8 @@ struct DockerQuestions: Sendable {
         }
     }
 
-    private func get(_ target: String) async throws(CatalogFault) -> (status: Int, JSONValue?) {
-        do throws(HTTPFailure) {
+    private func get(_ target: String) async throws(CatalogError) -> (status: Int, JSONValue?) {
+        do throws(HTTPRequestError) {
             let reply = try await agent.send(HTTPRequest(.GET, target))
             return (reply.status, try? JSONValue.parse(reply.body))
         } catch {
@@ -74,15 +74,15 @@ struct DockerQuestions: Sendable {
     }
 
     /// Converts a failed request into a source error, with a specific diagnosis if the Unix socket is unusable.
-    private func fault(_ failure: HTTPFailure) -> CatalogFault {
+    private func fault(_ failure: HTTPRequestError) -> CatalogError {
         let refusal = origin.socketPath.flatMap { EngineSocket($0).refusal }
-        return CatalogFault(refusal?.line ?? "\(failure.server) \(failure.why)")
+        return CatalogError(refusal?.line ?? "\(failure.server) \(failure.why)")
     }
 
-    private func refusal(_ status: Int, _ json: JSONValue?, _ what: String) -> CatalogFault {
+    private func refusal(_ status: Int, _ json: JSONValue?, _ what: String) -> CatalogError {
         let words = json?.member("message")?.stringValue.map { ": " + PlainText.quoted($0) } ?? ""
         let how = status == 200 ? "(not a Docker API response)" : "(status \(status))\(words)"
-        return CatalogFault("\(origin) failed to \(what) \(how)")
+        return CatalogError("\(origin) failed to \(what) \(how)")
     }
 
     // MARK: Events
@@ -103,17 +103,17 @@ struct DockerQuestions: Sendable {
         do {
             try await agent.stream(request) { head, body in
                 guard head.status == .ok else {
-                    throw CatalogFault("\(origin) failed to stream events (status \(head.status.code))")
+                    throw CatalogError("\(origin) failed to stream events (status \(head.status.code))")
                 }
                 try await begin()
-                try await body.forEachLine(max: Self.eventMax) { line in
+                try await body.forEachLine(max: Self.maxEventBytes) { line in
                     if let id = Self.container(of: line) { try await each(id) }
                 }
             }
-        } catch let failure as HTTPFailure {
+        } catch let failure as HTTPRequestError {
             throw fault(failure)
         }
-        throw CatalogFault("\(origin) closed the event stream")
+        throw CatalogError("\(origin) closed the event stream")
     }
 
     /// Returns the ID of the container that an event refers to, if any.

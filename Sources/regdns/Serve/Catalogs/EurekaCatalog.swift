@@ -8,10 +8,10 @@ import Synchronization
 /// A source that mirrors the instances of an external Eureka server. Like a Eureka client, it fetches the full list and
 /// then polls for deltas.
 final class EurekaCatalog: SharedCatalogSource {
-    typealias Thing = RememberedList<ListedElsewhere>.Element
+    typealias Thing = RetainingList<RemoteEurekaInstance>.Element
 
     private struct State: Sendable {
-        var list = RememberedList<ListedElsewhere>()
+        var list = RetainingList<RemoteEurekaInstance>()
         /// Whether Eureka has been unreachable since the last full listing.
         var isBroken = false
     }
@@ -28,9 +28,9 @@ final class EurekaCatalog: SharedCatalogSource {
         self.clock = clock
     }
 
-    func follow(_ tell: @escaping @Sendable (CatalogNews<Thing>) -> Void) async throws(CatalogFault) {
-        try await servers.follow { server throws(CatalogFault) in
-            do throws(CatalogFault) {
+    func follow(_ tell: @escaping @Sendable (CatalogEvent<Thing>) -> Void) async throws(CatalogError) {
+        try await servers.follow { server throws(CatalogError) in
+            do throws(CatalogError) {
                 var hasChanges = try await readAll(server, tell, isFirst: true)
                 while true {
                     try await RegistryServers.pause(interval)
@@ -46,8 +46,8 @@ final class EurekaCatalog: SharedCatalogSource {
 
     /// Fetches the full list and returns whether the server also supports deltas.
     private func readAll(
-        _ server: RegistryServers.Server, _ tell: (CatalogNews<Thing>) -> Void, isFirst: Bool
-    ) async throws(CatalogFault) -> Bool {
+        _ server: RegistryServers.Server, _ tell: (CatalogEvent<Thing>) -> Void, isFirst: Bool
+    ) async throws(CatalogError) -> Bool {
         let reply = try await server.get("/apps", ["Accept": ApplicationList.accept])
         guard reply.status == 200 else { throw server.refusal(reply, "applications") }
         let all = try Self.parse(reply, server)
@@ -67,7 +67,7 @@ final class EurekaCatalog: SharedCatalogSource {
 
     /// Drops the missing instances that the delta reports as deleted, so that a node that takes over does not retain
     /// them until its next poll. The rest of the delta is ignored, because it may be older than the full list.
-    private func dropDeleted(_ server: RegistryServers.Server) async throws(CatalogFault) {
+    private func dropDeleted(_ server: RegistryServers.Server) async throws(CatalogError) {
         let missing = state.withLock { $0.list.missing }
         guard !missing.isEmpty, let delta = try await readDelta(server) else { return }
         state.withLock { state in
@@ -78,7 +78,7 @@ final class EurekaCatalog: SharedCatalogSource {
     }
 
     /// The recent changes; nil if the server does not provide them.
-    private func readDelta(_ server: RegistryServers.Server) async throws(CatalogFault) -> ApplicationList? {
+    private func readDelta(_ server: RegistryServers.Server) async throws(CatalogError) -> ApplicationList? {
         let reply = try await server.get("/apps/delta", ["Accept": ApplicationList.accept])
         guard reply.status == 200 else { return nil }
         let delta = try Self.parse(reply, server)
@@ -87,8 +87,8 @@ final class EurekaCatalog: SharedCatalogSource {
 
     /// Fetches and applies a delta. Returns whether the local list now matches the server's hash.
     private func readChanges(
-        _ server: RegistryServers.Server, _ tell: (CatalogNews<Thing>) -> Void
-    ) async throws(CatalogFault) -> Bool {
+        _ server: RegistryServers.Server, _ tell: (CatalogEvent<Thing>) -> Void
+    ) async throws(CatalogError) -> Bool {
         guard let changes = try await readDelta(server) else { return false }
         let now = clock.monotonicMilliseconds()
         let (isChanged, isWhole, things) = state.withLock { state in
@@ -105,7 +105,7 @@ final class EurekaCatalog: SharedCatalogSource {
 
     private static func parse(
         _ reply: HTTPReply, _ server: RegistryServers.Server
-    ) throws(CatalogFault) -> ApplicationList {
+    ) throws(CatalogError) -> ApplicationList {
         do throws(ApplicationList.Fault) {
             return try ApplicationList(parsing: reply.body)
         } catch {

@@ -12,26 +12,26 @@ final class KubernetesCatalog: SharedCatalogSource {
     typealias ServiceObserver = @Sendable (ObjectName, _ exists: Bool) -> Void
 
     private struct State: Sendable {
-        var picture: ClusterPicture
-        var resources: [ClusterResource] = []
+        var picture: KubernetesCache
+        var resources: [KubernetesResource] = []
         /// The last resource version seen for each resource.
-        var versions: [ClusterResource: String] = [:]
+        var versions: [KubernetesResource: String] = [:]
         /// The resources that must be listed or resumed before a full listing can be reported.
-        var awaited: Set<ClusterResource> = []
+        var awaited: Set<KubernetesResource> = []
         /// The resources that cannot be read, with the reason.
-        var refused: [ClusterResource: String] = [:]
+        var refused: [KubernetesResource: String] = [:]
         /// Whether to discard the cached state and list everything again.
-        var wantsList = true
+        var needsRelist = true
     }
 
-    private let choice: KubernetesChoice
+    private let choice: KubernetesConfiguration
     private let clock: RegistryClock
     private let state: Mutex<State>
     private let onService: ServiceObserver
     /// The services that were reported to `onService` as existing. Unlike `state`, this outlives a new list.
     private let reportedServices = Mutex<Set<ObjectName>>([])
     /// The client of the latest call of `follow`.
-    private let client = Mutex<ClusterQuestions?>(nil)
+    private let client = Mutex<KubernetesClient?>(nil)
     /// When the latest page of a list arrived, in monotonic milliseconds.
     private let lastPageAt = Mutex<Int64?>(nil)
 
@@ -40,13 +40,13 @@ final class KubernetesCatalog: SharedCatalogSource {
     /// The range of watch timeouts in seconds. They are random so that the watches do not all end together.
     private static let watchSeconds = 300...600
     /// The maximum number of attempts at a list whose continue token expires before the last page.
-    private static let listsMax = 5
+    private static let maxListAttempts = 5
 
-    init(_ choice: KubernetesChoice, clock: RegistryClock, onService: @escaping ServiceObserver) {
+    init(_ choice: KubernetesConfiguration, clock: RegistryClock, onService: @escaping ServiceObserver) {
         self.choice = choice
         self.onService = onService
         self.clock = clock
-        state = Mutex(State(picture: ClusterPicture(choice.rules)))
+        state = Mutex(State(picture: KubernetesCache(choice.rules)))
     }
 
     func read(_ thing: CatalogReading) -> CatalogReading { thing }
@@ -55,14 +55,14 @@ final class KubernetesCatalog: SharedCatalogSource {
         await client.withLock { $0 }?.isReachable(within: timeout) ?? false
     }
 
-    func discardCache() { state.withLock { $0.wantsList = true } }
+    func discardCache() { state.withLock { $0.needsRelist = true } }
 
     var lastListProgress: Int64? { lastPageAt.withLock { $0 } }
 
     // MARK: Watching the cluster
 
-    func follow(_ tell: @escaping @Sendable (CatalogNews<Thing>) -> Void) async throws(CatalogFault) {
-        let questions = try ClusterQuestions(choice.access, choice.rules)
+    func follow(_ tell: @escaping @Sendable (CatalogEvent<Thing>) -> Void) async throws(CatalogError) {
+        let questions = try KubernetesClient(choice.access, choice.rules)
         client.withLock { $0 = questions }
         do {
             try await prepare(questions)
@@ -74,26 +74,26 @@ final class KubernetesCatalog: SharedCatalogSource {
             }
         } catch {
             // The follower cancels this task to get a fresh list.
-            if Task.isCancelled { state.withLock { $0.wantsList = true } }
-            if let refusal = error as? ClusterQuestions.Refusal { throw questions.fault(refusal, nil) }
-            throw error as? CatalogFault ?? CatalogFault("request to \(choice.access.description) failed: \(error)")
+            if Task.isCancelled { state.withLock { $0.needsRelist = true } }
+            if let refusal = error as? KubernetesClient.Refusal { throw questions.fault(refusal, nil) }
+            throw error as? CatalogError ?? CatalogError("request to \(choice.access.description) failed: \(error)")
         }
     }
 
     /// Determines which resources to watch, unless the previous ones can be resumed.
-    private func prepare(_ questions: ClusterQuestions) async throws {
-        guard state.withLock({ $0.wantsList }) else { return state.withLock { $0.awaited = Set($0.resources) } }
+    private func prepare(_ questions: KubernetesClient) async throws {
+        guard state.withLock({ $0.needsRelist }) else { return state.withLock { $0.awaited = Set($0.resources) } }
         let namespaces = choice.namespaces.isEmpty ? [nil] : choice.namespaces.map(Optional.some)
         var resources = namespaces.flatMap { namespace in
-            [("endpoints", ClusterPicture.Kind.endpoints), ("services", .services), ("pods", .pods)].map {
-                ClusterResource(kind: $1, group: "/api/v1", plural: $0, namespace: namespace)
+            [("endpoints", KubernetesCache.Kind.endpoints), ("services", .services), ("pods", .pods)].map {
+                KubernetesResource(kind: $1, group: "/api/v1", plural: $0, namespace: namespace)
             }
         }
         if let version = try await questions.sliceVersions().first {
             let slices = resources.map { resource in
                 guard resource.kind == .endpoints else { return resource }
-                return ClusterResource(
-                    kind: .endpoints, group: "\(ClusterResource.slicesGroup)/\(version)", plural: "endpointslices",
+                return KubernetesResource(
+                    kind: .endpoints, group: "\(KubernetesResource.slicesGroup)/\(version)", plural: "endpointslices",
                     namespace: resource.namespace)
             }
             // An RBAC role written for an older Kubernetes version may allow Endpoints but not EndpointSlices.
@@ -102,15 +102,15 @@ final class KubernetesCatalog: SharedCatalogSource {
             if takesSlices { resources = slices }
         }
         state.withLock { state in
-            state = State(picture: ClusterPicture(choice.rules), resources: resources, wantsList: false)
+            state = State(picture: KubernetesCache(choice.rules), resources: resources, needsRelist: false)
             state.awaited = Set(resources)
         }
     }
 
     /// Lists and watches one resource until an error occurs or the task is cancelled.
     private func follow(
-        _ resource: ClusterResource, _ questions: ClusterQuestions,
-        _ tell: @escaping @Sendable (CatalogNews<Thing>) -> Void
+        _ resource: KubernetesResource, _ questions: KubernetesClient,
+        _ tell: @escaping @Sendable (CatalogEvent<Thing>) -> Void
     ) async throws {
         while !Task.isCancelled {
             var isFresh = false
@@ -121,29 +121,29 @@ final class KubernetesCatalog: SharedCatalogSource {
             let start = clock.monotonicMilliseconds()
             let version = state.withLock { $0.versions[resource] } ?? ""
             var hasNews = false
-            let end: ClusterQuestions.End
+            let end: KubernetesClient.End
             do {
                 end = try await questions.watch(
                     resource, after: version, seconds: Int.random(in: Self.watchSeconds)
                 ) {
-                    arrive(resource, tell)
+                    markLoaded(resource, tell)
                 } take: { news in
                     hasNews = true
                     try take(news, of: resource, questions, tell)
                 }
-            } catch let refusal as ClusterQuestions.Refusal {
+            } catch let refusal as KubernetesClient.Refusal {
                 // Unless the server is only busy, it cannot resume from this version.
-                if ![429, 503].contains(refusal.status) { state.withLock { $0.wantsList = true } }
+                if ![429, 503].contains(refusal.status) { state.withLock { $0.needsRelist = true } }
                 throw questions.fault(refusal, resource)
             }
             let isShort = clock.monotonicMilliseconds() - start < Self.shortestWatch && !hasNews
             switch end {
             case .forgotten where isFresh && isShort:
-                throw CatalogFault(
+                throw CatalogError(
                     "\(choice.access.description) expired a new list of \(resource.plural) immediately")
             case .forgotten: state.withLock { $0.versions[resource] = nil }
             case .over where isShort && !Task.isCancelled:
-                throw CatalogFault("\(choice.access.description) closed the watch of \(resource.plural) immediately")
+                throw CatalogError("\(choice.access.description) closed the watch of \(resource.plural) immediately")
             case .over: continue
             }
         }
@@ -151,8 +151,8 @@ final class KubernetesCatalog: SharedCatalogSource {
 
     /// Lists one resource. Returns false if the resource is optional and is forbidden or missing.
     private func list(
-        _ resource: ClusterResource, _ questions: ClusterQuestions,
-        _ tell: @escaping @Sendable (CatalogNews<Thing>) -> Void
+        _ resource: KubernetesResource, _ questions: KubernetesClient,
+        _ tell: @escaping @Sendable (CatalogEvent<Thing>) -> Void
     ) async throws -> Bool {
         var attempts = 0
         while true {
@@ -166,20 +166,20 @@ final class KubernetesCatalog: SharedCatalogSource {
                     state.refused[resource] = nil
                     state.awaited.insert(resource)
                 }
-                arrive(resource, tell)
+                markLoaded(resource, tell)
                 return true
-            } catch let refusal as ClusterQuestions.Refusal {
+            } catch let refusal as KubernetesClient.Refusal {
                 attempts += 1
                 // The continue token expired, so restart the list.
-                if refusal.status == 410, attempts < Self.listsMax { continue }
+                if refusal.status == 410, attempts < Self.maxListAttempts { continue }
                 let fault = questions.fault(refusal, resource)
                 guard [403, 404].contains(refusal.status), resource.kind != .endpoints else {
                     // The resource may have moved to another API version.
-                    if refusal.status == 404 { state.withLock { $0.wantsList = true } }
+                    if refusal.status == 404 { state.withLock { $0.needsRelist = true } }
                     throw fault
                 }
                 state.withLock { $0.refused[resource] = "\(fault.reason); continuing without \(resource.plural)" }
-                arrive(resource, tell)
+                markLoaded(resource, tell)
                 return false
             }
         }
@@ -188,7 +188,7 @@ final class KubernetesCatalog: SharedCatalogSource {
     // MARK: Reporting
 
     /// Marks `resource` as loaded or unavailable. Reports the full listing once no other resource is pending.
-    private func arrive(_ resource: ClusterResource, _ tell: (CatalogNews<Thing>) -> Void) {
+    private func markLoaded(_ resource: KubernetesResource, _ tell: (CatalogEvent<Thing>) -> Void) {
         // Report while holding the lock, so that a change cannot overtake the listing that it applies to.
         state.withLock { state in
             guard state.awaited.remove(resource) != nil, state.awaited.isEmpty else { return }
@@ -200,7 +200,7 @@ final class KubernetesCatalog: SharedCatalogSource {
     }
 
     /// Reports those of the given services that have appeared or disappeared.
-    private func report(_ services: Set<ObjectName>, in picture: ClusterPicture) {
+    private func report(_ services: Set<ObjectName>, in picture: KubernetesCache) {
         reportedServices.withLock { reported in
             for service in services {
                 let exists = picture.contains(service: service)
@@ -211,10 +211,10 @@ final class KubernetesCatalog: SharedCatalogSource {
     }
 
     private func take(
-        _ news: ClusterNews, of resource: ClusterResource, _ questions: ClusterQuestions,
-        _ tell: (CatalogNews<Thing>) -> Void
+        _ news: KubernetesWatchEvent, of resource: KubernetesResource, _ questions: KubernetesClient,
+        _ tell: (CatalogEvent<Thing>) -> Void
     ) throws {
-        func take(_ object: ClusterPicture.Object, _ version: String, isGone: Bool) {
+        func take(_ object: KubernetesCache.Object, _ version: String, isGone: Bool) {
             state.withLock { state in
                 if !version.isEmpty { state.versions[resource] = version }
                 let services = state.picture.take(resource.kind, object, isGone: isGone)
@@ -228,8 +228,8 @@ final class KubernetesCatalog: SharedCatalogSource {
         case .deleted(let object, let version): take(object, version, isGone: true)
         case .bookmark(let version): if !version.isEmpty { state.withLock { $0.versions[resource] = version } }
         case .failure(let code, let message):
-            throw ClusterQuestions.Refusal(status: code, message: message, pause: 0)
-        case .forgotten: throw ClusterQuestions.Refusal(status: 410, message: "", pause: 0)
+            throw KubernetesClient.Refusal(status: code, message: message, pause: 0)
+        case .forgotten: throw KubernetesClient.Refusal(status: 410, message: "", pause: 0)
         }
     }
 }

@@ -16,13 +16,13 @@ final class RegistryServers: Sendable {
         ///   - wait: The extra time that the server may take to respond to a blocking query.
         func get(
             _ target: String, _ headers: HTTPHeaders = [:], wait: Duration = .zero
-        ) async throws(CatalogFault) -> HTTPReply {
+        ) async throws(CatalogError) -> HTTPReply {
             var request = makeRequest(target, headers)
             request.waits.answer = .seconds(30) + wait
-            do throws(HTTPFailure) {
+            do throws(HTTPRequestError) {
                 return try await agent.send(request)
             } catch {
-                throw CatalogFault("\(error.server) \(error.why)")
+                throw CatalogError("\(error.server) \(error.why)")
             }
         }
 
@@ -34,13 +34,13 @@ final class RegistryServers: Sendable {
         }
 
         /// Returns the error for a failed list request. `what` names the objects, such as "services".
-        func refusal(_ reply: HTTPReply, _ what: String) -> CatalogFault {
+        func refusal(_ reply: HTTPReply, _ what: String) -> CatalogError {
             let remedy = [401, 403].contains(reply.status) ? "; use credentials with read access" : ""
             return fault("failed to list \(what) (status \(reply.status))\(remedy)")
         }
 
         /// Returns an error whose text is the server's address followed by `reason`.
-        func fault(_ reason: String) -> CatalogFault { CatalogFault("\(agent.origin) \(reason)") }
+        func fault(_ reason: String) -> CatalogError { CatalogError("\(agent.origin) \(reason)") }
     }
 
     private let servers: [Server]
@@ -50,15 +50,15 @@ final class RegistryServers: Sendable {
 
     /// - Parameters:
     ///   - headers: Sent with every request, in addition to the credentials in `addresses`.
-    ///   - questionsMax: The maximum number of pooled connections per server.
+    ///   - maxConcurrentRequests: The maximum number of pooled connections per server.
     init(
-        _ addresses: RegistryAddresses, headers: HTTPHeaders = [:], bodyMax: Int, questionsMax: Int, logger: Logger
+        _ addresses: RegistryAddresses, headers: HTTPHeaders = [:], bodyMax: Int, maxConcurrentRequests: Int, logger: Logger
     ) {
         self.logger = logger
         servers = addresses.servers.map { server in
-            var settings = HTTPAgent.Settings(keptMax: questionsMax, redirectsMax: 3, bodyMax: bodyMax)
+            var settings = HTTPAgent.Settings(maxIdleConnections: maxConcurrentRequests, maxRedirects: 3, bodyMax: bodyMax)
             // Pooling connections between polls saves handshakes.
-            settings.keptFor = .seconds(60)
+            settings.idleTimeout = .seconds(60)
             var credentials = server.credentials
             credentials.add(contentsOf: headers)
             return Server(
@@ -68,11 +68,11 @@ final class RegistryServers: Sendable {
     }
 
     /// Calls `body` with the current server. If it throws, tries each of the other servers once.
-    func follow(_ body: (Server) async throws(CatalogFault) -> Void) async throws(CatalogFault) {
+    func follow(_ body: (Server) async throws(CatalogError) -> Void) async throws(CatalogError) {
         var reasons: [String] = []
         for left in (0..<servers.count).reversed() {
             let number = failures.load(ordering: .relaxed)
-            do throws(CatalogFault) {
+            do throws(CatalogError) {
                 return try await body(servers[number % servers.count])
             } catch {
                 // Cancellation does not mean that the server failed.
@@ -82,7 +82,7 @@ final class RegistryServers: Sendable {
                 reasons.append(error.reason)
             }
         }
-        throw CatalogFault(reasons.joined(separator: "; "))
+        throw CatalogError(reasons.joined(separator: "; "))
     }
 
     /// Whether the server that is being followed responds to a GET request in time.
@@ -92,11 +92,11 @@ final class RegistryServers: Sendable {
     }
 
     /// Sleeps between requests. Throws if the task is cancelled.
-    static func pause(_ time: Duration) async throws(CatalogFault) {
+    static func pause(_ time: Duration) async throws(CatalogError) {
         do {
             try await Task.sleep(for: time)
         } catch {
-            throw CatalogFault("the source was stopped")
+            throw CatalogError("the source was stopped")
         }
     }
 }

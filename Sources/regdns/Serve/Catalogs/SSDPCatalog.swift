@@ -22,8 +22,8 @@ final class SSDPCatalog: CatalogSource {
         var isComplete = false
     }
 
-    private let choice: SSDPChoice
-    private let list: SSDPList
+    private let choice: SSDPConfiguration
+    private let list: SSDPURNList
     private let clock: RegistryClock
     private let ports: SSDPPorts
     private let state = Mutex(State())
@@ -39,7 +39,7 @@ final class SSDPCatalog: CatalogSource {
     /// themselves.
     private var answerTime: Int64 { choice.search == nil ? 1_800_000 : 8_000 }
 
-    init(_ choice: SSDPChoice, _ list: SSDPList, clock: RegistryClock) {
+    init(_ choice: SSDPConfiguration, _ list: SSDPURNList, clock: RegistryClock) {
         self.choice = choice
         self.list = list
         self.clock = clock
@@ -48,10 +48,10 @@ final class SSDPCatalog: CatalogSource {
 
     // MARK: Listening for devices
 
-    func follow(_ tell: @escaping @Sendable (CatalogNews<Thing>) -> Void) async throws(CatalogFault) {
+    func follow(_ tell: @escaping @Sendable (CatalogEvent<Thing>) -> Void) async throws(CatalogError) {
         let (news, wake) = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
         wakes.withLock { $0 = wake }
-        let fault = await withTaskGroup(of: CatalogFault?.self) { group in
+        let fault = await withTaskGroup(of: CatalogError?.self) { group in
             group.addTask { await self.watch() }
             group.addTask {
                 for await _ in news {
@@ -70,14 +70,14 @@ final class SSDPCatalog: CatalogSource {
     }
 
     /// Tracks interfaces, sends searches and expires devices, until the task is cancelled or no socket is open.
-    private func watch() async -> CatalogFault? {
+    private func watch() async -> CatalogError? {
         var searches: [Int64] = []
         var isFirst = true
         while !Task.isCancelled {
             let hasNewPort = await ports.update { [self] in hear($0, at: $1) }
             let now = clock.monotonicMilliseconds()
             let (names, problem) = list.look()
-            if let silence = ports.silence { return CatalogFault(silence) }
+            if let silence = ports.silence { return CatalogError(silence) }
             let hasNewNames = state.withLock { state in
                 state.devices.close(ports.closed, now: now, searchTime: answerTime)
                 let hasNewNames = state.devices.use(names)
@@ -113,7 +113,7 @@ final class SSDPCatalog: CatalogSource {
         if devices.names.tags.isEmpty {
             remarks.append(
                 "the URN list is empty, so no devices are registered; set it with --catalog-ssdp-urns "
-                    + "or PUT \(SSDPDoor.path)")
+                    + "or PUT \(SSDPAPI.path)")
         }
         if devices.isFull { remarks.append("skipping devices over the limit of \(devices.countMax)") }
         return remarks

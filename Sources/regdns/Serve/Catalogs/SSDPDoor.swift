@@ -4,22 +4,22 @@ import RegistryStore
 
 /// Serves `/api/v1/sources/ssdp/urns`, where operators read and change the list of accepted URNs at run time. The list
 /// has the format of RackHD's `registry.json`.
-struct SSDPDoor: Sendable {
+struct SSDPAPI: Sendable {
     static let path = "/api/v1/sources/ssdp/urns"
 
-    let list: SSDPList
+    let list: SSDPURNList
     let registry: Registry
     let writer: any RegistryWriter
 
     /// The maximum number of attempts at a change that conflicts with concurrent ones.
-    private static let triesMax = 8
+    private static let maxAttempts = 8
     private static let refusal = APIError(
         .badRequest, "Failed to change the URNs", detail: "the body is not a valid URN list")
 
     func addRoutes(to routes: inout RouteTable<Operation>) {
         func add(
             _ method: RequestMethod, _ more: String, _ name: String,
-            _ handle: @escaping @Sendable (Invocation) async throws(APIError) -> HTTPAnswer
+            _ handle: @escaping @Sendable (Invocation) async throws(APIError) -> HTTPResponse
         ) {
             routes.add(method, Self.path + more, Operation(name, access: .tenant, handle: handle).forOperators)
         }
@@ -47,7 +47,7 @@ struct SSDPDoor: Sendable {
             }
         }
         add(.delete, "", "ForgetSSDPURNs") { _ throws(APIError) in
-            try await apply([.delete(namespace: SSDPList.place.namespace, key: SSDPList.place.key)])
+            try await apply([.delete(namespace: SSDPURNList.place.namespace, key: SSDPURNList.place.key)])
             return answer(list.look().names)
         }
     }
@@ -60,14 +60,14 @@ struct SSDPDoor: Sendable {
         }
     }
 
-    private func answer(_ names: SSDPNames) -> HTTPAnswer {
-        HTTPAnswer(status: .ok, headers: [.contentType: HTTPAnswer.jsonType], body: .bytes(names.json))
+    private func answer(_ names: SSDPNames) -> HTTPResponse {
+        HTTPResponse(status: .ok, headers: [.contentType: HTTPResponse.jsonType], body: .bytes(names.json))
     }
 
     /// Applies `body` to the current list and stores the result, retrying on conflicts.
-    private func change(_ body: (inout SSDPNames) throws(APIError) -> Void) async throws(APIError) -> HTTPAnswer {
-        let (namespace, key) = SSDPList.place
-        for _ in 0..<Self.triesMax {
+    private func change(_ body: (inout SSDPNames) throws(APIError) -> Void) async throws(APIError) -> HTTPResponse {
+        let (namespace, key) = SSDPURNList.place
+        for _ in 0..<Self.maxAttempts {
             let entry = registry.entry(namespace: namespace, key: key)
             var names = list.look().names
             try body(&names)

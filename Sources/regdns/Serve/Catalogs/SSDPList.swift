@@ -6,20 +6,20 @@ import TextFiles
 /// The list of accepted URNs: the one that operators set through the HTTP API, or else the one in this node's file.
 ///
 /// The operators' list is a registry entry, so it is persisted and replicated like any other.
-final class SSDPList: Sendable {
+final class SSDPURNList: Sendable {
     /// The namespace and key of the operators' list.
     static let place = (namespace: Namespace.default.with(.settings), key: Array("ssdp/urns".utf8))
 
     private struct State: Sendable {
-        var files = FollowedFiles()
+        var files = WatchedFiles()
         /// The last valid list read from the file.
-        var ofFile = SSDPNames()
+        var fileList = SSDPNames()
         var fileFault: String?
         /// The parsed registry entry, cached by revision. `names` is nil if the entry is invalid.
-        var ofRegistry: (revision: Int64, names: SSDPNames?)?
+        var registryList: (revision: Int64, names: SSDPNames?)?
     }
 
-    private static let octetsMax = 1 << 20
+    private static let maxFileBytes = 1 << 20
 
     private let file: String?
     private let registry: Registry?
@@ -32,7 +32,7 @@ final class SSDPList: Sendable {
         let isOfRackHD = file == SSDPSettings.ofRackHD
         self.file = isOfRackHD ? nil : file
         self.registry = registry
-        if isOfRackHD { state.withLock { $0.ofFile = .ofRackHD } }
+        if isOfRackHD { state.withLock { $0.fileList = .ofRackHD } }
         guard let file = self.file else { return }
         readFile(file)
         if let fault = state.withLock({ $0.fileFault }) {
@@ -45,9 +45,9 @@ final class SSDPList: Sendable {
     private func readFile(_ path: String) {
         state.withLock { state in
             do throws(TextFile.ReadError) {
-                let octets = try state.files.readText(path, maxBytes: Self.octetsMax)
+                let octets = try state.files.readText(path, maxBytes: Self.maxFileBytes)
                 do throws(SSDPNames.Fault) {
-                    state.ofFile = try SSDPNames(parsing: octets)
+                    state.fileList = try SSDPNames(parsing: octets)
                     state.fileFault = nil
                 } catch {
                     state.fileFault = error.reason
@@ -64,14 +64,14 @@ final class SSDPList: Sendable {
         let entry = registry?.entry(namespace: Self.place.namespace, key: Self.place.key)
         return state.withLock { state in
             if let entry {
-                if state.ofRegistry?.revision != entry.modRevision {
-                    state.ofRegistry = (entry.modRevision, entry.storedValue.flatMap { try? SSDPNames(parsing: $0) })
+                if state.registryList?.revision != entry.modRevision {
+                    state.registryList = (entry.modRevision, entry.storedValue.flatMap { try? SSDPNames(parsing: $0) })
                 }
-                if let names = state.ofRegistry?.names { return (names, nil) }
-                return (state.ofFile, "the URN list stored in the registry is invalid; using the list from the file")
+                if let names = state.registryList?.names { return (names, nil) }
+                return (state.fileList, "the URN list stored in the registry is invalid; using the list from the file")
             }
             let fault = state.fileFault.map { "\(file ?? "") \($0); still using the previous URN list" }
-            return (state.ofFile, fault)
+            return (state.fileList, fault)
         }
     }
 }

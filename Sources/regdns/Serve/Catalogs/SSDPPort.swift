@@ -69,7 +69,7 @@ final class SSDPPort: Sendable {
             }
             let searcher = try await bind(place.address, place, on: loop, hear: hear)
             channels.append(searcher)
-            try await aim(searcher, at: place)
+            try await configureMulticast(searcher, at: place)
             return SSDPPort(place, groups, channels.dropLast(), searcher)
         } catch {
             for channel in channels { channel.close(promise: nil) }
@@ -118,7 +118,7 @@ final class SSDPPort: Sendable {
             )
             .channelInitializer { channel in
                 channel.eventLoop.makeCompletedFuture {
-                    try channel.pipeline.syncOperations.addHandler(Ear(index: place.index, hear: hear))
+                    try channel.pipeline.syncOperations.addHandler(InterfaceFilter(index: place.index, hear: hear))
                 }
             }
             .bind(to: address).get()
@@ -126,7 +126,7 @@ final class SSDPPort: Sendable {
 
     /// Sets the hop limit and the outgoing multicast interface. For IPv4, the bound address already selects the
     /// interface.
-    private static func aim(_ channel: any Channel, at place: Place) async throws {
+    private static func configureMulticast(_ channel: any Channel, at place: Place) async throws {
         func set(_ level: NIOBSDSocket.OptionLevel, _ name: NIOBSDSocket.Option, _ value: Int) async throws {
             let option = ChannelOptions.Types.SocketOption(level: level, name: name)
             try await channel.setOption(option, value: ChannelOptions.Types.SocketOption.Value(value)).get()
@@ -141,7 +141,7 @@ final class SSDPPort: Sendable {
 
     /// Forwards only the datagrams that arrived on one interface, because the kernel delivers a group's datagrams from
     /// all interfaces.
-    private final class Ear: ChannelInboundHandler {
+    private final class InterfaceFilter: ChannelInboundHandler {
         typealias InboundIn = AddressedEnvelope<ByteBuffer>
 
         private let index: Int

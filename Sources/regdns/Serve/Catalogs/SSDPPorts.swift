@@ -6,7 +6,7 @@ import Synchronization
 /// task.
 final class SSDPPorts: Sendable {
     /// Called on an event loop with each datagram and the index of the `SSDPPort` that received it.
-    typealias Hear = @Sendable (ByteBuffer, Int) -> Void
+    typealias DatagramHandler = @Sendable (ByteBuffer, Int) -> Void
 
     private struct State: Sendable {
         /// The interface names. The one at index `i` uses port index `2i` for IPv4 and `2i + 1` for IPv6. An empty name
@@ -55,7 +55,7 @@ final class SSDPPorts: Sendable {
     }
 
     /// Opens and closes ports to match the current interfaces. Returns whether a new port was opened.
-    func update(hear: @escaping Hear) async -> Bool {
+    func update(hear: @escaping DatagramHandler) async -> Bool {
         let devices = (try? System.enumerateDevices()) ?? []
         var missing: [String] = []
         var isNew = false
@@ -73,7 +73,7 @@ final class SSDPPorts: Sendable {
     }
 
     /// Moves port `number` to `place`, or closes it if `place` is nil. Returns whether it was newly opened.
-    private func open(_ place: SSDPPort.Place?, as number: Int, _ hear: @escaping Hear) async -> Bool {
+    private func open(_ place: SSDPPort.Place?, as number: Int, _ hear: @escaping DatagramHandler) async -> Bool {
         let known = state.withLock { $0.open[number] }
         guard known?.place != place else { return false }
         await known?.close()
@@ -103,7 +103,7 @@ final class SSDPPorts: Sendable {
             for name in present.sorted() where !state.names.contains(name) {
                 if let place = state.names.firstIndex(of: "") {
                     state.names[place] = name
-                } else if state.names.count < SSDPChoice.interfacesMax {
+                } else if state.names.count < SSDPConfiguration.maxInterfaces {
                     state.names.append(name)
                 }
             }

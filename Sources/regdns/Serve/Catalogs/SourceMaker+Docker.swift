@@ -2,7 +2,7 @@ import Catalogs
 import HTTPServer
 import RegistryStore
 
-extension SourceMaker {
+extension SourceFactory {
     func docker() throws(UserError) -> CatalogsPart.Source? {
         guard let docker = settings.docker else { return nil }
         var rules = CatalogRules(source: "docker", node: settings.node, lease: docker.lease)

@@ -1,7 +1,7 @@
 import Catalogs
 import DNSServer
 
-extension SourceMaker {
+extension SourceFactory {
     /// How long, in milliseconds, instances stay after the last node that watches the Kubernetes cluster stops.
     private static let clusterLease: Int64 = 600_000
 

@@ -3,16 +3,16 @@ import Catalogs
 import NIOHTTP1
 
 /// Creates the sources that mirror external registries.
-extension SourceMaker {
+extension SourceFactory {
     /// How long, in milliseconds, mirrored instances stay in the cluster after the last node that mirrors them stops.
     private static let registryLease: Int64 = 90_000
     /// The maximum size of a response, in bytes.
-    private static let replyMax = 256 << 20
+    private static let maxResponseBytes = 256 << 20
 
     func eureka() throws(UserError) -> CatalogsPart.Source? {
         guard let choice = settings.eureka else { return nil }
         let servers = RegistryServers(
-            choice.addresses, bodyMax: Self.replyMax, questionsMax: 1, logger: logs.logger("catalogs"))
+            choice.addresses, bodyMax: Self.maxResponseBytes, maxConcurrentRequests: 1, logger: logs.logger("catalogs"))
         return mirror(
             EurekaCatalog(servers, interval: choice.interval, clock: clock), "eureka", choice.addresses)
     }
@@ -20,8 +20,8 @@ extension SourceMaker {
     func consul() throws(UserError) -> CatalogsPart.Source? {
         guard let choice = settings.consul else { return nil }
         let servers = RegistryServers(
-            choice.addresses, headers: choice.token.map { ["X-Consul-Token": $0] } ?? [:], bodyMax: Self.replyMax,
-            questionsMax: ConsulCatalog.questionsMax, logger: logs.logger("catalogs"))
+            choice.addresses, headers: choice.token.map { ["X-Consul-Token": $0] } ?? [:], bodyMax: Self.maxResponseBytes,
+            maxConcurrentRequests: ConsulCatalog.maxConcurrentRequests, logger: logs.logger("catalogs"))
         return mirror(ConsulCatalog(servers, clock: clock), "consul", choice.addresses)
     }
 

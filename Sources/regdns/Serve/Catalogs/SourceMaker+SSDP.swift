@@ -1,7 +1,7 @@
 import Basics
 import Catalogs
 
-extension SourceMaker {
+extension SourceFactory {
     /// How long, in milliseconds, a device stays in the cluster after the last node that receives its announcements
     /// stops.
     private static let ssdpLease: Int64 = 300_000
@@ -13,11 +13,11 @@ extension SourceMaker {
         rules.pauses.longest = 2_000
         // Each relist starts with a search.
         if let search = ssdp.search { rules.relist = search.wholeMilliseconds }
-        let list = try SSDPList(file: ssdp.urns, registry: registry)
+        let list = try SSDPURNList(file: ssdp.urns, registry: registry)
         let source = SSDPCatalog(ssdp, list, clock: clock)
         return CatalogsPart.Source(
             follower: follow(source, rules), place: ssdp.interfaces?.joined(separator: ", ") ?? "all interfaces",
             metrics: { source.metrics() },
-            addRoutes: { SSDPDoor(list: list, registry: registry, writer: writer).addRoutes(to: &$0) })
+            addRoutes: { SSDPAPI(list: list, registry: registry, writer: writer).addRoutes(to: &$0) })
     }
 }

@@ -6,7 +6,7 @@ import NIOCore
 ///
 /// The manager keeps its own copy open, so traffic queues in the socket across restarts. The server must therefore only
 /// close it, and never shut it down.
-struct GivenSocket: Hashable, Sendable {
+struct InheritedSocket: Hashable, Sendable {
     let descriptor: Int32
     /// The unit's `FileDescriptorName=`, or the manager's default name.
     let name: String
@@ -18,7 +18,7 @@ struct GivenSocket: Hashable, Sendable {
     private static let countMax = 256
 
     /// Returns the sockets passed to this process, or none if `LISTEN_PID` names another process.
-    static func all(_ environment: [String: String], pid: Int32) throws(UserError) -> [GivenSocket] {
+    static func all(_ environment: [String: String], pid: Int32) throws(UserError) -> [InheritedSocket] {
         guard let owner = environment["LISTEN_PID"], owner == "\(pid)", let text = environment["LISTEN_FDS"] else {
             return []
         }
@@ -36,7 +36,7 @@ struct GivenSocket: Hashable, Sendable {
                 remedy: "expected one name per socket, as set by systemd")
         }
         return try (0..<count).map { number throws(UserError) in
-            try GivenSocket(firstDescriptor + Int32(number), names?[number] ?? "")
+            try InheritedSocket(firstDescriptor + Int32(number), names?[number] ?? "")
         }
     }
 
@@ -45,11 +45,11 @@ struct GivenSocket: Hashable, Sendable {
         self.name = name
         let what = Self.place(descriptor, name)
         func refuse(_ why: String, _ remedy: String) -> UserError { UserError(what: what, why: why, remedy: remedy) }
-        guard ManagerCalls.keepFromChildren(descriptor) else {
+        guard ServiceManagerSyscalls.setCloseOnExec(descriptor) else {
             throw refuse("is not open", "the service manager must pass as many sockets as LISTEN_FDS specifies")
         }
         let listen = "expected ListenStream= or ListenDatagram= with an IP address and a port"
-        guard let facts = SocketFacts(descriptor) else { throw refuse("is not a socket", listen) }
+        guard let facts = SocketInfo(descriptor) else { throw refuse("is not a socket", listen) }
         guard let address = facts.address, let endpoint = SocketEndpoint(address) else {
             throw refuse("is not an IPv4 or IPv6 socket", listen)
         }
@@ -72,7 +72,7 @@ struct GivenSocket: Hashable, Sendable {
 }
 
 /// The inherited sockets, grouped by listener. Each group replaces the addresses in that listener's setting.
-struct GivenSockets: Sendable {
+struct InheritedSockets: Sendable {
     /// A listener. The raw value is both its setting name and its socket name.
     enum Use: String, CaseIterable, Sendable {
         case dns, http, etcd, gossip, metrics
@@ -92,16 +92,16 @@ struct GivenSockets: Sendable {
         }
     }
 
-    private(set) var byUse: [Use: [GivenSocket]] = [:]
+    private(set) var byUse: [Use: [InheritedSocket]] = [:]
 
-    static let none = GivenSockets()
+    static let none = InheritedSockets()
 
     private init() {}
 
     /// Assigns each socket to a listener. Sockets for a listener that is explicitly disabled are left unused.
     ///
     /// - Parameter values: The settings, whose listen addresses are replaced by those of the sockets.
-    init(_ sockets: [GivenSocket], _ values: inout SettingValues) throws(UserError) {
+    init(_ sockets: [InheritedSocket], _ values: inout SettingValues) throws(UserError) {
         for socket in sockets {
             let use = try Self.use(of: socket, beside: sockets, values)
             guard socket.isStream || use.takesDatagrams else {
@@ -139,18 +139,18 @@ struct GivenSockets: Sendable {
                 values.note("\(values.place(name)) has no effect: the service manager has opened \(shown)")
             }
         }
-        if use == .dns { values.withdrawNotes(on: "SKYDNS_SYSTEMD") }
+        if use == .dns { values.removeNotes(on: "SKYDNS_SYSTEMD") }
         values.replace(name, by: SettingValues.Entry(text: shown, origin: .manager(socket: name)))
     }
 
     /// Returns the sockets' addresses in order, without duplicates.
-    private static func addresses(_ sockets: [GivenSocket]) -> [SocketEndpoint] {
+    private static func addresses(_ sockets: [InheritedSocket]) -> [SocketEndpoint] {
         sockets.reduce(into: []) { if !$0.contains($1.endpoint) { $0.append($1.endpoint) } }
     }
 
     /// Determines a socket's listener from its name, or else from the first rule that matches exactly one listener.
     private static func use(
-        of socket: GivenSocket, beside others: [GivenSocket], _ values: SettingValues
+        of socket: InheritedSocket, beside others: [InheritedSocket], _ values: SettingValues
     ) throws(UserError) -> Use {
         if let use = Use(rawValue: socket.name) { return use }
         let possible = Use.allCases.filter { socket.isStream || $0.takesDatagrams }
@@ -188,7 +188,7 @@ struct GivenSockets: Sendable {
     }
 
     /// The inherited DNS sockets.
-    var ofDNS: [OpenSocket] {
+    var dnsSockets: [OpenSocket] {
         (byUse[.dns] ?? []).compactMap { socket in
             socket.endpoint.socketAddress.map {
                 OpenSocket(descriptor: socket.descriptor, address: $0, isStream: socket.isStream)
@@ -197,7 +197,7 @@ struct GivenSockets: Sendable {
     }
 
     /// Returns the descriptor of the inherited gossip stream or datagram socket, if there is one.
-    func ofGossip(isStream: Bool) -> Int32? { byUse[.gossip]?.first { $0.isStream == isStream }?.descriptor }
+    func gossipSocket(isStream: Bool) -> Int32? { byUse[.gossip]?.first { $0.isStream == isStream }?.descriptor }
 }
 
 extension SocketEndpoint {

@@ -4,12 +4,12 @@ import NIOCore
 /// System calls for the environment variables and file descriptors that a service manager passes to the process.
 /// SAFETY: In this file, every pointer refers to a live local variable or array and is passed with its size, and no
 /// call retains a pointer. `unsetenv` is called before the server starts any thread that reads the environment.
-enum ManagerCalls {
+enum ServiceManagerSyscalls {
     /// Removes environment variables, so that child processes do not inherit them.
     static func forget(_ variables: [String]) { for name in variables { _ = unsafe unsetenv(name) } }
 
     /// Sets close-on-exec on a descriptor. Returns false if it is not open.
-    static func keepFromChildren(_ descriptor: Int32) -> Bool { fcntl(descriptor, F_SETFD, FD_CLOEXEC) == 0 }
+    static func setCloseOnExec(_ descriptor: Int32) -> Bool { fcntl(descriptor, F_SETFD, FD_CLOEXEC) == 0 }
 
     /// Returns the device and inode of an open file in the format of `JOURNAL_STREAM`, or nil if the descriptor is
     /// closed.
@@ -21,7 +21,7 @@ enum ManagerCalls {
 }
 
 /// The type, state and address of an inherited socket.
-struct SocketFacts: Hashable, Sendable {
+struct SocketInfo: Hashable, Sendable {
     let isStream: Bool
     let isDatagram: Bool
     /// Whether it is a listening socket.
@@ -75,7 +75,7 @@ struct NotifySocket: Sendable {
     /// - Parameter place: An absolute path, or `@` followed by an abstract name.
     init?(_ place: String) {
         var path = Array(place.utf8)
-        guard path.count > 1, path.count < Self.pathMax else { return nil }
+        guard path.count > 1, path.count < Self.maxPathBytes else { return nil }
         switch path[0] {
         case UInt8(ascii: "/"): path.append(0)
         case UInt8(ascii: "@"): path[0] = 0
@@ -89,7 +89,7 @@ struct NotifySocket: Sendable {
             descriptor, SOL_SOCKET, SO_SNDTIMEO, &patience, socklen_t(MemoryLayout<timeval>.size))
     }
 
-    private static let pathMax = 108
+    private static let maxPathBytes = 108
 
     /// Sends a message and returns whether that succeeded.
     ///

@@ -2,7 +2,7 @@ import HTTPAdmin
 import ServiceLifecycle
 
 /// Updates the status line that the service manager shows, as in `systemctl status`.
-struct ManagerReport: Service, ServerPart {
+struct ServiceManagerReporter: Service, ServerPart {
     let manager: ServiceManager
     let parts: ServerParts
 
@@ -22,7 +22,7 @@ struct ManagerReport: Service, ServerPart {
     /// listens.
     ///
     /// - Parameter place: The listen addresses. Empty until the server is listening.
-    static func line(notReady: [String], degradations: [OperationsDoor.Degradation], place: String) -> String {
+    static func line(notReady: [String], degradations: [OperationsAPI.Degradation], place: String) -> String {
         func shown(_ reasons: [String]) -> String {
             (reasons.first ?? "") + (reasons.count > 1 ? "; and \(reasons.count - 1) more" : "")
         }

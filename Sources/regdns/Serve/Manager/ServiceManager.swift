@@ -23,13 +23,13 @@ final class ServiceManager: Sendable {
     }
 
     /// All sockets that the manager passed in.
-    let sockets: [GivenSocket]
+    let sockets: [InheritedSocket]
     /// Warnings about the manager's environment variables.
     let warnings: [String]
     /// Nil if the manager does not accept notifications.
     private let socket: NotifySocket?
     /// The interval between watchdog notifications, or nil if the watchdog is disabled.
-    private let lifeSignPause: TimeAmount?
+    private let watchdogInterval: TimeAmount?
     private let state = Mutex(State())
 
     /// How often a slow startup requests a timeout extension and, below, the length of each extension.
@@ -38,8 +38,8 @@ final class ServiceManager: Sendable {
 
     /// Reads the manager's environment variables and removes them from the environment.
     static func takeOver() throws(UserError) -> ServiceManager {
-        let environment = ProcessFacts.environment
-        ManagerCalls.forget(variables)
+        let environment = ProcessEnvironment.environment
+        ServiceManagerSyscalls.forget(variables)
         return try ServiceManager(environment, pid: ProcessInfo.processInfo.processIdentifier)
     }
 
@@ -48,7 +48,7 @@ final class ServiceManager: Sendable {
     ]
 
     init(_ environment: [String: String], pid: Int32) throws(UserError) {
-        sockets = try GivenSocket.all(environment, pid: pid)
+        sockets = try InheritedSocket.all(environment, pid: pid)
         let place = environment["NOTIFY_SOCKET"] ?? ""
         socket = place.isEmpty ? nil : NotifySocket(place)
         warnings =
@@ -56,7 +56,7 @@ final class ServiceManager: Sendable {
             ? [] : ["NOTIFY_SOCKET has no effect: \(PlainText.quoted(place)) is not a valid Unix socket address"]
         let isForUs = environment["WATCHDOG_PID"].map { $0 == "\(pid)" } ?? true
         let microseconds = environment["WATCHDOG_USEC"].flatMap { Int64($0) } ?? 0
-        lifeSignPause = isForUs && microseconds > 1 ? .microseconds(microseconds / 2) : nil
+        watchdogInterval = isForUs && microseconds > 1 ? .microseconds(microseconds / 2) : nil
     }
 
     var isThere: Bool { socket != nil }
@@ -70,8 +70,8 @@ final class ServiceManager: Sendable {
     ///   - isAlive: Returns whether all components are responsive. It must not block.
     func follow(on eventLoop: any EventLoop, isAlive: @escaping @Sendable () -> Bool) {
         guard isThere else { return }
-        if let lifeSignPause {
-            eventLoop.scheduleRepeatedTask(initialDelay: .zero, delay: lifeSignPause) { _ in
+        if let watchdogInterval {
+            eventLoop.scheduleRepeatedTask(initialDelay: .zero, delay: watchdogInterval) { _ in
                 if isAlive() { self.socket?.send("WATCHDOG=1", waits: false) }
             }
         }
@@ -104,15 +104,15 @@ final class ServiceManager: Sendable {
 
     /// Reports that startup is complete and the server is serving.
     func ready(at place: String) {
-        let status = ManagerReport.line(notReady: [], degradations: [], place: place)
-        let isNews = state.withLock { state in
+        let status = ServiceManagerReporter.line(notReady: [], degradations: [], place: place)
+        let hasChanges = state.withLock { state in
             guard state.phase == .starting else { return false }
             state.phase = .ready
             state.place = place
             state.status = status
             return true
         }
-        if isNews { send(["READY=1", Self.shown(status)]) }
+        if hasChanges { send(["READY=1", Self.shown(status)]) }
     }
 
     /// The listen addresses, or an empty string until the server is ready.
@@ -145,12 +145,12 @@ final class ServiceManager: Sendable {
 
     /// Sends a human-readable status if it has changed.
     func tell(_ status: String) {
-        let isNews = state.withLock { state in
+        let hasChanges = state.withLock { state in
             guard state.status != status, state.phase == .starting || state.phase == .ready else { return false }
             state.status = status
             return true
         }
-        if isNews { send([Self.shown(status)]) }
+        if hasChanges { send([Self.shown(status)]) }
     }
 
     private func move(from old: Phase, to new: Phase) -> Bool {

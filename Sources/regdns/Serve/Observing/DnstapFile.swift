@@ -13,13 +13,13 @@ final class DnstapFile: Sendable {
         var size = 0
     }
 
-    private let place: BoundedFile
+    private let place: RotatingFile
     /// Runs the writes, which may block on the disk or on a pipe's reader.
     private let queue = DispatchQueue(label: "dnstap")
     private let state = Mutex(State())
 
     init(_ path: String, octetsMax: Int64 = 256 << 20) throws(UserError) {
-        place = BoundedFile(path: path, octetsMax: octetsMax)
+        place = RotatingFile(path: path, octetsMax: octetsMax)
         do {
             try state.withLock { try begin(&$0) }
         } catch {

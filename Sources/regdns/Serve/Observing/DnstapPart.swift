@@ -15,7 +15,7 @@ final class DnstapPart: Service, ServerPart {
     private static let pause: Duration = .milliseconds(20)
 
     let tap = QueryTap(.all, of: .messages)
-    private let place: DnstapPlace
+    private let place: DnstapDestination
     /// Nil if the destination is a collector.
     private let file: DnstapFile?
     private let frames: DnstapFrames
@@ -27,7 +27,7 @@ final class DnstapPart: Service, ServerPart {
     private let problem = Mutex<String?>("is not connected yet")
 
     /// Returns nil if dnstap is disabled. Throws if the file cannot be written.
-    init?(_ place: DnstapPlace, node: String, logger: Logger) throws(UserError) {
+    init?(_ place: DnstapDestination, node: String, logger: Logger) throws(UserError) {
         switch place {
         case .off: return nil
         case .file(let path): file = try DnstapFile(path)
@@ -40,7 +40,7 @@ final class DnstapPart: Service, ServerPart {
     }
 
     func run() async throws {
-        if let file { await write(to: file) } else { await tellCollector() }
+        if let file { await write(to: file) } else { await streamToCollector() }
     }
 
     /// Drains the tap and returns its queries encoded as frames.
@@ -55,14 +55,14 @@ final class DnstapPart: Service, ServerPart {
     }
 
     /// Sleeps for `time`, or until graceful shutdown.
-    private func rest(_ time: Duration) async {
+    private func sleepUnlessStopping(_ time: Duration) async {
         await cancelWhenGracefulShutdown { _ = try? await Task.sleep(for: time) }
     }
 
     private var isEnding: Bool { Task.isShuttingDownGracefully || Task.isCancelled }
 
     /// Records the current problem, or nil for none, and logs it if it has changed.
-    private func tell(_ reason: String?) {
+    private func setProblem(_ reason: String?) {
         let isNew = problem.withLock { problem in
             defer { problem = reason }
             return problem != reason
@@ -80,7 +80,7 @@ final class DnstapPart: Service, ServerPart {
     private func write(to file: DnstapFile) async {
         while !isEnding {
             await writeBatch(to: file)
-            await rest(Self.pause)
+            await sleepUnlessStopping(Self.pause)
         }
         await writeBatch(to: file)
         await file.end()
@@ -91,38 +91,38 @@ final class DnstapPart: Service, ServerPart {
         guard !frames.isEmpty else { return }
         if let reason = await file.append(frames) {
             lost.add(questions, ordering: .relaxed)
-            tell("cannot be written: \(reason)")
+            setProblem("cannot be written: \(reason)")
         } else {
             written.add(questions, ordering: .relaxed)
-            tell(nil)
+            setProblem(nil)
         }
     }
 
     // MARK: Collector output
 
-    private func tellCollector() async {
-        var pauses = RetryPauses()
+    private func streamToCollector() async {
+        var pauses = RetryBackoff()
         var random = SystemRandomNumberGenerator()
         while !isEnding {
             let start = ContinuousClock.now
             do {
-                try await tellOnce()
+                try await runConnection()
             } catch {
-                tell(FrameStreamConnection.reason(of: error))
+                setProblem(FrameStreamConnection.reason(of: error))
                 let pause = pauses.next(afterUse: start.duration(to: .now).wholeMilliseconds, random: &random)
-                await rest(.milliseconds(pause))
+                await sleepUnlessStopping(.milliseconds(pause))
             }
         }
     }
 
     /// Connects to the collector and sends batches until the connection fails or the server stops.
-    private func tellOnce() async throws {
+    private func runConnection() async throws {
         let connection = try await FrameStreamConnection.open(place)
         defer { connection.close() }
-        tell(nil)
+        setProblem(nil)
         while !isEnding {
             try await sendBatch(connection)
-            await rest(Self.pause)
+            await sleepUnlessStopping(Self.pause)
         }
         try await sendBatch(connection)
         try await connection.finish()
@@ -143,7 +143,7 @@ final class DnstapPart: Service, ServerPart {
 
     // MARK: Status and metrics
 
-    var degradations: [OperationsDoor.Degradation] {
+    var degradations: [OperationsAPI.Degradation] {
         problem.withLock { $0 }.map { [.init(what: "dnstap", why: "\(place) \($0)")] } ?? []
     }
 

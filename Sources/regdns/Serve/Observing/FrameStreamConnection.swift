@@ -9,15 +9,15 @@ struct FrameStreamConnection: Sendable {
     struct Closed: Error {}
 
     /// The timeout for connecting, and for each write or reply.
-    private static let patience: TimeAmount = .seconds(5)
+    private static let timeout: TimeAmount = .seconds(5)
 
     private let channel: any Channel
     private let accepted: EventLoopFuture<Void>
     private let finished: EventLoopFuture<Void>
 
     /// Connects and returns once the handshake is complete.
-    static func open(_ place: DnstapPlace) async throws -> FrameStreamConnection {
-        let bootstrap = ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton).connectTimeout(patience)
+    static func open(_ place: DnstapDestination) async throws -> FrameStreamConnection {
+        let bootstrap = ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton).connectTimeout(timeout)
         let connection: FrameStreamConnection
         switch place {
         case .socket(let path):
@@ -63,7 +63,7 @@ struct FrameStreamConnection: Sendable {
 
     /// Awaits `future`, and closes the connection if that takes too long.
     private func wait(for future: EventLoopFuture<Void>) async throws {
-        let alarm = channel.eventLoop.scheduleTask(in: Self.patience) { [channel] in channel.close(promise: nil) }
+        let alarm = channel.eventLoop.scheduleTask(in: Self.timeout) { [channel] in channel.close(promise: nil) }
         defer { alarm.cancel() }
         try await future.get()
     }

@@ -13,22 +13,22 @@ import Synchronization
 ///
 /// Requests never wait for the collector. Traces are dropped while the queue is full.
 final class TraceExporter: Service, ServerPart, RequestTracer {
-    /// The maximum number of queued requests. `batchMax` limits the number in one export.
-    static let waitingMax = 8192
-    private static let batchMax = 512
+    /// The maximum number of queued requests. `maxBatchSize` limits the number in one export.
+    static let maxPendingChecks = 8192
+    private static let maxBatchSize = 512
     private static let pause: Duration = .seconds(1)
     /// The timeout for one export request.
-    private static let patience: Duration = .seconds(10)
+    private static let exportTimeout: Duration = .seconds(10)
 
     /// The result of exporting a batch.
     private enum Outcome {
         case taken
         /// A permanent failure, so the batch is not retried.
         case refused(String)
-        case notNow(String)
+        case retryLater(String)
     }
 
-    private let choice: TraceChoice
+    private let choice: TraceConfiguration
     private let agents: [(agent: HTTPAgent, server: RegistryAddresses.Server)]
     private let spans: TraceSpans
     private let logger: Logger
@@ -39,14 +39,14 @@ final class TraceExporter: Service, ServerPart, RequestTracer {
     /// The reason why exporting is currently failing.
     private let problem = Mutex<String?>(nil)
 
-    init(_ choice: TraceChoice, node: String, logger: Logger) {
+    init(_ choice: TraceConfiguration, node: String, logger: Logger) {
         self.choice = choice
         self.logger = logger
         spans = TraceSpans(service: choice.service, node: node)
         agents = choice.addresses.servers.map { server in
             (
                 HTTPAgent(
-                    server.origin, tls: choice.addresses.tls?.side, settings: .init(keptMax: 1, bodyMax: 1 << 20)),
+                    server.origin, tls: choice.addresses.tls?.side, settings: .init(maxIdleConnections: 1, bodyMax: 1 << 20)),
                 server
             )
         }
@@ -75,7 +75,7 @@ final class TraceExporter: Service, ServerPart, RequestTracer {
     func end(_ request: TracedRequest) {
         let ended = TraceSpans.Request(request, end: SystemTime.unixNanoseconds())
         let isKept = waiting.withLock { waiting in
-            guard waiting.count < Self.waitingMax else { return false }
+            guard waiting.count < Self.maxPendingChecks else { return false }
             waiting.append(ended)
             return true
         }
@@ -85,7 +85,7 @@ final class TraceExporter: Service, ServerPart, RequestTracer {
     // MARK: Exporting
 
     func run() async throws {
-        var pauses = RetryPauses(first: 1_000, longest: 30_000)
+        var pauses = RetryBackoff(first: 1_000, longest: 30_000)
         var random = SystemRandomNumberGenerator()
         while !Task.isShuttingDownGracefully, !Task.isCancelled {
             choice.addresses.tls?.look(logger)
@@ -93,7 +93,7 @@ final class TraceExporter: Service, ServerPart, RequestTracer {
             if await !exportAll() {
                 pause = .milliseconds(1_000 + pauses.next(afterUse: 0, random: &random))
             } else {
-                pauses = RetryPauses(first: 1_000, longest: 30_000)
+                pauses = RetryBackoff(first: 1_000, longest: 30_000)
             }
             await cancelWhenGracefulShutdown { [pause] in _ = try? await Task.sleep(for: pause) }
         }
@@ -105,21 +105,21 @@ final class TraceExporter: Service, ServerPart, RequestTracer {
     /// Exports everything in the queue. Returns false if the collector is temporarily unavailable.
     private func exportAll() async -> Bool {
         while true {
-            let batch = waiting.withLock { Array($0.prefix(Self.batchMax)) }
+            let batch = waiting.withLock { Array($0.prefix(Self.maxBatchSize)) }
             guard !batch.isEmpty else { return true }
             let outcome = await export(batch)
-            if case .notNow(let reason) = outcome {
-                tell(reason)
+            if case .retryLater(let reason) = outcome {
+                setProblem(reason)
                 return false
             }
             // Only this task removes elements, so the batch is still at the front.
             waiting.withLock { $0.removeFirst(batch.count) }
             if case .refused(let reason) = outcome {
                 leftOut.add(batch.count, ordering: .relaxed)
-                tell(reason)
+                setProblem(reason)
             } else {
                 exported.add(batch.count, ordering: .relaxed)
-                tell(nil)
+                setProblem(nil)
             }
         }
     }
@@ -132,23 +132,23 @@ final class TraceExporter: Service, ServerPart, RequestTracer {
             body: spans.document(batch).serialized())
         request.credentials = server.credentials
         for (name, value) in choice.headers { request.credentials.replaceOrAdd(name: name, value: value) }
-        request.waits.whole = Self.patience
+        request.waits.whole = Self.exportTimeout
         do {
             let reply = try await agent.send(request)
             switch reply.status {
             case 200..<300: return .taken
             case 429, 502, 503, 504:
-                return .notNow("trace collector \(agent.origin) is unavailable (status \(reply.status))")
+                return .retryLater("trace collector \(agent.origin) is unavailable (status \(reply.status))")
             default: return .refused("trace collector \(agent.origin) rejected the spans (status \(reply.status))")
             }
         } catch {
             // Try the next collector on the next attempt.
             failures.add(1, ordering: .relaxed)
-            return .notNow("\(error.server) \(error.why)")
+            return .retryLater("\(error.server) \(error.why)")
         }
     }
 
-    private func tell(_ reason: String?) {
+    private func setProblem(_ reason: String?) {
         let isNew = problem.withLock { problem in
             defer { problem = reason }
             return problem != reason
@@ -159,7 +159,7 @@ final class TraceExporter: Service, ServerPart, RequestTracer {
 
     // MARK: Status and metrics
 
-    var degradations: [OperationsDoor.Degradation] {
+    var degradations: [OperationsAPI.Degradation] {
         problem.withLock { $0 }.map { [.init(what: "traces", why: $0)] } ?? []
     }
 

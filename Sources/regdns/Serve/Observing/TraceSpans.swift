@@ -119,8 +119,8 @@ struct TracedWriter: RegistryWriter {
         }
     }
 
-    func renewAtOnce(namespace: Namespace, id: String) throws(RegistryError) -> Bool {
-        try writer.renewAtOnce(namespace: namespace, id: id)
+    func tryRenew(namespace: Namespace, id: String) throws(RegistryError) -> Bool {
+        try writer.tryRenew(namespace: namespace, id: id)
     }
 
     var hasContent: Bool { writer.hasContent }

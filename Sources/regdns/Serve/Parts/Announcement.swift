@@ -3,7 +3,7 @@ import Persistence
 import ServiceLifecycle
 
 /// Prints the startup line once all listeners are open and the node is ready to serve.
-struct Announcement: Service, ServerPart {
+struct StartupAnnouncer: Service, ServerPart {
     private let parts: ServerParts
     private let settings: ServeSettings
     private let manager: ServiceManager
@@ -30,16 +30,16 @@ struct Announcement: Service, ServerPart {
             parts.readiness.started()
             await parts.waitUntilReady(logger)
             guard !Task.isCancelled else { return }
-            var line = StartLine(settings)
+            var line = StartupLine(settings)
             parts.complete(&line)
             StandardStreams.print(line.description)
             manager.ready(at: line.places)
-            logger.info("ready; registrations are stored \(whereabouts)")
+            logger.info("ready; registrations are stored \(locationPhrase)")
         }
         try? await gracefulShutdown()
     }
 
-    private var whereabouts: String {
-        settings.data.map { "in \($0.directory), sync \($0.sync.rawValue)" } ?? settings.store.account.whereabouts
+    private var locationPhrase: String {
+        settings.data.map { "in \($0.directory), sync \($0.sync.rawValue)" } ?? settings.store.account.locationPhrase
     }
 }

@@ -3,13 +3,13 @@ import ServiceLifecycle
 import UnixSignals
 
 /// Reloads settings and files on SIGHUP.
-struct Reloading: Service, ServerPart {
+struct ReloadHandler: Service, ServerPart {
     /// The SIGHUP signals. They are trapped first thing at startup, because the default action terminates the process.
     /// Signals that arrive before the services run are buffered.
     let signals: UnixSignalsSequence
     let logger: Logger
     let parts: ServerParts
-    let settings: SettingsInForce
+    let settings: ActiveSettings
     let manager: ServiceManager
 
     func run() async throws {
@@ -22,7 +22,7 @@ struct Reloading: Service, ServerPart {
                     self.manager.reloading()
                     self.logger.notice(
                         "SIGHUP: reloading settings, zone files, upstreams, certificates and keys")
-                    await self.settings.readAgain()
+                    await self.settings.reloadSettings()
                     await self.parts.reload()
                     self.manager.reloaded()
                 }

@@ -17,16 +17,16 @@ protocol ServerPart: Sendable {
     /// Hangs and failures that may need a restart to fix. This must not wait for anything that could hang.
     var notAlive: [String] { get }
     /// The part's threads, event loops and locks that are monitored for hangs.
-    var signsOfLife: [LifeSign] { get }
+    var livenessSignals: [LivenessSignal] { get }
 
     /// Name-value pairs that describe the part's configuration and state, for `/healthz` and `regdns status`.
     var facts: [Fact] { get }
     /// Numeric statistics for `regdns status`.
     var figures: [(name: String, value: Double)] { get }
     /// Problems that do not stop the node from serving.
-    var degradations: [OperationsDoor.Degradation] { get }
+    var degradations: [OperationsAPI.Degradation] { get }
     /// The sources that the part runs, for `/api/v1/sources`.
-    var catalogs: [OperationsDoor.Catalog] { get }
+    var catalogs: [OperationsAPI.Catalog] { get }
     /// Returns the part's metrics for `/metrics`.
     func metrics() -> [MetricFamily]
 
@@ -39,7 +39,7 @@ protocol ServerPart: Sendable {
     /// Reloads the part's files on SIGHUP. An invalid file is logged and changes nothing.
     func reload() async
     /// Adds the part's listen addresses to the startup line.
-    func add(to line: inout StartLine)
+    func add(to line: inout StartupLine)
 }
 
 /// A name-value pair in the server's status.
@@ -50,15 +50,15 @@ extension ServerPart {
     var endTime: Duration { .zero }
     var notReady: String? { nil }
     var notAlive: [String] { [] }
-    var signsOfLife: [LifeSign] { [] }
+    var livenessSignals: [LivenessSignal] { [] }
     var facts: [Fact] { [] }
     var figures: [(name: String, value: Double)] { [] }
-    var degradations: [OperationsDoor.Degradation] { [] }
-    var catalogs: [OperationsDoor.Catalog] { [] }
+    var degradations: [OperationsAPI.Degradation] { [] }
+    var catalogs: [OperationsAPI.Catalog] { [] }
     func metrics() -> [MetricFamily] { [] }
     func prepare(_ change: SettingChange) throws(UserError) -> SettingChange.Step? { nil }
     func reload() async {}
-    func add(to line: inout StartLine) {}
+    func add(to line: inout StartupLine) {}
 
     /// Returns when the part is ready, or the task is cancelled.
     func waitUntilReady() async {

@@ -36,7 +36,7 @@ final class ServerParts: Sendable {
     ) async throws {
         let parts = all
         let (ends, end) = AsyncStream<Duration>.makeStream()
-        let first = FirstToEnd {
+        let first = ShutdownNotifier {
             // Computed at shutdown, because a reload may have changed it.
             let time = parts.map(\.endTime).reduce(drainTime, +)
             whenStopping(time)
@@ -77,7 +77,7 @@ final class ServerParts: Sendable {
     }
 
     /// The last service in the group, and so the first to be notified of shutdown.
-    private struct FirstToEnd: Service {
+    private struct ShutdownNotifier: Service {
         let tell: @Sendable () -> Void
 
         func run() async throws {
@@ -125,24 +125,24 @@ final class ServerParts: Sendable {
     /// Hangs and failures that may need a restart to fix. This never waits for anything that could hang.
     var notAlive: [String] { all.flatMap(\.notAlive) }
 
-    var signsOfLife: [LifeSign] { all.flatMap(\.signsOfLife) }
+    var livenessSignals: [LivenessSignal] { all.flatMap(\.livenessSignals) }
 
-    var facts: [Fact] { ReleasedOrder.facts.sort(all).flatMap(\.facts) }
+    var facts: [Fact] { OutputOrder.facts.sort(all).flatMap(\.facts) }
 
-    var degradations: [OperationsDoor.Degradation] { all.flatMap(\.degradations) }
+    var degradations: [OperationsAPI.Degradation] { all.flatMap(\.degradations) }
 
     func metrics() -> [MetricFamily] {
-        ProcessMetrics.families(notReady: notReady) + ReleasedOrder.metrics.sort(all).flatMap { $0.metrics() }
+        ProcessMetrics.families(notReady: notReady) + OutputOrder.metrics.sort(all).flatMap { $0.metrics() }
     }
 
     /// Adds the listen addresses of all parts to `line`.
-    func complete(_ line: inout StartLine) {
+    func complete(_ line: inout StartupLine) {
         for part in all { part.add(to: &line) }
     }
 
     /// Returns closures that supply the aggregated status to the HTTP endpoints.
-    func providers(warnings: @escaping @Sendable () -> [String]) -> OperationsDoor.Providers {
-        var providers = OperationsDoor.Providers()
+    func providers(warnings: @escaping @Sendable () -> [String]) -> OperationsAPI.Providers {
+        var providers = OperationsAPI.Providers()
         providers.notReady = { self.notReady }
         providers.notAlive = { self.notAlive }
         providers.facts = { self.facts }
@@ -159,20 +159,20 @@ final class ServerParts: Sendable {
 /// order.
 ///
 /// Parts that are not listed come last, in startup order.
-struct ReleasedOrder {
+struct OutputOrder {
     private let places: [ObjectIdentifier: Int]
 
     private init(_ types: [any ServerPart.Type]) {
         places = Dictionary(uniqueKeysWithValues: types.enumerated().map { (ObjectIdentifier($1), $0) })
     }
 
-    static let facts = ReleasedOrder([
-        RegistryReport.self, ZoneFiles.self, LoneNode.self, GossipService.self, ReplicationDoor.self,
+    static let facts = OutputOrder([
+        RegistryReport.self, ZoneFiles.self, StandaloneNode.self, GossipService.self, ReplicationPart.self,
         DataService.self, DNSPart.self,
     ])
-    static let metrics = ReleasedOrder([
-        RegistryReport.self, HTTPPart.self, DNSPart.self, QueryLogWriter.self, ForwardingPart.self, EtcdDoor.self,
-        ExternalStoreService.self, DataService.self, GossipService.self, Listeners.self, ReplicationDoor.self,
+    static let metrics = OutputOrder([
+        RegistryReport.self, HTTPPart.self, DNSPart.self, QueryLogWriter.self, ForwardingPart.self, EtcdPart.self,
+        ExternalStoreService.self, DataService.self, GossipService.self, ConnectionLimiter.self, ReplicationPart.self,
     ])
 
     func sort(_ parts: [any ServerPart]) -> [any ServerPart] {

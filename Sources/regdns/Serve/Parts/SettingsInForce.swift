@@ -7,7 +7,7 @@ import Synchronization
 ///
 /// On SIGHUP they are read again. Changes to reloadable settings are applied together or not at all, and the others are
 /// reported as requiring a restart.
-final class SettingsInForce: ServerPart {
+final class ActiveSettings: ServerPart {
     typealias Settings = (values: SettingValues, settings: ServeSettings)
 
     private struct State {
@@ -41,7 +41,7 @@ final class SettingsInForce: ServerPart {
     var warnings: [String] { state.withLock { $0.now.settings.warnings } }
 
     /// Reloads the settings. Calls must not overlap.
-    func readAgain() async {
+    func reloadSettings() async {
         do throws(UserError) {
             guard let new = try await read() else { return }
             if let key = new.settings.unreadSettings {
@@ -65,7 +65,7 @@ final class SettingsInForce: ServerPart {
         for spec in waiting { values.replace(spec.name, by: old.values.entry(spec.name)) }
         var settings = new.settings
         if !waiting.isEmpty {
-            settings = try ServeSettings(values, hostName: ProcessFacts.hostName)
+            settings = try ServeSettings(values, hostName: ProcessEnvironment.hostName)
             settings.sockets = new.settings.sockets
         }
         let change = SettingChange(settings, names: Set(ready.map(\.name)))
@@ -74,9 +74,9 @@ final class SettingsInForce: ServerPart {
             state.now = (values, settings)
             state.waiting = waiting.map(\.name)
         }
-        for spec in ready { tell("setting changed", .notice, spec, old.values, values) }
+        for spec in ready { logChange("setting changed", .notice, spec, old.values, values) }
         for spec in waiting {
-            tell(
+            logChange(
                 "changed setting requires a restart", .warning, spec, old.values, new.values)
         }
         for warning in settings.warnings where !old.settings.warnings.contains(warning) { logger.warning("\(warning)") }
@@ -87,14 +87,14 @@ final class SettingsInForce: ServerPart {
         _ changed: [SettingSpec], _ old: ServeSettings, _ new: ServeSettings
     ) -> (ready: [SettingSpec], waiting: [SettingSpec]) {
         // Adding or removing a namespace's client restriction changes which names exist, so it requires a restart.
-        let isOfSameShape = old.tenants.areGuarded == new.tenants.areGuarded
+        let isOfSameShape = old.tenants.hasClientRestrictions == new.tenants.hasClientRestrictions
         func isReady(_ spec: SettingSpec) -> Bool {
             spec.isReloadable && (isOfSameShape || spec.name != RegistrySettings.namespaceClients.spec.name)
         }
         return (changed.filter(isReady), changed.filter { !isReady($0) })
     }
 
-    private func tell(
+    private func logChange(
         _ what: Logger.Message, _ level: Logger.Level, _ spec: SettingSpec, _ old: SettingValues, _ new: SettingValues
     ) {
         func shown(_ values: SettingValues) -> String {
@@ -116,7 +116,7 @@ final class SettingsInForce: ServerPart {
         return { [logs] in logs.use(format: change.settings.logFormat, level: change.settings.logLevel) }
     }
 
-    var degradations: [OperationsDoor.Degradation] {
+    var degradations: [OperationsAPI.Degradation] {
         state.withLock { $0.problem }.map {
             [.init(what: "settings", why: "\($0.line); the previous settings remain in effect")]
         } ?? []
@@ -130,5 +130,5 @@ final class SettingsInForce: ServerPart {
 
 extension TenantSettings {
     /// For each namespace served over DNS, whether only certain clients may query it.
-    var areGuarded: [Bool] { ([own] + others).map { !$0.clients.isEmpty } }
+    var hasClientRestrictions: [Bool] { ([own] + others).map { !$0.clients.isEmpty } }
 }

@@ -1,7 +1,7 @@
 import DNSWire
 
 /// The line printed at startup that lists the listen addresses. Each part adds its own.
-struct StartLine: Hashable, Sendable, CustomStringConvertible {
+struct StartupLine: Hashable, Sendable, CustomStringConvertible {
     var dns: [String] = []
     var http: [String] = []
     var etcd: [String] = []
