@@ -51,9 +51,9 @@ enum AllRoutes {
 
     /// The source files that add routes, used to check that `table` omits none.
     static let doors: Set<String> = [
-        "Amalgam8Door.swift", "ClusterDoor.swift", "ConsulDoor.swift", "DashboardDoor.swift", "DefinitionsDoor.swift",
-        "DescriptionDoor.swift", "EtcdOverHTTP.swift", "EurekaDoor.swift", "LookupDoor.swift", "OperationsDoor.swift",
-        "SSDPDoor.swift", "TransferAPI.swift", "BackupAPI.swift",
+        "Amalgam8API.swift", "ClusterAPI.swift", "ConsulAPI.swift", "DashboardAPI.swift", "DefinitionsAPI.swift",
+        "OpenAPIHandler.swift", "EtcdOverHTTP.swift", "EurekaAPI.swift", "LookupAPI.swift", "OperationsAPI.swift",
+        "SSDPAPI.swift", "TransferAPI.swift", "BackupAPI.swift",
         // Forwards the routes of its sources.
         "CatalogsPart.swift",
     ]
