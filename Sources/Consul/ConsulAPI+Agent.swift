@@ -178,7 +178,8 @@ extension Check {
     private static let maxOutputBytes = 4096
 
     static func kept(output: String) -> String {
-        output.utf8.count <= maxOutputBytes ? output : String(decoding: output.utf8.prefix(maxOutputBytes), as: UTF8.self)
+        output.utf8.count <= maxOutputBytes
+            ? output : String(decoding: output.utf8.prefix(maxOutputBytes), as: UTF8.self)
     }
 }
 

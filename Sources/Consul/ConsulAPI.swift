@@ -27,7 +27,8 @@ package struct ConsulAPI: Sendable {
     ///   - roundTrips: Returns the round-trip times to other nodes, by node name.
     package init(
         registry: Registry, writer: any RegistryWriter, agent: ConsulAgent, manners: any APIDialect,
-        requiresTokens: Bool, supportsConditionalWrites: Bool = true, waitingMax: Int = 16_384, checkSigner: CheckSigner? = nil,
+        requiresTokens: Bool, supportsConditionalWrites: Bool = true, waitingMax: Int = 16_384,
+        checkSigner: CheckSigner? = nil,
         roundTrips: @escaping @Sendable () async -> [String: Int64] = { [:] }
     ) {
         self.roundTrips = roundTrips

@@ -129,7 +129,8 @@ struct DirectoryOperation: Sendable, Hashable {
     init?(in batch: ChangeBatch, of namespace: Namespace) {
         // Fast path: most batches write a single key.
         if batch.changes.count == 1, batch.concerns(namespace) { return nil }
-        guard let last = batch.changes.last(where: { !$0.isIDReassignment }), last.namespace.isDirectories(of: namespace),
+        guard let last = batch.changes.last(where: { !$0.isIDReassignment }),
+            last.namespace.isDirectories(of: namespace),
             last.key.starts(with: DirectoryMarker.operationKey), let entry = last.current,
             entry.modRevision == batch.revision,
             let value = entry.storedValue, let operation = DirectoryOperation(value),

@@ -71,8 +71,11 @@ package struct EtcdHTTPHandler: Sendable {
         let context = self.v3?.context
         routes =
             gate.map { gate in
-                AuthorizedRoutes(gate: gate, context: context, tenantHandlers: tenantHandlers, otherTenantsKeys: proxy.flatMap { _ in otherTenantsKeys })
-                    .guarding(open)
+                AuthorizedRoutes(
+                    gate: gate, context: context, tenantHandlers: tenantHandlers,
+                    otherTenantsKeys: proxy.flatMap { _ in otherTenantsKeys }
+                )
+                .guarding(open)
             } ?? open
         pages = gate.map { HTTPAuthorizer(gate: $0) }
         self.tenantHandlers = gate == nil ? nil : tenantHandlers
@@ -165,7 +168,8 @@ package struct EtcdHTTPHandler: Sendable {
             guard initialLoad.isComplete else { return .now(StartupGate.v2Response) }
             let key = Array(rest.last == UInt8(ascii: "/") ? rest.dropLast() : rest)
             let request = KeysRequest(
-                keyspace: keyspace, comparisons: v3?.context.comparisons ?? .singleNode, metrics: metrics, method: method,
+                keyspace: keyspace, comparisons: v3?.context.comparisons ?? .singleNode, metrics: metrics,
+                method: method,
                 key: key, query: target.query,
                 contentType: call.headers[.contentType] ?? "", body: call.body)
             guard let wide, wide.isOutsidePrefix(key) else { return request.answer() }

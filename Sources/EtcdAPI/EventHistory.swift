@@ -197,7 +197,8 @@ final class EventHistory: RegistryObserver {
         var revision = registry.counts().compactedRevision
         let begin = revision == 0 ? 0 : revision &+ 1
         var past = State(hasBegun: true, begin: begin)
-        while let batches = try? registry.changes(after: revision, limit: Self.changesPerPage), let last = batches.last {
+        while let batches = try? registry.changes(after: revision, limit: Self.changesPerPage), let last = batches.last
+        {
             for batch in batches { take(batch, nil, &past) }
             revision = last.revision
         }

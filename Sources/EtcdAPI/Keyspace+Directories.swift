@@ -34,7 +34,9 @@ extension Keyspace {
     }
 
     /// Plans creating a directory, replacing the key in `note.existing` if there is one, or updating a directory's TTL.
-    func putDirectory(_ path: [UInt8], _ write: KeyspaceWrite, _ note: V2WriteContext) throws(V2Error) -> PlannedKeyspaceWrite {
+    func putDirectory(_ path: [UInt8], _ write: KeyspaceWrite, _ note: V2WriteContext) throws(V2Error)
+        -> PlannedKeyspaceWrite
+    {
         try checkDirectories(above: path)
         guard withDirectoryTree({ $0.hasRoom(for: path[...], hasKeys: { hasKeys(below: $0) }) }) else {
             let bound = withDirectoryTree { $0.bound }
@@ -59,7 +61,8 @@ extension Keyspace {
                 namespace: markers, key: DirectoryMarker.key(of: path),
                 value: .bytes(DirectoryMarker(end: end).value), lease: .permanent,
                 preconditions: [marker(path).map { .modRevision($0.modRevision) } ?? .absent]))
-        return PlannedKeyspaceWrite(intents: intents + operationIntents(note), note: note) { [self, note] receipt throws(V2Error) in
+        return PlannedKeyspaceWrite(intents: intents + operationIntents(note), note: note) {
+            [self, note] receipt throws(V2Error) in
             if note.existing != nil { dropCreation(of: path) }
             let index = index(of: receipt.revision)
             var node = note.directory ?? directoryNode(path)
@@ -84,7 +87,8 @@ extension Keyspace {
     /// Plans deleting a directory and its contents in one revision.
     ///
     /// - Parameter isEmpty: The directory was seen to be empty, so no keys below it may be deleted.
-    func deleteDirectory(_ path: [UInt8], _ action: KeyspaceEvent.Action, isEmpty: Bool = false) -> PlannedKeyspaceWrite {
+    func deleteDirectory(_ path: [UInt8], _ action: KeyspaceEvent.Action, isEmpty: Bool = false) -> PlannedKeyspaceWrite
+    {
         let before = directoryNode(path)
         let remembered = withDirectoryTree { $0.directory(at: path[...]) }
         // Another node may have extended the directory and written below it, so an expiry spares unseen keys.
@@ -210,7 +214,9 @@ extension Keyspace {
         }
     }
 
-    private func isExpiredExternally(_ path: [UInt8]) -> Bool { externallyExpiredPrefix.map { path.starts(with: $0) } ?? false }
+    private func isExpiredExternally(_ path: [UInt8]) -> Bool {
+        externallyExpiredPrefix.map { path.starts(with: $0) } ?? false
+    }
 
     private func learn(_ item: DirectoryChangeQueue.Item, _ memory: inout DirectoryTree) {
         switch item {

@@ -54,8 +54,7 @@ extension Keyspace {
     }
 
     /// Adds a directory's children, with their descendants, from the subtree's entries in key order.
-    private func collect(_ entries: ArraySlice<Entry>, into children: inout Children, remembered: DirectoryTreeNode?)
-    {
+    private func collect(_ entries: ArraySlice<Entry>, into children: inout Children, remembered: DirectoryTreeNode?) {
         var position = entries.startIndex
         while position < entries.endIndex, !children.isOverLimit {
             let key = entries[position].key

@@ -20,7 +20,8 @@ package final class HTTPAgent: Sendable {
         package var bodyMax: Int
 
         package init(
-            maxIdleConnections: Int = 4, idleTimeout: Duration = .seconds(30), maxRedirects: Int = 0, bodyMax: Int = 256 << 20
+            maxIdleConnections: Int = 4, idleTimeout: Duration = .seconds(30), maxRedirects: Int = 0,
+            bodyMax: Int = 256 << 20
         ) {
             self.maxIdleConnections = maxIdleConnections
             self.idleTimeout = idleTimeout

@@ -38,7 +38,8 @@ package struct HTTPRequest: Sendable {
         head.headers.add(contentsOf: headers)
         head.headers.add(contentsOf: credentials)
         for (name, value) in head.headers where !Self.isToken(name) || value.utf8.contains(where: Self.isControl) {
-            throw HTTPTransportError(.request, "was not contacted: a header has an invalid name or contains control characters")
+            throw HTTPTransportError(
+                .request, "was not contacted: a header has an invalid name or contains control characters")
         }
         if body != nil || [.POST, .PUT, .PATCH].contains(method) {
             head.headers.replaceOrAdd(name: "Content-Length", value: "\(body?.count ?? 0)")

@@ -63,7 +63,9 @@ struct HTTPTransportError: Error, Hashable {
         HTTPTransportError(.time(limit: limit), "sent nothing for \(limit) in the middle of the response")
     }
 
-    static func tooLong(_ max: Int) -> HTTPTransportError { HTTPTransportError(.reply, "sent a response of more than \(max) bytes") }
+    static func tooLong(_ max: Int) -> HTTPTransportError {
+        HTTPTransportError(.reply, "sent a response of more than \(max) bytes")
+    }
 
     /// Converts an error from SwiftNIO or TLS.
     init(_ error: any Error) {

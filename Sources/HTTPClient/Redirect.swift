@@ -26,7 +26,9 @@ struct Redirect {
             (self.way, self.request) = (way, request)
             return
         }
-        guard !way.origin.isSocket else { throw HTTPTransportError(.reply, "redirects to another server, \(url.origin)") }
+        guard !way.origin.isSocket else {
+            throw HTTPTransportError(.reply, "redirects to another server, \(url.origin)")
+        }
         if url.origin.isSecure, way.tls?.hasClientCertificate == true {
             throw HTTPTransportError(.reply, "redirects to \(url.origin), which would receive the client certificate")
         }

@@ -193,7 +193,8 @@ package final class DataDirectory: Sendable {
             return DataDirectoryError(path: file, reason: refusal.reason, remedy: refusal.remedy)
         }
         // SQLite reports a file that cannot be created for lack of space like any other that it cannot open.
-        let cause = [.denied, .other].contains(error.kind) && FileOperations.isFull(path) ? SQLiteError.diskFull : error
+        let cause =
+            [.denied, .other].contains(error.kind) && FileOperations.isFull(path) ? SQLiteError.diskFull : error
         let remedy =
             switch cause.kind {
             case .denied: "give this user read and write access to the files in \(path)"
@@ -294,7 +295,8 @@ package final class DataDirectory: Sendable {
         try move(salvagedFile, to: file)
         let database = try SQLiteDatabase(path: file, creating: false)
         let damage = Damage(
-            movedTo: isThere ? aside : aside + "-wal", problems: problems, entriesRecovered: reading.content.entries.count)
+            movedTo: isThere ? aside : aside + "-wal", problems: problems,
+            entriesRecovered: reading.content.entries.count)
         return (try RegistryFile(database: database, facts: reading.facts), reading, damage)
     }
 

@@ -249,7 +249,9 @@ package final class RegistryPersister: Sendable {
     ///
     /// A lone writer is not delayed. With `Sync.always`, the sync itself already batches enough.
     private func waitForOthers() {
-        guard settings.sync == .interval, state.withLock({ $0.hadConcurrentWriters || $0.waiters.count > 1 }) else { return }
+        guard settings.sync == .interval, state.withLock({ $0.hadConcurrentWriters || $0.waiters.count > 1 }) else {
+            return
+        }
         usleep(settings.gatheringMicroseconds)
     }
 

@@ -154,7 +154,8 @@ import NIOCore
         let result = unsafe SSL_get_verify_result(ssl)
         return .refused(
             unsafe Certificate(owning: refused),
-            isHostMismatch: [X509_V_ERR_HOSTNAME_MISMATCH, X509_V_ERR_IP_ADDRESS_MISMATCH].contains(Int32(clamping: result)))
+            isHostMismatch: [X509_V_ERR_HOSTNAME_MISMATCH, X509_V_ERR_IP_ADDRESS_MISMATCH].contains(
+                Int32(clamping: result)))
     }
 }
 

@@ -38,7 +38,9 @@ struct DifferenceTests {
             cores[node] = core
         }
         #expect(fixture.content == content)
-        for (_, core) in cores { #expect(fixture.difference(core).changes.isEmpty, "\(core.rules.node) is not at rest") }
+        for (_, core) in cores {
+            #expect(fixture.difference(core).changes.isEmpty, "\(core.rules.node) is not at rest")
+        }
         #expect(fixture.registry.inconsistency == nil)
     }
 

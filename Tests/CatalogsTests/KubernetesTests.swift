@@ -17,7 +17,8 @@ struct KubernetesTests {
     }
 
     @Test(
-        "Each event of a recorded watch produces the expected changes", arguments: [KubernetesRules.Tags.merged, .version])
+        "Each event of a recorded watch produces the expected changes",
+        arguments: [KubernetesRules.Tags.merged, .version])
     func watch(_ tags: KubernetesRules.Tags) throws {
         let rules = KubernetesRules(tags: tags)
         var picture = try RecordedCluster.picture("list-endpoints", rules)

@@ -88,7 +88,8 @@ struct CheckTargetTests {
     @Test("A check that a service keeps when it moves does not probe the old address")
     func moved() async throws {
         let fixture = try ConsulFixture()
-        try await fixture.register(#"{"Name":"web","Address":"10.1.0.1","Check":{"TCP":"10.1.0.1:80","Interval":"1s"}}"#)
+        try await fixture.register(
+            #"{"Name":"web","Address":"10.1.0.1","Check":{"TCP":"10.1.0.1:80","Interval":"1s"}}"#)
         try await fixture.register(#"{"Name":"web","Address":"10.1.0.2"}"#)
         #expect(try await Self.isProbed(fixture) == false)
     }

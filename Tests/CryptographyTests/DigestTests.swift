@@ -98,7 +98,8 @@ struct DigestTests {
         #expect(hex(try HKDF().expand(pseudorandom, info: info, count: 7).octets) == key.prefix(14))
     }
 
-    @Test("HKDF rejects output and info lengths outside its limits", arguments: [(0, 0), (255 * 32 + 1, 0), (1, 1_025)])
+    @Test(
+        "HKDF rejects output and info lengths outside its limits", arguments: [(0, 0), (255 * 32 + 1, 0), (1, 1_025)])
     func keyBounds(count: Int, info: Int) throws {
         #expect(throws: CryptographyError.self) {
             try HKDF().expand(SecretBytes([1]), info: [UInt8](repeating: 0, count: info), count: count)
@@ -133,7 +134,8 @@ struct DigestTests {
     }
 
     @Test(
-        "scrypt rejects invalid parameters", arguments: [(0, 8, 1), (3, 8, 1), (1, 8, 1), (16, 0, 1), (16, 1, 0), (16, 1 << 40, 1)])
+        "scrypt rejects invalid parameters",
+        arguments: [(0, 8, 1), (3, 8, 1), (1, 8, 1), (16, 0, 1), (16, 1, 0), (16, 1 << 40, 1)])
     func scryptBounds(rounds: Int, blockSize: Int, parallelism: Int) {
         #expect(throws: CryptographyError.self) {
             try Scrypt(rounds: rounds, blockSize: blockSize, parallelism: parallelism)

@@ -94,7 +94,8 @@ import Testing
         (.servFail, .noError, ["elb.skydns.local. CNAME lb.example.test."]),
         (.nxDomain, .nxDomain, ["elb.skydns.local. CNAME lb.example.test."]),
     ])
-    func theUpstreamResultDeterminesTheResponseForAnExternalHost(theirs: RCODE, ours: RCODE, expected: [String]) throws {
+    func theUpstreamResultDeterminesTheResponseForAnExternalHost(theirs: RCODE, ours: RCODE, expected: [String]) throws
+    {
         let server = try ViewHarness { $0.forwards = true }
         try server.put("/skydns/local/skydns/elb", #"{"host":"lb.example.test"}"#)
         let answer = try server.ask("elb.skydns.local", .a) { question in

@@ -34,7 +34,8 @@ import Testing
         (#","port":1,"weight":49,"ttl":500"#, 30), (#","weight":-1"#, nil),
     ]
 
-    @Test("A sole registration's response is byte-identical to the one composed from records", arguments: [false, true])
+    @Test(
+        "A sole registration's response is byte-identical to the one composed from records", arguments: [false, true])
     func sole(isOver: Bool) throws {
         let server = try ViewHarness()
         var questions: [Question] = []

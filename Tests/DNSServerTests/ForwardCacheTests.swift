@@ -109,7 +109,9 @@ import Testing
         }
     }
 
-    @Test(arguments: [RCODE.nxDomain, .noError]) func negativeResponseIsCachedForTheSOAMinimum(_ rcode: RCODE) async throws {
+    @Test(arguments: [RCODE.nxDomain, .noError]) func negativeResponseIsCachedForTheSOAMinimum(_ rcode: RCODE)
+        async throws
+    {
         try await ScriptedUpstream.run { saw in
             [saw.message.reply(authorities: [soa("example.org", ttl: 900, minimum: 30)], rcode: rcode)]
         } _: { upstream in

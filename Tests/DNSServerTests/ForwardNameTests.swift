@@ -15,7 +15,9 @@ import Testing
         ("local", .ns, .noError, 1), (".", .dnskey, .noError, 1), (".", .a, .noError, 1),
         ("db.example", .a, .noError, 1),
     ])
-    func singleLabelAddressQueriesAreNotForwarded(_ name: String, _ type: RRType, _ rcode: RCODE, _ asked: Int) async throws {
+    func singleLabelAddressQueriesAreNotForwarded(_ name: String, _ type: RRType, _ rcode: RCODE, _ asked: Int)
+        async throws
+    {
         try await ScriptedUpstream.run(script: Self.nothing) { upstream in
             try await ResolverHarness.run(forwarder(to: [upstream.address])) { resolver in
                 let answer = try await resolver.ask(ClientQuery(name, type))

@@ -62,7 +62,9 @@ import Testing
             [$0.message.address(ttl: 100)]
         } _: { upstream in
             let clock = VirtualClock()
-            let forwarder = forwarder(to: [upstream.address], clock: clock) { $0.staleResponseTimeout = .milliseconds(20) }
+            let forwarder = forwarder(to: [upstream.address], clock: clock) {
+                $0.staleResponseTimeout = .milliseconds(20)
+            }
             try await forwarder.expectAddress(Self.client)
             clock.advance(milliseconds: 100_000)
             upstream.hold()

@@ -72,7 +72,9 @@ import Testing
         }
     }
 
-    @Test(arguments: [DNSTransport.udp, .tcp]) func secondServerIsTriedAfterAFailure(_ transport: DNSTransport) async throws {
+    @Test(arguments: [DNSTransport.udp, .tcp]) func secondServerIsTriedAfterAFailure(_ transport: DNSTransport)
+        async throws
+    {
         try await ScriptedUpstream.run {
             [$0.message.address()]
         } _: { upstream in

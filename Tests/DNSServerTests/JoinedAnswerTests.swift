@@ -150,7 +150,9 @@ import Testing
         }
     }
 
-    @Test("Responses longer than the path MTU are sent individually, and shorter ones are joined", .enabled(if: geteuid() == 0))
+    @Test(
+        "Responses longer than the path MTU are sent individually, and shorter ones are joined",
+        .enabled(if: geteuid() == 0))
     func smallMTU() async throws {
         let (socket, clients) = try await Self.onNetwork(mtu: 600) {
             let socket = try Self.server("127.0.0.1")

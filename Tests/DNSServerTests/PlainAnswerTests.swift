@@ -97,7 +97,9 @@ import Testing
         }
         #expect((harness.engine.value.counters.composed == before) == isPlain)
         harness.view.reclaim()
-        #expect(harness.view.answerMemory.octets == harness.view.countedAnswerBytes && harness.view.invariantViolations().isEmpty)
+        #expect(
+            harness.view.answerMemory.octets == harness.view.countedAnswerBytes
+                && harness.view.invariantViolations().isEmpty)
     }
 
     @Test("An updated registration's response uses the current settings and zone files")

@@ -117,7 +117,9 @@ import Testing
     }
 
     /// The first case reaches the byte limit and the second the name limit.
-    @Test("Synthesized responses have their own limit and leave room for others", arguments: [(40_000, 300), (1 << 20, 1_100)])
+    @Test(
+        "Synthesized responses have their own limit and leave room for others",
+        arguments: [(40_000, 300), (1 << 20, 1_100)])
     func bound(responseBytes: Int, names: Int) throws {
         let server = try Self.server(responseBytes: responseBytes)
         #expect(try server.ask("web.skydns.local", .a).answers.count == 3)

@@ -48,7 +48,8 @@ import Testing
     ]
 
     /// Checks whether a response is published when a change occurs while it is being composed.
-    @Test(arguments: harmless) func onlyResponsesThatAreStillValidArePublished(host: String, published: [Change]) throws {
+    @Test(arguments: harmless) func onlyResponsesThatAreStillValidArePublished(host: String, published: [Change]) throws
+    {
         for change in Change.allCases {
             let server = try ViewHarness()
             try server.put("/skydns/local/skydns/web/a", #"{"host":"10.0.0.1"}"#)

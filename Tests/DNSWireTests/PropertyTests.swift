@@ -72,7 +72,8 @@ import Testing
             guard let again = try? RecordText.parse(type: type, text: text) else {
                 // Parsing may fail only for RDATA that is invalid for its type.
                 #expect(
-                    text.hasPrefix("\\# ") && !MessageGenerator.isSound(type, rdata), "seed \(random.seed): \(type) \(text)"
+                    text.hasPrefix("\\# ") && !MessageGenerator.isSound(type, rdata),
+                    "seed \(random.seed): \(type) \(text)"
                 )
                 continue
             }

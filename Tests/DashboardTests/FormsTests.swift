@@ -21,7 +21,8 @@ struct FormsTests {
         #expect(await fixture.ask("/ui/instance?id=i1&done=registered").text.contains("Instance registered."))
 
         #expect(
-            await fixture.ask("/ui/change?id=i1&to=OUT_OF_SERVICE").text.contains("Set this instance to OUT_OF_SERVICE?"))
+            await fixture.ask("/ui/change?id=i1&to=OUT_OF_SERVICE").text.contains(
+                "Set this instance to OUT_OF_SERVICE?"))
         let changed = await fixture.send("/ui/change", ["form": "mark", "id": "i1", "to": "OUT_OF_SERVICE"])
         #expect(changed.headers[.location] == "/ui/instance?id=i1&done=changed")
         let after = try #require(fixture.registry.entry(namespace: .default, id: "i1"))

@@ -195,7 +195,9 @@ struct AccessTests {
         var open = GRPCRoutes()
         open.add(service: "etcdserverpb.KV", "Range", .immediate { request, _ throws(GRPCStatus) in request })
         let others = KeyRange(prefix: Array("/t/".utf8))
-        let routes = AuthorizedRoutes(gate: Gate(), context: nil, tenantHandlers: TenantHandlers(), otherTenantsKeys: others).guarding(open)
+        let routes = AuthorizedRoutes(
+            gate: Gate(), context: nil, tenantHandlers: TenantHandlers(), otherTenantsKeys: others
+        ).guarding(open)
         guard case .immediateOrLater(let answer)? = routes.methods["/etcdserverpb.KV/Range"] else { throw Missing() }
         for (key, end, isAllowed) in [
             ("/s", "", true), ("/s", "/t", true), ("/s", "/t/", true), ("/t/x", "", false), ("/s", "/t/a", false),

@@ -6,7 +6,9 @@ import Testing
 
 /// Tests explicitly created directories and their TTLs.
 struct DirectoryTests {
-    private func putDirectory(_ api: EtcdFixture, _ path: String, _ form: String = "") async throws -> EtcdFixture.Answer {
+    private func putDirectory(_ api: EtcdFixture, _ path: String, _ form: String = "") async throws
+        -> EtcdFixture.Answer
+    {
         try await api.put(path, "dir=true" + form)
     }
 

@@ -20,5 +20,7 @@ struct RequestErrorResponseTests {
         if case .noMemory = fault { #expect(answer.headers[.retryAfter] == "1") }
     }
 
-    @Test func slowClientsGetNoResponse() throws { #expect(try EtcdFixture().handler.answer(to: .bodyTooSlow, of: nil) == nil) }
+    @Test func slowClientsGetNoResponse() throws {
+        #expect(try EtcdFixture().handler.answer(to: .bodyTooSlow, of: nil) == nil)
+    }
 }

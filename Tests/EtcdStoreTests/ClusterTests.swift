@@ -219,7 +219,9 @@ struct ClusterTests {
         return fixture
     }
 
-    @Test("The follower lists again if the cluster was compacted while it was disconnected", arguments: EtcdRelease.allCases)
+    @Test(
+        "The follower lists again if the cluster was compacted while it was disconnected",
+        arguments: EtcdRelease.allCases)
     func compaction(on release: EtcdRelease) async throws {
         let fixture = try await unreachable(on: release) { probe, lease in
             try await probe.revoke(lease)
@@ -231,7 +233,8 @@ struct ClusterTests {
         #expect(fixture.count("lists") == 2)
     }
 
-    @Test("A lease revoked while the follower is disconnected is picked up by the watch", arguments: EtcdRelease.allCases)
+    @Test(
+        "A lease revoked while the follower is disconnected is picked up by the watch", arguments: EtcdRelease.allCases)
     func revokedWhileAway(on release: EtcdRelease) async throws {
         let fixture = try await unreachable(on: release) { probe, lease in try await probe.revoke(lease) }
         #expect(fixture.entry("leased/a") == nil)

@@ -137,7 +137,9 @@ struct CoreDNSCoexistenceTests {
         }
     }
 
-    @Test("Changing tags replaces the aliases and keeps the lease", arguments: [LeaseRequest.permanent, .own(milliseconds: 60_000)])
+    @Test(
+        "Changing tags replaces the aliases and keeps the lease",
+        arguments: [LeaseRequest.permanent, .own(milliseconds: 60_000)])
     func otherTags(first: LeaseRequest) async throws {
         try await withStore { fixture, probe in
             try await fixture.store.apply([fixture.registration("web", "i1", tags: ["east"], lease: first)])

@@ -54,7 +54,8 @@ final class ProxyFixture: Sendable {
             let store = EtcdStore(configuration, registry: copy, logger: logger)
             return FullKeyspace.Source(
                 keyspace: Keyspace(
-                    registry: copy, writer: store, externallyExpiredPrefix: Array(StoreFixture.prefix.utf8), numbers: .clusters),
+                    registry: copy, writer: store, externallyExpiredPrefix: Array(StoreFixture.prefix.utf8),
+                    numbers: .clusters),
                 writer: store,
                 run: { await store.run() }, hasContent: { store.status.hasContent },
                 isOverLimit: { store.isOverLimit },

@@ -33,7 +33,9 @@ struct TLSTests {
         try await fixture.untilEqual(probe)
     }
 
-    @Test("Lists, watches, writes, renewals and proxying work over TLS, also after a member restarts", arguments: [false, true])
+    @Test(
+        "Lists, watches, writes, renewals and proxying work over TLS, also after a member restarts",
+        arguments: [false, true])
     func serverCertificate(withPassword: Bool) async throws {
         let tls = try await MemberTLS()
         let cluster = try await EtcdCluster(1, tls: tls)

@@ -23,7 +23,8 @@ final class Wire {
     ///   - requests: Handles requests that are not gRPC calls.
     ///   - speaksHTTP2: False if the test writes the client's raw bytes, including the preface.
     init(
-        _ routes: GRPCRoutes = .forTests(), heldBytes: Int = 268_435_456, requests: (any HTTP2RequestHandlerFactory)? = nil,
+        _ routes: GRPCRoutes = .forTests(), heldBytes: Int = 268_435_456,
+        requests: (any HTTP2RequestHandlerFactory)? = nil,
         speaksHTTP2: Bool = true, _ change: (inout GRPCServerConfiguration) -> Void = { _ in }
     ) throws {
         var configuration = GRPCServerConfiguration()

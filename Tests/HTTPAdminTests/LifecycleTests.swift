@@ -138,7 +138,8 @@ struct LifecycleTests {
         #expect(await fixture.ask(.get, "/api/v1/services/web").status == .notFound)
         let text = await fixture.ask(.get, "/api/v1/services/api").text
         #expect(text.contains(#""value":"b:1""#) && !text.contains("tags"))
-        let same = await fixture.ask(.put, "/api/v1/instances/\(id)", APIFixture.body("api", "c", #","instance_id":"\#(id)""#))
+        let same = await fixture.ask(
+            .put, "/api/v1/instances/\(id)", APIFixture.body("api", "c", #","instance_id":"\#(id)""#))
         #expect(same.status == .ok)
         #expect(try await fixture.ids() == [id])
     }

@@ -52,7 +52,8 @@ struct PermanentLeaseTests {
         arguments: [#""1500ms""#, #""Never""#, "-1", "1.5", "4294967296"])
     func invalid(lease: String) async throws {
         let fixture = try APIFixture()
-        let answer = await fixture.ask(.post, "/api/v1/instances", APIFixture.body("web", "a:1", #","lease":\#(lease)"#))
+        let answer = await fixture.ask(
+            .post, "/api/v1/instances", APIFixture.body("web", "a:1", #","lease":\#(lease)"#))
         #expect(answer.status == .badRequest && answer.text.contains(#""detail":"lease: "#), "\(answer.text)")
         #expect(try await fixture.ids() == [])
     }

@@ -21,7 +21,10 @@ struct ReasonTests {
                 .post, "/api/v1/instances", APIFixture.body("x", "a", #","status":"ALL""#), 400,
                 #"status: "ALL" is not a valid status"#
             ),
-            (.post, "/api/v1/instances", APIFixture.body(long, "a"), 400, "service name: 65 bytes, expected at most 64"),
+            (
+                .post, "/api/v1/instances", APIFixture.body(long, "a"), 400,
+                "service name: 65 bytes, expected at most 64"
+            ),
             (.get, "/api/v1/instances?colour=red", nil, 400, #"unknown parameter "colour""#),
             (.get, "/api/v1/instances?fields=colour", nil, 400, #"fields: "colour" is not one of"#),
             (.get, "/api/v1/instances/none", nil, 404, "id: no such instance"),

@@ -168,8 +168,10 @@ struct RegistrationTests {
         _ = try await fixture.register("api", "b", #","instance_id":"i/1 é""#)
         #expect(await fixture.ask(.get, "/api/v1/services/web").status == .notFound)
         #expect(try await fixture.ids("?service_name=api") == ["i/1 é"])
-        let link = await fixture.ask(.post, "/api/v1/instances", APIFixture.body("api", "b", #","instance_id":"i/1 é""#))
-            .headers[.location]
+        let link = await fixture.ask(
+            .post, "/api/v1/instances", APIFixture.body("api", "b", #","instance_id":"i/1 é""#)
+        )
+        .headers[.location]
         #expect(link == "http://regdns:8080/api/v1/instances/i%2F1%20%C3%A9")
         #expect(await fixture.ask(.delete, try #require(link)).status == .ok)
     }

@@ -63,7 +63,9 @@ struct RedirectTests {
         }
     }
 
-    @Test("A redirect to anything but an HTTP URL fails", arguments: ["ftp://127.0.0.1/", "http://", "file:///etc/hostname"])
+    @Test(
+        "A redirect to anything but an HTTP URL fails",
+        arguments: ["ftp://127.0.0.1/", "http://", "file:///etc/hostname"])
     func elsewhere(location: String) async throws {
         try await RawServer.run([Self.redirect(location)]) { server in
             let agent = HTTPAgent(server.origin, settings: .init(maxRedirects: 1))

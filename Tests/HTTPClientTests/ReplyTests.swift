@@ -144,7 +144,9 @@ struct ReplyTests {
         try await RawServer.run([[.request, .send(reply.text), .clientCloses]]) { server in
             var request = HTTPRequest(.GET, "/")
             request.waits = reply.waits
-            let error = await #expect(throws: HTTPRequestError.self) { try await HTTPAgent(server.origin).send(request) }
+            let error = await #expect(throws: HTTPRequestError.self) {
+                try await HTTPAgent(server.origin).send(request)
+            }
             #expect(error?.why == reply.why && error?.kind == .time(limit: Self.short))
         }
     }
@@ -177,7 +179,11 @@ struct ReplyTests {
                         try await body.forEachLine(max: max) { lines.append(String(decoding: $0, as: UTF8.self)) }
                     }
                 }
-                if max == 100 { try await read() } else { await #expect(throws: HTTPRequestError.self) { try await read() } }
+                if max == 100 {
+                    try await read()
+                } else {
+                    await #expect(throws: HTTPRequestError.self) { try await read() }
+                }
                 #expect(lines == expected)
             }
         }

@@ -24,14 +24,17 @@ struct TextTests {
         ])
     func noURL(text: String) { #expect(HTTPURL(text) == nil) }
 
-    @Test("A request target that would break the request line is rejected", arguments: ["", "/a b", "/a\r\nX: y", "/ü"])
+    @Test(
+        "A request target that would break the request line is rejected", arguments: ["", "/a b", "/a\r\nX: y", "/ü"])
     func target(text: String) async throws {
         let agent = HTTPAgent(HTTPOrigin(socket: "/nowhere"))
         let error = await #expect(throws: HTTPRequestError.self) { try await agent.send(HTTPRequest(.GET, text)) }
         #expect(error?.kind == .request)
     }
 
-    @Test("A method that would break the request line is rejected", arguments: ["", "GET /a", "GET /a HTTP/1.1\r\nX: y\r\n\r\nGET"])
+    @Test(
+        "A method that would break the request line is rejected",
+        arguments: ["", "GET /a", "GET /a HTTP/1.1\r\nX: y\r\n\r\nGET"])
     func method(text: String) async throws {
         let agent = HTTPAgent(HTTPOrigin(socket: "/nowhere"))
         let request = HTTPRequest(HTTPMethod(rawValue: text), "/")
@@ -39,7 +42,9 @@ struct TextTests {
         #expect(error?.kind == .request)
     }
 
-    @Test("A header with an invalid name or value is rejected", arguments: [("X", "a\r\nY: b"), ("X", "\0"), ("X: a\r\nY", "b"), ("", "a"), ("ü", "a")])
+    @Test(
+        "A header with an invalid name or value is rejected",
+        arguments: [("X", "a\r\nY: b"), ("X", "\0"), ("X: a\r\nY", "b"), ("", "a"), ("ü", "a")])
     func field(name: String, value: String) async throws {
         let request = HTTPRequest(.GET, "/", headers: [name: value])
         let agent = HTTPAgent(HTTPOrigin(socket: "/nowhere"))

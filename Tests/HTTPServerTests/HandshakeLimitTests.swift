@@ -88,7 +88,9 @@ struct HandshakeLimitTests {
         #expect(try Self.send("\u{16}\u{17}" + Self.request, to: whole).hasPrefix("HTTP/1.1 200 OK\r\n"))
     }
 
-    @Test("A silent client or an unfinished handshake times out and is counted", arguments: ["", "\u{16}", "\u{16}\u{16}"])
+    @Test(
+        "A silent client or an unfinished handshake times out and is counted",
+        arguments: ["", "\u{16}", "\u{16}\u{16}"])
     func deadline(start: String) throws {
         let port = try Port()
         let channel = try port.connect()

@@ -117,7 +117,8 @@ import Testing
         let times = try (1...seeds).map { try Self.kill(count, timing, seed: $0) }.sorted()
         #expect(median.contains(times[times.count / 2]), "\(times)")
         #expect(
-            times.allSatisfy { (GossipFormulas.minSuspicionTimeout(timing, nodes: count)...most).contains($0) }, "\(times)")
+            times.allSatisfy { (GossipFormulas.minSuspicionTimeout(timing, nodes: count)...most).contains($0) },
+            "\(times)")
     }
 
     /// The limit is two rounds until the node is probed, one for the probe, the minimum suspicion timeout and the
@@ -143,7 +144,9 @@ import Testing
 
     /// Most gossip then goes to unreachable nodes. A node that misses the other two confirmations waits for the maximum
     /// suspicion timeout.
-    @Test("When three of six nodes become unreachable, the rest detect it in time", arguments: [nil, 0] as [Milliseconds?])
+    @Test(
+        "When three of six nodes become unreachable, the rest detect it in time",
+        arguments: [nil, 0] as [Milliseconds?])
     func halves(unixOffset: Milliseconds?) throws {
         let times = try (1...8 as ClosedRange<UInt64>).map { seed in
             var network = try Cluster.formed(6, seed: seed, unixOffset: { _ in unixOffset })
@@ -187,7 +190,9 @@ import Testing
         #expect(network.core(0).counters.failedProbes == 0, "helpers reach it")
     }
 
-    @Test("A node cut off in one direction is declared dead and recovers soon after the network heals", arguments: [true, false])
+    @Test(
+        "A node cut off in one direction is declared dead and recovers soon after the network heals",
+        arguments: [true, false])
     func deaf(hearsNothing: Bool) throws {
         var network = try Cluster.formed(5, seed: 3)
         let others = [0, 1, 2, 3]
@@ -214,7 +219,9 @@ import Testing
         #expect(Cluster.isHealthy(network, 0..<5))
     }
 
-    @Test("A node recovers from a long stall without declaring others dead", arguments: [10_000, 40_000] as [Milliseconds])
+    @Test(
+        "A node recovers from a long stall without declaring others dead",
+        arguments: [10_000, 40_000] as [Milliseconds])
     func longPause(time: Milliseconds) throws {
         var network = try Cluster.formed(5, seed: 3)
         network.pause(2)

@@ -26,7 +26,8 @@ import Testing
     }
 
     @Test(
-        "The transmit limit grows with the cluster size", arguments: [(1, 4), (9, 4), (10, 8), (99, 8), (100, 12), (999, 12), (1_000, 16)])
+        "The transmit limit grows with the cluster size",
+        arguments: [(1, 4), (9, 4), (10, 8), (99, 8), (100, 12), (999, 12), (1_000, 16)])
     func copies(nodes: Int, expected: Int) {
         #expect(GossipFormulas.transmitLimit(multiplier: 4, nodes: nodes) == expected)
     }

@@ -267,7 +267,8 @@ import Testing
     }
 
     @Test(
-        "A member that dies after a leave intent counts as left, unless it sent a newer join intent", arguments: [nil, 6, 4] as [UInt8?])
+        "A member that dies after a leave intent counts as left, unless it sent a newer join intent",
+        arguments: [nil, 6, 4] as [UInt8?])
     func announced(joinTime: UInt8?) {
         var fixture = Self.serfFixture()
         fixture.hear(.user(Self.intent(0, time: 5, node: "a")))
@@ -279,7 +280,8 @@ import Testing
         #expect(fixture.state("a") == .dead, "what it said counted for its life before")
     }
 
-    @Test("User state uses serf's format and carries the application's state", arguments: [[], [1, 2, 3]] as [[UInt8]])
+    @Test(
+        "User state uses serf's format and carries the application's state", arguments: [[], [1, 2, 3]] as [[UInt8]])
     func userState(own: [UInt8]) throws {
         var fixture = Self.serfFixture()
         fixture.give(.setUserState(own))

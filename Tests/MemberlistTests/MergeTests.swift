@@ -41,7 +41,9 @@ import Testing
         #expect(fixture.gossip().contains(.alive(CoreFixture.alive("a", 1, meta: [1, 2]))))
     }
 
-    @Test("An alive message for a known node is accepted only with a higher incarnation", arguments: NodeState.allCases, [4, 5, 6] as [UInt32])
+    @Test(
+        "An alive message for a known node is accepted only with a higher incarnation", arguments: NodeState.allCases,
+        [4, 5, 6] as [UInt32])
     func known(state: NodeState, incarnation: UInt32) {
         var fixture = Self.fixture(state)
         let effects = fixture.hear(.alive(CoreFixture.alive("a", incarnation, meta: [9])))
@@ -66,7 +68,9 @@ import Testing
         #expect(fixture.hear(.alive(CoreFixture.alive("a", 6))).notices.isEmpty)
     }
 
-    @Test("An alive message from another address is a conflict unless the name is reclaimable", arguments: NodeState.allCases, [0, 10_000] as [Milliseconds])
+    @Test(
+        "An alive message from another address is a conflict unless the name is reclaimable",
+        arguments: NodeState.allCases, [0, 10_000] as [Milliseconds])
     func otherAddress(state: NodeState, reclaimAfter: Milliseconds) {
         for incarnation in [5, 6] as [UInt32] {
             var fixture = Self.fixture(state) { $0.reclaimAfter = reclaimAfter }
@@ -176,7 +180,9 @@ import Testing
 
     // MARK: Suspect
 
-    @Test("A suspect message affects only live members with the same or a lower incarnation", arguments: NodeState.allCases, [4, 5, 6] as [UInt32])
+    @Test(
+        "A suspect message affects only live members with the same or a lower incarnation",
+        arguments: NodeState.allCases, [4, 5, 6] as [UInt32])
     func suspected(state: NodeState, incarnation: UInt32) {
         var fixture = Self.fixture(state)
         let effects = fixture.hear(Self.suspect("a", incarnation, from: "b"))
@@ -205,7 +211,9 @@ import Testing
 
     // MARK: Dead
 
-    @Test("A dead message marks a member as dead, or as left if the member sent it", arguments: NodeState.allCases, [4, 5, 6] as [UInt32])
+    @Test(
+        "A dead message marks a member as dead, or as left if the member sent it", arguments: NodeState.allCases,
+        [4, 5, 6] as [UInt32])
     func died(state: NodeState, incarnation: UInt32) {
         for from in ["x", "a"] as [NodeName] {
             var fixture = Self.fixture(state)

@@ -45,7 +45,9 @@ import Testing
     func payload() throws {
         var (fixture, ping) = try Self.probing("a")
         #expect(
-            fixture.hear(.ack(Ack(sequence: ping.sequence, payload: [1, 2]))).notices == [.ackPayload([1, 2], from: "a")])
+            fixture.hear(.ack(Ack(sequence: ping.sequence, payload: [1, 2]))).notices == [
+                .ackPayload([1, 2], from: "a")
+            ])
         // A duplicate ack matches no probe.
         #expect(fixture.hear(.ack(Ack(sequence: ping.sequence, payload: [1, 2]))).notices.isEmpty)
     }
@@ -312,7 +314,9 @@ import Testing
         #expect(answer("you").contains(.close(stream: 3)))
     }
 
-    @Test("An indirect ping uses the helper's sequence number, and its ack is relayed without a payload", arguments: [true, false])
+    @Test(
+        "An indirect ping uses the helper's sequence number, and its ack is relayed without a payload",
+        arguments: [true, false])
     func relay(wantsNack: Bool) throws {
         var fixture = CoreFixture()
         let requester = PingSource(address: [10, 7, 7, 7], port: 70, node: "q")

@@ -123,7 +123,9 @@ import Testing
         }
     }
 
-    @Test("A state that lists this node as suspect, dead or left is refuted", arguments: [NodeState.suspect, .dead, .left])
+    @Test(
+        "A state that lists this node as suspect, dead or left is refuted",
+        arguments: [NodeState.suspect, .dead, .left])
     func aboutMe(state: NodeState) {
         var fixture = CoreFixture()
         let view = Self.view(CoreFixture.node("me", 4, state))
@@ -178,7 +180,8 @@ import Testing
         #expect(fixture.state("a") == nil && fixture.core.counters.refusedMerges == 1)
         var serf = CoreFixture(dialect: .serf)
         serf.give(
-            .streamRequest(.pushPull(Self.view(CoreFixture.node("a", 1, versions: .serf))), stream: 1, from: Self.there))
+            .streamRequest(.pushPull(Self.view(CoreFixture.node("a", 1, versions: .serf))), stream: 1, from: Self.there)
+        )
         #expect(serf.state("a") == .alive)
     }
 

@@ -87,7 +87,9 @@ struct CrashTests {
         }
     }
 
-    @Test("A crash between any two groups leaves a past state with all acknowledged writes", arguments: 0..<(4 * SeededRandom.effort))
+    @Test(
+        "A crash between any two groups leaves a past state with all acknowledged writes",
+        arguments: 0..<(4 * SeededRandom.effort))
     func crashes(round: Int) async throws {
         var history = History(random: SeededRandom(test: "crash round \(round)"))
         let seed = history.random.seed

@@ -159,7 +159,8 @@ struct DamageTests {
         #expect(start.entries < Self.count)
     }
 
-    @Test("A file that is not a database is reported and yields no entries", arguments: ["", "text", "SQLite format 3\0"])
+    @Test(
+        "A file that is not a database is reported and yields no entries", arguments: ["", "text", "SQLite format 3\0"])
     func noDatabase(text: String) async throws {
         let directory = try await filled()
         try change(directory) { $0 = Data(text.utf8) }

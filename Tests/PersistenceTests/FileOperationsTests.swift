@@ -5,7 +5,9 @@ import Testing
 
 @Suite("File operations")
 struct FileOperationsTests {
-    @Test("Directories are created with their parents, and an existing one is accepted", arguments: ["a", "b/c/d", "e//f/"])
+    @Test(
+        "Directories are created with their parents, and an existing one is accepted",
+        arguments: ["a", "b/c/d", "e//f/"])
     func folders(path: String) throws {
         let directory = try TemporaryDirectory()
         let folder = directory.path + "/" + path

@@ -110,7 +110,8 @@ struct RestartTests {
         let older = try directory.copy()
         do {
             let database = try SQLiteDatabase(path: older.file, creating: false)
-            var lease = DurableLease(id: LeaseID(5), milliseconds: 9_000, isShared: true, isSuspended: false, ownerNode: nil)
+            var lease = DurableLease(
+                id: LeaseID(5), milliseconds: 9_000, isShared: true, isSuspended: false, ownerNode: nil)
             lease.namespace = .default
             try database.execute(
                 "UPDATE leases SET length = 9000, checksum = \(RegistryFile.checksum(of: lease)) WHERE id = 5")
@@ -224,7 +225,8 @@ struct RestartTests {
         kept.registry.merge([
             RemoteOperation(
                 namespace: .default, key: key("r1"), version: version(1), value: .bytes([1]),
-                lease: .init(id: LeaseID(500), milliseconds: 9_000, isShared: false, isSuspended: false, ownerNode: "z")),
+                lease: .init(id: LeaseID(500), milliseconds: 9_000, isShared: false, isSuspended: false, ownerNode: "z")
+            ),
             RemoteOperation(
                 namespace: .default, key: key("r2"), version: version(4), value: .bytes([1]),
                 lease: .init(id: LeaseID(501), milliseconds: 8_000, isShared: true, isSuspended: false, ownerNode: "z")),

@@ -25,7 +25,9 @@ struct RevisionTests {
         }
     }
 
-    @Test("The history and revision survive clean restarts after random operations", arguments: 0..<12 * SeededRandom.effort)
+    @Test(
+        "The history and revision survive clean restarts after random operations",
+        arguments: 0..<12 * SeededRandom.effort)
     func history(round: Int) async throws {
         var random = SeededRandom(test: "history over restarts \(round)")
         let (directory, clock) = (try TemporaryDirectory(), VirtualClock())

@@ -38,7 +38,9 @@ struct RowFormatTests {
         ),
     ]
 
-    @Test("Registrations have a stable encoding, and truncated or extended bytes are rejected", arguments: registrations.indices)
+    @Test(
+        "Registrations have a stable encoding, and truncated or extended bytes are rejected",
+        arguments: registrations.indices)
     func registration(index: Int) throws {
         let (hex, registration) = Self.registrations[index]
         let bytes = try octets(hex: hex)

@@ -25,7 +25,9 @@ struct PublisherCoreTests {
         }
     }
 
-    @Test("A service is registered once, again when it changes, and deregistered when it is gone", arguments: [true, false])
+    @Test(
+        "A service is registered once, again when it changes, and deregistered when it is gone",
+        arguments: [true, false])
     func differences(_ hasGlobalIDs: Bool) {
         var core = PublisherCore(hasGlobalIDs: hasGlobalIDs)
         #expect(settle(&core).isEmpty)

@@ -42,8 +42,10 @@ enum AllRoutes {
         BackupAPI(transfer: transfer, isOpen: false).addRoutes(to: &table)
         SSDPAPI(list: try SSDPURNList(file: nil, registry: registry), registry: registry, writer: registry)
             .addRoutes(to: &table)
-        DashboardAPI(registry: registry, api: InternalDispatcher(table), manners: DashboardDialect(requiresTokens: true))
-            .addRoutes(to: &table)
+        DashboardAPI(
+            registry: registry, api: InternalDispatcher(table), manners: DashboardDialect(requiresTokens: true)
+        )
+        .addRoutes(to: &table)
         EtcdTenants(EtcdHTTPHandler(keyspace: Keyspace(registry: registry, clock: clock)))
             .addRoutes(to: &table, requiresTokens: true)
         return table

@@ -24,7 +24,9 @@ struct Amalgam8ProgramTests {
         #expect(try Amalgam8Program.read(arguments) == wish)
     }
 
-    @Test("An invalid argument is rejected with an error that names it", arguments: [["serve"], ["--apiport", "80"], ["--api_port"]])
+    @Test(
+        "An invalid argument is rejected with an error that names it",
+        arguments: [["serve"], ["--apiport", "80"], ["--api_port"]])
     func refusals(_ arguments: [String]) throws {
         let error = #expect(throws: UserError.self) { try Amalgam8Program.read(arguments) }
         #expect(error?.description.contains(arguments.first ?? "?") == true)

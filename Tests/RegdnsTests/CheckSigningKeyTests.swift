@@ -5,7 +5,9 @@ import Testing
 
 @Suite("The key that signs loopback checks")
 struct CheckSigningKeyTests {
-    @Test("The key survives a restart and differs between nodes", arguments: ["STATE_DIRECTORY", "XDG_STATE_HOME", "HOME"])
+    @Test(
+        "The key survives a restart and differs between nodes",
+        arguments: ["STATE_DIRECTORY", "XDG_STATE_HOME", "HOME"])
     func restart(variable: String) throws {
         let folder = try TemporaryFolder()
         func signature(of node: String) -> String {

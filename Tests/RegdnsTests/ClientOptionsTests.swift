@@ -32,7 +32,8 @@ struct ClientOptionsTests {
     private struct OldServer: HTTPResponder {
         func plan(_ head: HTTPCall) -> HTTPPlan {
             let body = Array(#"{"instances":[]}"#.utf8)
-            return .answer(HTTPResponse(status: .ok, headers: [.contentType: HTTPResponse.jsonType], body: .bytes(body)))
+            return .answer(
+                HTTPResponse(status: .ok, headers: [.contentType: HTTPResponse.jsonType], body: .bytes(body)))
         }
 
         func answer(to fault: RequestRejection, of call: HTTPCall?) -> HTTPResponse? { nil }

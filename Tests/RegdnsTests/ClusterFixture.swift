@@ -72,7 +72,9 @@ struct ClusterNode: Sendable {
     }
 
     /// Waits until exactly these members are known, in these states.
-    func waitForMembers(_ expected: [(name: String, state: String)], within patience: Duration = .seconds(30)) async throws {
+    func waitForMembers(_ expected: [(name: String, state: String)], within patience: Duration = .seconds(30))
+        async throws
+    {
         let wanted = expected.map { "\($0.name) \($0.state)" }.sorted()
         var last: [String] = []
         do {

@@ -33,7 +33,9 @@ struct ClusterKeyTests {
             return status.contains("cannot decrypt gossip") ? status : nil
         }
         #expect(status.contains(#/gossip_encryption +on/#), "\(status)")
-        for node in [first, stranger, plain] { try await node.waitForMembers([(node.name, "alive")], within: .seconds(1)) }
+        for node in [first, stranger, plain] {
+            try await node.waitForMembers([(node.name, "alive")], within: .seconds(1))
+        }
         let body = #"{"addresses":["\#(first.gossip)"]}"#
         #expect(try await stranger.ask(.POST, "join", body).status == 502)
     }

@@ -122,7 +122,9 @@ struct ClusterTests {
         _ = try await first.waitUntilResolves("old", "10.0.0.7")
         let incarnation = try #require(try await first.incarnation(of: "n3"))
         #expect(try await last.ask(.POST, "leave").status == 200)
-        for node in [first, second] { try await node.waitForMembers([("n1", "alive"), ("n2", "alive"), ("n3", "left")]) }
+        for node in [first, second] {
+            try await node.waitForMembers([("n1", "alive"), ("n2", "alive"), ("n3", "left")])
+        }
         #expect(try await last.server.get("/readyz") == 200)
         #expect(try await last.server.run("add", "alone", "10.0.0.8:80", "--id", "b").status == 0)
         #expect(try await first.server.run("add", "meanwhile", "10.0.0.9:80", "--id", "c").status == 0)

@@ -180,7 +180,9 @@ struct DropInVariableTests {
 
     // MARK: Amalgam8 replication
 
-    @Test("Nodes configured only by Amalgam8's variables form a cluster and report a missing member", .timeLimit(.minutes(2)))
+    @Test(
+        "Nodes configured only by Amalgam8's variables form a cluster and report a missing member",
+        .timeLimit(.minutes(2)))
     func replication() async throws {
         let folder = try TemporaryFolder()
         let ports = try await FreePorts.take(2)

@@ -18,7 +18,8 @@ struct GossipSettingsTests {
         try ServeSettings(try SettingValues(flags: flags, environment: environment), hostName: "host")
     }
 
-    private func choice(_ flags: [String: [String]], environment: [String: String] = [:]) throws -> ClusterConfiguration {
+    private func choice(_ flags: [String: [String]], environment: [String: String] = [:]) throws -> ClusterConfiguration
+    {
         let all = flags.merging(["gossip": ["127.0.0.1:7946"]]) { own, _ in own }
         return try #require(try settings(all, environment: environment).gossip)
     }

@@ -14,7 +14,8 @@ struct IsolatedNodeTests {
             (false, false, false, nil, .peersNotPersisted),
         ] as [(Bool, Bool, Bool, IsolationMonitor.Trouble?, IsolationMonitor.Trouble?)])
     func cases(
-        isTold: Bool, remembers: Bool, knewPeers: Bool, alone: IsolationMonitor.Trouble?, together: IsolationMonitor.Trouble?
+        isTold: Bool, remembers: Bool, knewPeers: Bool, alone: IsolationMonitor.Trouble?,
+        together: IsolationMonitor.Trouble?
     ) {
         var watch = IsolationMonitor(isTold: isTold, remembers: remembers, knewPeers: knewPeers)
         // Each problem is logged once and shown while it lasts. A member that dies later is reported separately.

@@ -113,7 +113,8 @@ struct ListenerTLSTests {
         let (authority, etcd) = (secured.authority, secured.server.etcd)
         let client = try await authority.issue("client", names: "DNS:client")
         func run(_ version: String, _ arguments: [String]) async throws -> ChildProcess.Ended {
-            try await TLSServerFixture.run("/usr/bin/etcdctl", ["--endpoints", etcd] + arguments, ["ETCDCTL_API": version])
+            try await TLSServerFixture.run(
+                "/usr/bin/etcdctl", ["--endpoints", etcd] + arguments, ["ETCDCTL_API": version])
         }
         let v3 = ["--cacert", authority.certificate, "--cert", client.certificate, "--key", client.key]
         #expect(try await run("3", v3 + ["put", "a", "1"]).output == "OK\n")

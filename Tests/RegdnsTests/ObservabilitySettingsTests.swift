@@ -19,7 +19,9 @@ import Testing
         #expect(DnstapDestination.parse(text) == place)
     }
 
-    private func choice(_ environment: [String: String], _ flags: [String: [String]] = [:]) throws -> TraceConfiguration? {
+    private func choice(_ environment: [String: String], _ flags: [String: [String]] = [:]) throws
+        -> TraceConfiguration?
+    {
         try ServeSettings(SettingValues(flags: flags, environment: environment), hostName: "host").traces
     }
 

@@ -140,7 +140,8 @@ struct OperatorMessageTests {
 
     // MARK: Lease expiry
 
-    @Test("A few expired instances are logged individually, and many are logged as one line", arguments: [1, 5, 6, 2_000])
+    @Test(
+        "A few expired instances are logged individually, and many are logged as one line", arguments: [1, 5, 6, 2_000])
     func ends(count: Int) throws {
         let clock = VirtualClock()
         let registry = Registry(

@@ -18,7 +18,8 @@ struct ReadyTests {
                 ["regdns", "serve", "--http", "10.0.0.1:1", "--tls-cert", "/c", "--tls-key", "/k"],
                 .at(url: "https://10.0.0.1:1")
             ),
-            (["regdns", "consul://10.0.0.1:8500"], ContainerServer.none), (["registrator", "consul:"], ContainerServer.none),
+            (["regdns", "consul://10.0.0.1:8500"], ContainerServer.none),
+            (["registrator", "consul:"], ContainerServer.none),
             (["regdns", "add", "web", "10.0.0.1:80", "--keep"], ContainerServer.none), (["/sbin/init"], nil), ([], nil),
         ] as [([String], ContainerServer?)])
     func found(_ line: [String], _ server: ContainerServer?) throws {
@@ -28,7 +29,9 @@ struct ReadyTests {
     @Test("A server without a fixed HTTP port is an error")
     func withoutPort() {
         for http in ["off", "127.0.0.1:0"] {
-            let error = #expect(throws: UserError.self) { try ContainerServer.read(["regdns", "serve", "--http", http]) }
+            let error = #expect(throws: UserError.self) {
+                try ContainerServer.read(["regdns", "serve", "--http", http])
+            }
             #expect(error?.description.hasPrefix("regdns: --http: has no fixed port") == true)
         }
     }

@@ -240,7 +240,8 @@ struct RegistryCLIProgramTests {
 
         private static func respond(_ status: HTTPStatus, _ body: String) -> HTTPPlan {
             .answer(
-                HTTPResponse(status: status, headers: [.contentType: HTTPResponse.jsonType], body: .bytes(Array(body.utf8)))
+                HTTPResponse(
+                    status: status, headers: [.contentType: HTTPResponse.jsonType], body: .bytes(Array(body.utf8)))
             )
         }
 

@@ -109,7 +109,8 @@ struct TextFormTests {
         #expect(ValueParser<Int>.seconds.read(text) == expected)
     }
 
-    @Test("Invalid numbers of seconds are rejected", arguments: ["", "-1", "1.5s", "500ms", "2147483648", "1e3", "abc"])
+    @Test(
+        "Invalid numbers of seconds are rejected", arguments: ["", "-1", "1.5s", "500ms", "2147483648", "1e3", "abc"])
     func noSeconds(text: String) {
         #expect(ValueParser<Int>.seconds.read(text) == nil)
     }

@@ -89,7 +89,8 @@ struct TransferTests {
         #expect(wrong.status == 2 && wrong.errors.contains("'soon' is not a duration"))
     }
 
-    @Test("Invalid lines are reported with what was expected, and the other lines are imported", arguments: [false, true])
+    @Test(
+        "Invalid lines are reported with what was expected, and the other lines are imported", arguments: [false, true])
     func refusals(isDry: Bool) async throws {
         let server = try await RunningServer()
         let cases = [

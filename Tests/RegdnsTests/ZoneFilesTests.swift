@@ -310,7 +310,9 @@ struct ZoneFilesTests {
         }
     }
 
-    @Test("Invalid --zone values exit with status 2", arguments: ["example.test", "=file", "a..b=file", "a.test=x,A.test.=y"])
+    @Test(
+        "Invalid --zone values exit with status 2",
+        arguments: ["example.test", "=file", "a..b=file", "a.test=x,A.test.=y"])
     func wrongValues(text: String) async throws {
         let ended = try await RegdnsProcess.run(["check-config", "--zone", text])
         #expect(ended.status == 2)

@@ -186,7 +186,8 @@ struct FeedTests {
         #expect(try await follower.value == 500)
     }
 
-    @Test("A cancelled task stops waiting, whether it is cancelled before or during the wait", arguments: [true, false])
+    @Test(
+        "A cancelled task stops waiting, whether it is cancelled before or during the wait", arguments: [true, false])
     func cancellation(isEarly: Bool) async throws {
         let fixture = try Fixture()
         let waiter = Task { try await fixture.registry.waitForChange(after: 0) }

@@ -81,7 +81,9 @@ struct IdentityPropertyTests {
         }
     }
 
-    @Test("Service and tags are derived from the key, regardless of neighbouring entries", arguments: 0..<50 * SeededRandom.effort)
+    @Test(
+        "Service and tags are derived from the key, regardless of neighbouring entries",
+        arguments: 0..<50 * SeededRandom.effort)
     func besideOthers(round: Int) throws {
         var random = SeededRandom(seed: UInt64(round))
         var core = try MergeTests.store()

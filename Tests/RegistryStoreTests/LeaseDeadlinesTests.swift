@@ -45,7 +45,9 @@ struct LeaseDeadlinesTests {
         #expect(deadlines.answerMilliseconds(0, now: now) == expected)
     }
 
-    @Test("Another node's lease never reads as preserved, whatever its duration", arguments: [0, 1, 2, 10_001, 10_002, .max - 1, .max] as [Int64])
+    @Test(
+        "Another node's lease never reads as preserved, whatever its duration",
+        arguments: [0, 1, 2, 10_001, 10_002, .max - 1, .max] as [Int64])
     func elsewhere(length: Int64) {
         let deadlines = LeaseDeadlines(capacity: 2)
         deadlines.set(0, LeaseDeadlines.elsewhere(lengthMilliseconds: length))

@@ -50,7 +50,8 @@ struct MirrorTests {
         #expect(registry.inconsistency == nil)
     }
 
-    @Test("Absurd revisions from the external store do not break the mirror", arguments: [Int64.max, .max - 1, .min, -1])
+    @Test(
+        "Absurd revisions from the external store do not break the mirror", arguments: [Int64.max, .max - 1, .min, -1])
     func absurdRevisions(revision: Int64) throws {
         let registry = make()
         registry.mirror([put("a", "1", at: 1)], revision: 1, restarts: true)
@@ -232,7 +233,8 @@ struct MirrorTests {
         #expect(registry.inconsistency == nil)
     }
 
-    @Test("Random batches, plans and clock advances leave the mirror consistent", arguments: 0..<10 * SeededRandom.effort)
+    @Test(
+        "Random batches, plans and clock advances leave the mirror consistent", arguments: 0..<10 * SeededRandom.effort)
     func soak(round: Int) {
         var random = SeededRandom(seed: UInt64(round))
         var limits = RegistryLimits()

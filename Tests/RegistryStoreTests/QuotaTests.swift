@@ -92,7 +92,8 @@ struct QuotaTests {
             RemoteOperation(
                 namespace: b, key: key(0), version: Version(hlc: 1, kind: .write, origin: 99, sequence: 1),
                 value: .bytes([1]),
-                lease: .init(id: LeaseID(7), milliseconds: 1_000, isShared: true, isSuspended: false, ownerNode: "other"))
+                lease: .init(
+                    id: LeaseID(7), milliseconds: 1_000, isShared: true, isSuspended: false, ownerNode: "other"))
         ])
         #expect(store.registry.lease(LeaseID(7))?.lengthMilliseconds == 60_000)
         try store.registry.revokeLease(LeaseID(7), in: a)

@@ -62,7 +62,9 @@ struct RevisionSequenceTests {
         }
     }
 
-    @Test("Revisions issued by others while a node was down are foreign, even with the same mark", arguments: [0, 9] as [UInt8])
+    @Test(
+        "Revisions issued by others while a node was down are foreign, even with the same mark",
+        arguments: [0, 9] as [UInt8])
     func away(mark: UInt8) throws {
         let clock = VirtualClock()
         let (node, other) = (try node(clock, mark: 9), try node(clock, mark: 9))

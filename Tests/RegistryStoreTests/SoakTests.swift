@@ -46,7 +46,8 @@ struct SoakTests {
     }
 
     @Test(
-        "Random intents, remote operations and clock advances leave the store consistent", arguments: 0..<20 * SeededRandom.effort)
+        "Random intents, remote operations and clock advances leave the store consistent",
+        arguments: 0..<20 * SeededRandom.effort)
     func soak(round: Int) throws {
         var random = SeededRandom(seed: UInt64(round))
         var limits = RegistryLimits()

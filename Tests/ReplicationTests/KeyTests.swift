@@ -42,7 +42,9 @@ struct KeyTests {
 
     /// Fingerprints must not change between releases, because operators compare them during a rotation. Computed with
     /// Python's `hashlib`.
-    @Test("Key fingerprints are stable", arguments: [(16, "c4f33eb3d3211944"), (32, "9484428663011c89")] as [(UInt8, String)])
+    @Test(
+        "Key fingerprints are stable",
+        arguments: [(16, "c4f33eb3d3211944"), (32, "9484428663011c89")] as [(UInt8, String)])
     func fingerprints(count: UInt8, fingerprint: String) throws {
         #expect(try #require(GossipKey(octets: Array(0..<count))).fingerprint == fingerprint)
     }

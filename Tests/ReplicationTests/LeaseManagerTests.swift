@@ -153,7 +153,8 @@ struct LeaseManagerTests {
         for id in 1...3 { _ = keeper.step(Self.heartbeat(Int64(id), ownerNode: "b"), now: Self.moment(0)) }
         #expect(Self.batches(keeper.step(.tick, now: Self.moment(0))).map(\.0.renewals.count) == [2, 1])
         #expect(
-            keeper.step(Self.heartbeat(4, ownerNode: "b"), now: Self.moment(1)) == [.adopt([LeaseID(4)], syncWith: nil)])
+            keeper.step(Self.heartbeat(4, ownerNode: "b"), now: Self.moment(1)) == [.adopt([LeaseID(4)], syncWith: nil)]
+        )
     }
 
     // MARK: Successors

@@ -47,7 +47,8 @@ struct RejoinTests {
         #expect(!net.shows("a", at: 0) && net.registry(0).lease(lease) == nil)
     }
 
-    @Test("A long-isolated node discards entries that a peer deleted, once a copy is saved", arguments: [0, 1], [31, 40])
+    @Test(
+        "A long-isolated node discards entries that a peer deleted, once a copy is saved", arguments: [0, 1], [31, 40])
     func discardsDeleted(old: Int, days: Int) throws {
         let net = try ReplicatorCluster(count: 2)
         let canSave = Atomic(false)

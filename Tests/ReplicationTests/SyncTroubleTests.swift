@@ -11,7 +11,9 @@ import Testing
 struct SyncTroubleTests {
     typealias Wrapping = SyncStreamTests.Wrapping
 
-    @Test("An interrupted sync retains its pages, and the next sync fetches the rest", arguments: [Wrapping.plain, .sealed])
+    @Test(
+        "An interrupted sync retains its pages, and the next sync fetches the rest",
+        arguments: [Wrapping.plain, .sealed])
     func abort(wrapping: Wrapping) async throws {
         try await withSyncNodes(2, wrapping.apply) { nodes in
             let (a, b) = (nodes[0], nodes[1])
@@ -54,7 +56,9 @@ struct SyncTroubleTests {
             }
             try await SyncEnd.dialling(a, from: b, isSealed: true) { end in
                 try await end.send(Frame(.want(WantFrame(session: 1, context: []))))
-                guard case .page(1, _) = try await end.receive()?.body else { throw TimeoutError(description: "no page") }
+                guard case .page(1, _) = try await end.receive()?.body else {
+                    throw TimeoutError(description: "no page")
+                }
                 // While this session is served, a second puller is told to retry later.
                 #expect(try await b.failure(from: a) == .busy(retryMilliseconds: 1_000))
             }

@@ -118,7 +118,9 @@ struct HandshakeTests {
         case none, good, strange, expired
     }
 
-    @Test("Client certificates are checked according to the server's policy", arguments: [ServerTLS.ClientCertificates.none, .optional, .required])
+    @Test(
+        "Client certificates are checked according to the server's policy",
+        arguments: [ServerTLS.ClientCertificates.none, .optional, .required])
     func clientCertificates(wanted: ServerTLS.ClientCertificates) async throws {
         let files = try await TestCertificates.shared
         for shown in Shown.allCases {

@@ -10,7 +10,8 @@ import Testing
 /// Data transfer and closing after the handshake.
 @Suite("TLS streams", .timeLimit(.minutes(1)))
 struct StreamTests {
-    @Test("A close with close_notify is clean on either side, and one without it is an error", arguments: [true, false])
+    @Test(
+        "A close with close_notify is clean on either side, and one without it is an error", arguments: [true, false])
     func ends(clientCloses: Bool) async throws {
         let files = try await TestCertificates.shared
         for isCut in [false, true] {

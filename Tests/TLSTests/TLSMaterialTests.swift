@@ -30,7 +30,8 @@ struct TLSMaterialTests {
         for parts in [
             TLSMaterial(), TLSMaterial(authorities: root),
             TLSMaterial(authorities: Array("a comment\n".utf8) + root + otherRoot),
-            TLSMaterial(certificate: certificate, key: key), TLSMaterial(certificate: certificate + root, key: try read(old)),
+            TLSMaterial(certificate: certificate, key: key),
+            TLSMaterial(certificate: certificate + root, key: try read(old)),
             // The certificate and key in one file, used for both settings.
             TLSMaterial(certificate: certificate + key, key: certificate + key),
         ] {

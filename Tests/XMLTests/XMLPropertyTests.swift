@@ -37,7 +37,9 @@ struct XMLPropertyTests {
         }
     }
 
-    @Test("Arbitrary bytes are parsed or rejected, and parsed documents round-trip", arguments: 0..<40 * SeededRandom.effort)
+    @Test(
+        "Arbitrary bytes are parsed or rejected, and parsed documents round-trip",
+        arguments: 0..<40 * SeededRandom.effort)
     func fuzz(round: Int) throws {
         var random = SeededRandom(seed: UInt64(round))
         let tokens = [

@@ -32,7 +32,9 @@ extension ChangeIndex {
             while news.number == wait.index, !Task.isCancelled, .now < end {
                 // Release the body while blocked: there may be many waiters with large responses.
                 news.answer = HTTPResponse(status: .ok)
-                guard await self.wait(for: news.topics, after: news.revision, until: end) else { throw tooManyBlockingQueries }
+                guard await self.wait(for: news.topics, after: news.revision, until: end) else {
+                    throw tooManyBlockingQueries
+                }
                 news = try settled(question, topics, look, isShared: true)
             }
         }

@@ -226,7 +226,9 @@ extension ChangeIndex.State {
     fileprivate mutating func note(_ batch: ChangeBatch) {
         if batch.restarts { restart(at: batch.revision) }
         for change in batch.changes {
-            if change.current == nil, let past = change.previous, CheckHeartbeat.isHeartbeat(past) || Session.isSession(past) {
+            if change.current == nil, let past = change.previous,
+                CheckHeartbeat.isHeartbeat(past) || Session.isSession(past)
+            {
                 end(past)
             }
             guard !change.isRenewal else { continue }

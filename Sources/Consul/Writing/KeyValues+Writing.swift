@@ -144,7 +144,8 @@ extension KeyValues {
         registry.entry(namespace: tenant.with(.consul), key: Session.key(of: id)).flatMap { Session($0) }
     }
 
-    func sessions(_ request: ConsulRequest, where isWanted: @escaping (Session) -> Bool) throws(APIError) -> HTTPResponse
+    func sessions(_ request: ConsulRequest, where isWanted: @escaping (Session) -> Bool) throws(APIError)
+        -> HTTPResponse
     {
         try .consul(list: sessions(of: request.namespace).lazy.filter(isWanted).map(\.shown), request)
     }

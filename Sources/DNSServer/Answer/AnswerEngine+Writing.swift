@@ -265,7 +265,8 @@ extension AnswerEngine {
     /// name pointers to targets that the answer rotation moved. `Compose.swift` ensures that those targets stay within
     /// pointer range.
     private mutating func finishOthers(
-        _ block: AnswerBlock, _ source: UnsafeRawPointer, _ body: UnsafeMutableRawPointer, _ base: Int, _ turn: Rotation,
+        _ block: AnswerBlock, _ source: UnsafeRawPointer, _ body: UnsafeMutableRawPointer, _ base: Int,
+        _ turn: Rotation,
         _ authorities: Int, _ additionals: Int
     ) {
         let first = block.answerCount

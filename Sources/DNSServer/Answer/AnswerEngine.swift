@@ -314,7 +314,9 @@ struct AnswerEngine: ~Copyable {
     @inline(never)
     private mutating func publishedSynthesized(_ parsed: ParsedQuery, _ hash: UInt64) -> AnswerBlock? {
         let folded = unsafe foldedBytes
-        guard view.isFilled, let node = unsafe synthesizedTable.find(folded, parsed.nameLength, hash) else { return nil }
+        guard view.isFilled, let node = unsafe synthesizedTable.find(folded, parsed.nameLength, hash) else {
+            return nil
+        }
         return published(at: node, parsed.qtype)
     }
 

@@ -261,7 +261,8 @@ final class DeferredAnswers: Sendable {
     private func limit(_ query: DeferredQuery) -> Int {
         guard query.transport == .udp else { return 65_535 }
         let parsed = parsed(query)
-        return parsed.disposition == .answerSome ? UDPSizes.maxAnyResponse : udpSizes.limit(parsed, client: query.client)
+        return parsed.disposition == .answerSome
+            ? UDPSizes.maxAnyResponse : udpSizes.limit(parsed, client: query.client)
     }
 
     private func questionName(_ query: DeferredQuery) -> [UInt8]? {

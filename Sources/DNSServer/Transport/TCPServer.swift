@@ -113,7 +113,8 @@ final class TCPServer: Sendable {
             try channel.pipeline.syncOperations.addHandler(
                 TCPConnection(
                     engine: engine.value, deferred: deferred, totals: totals, clock: clock, limits: limits,
-                    counters: counters, ends: MessageEndpoints(client: channel.remoteAddress, server: channel.localAddress)))
+                    counters: counters,
+                    ends: MessageEndpoints(client: channel.remoteAddress, server: channel.localAddress)))
         }
     }
 }

@@ -183,7 +183,8 @@ final class UDPWorker: @unchecked Sendable {
             if isWanted, result >= 0, length > 0 {
                 unsafe note(
                     UnsafeRawBufferPointer(start: bytes, count: length),
-                    UnsafeRawBufferPointer(start: socket.sendBytes(staged), count: result), socket.ends(slot), queryTime,
+                    UnsafeRawBufferPointer(start: socket.sendBytes(staged), count: result), socket.ends(slot),
+                    queryTime,
                     now)
             }
             if result > 0 {
@@ -213,7 +214,8 @@ final class UDPWorker: @unchecked Sendable {
         _ query: UnsafeRawBufferPointer, _ answer: UnsafeRawBufferPointer, _ ends: MessageEndpoints, _ queryTime: Int64,
         _ now: Int64
     ) {
-        let facts = QueryMetadata(ends: ends, isTCP: false, queryTime: queryTime, answeredAt: SystemTime.unixNanoseconds())
+        let facts = QueryMetadata(
+            ends: ends, isTCP: false, queryTime: queryTime, answeredAt: SystemTime.unixNanoseconds())
         unsafe engine.note(facts, query, answer, now: now)
     }
 }

@@ -59,7 +59,8 @@ struct IPv4Table {
     subscript(address: UInt32) -> Leaf { leaves[place(of: address)] }
 
     fileprivate func mayContain(where matches: (UInt32) -> Bool) -> Bool {
-        leaves.count > AddressIndex.maxScanSize || leaves.indices.contains { !leaves[$0].isEmpty && matches(addresses[$0]) }
+        leaves.count > AddressIndex.maxScanSize
+            || leaves.indices.contains { !leaves[$0].isEmpty && matches(addresses[$0]) }
     }
 
     mutating func change(_ address: UInt32, _ body: (inout Leaf) -> Void) {

@@ -101,7 +101,9 @@ final class Domains: Sendable {
     }
 
     /// Whether two names belong to the same tenant.
-    func haveSameTenant(_ a: [UInt8], _ b: [UInt8]) -> Bool { isShared || tenant(ofQuestion: a) == tenant(ofQuestion: b) }
+    func haveSameTenant(_ a: [UInt8], _ b: [UInt8]) -> Bool {
+        isShared || tenant(ofQuestion: a) == tenant(ofQuestion: b)
+    }
 
     // MARK: Tree structure
 

@@ -30,7 +30,9 @@ struct RegisteredNames: Sendable {
     /// its host name.
     func plainName(of name: [UInt8]) -> [UInt8]? {
         if made.kind(of: name) == .host { return name }
-        if let plain = made.plain(name), let exactNode = exactNode(of: name), leads(plain, to: exactNode) { return plain }
+        if let plain = made.plain(name), let exactNode = exactNode(of: name), leads(plain, to: exactNode) {
+            return plain
+        }
         return hostName(of: name)
     }
 

@@ -181,7 +181,8 @@ struct ViewState {
     /// It is stored at the query name's tree node or else its zone file node. A wildcard response is stored at the base
     /// node, and a synthesized one in `others`.
     mutating func publish(
-        _ answer: AnswerBlock, _ lookup: Lookup, at place: Resolver.Place, _ base: DNSView.Base, _ others: SynthesizedNames
+        _ answer: AnswerBlock, _ lookup: Lookup, at place: Resolver.Place, _ base: DNSView.Base,
+        _ others: SynthesizedNames
     ) -> Bool {
         guard zones === base.zones, tree.table.find(lookup.question) == lookup.node else { return false }
         if lookup.dependsOnOthers || place.isAsked, changes != base.changes { return false }

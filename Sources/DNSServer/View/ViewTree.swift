@@ -334,7 +334,9 @@ struct ViewTree {
 
     // MARK: Derived names
 
-    mutating func setFallbackName(of index: Index, _ hasFallbackName: Bool) { changeBranch(of: index) { $0.hasFallbackName = hasFallbackName } }
+    mutating func setFallbackName(of index: Index, _ hasFallbackName: Bool) {
+        changeBranch(of: index) { $0.hasFallbackName = hasFallbackName }
+    }
 
     /// Points a derived name to a node and invalidates the responses that contain the node's names.
     mutating func give(_ name: [UInt8], to index: Index) -> NameNode {
@@ -404,7 +406,9 @@ extension ViewTree {
                 for entry in self[child].leaf.entries { counts.add(entryNames.counts(of: entry, at: name(of: child))) }
                 (child, steps) = (nodes[Int(child)].next, steps + 1)
             }
-            if counts != self.counts(below: index) { invariantViolations.append("node \(place) has wrong member counts") }
+            if counts != self.counts(below: index) {
+                invariantViolations.append("node \(place) has wrong member counts")
+            }
             if members != self.members(of: index) {
                 invariantViolations.append("slot \(place) has \(members) members, not \(self.members(of: index))")
             }

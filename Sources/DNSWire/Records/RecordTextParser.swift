@@ -60,7 +60,8 @@ struct RecordTextParser {
         case .notation(let notation): rdata += try convert(notation.expected) { notation.decode($0) }
         case .quotedRest: rdata.append(contentsOf: try unescaped(next("a quoted string"), limit: RecordText.lengthMax))
         case .hexRest: rdata.append(contentsOf: try rest("hexadecimal digits", HexText.decode))
-        case .base64Rest: rdata.append(contentsOf: try rest("base64") { Base64Text.decode($0, requiresCanonical: true) })
+        case .base64Rest:
+            rdata.append(contentsOf: try rest("base64") { Base64Text.decode($0, requiresCanonical: true) })
         case .base64OrNothing: if !tokens.isEmpty { try read(.base64Rest) }
         case .base64OrDash:
             rdata += try rest("base64, or -") {

@@ -31,7 +31,8 @@ struct ShownInstance: Sendable {
         + "priority,weight,text,ttl_answer"
 
     /// Returns nil if the instance does not exist.
-    init?(_ id: String, in namespace: Namespace, _ registry: Registry, _ api: InternalDispatcher) async throws(APIError) {
+    init?(_ id: String, in namespace: Namespace, _ registry: Registry, _ api: InternalDispatcher) async throws(APIError)
+    {
         let target = "/api/v1/instances/\(URLText.encodePathSegment(id))?fields=\(Self.fields)"
         do throws(APIError) {
             document = try await api.document(target, in: namespace)

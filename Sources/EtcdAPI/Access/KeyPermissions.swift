@@ -27,7 +27,9 @@ struct KeyPermissions: Sendable {
     private func admits(_ key: some Sequence<UInt8>, _ end: some Sequence<UInt8>) -> Bool {
         let (key, end) = (Array(key), Array(end))
         if end.isEmpty { return admits(key) }
-        guard otherTenantsKeys?.common(with: KeyRange(lower: key, upper: end == [0] ? nil : end)) == nil else { return false }
+        guard otherTenantsKeys?.common(with: KeyRange(lower: key, upper: end == [0] ? nil : end)) == nil else {
+            return false
+        }
         return prefixes.contains { prefix in
             guard key.starts(with: prefix) else { return false }
             guard let upper = KeyRange(prefix: prefix).upper else { return true }

@@ -12,7 +12,8 @@ enum StartupGate {
     /// The response of the v2 keys API.
     static let v2Response: EtcdResponse = {
         let error = V2Error(.overloaded, cause: APIError.notReady.detail)
-        return EtcdResponse(status: error.httpStatus, contentType: .json, fields: [(.retryAfter, "1")], body: error.json)
+        return EtcdResponse(
+            status: error.httpStatus, contentType: .json, fields: [(.retryAfter, "1")], body: error.json)
     }()
 
     private static let operationalPrefixes = [

@@ -94,7 +94,8 @@ struct KVService: Sendable {
     }
 
     func response(
-        to request: EtcdDeleteRangeRequest, _ changes: [Change], header: EtcdResponseHeader, _ room: inout ResponseSizeBudget
+        to request: EtcdDeleteRangeRequest, _ changes: [Change], header: EtcdResponseHeader,
+        _ room: inout ResponseSizeBudget
     ) throws(GRPCStatus) -> EtcdDeleteRangeResponse {
         var response = EtcdDeleteRangeResponse()
         response.header = header

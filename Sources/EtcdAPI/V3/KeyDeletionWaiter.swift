@@ -36,7 +36,8 @@ struct KeyDeletionWaiter: Sendable {
         let call = NIOLoopBoundBox<WatchStream?>.makeEmptyBox(eventLoop: loop)
         loop.execute {
             let stream = WatchStream(
-                stream: DeletionWatchStream(eventLoop: loop, notify: notify), hub: watch.hub(on: loop), context: context)
+                stream: DeletionWatchStream(eventLoop: loop, notify: notify), hub: watch.hub(on: loop), context: context
+            )
             call.value = stream
             for request in requests { stream.received(request) }
         }

@@ -166,7 +166,8 @@ struct V3Gateway: Sendable {
         Self.prefixes.first { path.hasPrefix($0) }.flatMap { routes[String(path.dropFirst($0.count))] }
     }
 
-    private func run(_ route: Route, _ request: ByteBuffer, _ call: GRPCCall) throws(GRPCStatus) -> PendingEtcdResponse {
+    private func run(_ route: Route, _ request: ByteBuffer, _ call: GRPCCall) throws(GRPCStatus) -> PendingEtcdResponse
+    {
         switch route.method {
         case .immediate(let answer):
             return .now(try Self.answered(route, try answer(request, call)))

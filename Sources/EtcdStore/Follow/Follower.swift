@@ -39,7 +39,8 @@ actor Follower {
 
     init(
         _ configuration: EtcdStoreConfiguration, registry: Registry, connection: ClusterConnection,
-        applied: AppliedRevision, leases: LeaseLengthFetcher, counters: StoreCounters, clock: RegistryClock, logger: Logger
+        applied: AppliedRevision, leases: LeaseLengthFetcher, counters: StoreCounters, clock: RegistryClock,
+        logger: Logger
     ) {
         endpoints = configuration.endpoints.shuffled()
         let range = KeyRange(prefix: configuration.prefix)

@@ -204,7 +204,9 @@ struct FollowerCore {
         _ response: EtcdWatchResponse, now: Int64, random: inout some RandomNumberGenerator
     ) -> [Effect] {
         lastMessage = now
-        if let historyChangeReason = historyChangeReason(about: response.header) { return relist(historyChangeReason, now: now) }
+        if let historyChangeReason = historyChangeReason(about: response.header) {
+            return relist(historyChangeReason, now: now)
+        }
         if response.canceled {
             guard response.compactRevision == 0 else {
                 return [.note(.compacted(response.compactRevision))] + restartList(now: now)

@@ -43,7 +43,8 @@ final class ClusterWriter: Sendable {
         self.counters = counters
         self.clock = clock
         self.hasContent = hasContent
-        (unusedLeases, newUnusedLeases) = AsyncStream.makeStream(bufferingPolicy: .bufferingOldest(Self.maxUnusedLeases))
+        (unusedLeases, newUnusedLeases) = AsyncStream.makeStream(
+            bufferingPolicy: .bufferingOldest(Self.maxUnusedLeases))
     }
 
     /// Revokes unused leases until the task is cancelled.

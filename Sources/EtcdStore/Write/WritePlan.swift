@@ -107,7 +107,8 @@ struct WritePlan {
     // MARK: Leases
 
     private static func life(
-        _ request: LeaseRequest, of key: [UInt8], over previous: Entry?, in registry: Registry, _ keys: ClusterKeyMapping,
+        _ request: LeaseRequest, of key: [UInt8], over previous: Entry?, in registry: Registry,
+        _ keys: ClusterKeyMapping,
         _ distrusted: Set<LeaseID>
     ) -> Life {
         switch request {

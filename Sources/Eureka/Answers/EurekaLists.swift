@@ -63,7 +63,8 @@ struct EurekaLists: Sendable {
     func vip(_ request: EurekaRequest, isSecure: Bool) async throws(APIError) -> HTTPResponse? {
         let revision = registry.revision
         let entries = registry.instances(namespace: request.namespace)
-        return try await LargeListLimiter.shared.write(of: entries.count) { () async throws(APIError) -> HTTPResponse? in
+        return try await LargeListLimiter.shared.write(of: entries.count) {
+            () async throws(APIError) -> HTTPResponse? in
             let found = await instances(entries) { $0.has(vip: request.name, isSecure: isSecure, in: request.dialect) }
             if found.isEmpty, request.dialect == .netflix { return nil }
             return try await answer(request, found, revision: revision)
@@ -136,7 +137,8 @@ struct EurekaLists: Sendable {
     /// Responds with one application; nil if it has no instances.
     func application(_ request: EurekaRequest, services: [String]) async throws(APIError) -> HTTPResponse? {
         let entries = services.flatMap { registry.instances(namespace: request.namespace, service: $0) }
-        return try await LargeListLimiter.shared.write(of: entries.count) { () async throws(APIError) -> HTTPResponse? in
+        return try await LargeListLimiter.shared.write(of: entries.count) {
+            () async throws(APIError) -> HTTPResponse? in
             guard let group = groups(await instances(entries) { _ in true }, in: request.dialect).first else {
                 return nil
             }

@@ -248,7 +248,9 @@ final class ClientConnection: HTTP2Connection {
             if !isLast, http.utf8.count == 3, http.hasPrefix("1") { return received(nil) }
             call.hasHead = true
             let type = fields.first(name: "content-type")
-            if fields.first(name: "grpc-status") == nil, http != "200" || CallHeaders.responseContentType(to: type) == nil {
+            if fields.first(name: "grpc-status") == nil,
+                http != "200" || CallHeaders.responseContentType(to: type) == nil
+            {
                 return refuse(call, ClientStatus.of(http: http, contentType: type))
             }
         }

@@ -27,7 +27,8 @@ package struct GRPCServer: Sendable {
     ///   - farewell: Closes the connection gracefully after GOAWAY has been flushed, because a plain close could
     ///     discard that frame. Called at most once, on the event loop.
     package func configure(
-        _ channel: any Channel, requests: (any HTTP2RequestHandlerFactory)? = nil, farewell: @escaping (any Channel) -> Void
+        _ channel: any Channel, requests: (any HTTP2RequestHandlerFactory)? = nil,
+        farewell: @escaping (any Channel) -> Void
     ) throws {
         try channel.pipeline.syncOperations.addHandler(
             ServerConnection(server: self, channel: channel, requests: requests, farewell: farewell))

@@ -8,7 +8,9 @@ extension ServerConnection {
     func begin(_ fields: RequestHeaders, _ headers: HPACKHeaders, isEnd: Bool, id: UInt32) {
         guard let context else { return }
         let responseContentType = CallHeaders.responseContentType(to: fields.contentType)
-        if responseContentType == nil, let requests { return begin(fields, headers, isEnd: isEnd, id: id, for: requests) }
+        if responseContentType == nil, let requests {
+            return begin(fields, headers, isEnd: isEnd, id: id, for: requests)
+        }
         let ownBytes = max(ServerStream.ownBytes, fields.bytes)
         guard held.hold(ownBytes) else {
             metrics.count { $0.memoryOverLimit += 1 }

@@ -10,7 +10,8 @@ extension ServerConnection {
 
     /// Creates the stream for a plain request and passes it to `requests`.
     func begin(
-        _ fields: RequestHeaders, _ headers: HPACKHeaders, isEnd: Bool, id: UInt32, for requests: any HTTP2RequestHandlerFactory
+        _ fields: RequestHeaders, _ headers: HPACKHeaders, isEnd: Bool, id: UInt32,
+        for requests: any HTTP2RequestHandlerFactory
     ) {
         var head = HTTP2Head(
             method: fields.method, scheme: fields.scheme, authority: fields.authority, path: fields.path, isWhole: isEnd

@@ -37,7 +37,8 @@ final class HTTP2Exchanges: HTTP2RequestHandlerFactory {
     /// one.
     func reserve(ofResponse octets: Int) -> Bool {
         guard octets > Self.largeResponseBytes else { return setup.held.reserve(octets) }
-        guard answers == 0 || answers + octets <= setup.limits.connectionResponseBytes, setup.held.reserve(octets) else {
+        guard answers == 0 || answers + octets <= setup.limits.connectionResponseBytes, setup.held.reserve(octets)
+        else {
             return false
         }
         answers += octets
@@ -215,7 +216,9 @@ final class HTTP2Exchange: HTTP2Request {
     }
 
     private func sendHead(of answer: HTTPResponse, isLast: Bool) {
-        var fields = answer.headers.written.map { (name: $0.name.lowercased(), value: HTTP1ResponseWriter.safe($0.value)) }
+        var fields = answer.headers.written.map {
+            (name: $0.name.lowercased(), value: HTTP1ResponseWriter.safe($0.value))
+        }
         if answer.status.mayHaveBody, case .bytes(let bytes) = answer.body {
             fields.append(("content-length", String(bytes.count)))
         }

@@ -116,7 +116,8 @@ final class HTTPConnection: ChannelDuplexHandler {
     }
 
     func read(context: ChannelHandlerContext) {
-        hasPendingRead = requests.unread > Self.unreadBytes && (isWaitingForWrite || state != .idle && state != .receiving)
+        hasPendingRead =
+            requests.unread > Self.unreadBytes && (isWaitingForWrite || state != .idle && state != .receiving)
         if !hasPendingRead { context.read() }
     }
 
@@ -396,7 +397,11 @@ final class HTTPConnection: ChannelDuplexHandler {
                 return done(false)
             }
             reservedBytes += bytes.count
-            if exchange.isHTTP10 { output.writeBytes(bytes) } else { HTTP1ResponseWriter.writeChunk(bytes, into: &output) }
+            if exchange.isHTTP10 {
+                output.writeBytes(bytes)
+            } else {
+                HTTP1ResponseWriter.writeChunk(bytes, into: &output)
+            }
             sendPiece(held: bytes.count, context, done)
         case (.end, .streaming):
             cancelWork = nil

@@ -246,7 +246,11 @@ struct HeadReader {
         case 6 where Self.isNamed(name, "origin"), 14 where Self.isNamed(name, "sec-fetch-site"):
             head.isFromBrowser = true
         case 6 where Self.isNamed(name, "expect"):
-            if Self.isNamed(value, "100-continue") { head.wantsContinue = true } else { head.hasUnsupportedExpectation = true }
+            if Self.isNamed(value, "100-continue") {
+                head.wantsContinue = true
+            } else {
+                head.hasUnsupportedExpectation = true
+            }
         case 7 where Self.isNamed(name, "upgrade"): head.asksForUpgrade = true
         case 10 where Self.isNamed(name, "connection"):
             var start = 0

@@ -10,7 +10,8 @@ package struct TLSHooks: Sendable {
     let whenFailed: @Sendable (_ peer: String?, _ reason: any Error) -> Void
 
     package init(
-        secure: @escaping @Sendable (any Channel) throws -> Void, isHandshakeComplete: @escaping @Sendable (Any) -> Bool,
+        secure: @escaping @Sendable (any Channel) throws -> Void,
+        isHandshakeComplete: @escaping @Sendable (Any) -> Bool,
         whenFailed: @escaping @Sendable (_ peer: String?, _ reason: any Error) -> Void
     ) {
         self.secure = secure

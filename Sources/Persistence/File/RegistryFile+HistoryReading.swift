@@ -22,7 +22,8 @@ extension SQLiteDatabase {
         guard let compacted, let through else { return }
         let stretches = reading.facts.takeStretches(through: through)
         guard !stretches.isEmpty else { return }
-        reading.history = DurableHistory(revision: through, stretches: stretches, compacted: compacted, batches: batches)
+        reading.history = DurableHistory(
+            revision: through, stretches: stretches, compacted: compacted, batches: batches)
         reading.content.correct(by: batches)
     }
 }

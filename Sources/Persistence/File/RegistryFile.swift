@@ -277,7 +277,8 @@ struct RegistryFile: Sendable {
             words[Place(namespace: note.entry.namespace, key: note.entry.key), default: FinalState()].note = note
         }
         for tombstone in group.tombstones {
-            words[Place(namespace: tombstone.namespace, key: tombstone.key), default: FinalState()].tombstone = tombstone
+            words[Place(namespace: tombstone.namespace, key: tombstone.key), default: FinalState()].tombstone =
+                tombstone
         }
         for word in words.values { try put(word, group.now) }
     }

@@ -105,7 +105,8 @@ struct Row: Hashable, Sendable {
         guard let value, length >= 0 else { return nil }
         let id = lease == 0 ? nil : LeaseID(lease)
         let own = (has(Flag.ownLease) ? id : nil).map {
-            DurableLease(id: $0, milliseconds: length, isShared: false, isSuspended: has(Flag.suspended), ownerNode: ownerNode)
+            DurableLease(
+                id: $0, milliseconds: length, isShared: false, isSuspended: has(Flag.suspended), ownerNode: ownerNode)
         }
         let space = Namespace(text: namespace)
         // Fast path: most registrations are nearly identical to the previous row's.

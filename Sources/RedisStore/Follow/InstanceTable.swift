@@ -125,7 +125,8 @@ final class InstanceTable: Sendable {
     }
 
     private func take(
-        _ value: [UInt8], _ reading: Reading, _ serial: UInt64, _ state: inout State, _ news: inout PendingBatch, now: Moment
+        _ value: [UInt8], _ reading: Reading, _ serial: UInt64, _ state: inout State, _ news: inout PendingBatch,
+        now: Moment
     ) {
         let hash = FNV1a(value).value
         let known = state.rows[reading.key]

@@ -56,7 +56,9 @@ final class LeaseRenewer: Sendable {
 
     /// Registers an instance. If its lease is shorter than the round trip, registers it again with a lease of four
     /// round trips.
-    private static func register(_ wanted: NewInstance, _ client: RegdnsClient) async throws(RegdnsError) -> RegistrationResult {
+    private static func register(_ wanted: NewInstance, _ client: RegdnsClient) async throws(RegdnsError)
+        -> RegistrationResult
+    {
         let sent = client.time.now()
         let grant = try await client.registerOnce(wanted)
         let way = client.time.now() - sent
@@ -120,7 +122,9 @@ final class LeaseRenewer: Sendable {
     /// Returns the delay until the next heartbeat, about a third of the lease. Jitter spreads out instances that
     /// started together. Retries back off up to the same interval, so that a recovering server is not overwhelmed.
     private func pause(after failures: Int) -> Duration {
-        let (lease, renewed, isHeartbeatInFlight) = state.withLock { ($0.lease ?? Self.watch, $0.renewed, $0.isHeartbeatInFlight) }
+        let (lease, renewed, isHeartbeatInFlight) = state.withLock {
+            ($0.lease ?? Self.watch, $0.renewed, $0.isHeartbeatInFlight)
+        }
         let third = lease / 3 * Double.random(in: 0.75...1)
         // Another instance's batch includes this one and may fail, so check again soon.
         if isHeartbeatInFlight { return third / 8 }
@@ -137,7 +141,9 @@ final class LeaseRenewer: Sendable {
     func begin(at now: Duration, asPartOfBatch: Bool) -> Bool {
         state.withLock { state in
             let age = (state.lease ?? Self.watch) / (asPartOfBatch ? 8 : 5)
-            guard !state.isHeartbeatInFlight, !state.isOver, !(asPartOfBatch && state.isUnbatched), now - state.renewed >= age else {
+            guard !state.isHeartbeatInFlight, !state.isOver, !(asPartOfBatch && state.isUnbatched),
+                now - state.renewed >= age
+            else {
                 return false
             }
             state.isHeartbeatInFlight = true

@@ -32,7 +32,8 @@ package struct ServerLink: Sendable {
         self.namespace = namespace
         self.name = name
         self.deadline = deadline
-        agent = HTTPAgent(address.origin, tls: tls, settings: HTTPAgent.Settings(maxIdleConnections: max(0, connections)))
+        agent = HTTPAgent(
+            address.origin, tls: tls, settings: HTTPAgent.Settings(maxIdleConnections: max(0, connections)))
         turns = AsyncSemaphore(connections > 0 ? connections : .max)
     }
 

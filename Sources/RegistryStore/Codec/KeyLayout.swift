@@ -183,7 +183,8 @@ package struct KeyLayout: Sendable {
         if key.starts(with: hiddenBytes) {
             return namespace == .default && key.count > hiddenBytes.count ? key[hiddenBytes.count...] : nil
         }
-        guard let end = endOfDomain(of: namespace, in: key), end < key.count, isOutsideReservedPaths(key, from: end) else {
+        guard let end = endOfDomain(of: namespace, in: key), end < key.count, isOutsideReservedPaths(key, from: end)
+        else {
             return nil
         }
         return key[end...]

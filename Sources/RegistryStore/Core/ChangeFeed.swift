@@ -113,7 +113,9 @@ struct ChangeFeed {
             let first = events.removeFirst()
             bytes -= Int(first.cost)
             dropped += 1
-            if first.revision > persistedThrough, !first.contentChanged, let entry = first.current { recordUnpersisted(entry) }
+            if first.revision > persistedThrough, !first.contentChanged, let entry = first.current {
+                recordUnpersisted(entry)
+            }
             gone?.append(first)
         }
         return true

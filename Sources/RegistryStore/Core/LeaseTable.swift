@@ -113,7 +113,8 @@ struct LeaseTable {
         let remaining = isElsewhere ? length(slot) : max(0, deadline &- now)
         return LeaseInfo(
             id: id(slot), lengthMilliseconds: length(slot), remainingMilliseconds: isSuspended ? nil : remaining,
-            renewedAt: renewals[Int(slot)], ownerNode: ownerNodeName(slot), isSuspended: isSuspended, namespace: namespace(slot))
+            renewedAt: renewals[Int(slot)], ownerNode: ownerNodeName(slot), isSuspended: isSuspended,
+            namespace: namespace(slot))
     }
 
     /// The number of slots, including free ones.
@@ -311,7 +312,8 @@ struct LeaseTable {
         let preserved = used.filter { deadlines.isPreserved($0) }
         let isSame =
             Set(preserved.filter { isOwnedLocally($0) }) == ownPreserved
-            && Set(preserved.filter { !isOwnedLocally($0) }) == othersPreserved && preserved.count == deadlines.preservedCount
+            && Set(preserved.filter { !isOwnedLocally($0) }) == othersPreserved
+            && preserved.count == deadlines.preservedCount
         return isSame ? nil : "the preserved leases are not those that are marked"
     }
 

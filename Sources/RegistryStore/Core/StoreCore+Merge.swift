@@ -224,7 +224,11 @@ extension StoreCore {
         }
         var draft = draft(of: value, key: operation.key, in: index)
         guard draft.skipReason == nil else { return false }
-        if let last = new.entries.last { draft.shareStrings(with: last.instance) } else { draft.shareStrings(in: index) }
+        if let last = new.entries.last {
+            draft.shareStrings(with: last.instance)
+        } else {
+            draft.shareStrings(in: index)
+        }
         let lease = hold(operation, of: nil, &batch, now: now)
         let entry = Entry(
             in: index.space, key: operation.key, content: draft.content, storedValue: draft.storedValue,
@@ -270,7 +274,8 @@ extension StoreCore {
         }
         guard leases.slot(of: lease.id) == nil,
             let slot = leases.allocate(
-                id: lease.id, shared: lease.isShared, length: lease.milliseconds, ownerNode: ownerNode, of: operation.namespace)
+                id: lease.id, shared: lease.isShared, length: lease.milliseconds, ownerNode: ownerNode,
+                of: operation.namespace)
         else { return (nil, LeaseDeadlines.none) }
         _ = leases.claimOwnership(slot, of: version)
         leases.start(slot, length: lease.milliseconds, suspended: lease.isSuspended, now: now)

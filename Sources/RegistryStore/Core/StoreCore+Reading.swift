@@ -15,7 +15,8 @@ extension StoreCore {
     ///
     /// - Parameter maxImmediateCount: The most entries to read immediately.
     func read(
-        _ namespace: Namespace, lower: [UInt8], upper: [UInt8]?, limit: Int, maxImmediateCount: Int = StoreCore.shortRead
+        _ namespace: Namespace, lower: [UInt8], upper: [UInt8]?, limit: Int,
+        maxImmediateCount: Int = StoreCore.shortRead
     ) -> RangeReading {
         let keys = namespaces[namespace]?.byKey ?? OrderedTree()
         guard limit > maxImmediateCount, keys.count(from: lower, to: upper) > maxImmediateCount else {

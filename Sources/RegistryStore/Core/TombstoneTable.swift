@@ -268,7 +268,9 @@ struct TombstoneTable: ~Copyable {
     /// - Returns: Whether no expired tombstones remain.
     mutating func expire(now: Int64, limit: Int, _ steps: StepCount) -> Bool {
         for _ in 0..<limit {
-            let oldest = [first(of: leased, at: now &- leasedRetention), first(of: permanent, at: now &- permanentRetention)]
+            let oldest = [
+                first(of: leased, at: now &- leasedRetention), first(of: permanent, at: now &- permanentRetention),
+            ]
             let old = oldest.compactMap { $0 }
             if old.isEmpty { return true }
             for tombstone in old { forget(tombstone) }

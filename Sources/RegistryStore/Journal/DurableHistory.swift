@@ -89,7 +89,8 @@ package struct DurableBatch: Hashable, Sendable {
 
     /// Omits ID reassignments, which can be derived from the other changes.
     package init(_ batch: ChangeBatch) {
-        self.init(revision: batch.revision, changes: batch.changes.filter { !$0.isIDReassignment }.map { DurableChange($0) })
+        self.init(
+            revision: batch.revision, changes: batch.changes.filter { !$0.isIDReassignment }.map { DurableChange($0) })
     }
 }
 

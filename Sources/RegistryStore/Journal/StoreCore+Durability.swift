@@ -22,7 +22,9 @@ extension StoreCore {
     /// on disk.
     func checkPersistence(_ batch: Batch) throws(RegistryError) {
         guard let persistenceFailure, !batch.changes.isEmpty else { return }
-        if batch.revision > equalPutsThrough || batch.changes.contains(where: \.contentChanged) { throw persistenceFailure }
+        if batch.revision > equalPutsThrough || batch.changes.contains(where: \.contentChanged) {
+            throw persistenceFailure
+        }
     }
 }
 

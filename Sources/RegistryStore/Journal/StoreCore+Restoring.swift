@@ -122,7 +122,8 @@ extension StoreCore {
         let ownerNode = lease.ownerNode.map { leases.ownerNodeNumber($0) } ?? 0
         guard
             let slot = leases.allocate(
-                id: lease.id, shared: lease.isShared, length: lease.milliseconds, ownerNode: ownerNode, of: lease.namespace)
+                id: lease.id, shared: lease.isShared, length: lease.milliseconds, ownerNode: ownerNode,
+                of: lease.namespace)
         else { return nil }
         leases.start(slot, length: lease.milliseconds, suspended: lease.isSuspended, now: now)
         return slot

@@ -71,7 +71,8 @@ extension LeaseTable {
     func kept(_ slot: UInt32) -> DurableLease {
         DurableLease(
             id: id(slot), milliseconds: length(slot), isShared: isShared(slot), isSuspended: isSuspended(slot),
-            ownerNode: isOwnedLocally(slot) ? nil : ownerNodeName(slot), namespace: isShared(slot) ? namespace(slot) : .default)
+            ownerNode: isOwnedLocally(slot) ? nil : ownerNodeName(slot),
+            namespace: isShared(slot) ? namespace(slot) : .default)
     }
 
     /// All granted leases, by ascending id.

@@ -4,8 +4,8 @@ import RegistryStore
 extension LeaseManager {
     /// Records the absent owners and tracks the leases of those whose successor is this node.
     mutating func trackAbsentOwners(_ ownerNodes: [String], now: Int64, _ book: some LeaseReader) -> [LeaseEffect] {
-        for ownerNode in ownerNodes where !isAlive(ownerNode) && !ownerNode.isEmpty && !absent.contains(where: { sameName($0.name, ownerNode) })
-        {
+        for ownerNode in ownerNodes
+        where !isAlive(ownerNode) && !ownerNode.isEmpty && !absent.contains(where: { sameName($0.name, ownerNode) }) {
             absent.append(AbsentOwner(name: ownerNode))
         }
         absent.sort { precedes($0.name, $1.name) }

@@ -164,7 +164,8 @@ package struct LeaseManager: Sendable {
     ) -> [LeaseEffect] {
         // The first heartbeat for a lease of an absent owner makes the successor its owner.
         let taken = refused.filter { renewal in
-            book.lease(renewal.id).map { !isAlive($0.ownerNode) && sameName(counter(of: $0.ownerNode), settings.node) } ?? false
+            book.lease(renewal.id).map { !isAlive($0.ownerNode) && sameName(counter(of: $0.ownerNode), settings.node) }
+                ?? false
         }
         let others = refused.filter { !taken.contains($0) }.map(\.id)
         return adopt(taken, syncWith: nil, book) + [

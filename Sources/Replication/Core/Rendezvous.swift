@@ -4,7 +4,9 @@ package import RegistryStore
 /// own assignments change.
 package enum Rendezvous {
     /// Returns the member that takes over the leases of the given absent owner, or nil if there is no other member.
-    package static func successor(of ownerNode: String, among members: [String], key: KeyedHash.Key = .shared) -> String? {
+    package static func successor(of ownerNode: String, among members: [String], key: KeyedHash.Key = .shared)
+        -> String?
+    {
         var best: (score: UInt64, name: String)?
         for name in members where !sameName(name, ownerNode) {
             var hash = KeyedHash(key)

@@ -45,7 +45,8 @@ extension Replicator {
     mutating func tickRepair() {
         endSessions()
         // Wait during a bootstrap pull, because other peers would send the same data again.
-        for lack in repair.lacking where !isBootstrapping && now.monotonic &- lack.since >= ReplicatorSettings.patience {
+        for lack in repair.lacking where !isBootstrapping && now.monotonic &- lack.since >= ReplicatorSettings.patience
+        {
             repair.lacking.removeAll { sameName($0.peer, lack.peer) }
             if registry.compare(with: lack.digest) == .lacking { ask(lack.peer, for: lack.digest) }
         }
@@ -67,7 +68,8 @@ extension Replicator {
     private var digestPause: Int64 {
         let silence = now.monotonic &- repair.changedAt
         if silence < ReplicatorSettings.hotFor { return ReplicatorSettings.hotDigestInterval }
-        return silence < ReplicatorSettings.coldAfter ? ReplicatorSettings.calmDigestInterval : ReplicatorSettings.coldDigestInterval
+        return silence < ReplicatorSettings.coldAfter
+            ? ReplicatorSettings.calmDigestInterval : ReplicatorSettings.coldDigestInterval
     }
 
     // MARK: Digests
@@ -133,7 +135,9 @@ extension Replicator {
             repair.diverged[peer] = now.monotonic
             return
         }
-        guard now.monotonic &- since >= ReplicatorSettings.calmDigestInterval, precedes(peer, settings.node) else { return }
+        guard now.monotonic &- since >= ReplicatorSettings.calmDigestInterval, precedes(peer, settings.node) else {
+            return
+        }
         guard pull(from: peer, for: .repair) else { return }
         counters.repairs += 1
         repair.diverged[peer] = nil
@@ -185,11 +189,14 @@ extension Replicator {
         var pages: [Frame.Body] = []
         // Leave room for names and lengths.
         let room = settings.maxPayloadBytes * 3 / 4
-        while pages.count < ReplicatorSettings.maxResponsePackets, let page = registry.nextPage(of: &source, bytesMax: room)
+        while pages.count < ReplicatorSettings.maxResponsePackets,
+            let page = registry.nextPage(of: &source, bytesMax: room)
         {
             pages.append(.page(session: want.session, page))
         }
-        let fits = pages.allSatisfy { Frame($0).encoded().count + settings.node.utf8.count + 8 <= settings.maxPayloadBytes }
+        let fits = pages.allSatisfy {
+            Frame($0).encoded().count + settings.node.utf8.count + 8 <= settings.maxPayloadBytes
+        }
         if !source.isFinished || !fits {
             var none = SyncPage(number: 0)
             none.opening = .delta

@@ -62,7 +62,8 @@ final class StallMonitor: Sendable {
     func check() {
         state.withLock { state in
             let now = clock.monotonicMilliseconds()
-            guard now &- state.runningUntil <= ReplicatorSettings.stallThreshold, now &- state.tickedAt <= Self.maxBusyTime
+            guard now &- state.runningUntil <= ReplicatorSettings.stallThreshold,
+                now &- state.tickedAt <= Self.maxBusyTime
             else { return }
             state.runningUntil = now
             if state.isTrusted { vouch(now &+ ReplicatorSettings.stallThreshold) }

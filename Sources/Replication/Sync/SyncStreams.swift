@@ -74,7 +74,8 @@ package final class SyncStreams: Sendable {
     /// Fetches only the peer's hello, with its identity and digest.
     ///
     /// - Parameter timeout: The timeout in milliseconds. Defaults to `SyncSettings.stallMilliseconds`.
-    package func greet(_ peer: GossipAddress, timeout: Milliseconds? = nil) async throws(SyncStreamError) -> HelloFrame {
+    package func greet(_ peer: GossipAddress, timeout: Milliseconds? = nil) async throws(SyncStreamError) -> HelloFrame
+    {
         guard let node = state.withLock({ $0.isStopped ? nil : $0.node }) else { throw .stopped }
         do {
             let isSealed = try await !node.keys().isEmpty

@@ -38,7 +38,8 @@ extension GossipLoop {
         var room = packet.room
         var piggybackedMessages: [[UInt8]] = []
         for message in application.messages(for: packet.node, room: room) {
-            guard message.count + Self.messageCost <= room, packet.messages.count + piggybackedMessages.count < 127 else {
+            guard message.count + Self.messageCost <= room, packet.messages.count + piggybackedMessages.count < 127
+            else {
                 counters.unsendablePackets += 1
                 continue
             }

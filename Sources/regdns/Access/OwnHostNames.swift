@@ -16,7 +16,8 @@ enum OwnHostNames {
         let domains = tenants.flatMap(\.domains) + [settings.consulDomain].compactMap(\.self)
         let advertised = settings.etcdAdvertise.compactMap { URLComponents(string: $0)?.bareHost }
         let machine = machineNames(
-            hostName: ProcessEnvironment.hostName, hostsFile: text(of: "/etc/hosts"), resolvConf: text(of: "/etc/resolv.conf")
+            hostName: ProcessEnvironment.hostName, hostsFile: text(of: "/etc/hosts"),
+            resolvConf: text(of: "/etc/resolv.conf")
         )
         return (machine + advertised + [settings.node]).filter { !$0.hasPrefix("*") }
             + domains.map(\.textWithoutFinalDot).flatMap { [$0, "*." + $0] }

@@ -47,7 +47,8 @@ final class UserDirectory: Sendable {
     ///   - maxPendingChecks: The maximum number of password checks that may be running or queued.
     ///   - now: Returns the Unix time in seconds.
     init(
-        _ users: UserFile, operatorToken: OperatorToken?, maxPendingChecks: Int = 64, now: @escaping @Sendable () -> Double
+        _ users: UserFile, operatorToken: OperatorToken?, maxPendingChecks: Int = 64,
+        now: @escaping @Sendable () -> Double
     ) {
         self.maxPendingChecks = maxPendingChecks
         state = Mutex(State(users: users))

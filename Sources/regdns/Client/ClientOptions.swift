@@ -114,7 +114,9 @@ extension CertificateFiles {
     ) throws(UserError) -> CertificateFiles {
         func file(_ flag: String, _ path: String?, _ variable: String) -> File? {
             if let path { return File(place: flag, path: path) }
-            return ProcessEnvironment.environment[variable].flatMap { $0.isEmpty ? nil : File(place: variable, path: $0) }
+            return ProcessEnvironment.environment[variable].flatMap {
+                $0.isEmpty ? nil : File(place: variable, path: $0)
+            }
         }
         let certificate = file("--cert", certificate, ClientVariables.certificate)
         // As with curl, one file may hold both the certificate and the key.

@@ -19,7 +19,8 @@ enum CommandHelp {
     /// Wraps a paragraph to the terminal's width. Lines after the first are indented by `indent` columns, and the first
     /// line is assumed to start at that column.
     static func wrap(_ text: String, indent: Int = 0) -> String {
-        let columns = ProcessEnvironment.environment["COLUMNS"].flatMap { Int($0) } ?? Screen.standardOutput.columns ?? 80
+        let columns =
+            ProcessEnvironment.environment["COLUMNS"].flatMap { Int($0) } ?? Screen.standardOutput.columns ?? 80
         return TextWidth.wrapped(text, to: max(columns, indent + 20) - indent - 1)
             .joined(separator: "\n" + String(repeating: " ", count: indent))
     }

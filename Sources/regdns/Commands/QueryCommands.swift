@@ -121,7 +121,8 @@ struct DeleteCommand: AsyncParsableCommand {
         case .json: StandardStreams.print(JSONValue.object([("deleted", .texts(deleted))]).line)
         }
         guard deleted.isEmpty else { return }
-        let suggestionText = parts.count == 2 ? EditDistance.suggestionText(parts[1], among: ids) { "\(service)/\($0)" } : ""
+        let suggestionText =
+            parts.count == 2 ? EditDistance.suggestionText(parts[1], among: ids) { "\(service)/\($0)" } : ""
         throw UserError(
             .refused, what: target, why: "is not registered",
             remedy: suggestionText + "run 'regdns list --instances' to see what is registered")

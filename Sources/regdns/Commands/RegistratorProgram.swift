@@ -175,7 +175,8 @@ struct RegistratorProgram {
                 // Consul runs health checks itself. For a regdns target, this process runs them and reports the
                 // results.
                 let checks =
-                    target.supportsOutOfService ? ContainerChecks(acceptsHeartbeats: false, wasHealthy: { _ in false }) : nil
+                    target.supportsOutOfService
+                    ? ContainerChecks(acceptsHeartbeats: false, wasHealthy: { _ in false }) : nil
                 let source = DockerCatalog(docker, clock: .system, checks: checks)
                 await Publisher(source, to: target, rules, logger: logger).run()
             }

@@ -72,7 +72,8 @@ enum RegistryCLIProgram {
                 remedy: "use '\(name) \(verb.rawValue) \(verb.usage)'")
         }
         let api = try APIClient(
-            servers: servers(line), token: ProcessEnvironment.environment[ClientVariables.token], certificates: .ofClient())
+            servers: servers(line), token: ProcessEnvironment.environment[ClientVariables.token],
+            certificates: .ofClient())
         do throws(UserError) {
             try await run(verb, own, api)
             return .done
@@ -154,7 +155,8 @@ enum RegistryCLIProgram {
             CommandHelp.wrap(
                 "Runs regdns as a replacement for PhysarumSM's registry-cli."),
             "Commands:\n"
-                + GoFlags.help(Subcommand.allCases.map { GoFlags.Flag(name: $0.rawValue, meaning: $0.meaning) }, dashes: ""),
+                + GoFlags.help(
+                    Subcommand.allCases.map { GoFlags.Flag(name: $0.rawValue, meaning: $0.meaning) }, dashes: ""),
             "Flags:\n" + GoFlags.help(flags),
             CommandHelp.wrap(
                 "See '\(name) COMMAND --help' for details."),

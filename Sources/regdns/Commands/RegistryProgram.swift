@@ -54,7 +54,8 @@ struct RegistryProgram {
             return nil
         }
         guard await isDefaultConsulListening() else {
-            StandardStreams.print("registry: nothing listens on \(defaultAddress), so regdns serves the Consul API there")
+            StandardStreams.print(
+                "registry: nothing listens on \(defaultAddress), so regdns serves the Consul API there")
             ProcessEnvironment.addVariables(
                 ["REGDNS_HTTP": defaultAddress, "REGDNS_CONSUL_DATACENTER": wish.datacenter, "REGDNS_ETCD": "off"],
                 overriding: false)
@@ -119,7 +120,9 @@ struct RegistryProgram {
         let logs = LogFactory(format: .text, level: .info)
         logs.bootstrap()
         let logger = logs.logger(name)
-        let own = ProcessEnvironment.environment.filter { $0.key.hasPrefix(SSDPSettings.interfaces.spec.environmentName) }
+        let own = ProcessEnvironment.environment.filter {
+            $0.key.hasPrefix(SSDPSettings.interfaces.spec.environmentName)
+        }
         guard let ssdp = try SSDPConfiguration(SettingValues(flags: [:], environment: own)) else {
             throw UserError(
                 what: SSDPSettings.interfaces.spec.environmentName, why: "selects no interface",

@@ -49,7 +49,9 @@ struct TarArchive {
     private static func parts(_ name: [UInt8]) -> (prefix: [UInt8], name: [UInt8])? {
         if name.count <= maxNameBytes { return ([], name) }
         guard
-            let slash = name.indices.first(where: { name[$0] == UInt8(ascii: "/") && name.count - $0 - 1 <= maxNameBytes }),
+            let slash = name.indices.first(where: {
+                name[$0] == UInt8(ascii: "/") && name.count - $0 - 1 <= maxNameBytes
+            }),
             slash <= 155, slash + 1 < name.count
         else { return nil }
         return (Array(name[..<slash]), Array(name[(slash + 1)...]))

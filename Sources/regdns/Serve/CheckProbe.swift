@@ -54,7 +54,8 @@ struct CheckProbe: Sendable {
         }
     }
 
-    private func probeGRPC(_ host: String, _ port: Int, _ service: String, within time: Duration) async -> CheckOutcome {
+    private func probeGRPC(_ host: String, _ port: Int, _ service: String, within time: Duration) async -> CheckOutcome
+    {
         let what = "gRPC check \(HostPort.text(host, port))" + (service.isEmpty ? "" : "/\(service)")
         var configuration = GRPCClientConfiguration()
         configuration.connectTimeout = time

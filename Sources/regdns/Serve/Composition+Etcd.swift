@@ -26,7 +26,8 @@ extension Composition {
                 keyspace: keyspace, configuration: configuration, advertised: settings.etcdAdvertise,
                 etcdAddresses: { listening.addresses }) : nil
         let handler = EtcdHTTPHandler(
-            keyspace: keyspace, v3: v3, proxy: access?.v3, otherTenantsKeys: access?.otherTenantsKeys, wide: access?.wide,
+            keyspace: keyspace, v3: v3, proxy: access?.v3, otherTenantsKeys: access?.otherTenantsKeys,
+            wide: access?.wide,
             advertised: settings.etcdAdvertise, etcdAddresses: { listening.addresses },
             initialLoad: guards.initialLoad, isServing: { parts.readiness.isReady },
             metricsPage: { MetricText.render(parts.metrics()) }, gate: gate)

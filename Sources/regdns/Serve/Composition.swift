@@ -47,7 +47,8 @@ struct Composition: Sendable {
         traces = settings.settings.traces.map {
             TraceExporter($0, node: settings.settings.node, logger: logs.logger("traces"))
         }
-        listeners = ConnectionLimiter(maxOutgoingSockets: ForwardingPart.maxOutgoingSockets, logger: logs.loggerForEventLoops("listeners"))
+        listeners = ConnectionLimiter(
+            maxOutgoingSockets: ForwardingPart.maxOutgoingSockets, logger: logs.loggerForEventLoops("listeners"))
     }
 
     /// The event loops of the HTTP listeners and the hang monitor.
@@ -117,7 +118,8 @@ struct Composition: Sendable {
         parts.add(guards)
         parts.add(rate)
         parts.add(revisions)
-        parts.add(ReloadHandler(signals: hangups, logger: log, parts: parts, settings: activeSettings, manager: manager))
+        parts.add(
+            ReloadHandler(signals: hangups, logger: log, parts: parts, settings: activeSettings, manager: manager))
         parts.add(
             HangMonitor(
                 parts, registry: registry, view: dns.view, eventLoop: watchLoop,

@@ -77,7 +77,8 @@ final class ConnectionLimiter: ServerPart {
     }
 
     fileprivate func areFull(usesReserve: Bool) -> Bool {
-        let most = usesReserve ? maxConnectionsWithReserve.load(ordering: .relaxed) : maxConnections.load(ordering: .relaxed)
+        let most =
+            usesReserve ? maxConnectionsWithReserve.load(ordering: .relaxed) : maxConnections.load(ordering: .relaxed)
         return connections.load(ordering: .relaxed) >= most
     }
 

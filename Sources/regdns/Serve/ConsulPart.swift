@@ -20,11 +20,13 @@ struct ConsulPart: Service, ServerPart {
         self.logger = logger
         var signer: ConsulAPI.CheckSigner?
         if case .etcd = settings.store {
-            signer = CheckSigningKey(node: settings.node, environment: ProcessEnvironment.environment, logger: logger).sign
+            signer =
+                CheckSigningKey(node: settings.node, environment: ProcessEnvironment.environment, logger: logger).sign
         }
         api = ConsulAPI(
             registry: registry, writer: writer, agent: settings.consulAgent, manners: Amalgam8Dialect(clock: clock),
-            requiresTokens: !settings.access.isOpen, supportsConditionalWrites: settings.gossip == nil, checkSigner: signer
+            requiresTokens: !settings.access.isOpen, supportsConditionalWrites: settings.gossip == nil,
+            checkSigner: signer
         ) {
             // A node that has left its cluster has no view, and therefore no round-trip times.
             let trips = (try? await gossip?.node.view())?.roundTrips ?? [:]

@@ -38,7 +38,8 @@ struct ListenerTLS: Sendable {
     func front(_ flag: String, _ logger: Logger) -> TLSHooks {
         let warnings = WarningLimiter(intervalMilliseconds: 60_000, now: RegistryClock.system.monotonicMilliseconds)
         return TLSHooks(
-            secure: { [source] in try source.side.secure($0, position: .first) }, isHandshakeComplete: { $0 is TLSHandshakeResult },
+            secure: { [source] in try source.side.secure($0, position: .first) },
+            isHandshakeComplete: { $0 is TLSHandshakeResult },
             whenFailed: { peer, reason in
                 warnings.warn(
                     logger, "handshake", "\(flag): TLS handshake with \(peer ?? "a client") failed: \(reason)")

@@ -63,7 +63,9 @@ final class NameConflictMonitor: Sendable {
     func judge(_ claim: NameClaim, _ finding: Namesake, now: Int64) -> (twin: GossipAddress?, wasUnanswered: Bool) {
         state.withLock { state in
             let before = (state.twin, state.unansweredClaim?.address == claim.address)
-            if state.lastProbed.count >= Self.maxAddresses, state.lastProbed[claim.address] == nil { state.lastProbed = [:] }
+            if state.lastProbed.count >= Self.maxAddresses, state.lastProbed[claim.address] == nil {
+                state.lastProbed = [:]
+            }
             state.lastProbed[claim.address] = now
             state.twin = finding == .other ? claim.address : nil
             state.unansweredClaim = finding == .nobody ? claim : nil
@@ -102,7 +104,8 @@ extension GossipService {
         let now = clock.monotonicMilliseconds()
         guard let claim = replication.nameClaim, names.isDue(claim, now: now) else { return }
         let finding = await replication.namesake(
-            at: claim.address, on: node, patience: isStartupCheck ? Self.startupNameProbeTimeout : Self.nameProbeTimeout)
+            at: claim.address, on: node, patience: isStartupCheck ? Self.startupNameProbeTimeout : Self.nameProbeTimeout
+        )
         guard !Task.isCancelled, !(isStartupCheck && finding == .nobody) else { return }
         let before = names.judge(claim, finding, now: clock.monotonicMilliseconds())
         switch finding {

@@ -87,12 +87,14 @@ struct ZoneDirectory: Sendable {
 
     /// Warnings about skipped files that look like zone files, and about a directory without any.
     var complaints: [UserError] {
-        var list = others.filter { ZoneFileName($0) == .other }.prefix(Self.maxMissedChecks).filter { holdsZone(file($0)) }
-            .map { name in
-                UserError(
-                    what: file(name), why: "looks like a zone file but is skipped because of its name",
-                    remedy: "rename it to \(name).zone, or add --zone NAME=\(file(name))")
-            }
+        var list = others.filter { ZoneFileName($0) == .other }.prefix(Self.maxMissedChecks).filter {
+            holdsZone(file($0))
+        }
+        .map { name in
+            UserError(
+                what: file(name), why: "looks like a zone file but is skipped because of its name",
+                remedy: "rename it to \(name).zone, or add --zone NAME=\(file(name))")
+        }
         if sources.isEmpty && !hasNamed {
             list.append(
                 UserError(

@@ -88,7 +88,8 @@ struct ZoneSelection: Sendable {
 
     /// Describes the consequence of a file's problem, and adds a SERVFAIL placeholder if no file can serve its zone.
     private mutating func effect(
-        of source: ZoneSource, _ reading: ZoneLoadResult?, _ owners: [OwnerName: ZoneSource], _ previous: ZoneSelection?,
+        of source: ZoneSource, _ reading: ZoneLoadResult?, _ owners: [OwnerName: ZoneSource],
+        _ previous: ZoneSelection?,
         _ view: DNSView
     ) -> String {
         if let zone = zones[source] {

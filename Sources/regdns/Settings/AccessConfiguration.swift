@@ -30,7 +30,8 @@ struct AccessConfiguration: Sendable {
         tokens = modes.contains(.jwt) ? try TokenFiles(values) : nil
         operatorToken = modes == [.none] ? nil : SecretFile(AccessSettings.operatorTokenFile, values)
         _ = try operatorToken.map { file throws(UserError) in try Self.operatorToken(file) }
-        users = modes == [.none] ? nil : CertificateFiles.File(AccessSettings.usersFile, values).map(UserFileLocation.init)
+        users =
+            modes == [.none] ? nil : CertificateFiles.File(AccessSettings.usersFile, values).map(UserFileLocation.init)
         _ = try users?.read()
         requiresHTTPS = values.value(ListenerSettings.requireHTTPS) ?? false
         let proxies = values.list(ListenerSettings.trustedProxies)
@@ -75,7 +76,9 @@ struct AccessConfiguration: Sendable {
     }
 
     /// Returns a warning for each non-loopback listener that does not authenticate its clients.
-    static func openListenerWarnings(_ doors: KeyValuePairs<String, [SocketEndpoint]>, _ values: SettingValues) -> [String] {
+    static func openListenerWarnings(_ doors: KeyValuePairs<String, [SocketEndpoint]>, _ values: SettingValues)
+        -> [String]
+    {
         let modes = values.list(AccessSettings.auth)
         let isTrusting = modes.contains("trusted")
         guard isTrusting || modes.contains("none") else { return [] }
@@ -93,7 +96,8 @@ struct AccessConfiguration: Sendable {
     /// Amalgam8's registry is open by default, so a listener configured through its variable only gets a warning.
     static func refuseOpenListener(_ listeners: [SocketEndpoint], _ values: SettingValues) throws(UserError) {
         guard values.list(AccessSettings.auth).contains("none"), values.value(AccessSettings.insecure) != true,
-            let open = listeners.first(where: { !$0.isLoopback }), !values.isFromDropInVariable(ListenerSettings.http.spec)
+            let open = listeners.first(where: { !$0.isLoopback }),
+            !values.isFromDropInVariable(ListenerSettings.http.spec)
         else { return }
         throw UserError(
             what: values.place("http") + " \(open)",

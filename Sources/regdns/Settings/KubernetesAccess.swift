@@ -74,7 +74,8 @@ struct KubernetesAccess: Sendable {
         // Deployments that use Amalgam8's variables usually run in a pod, so default to the pod's CA bundle.
         let ownAuthority = CertificateFiles.File(place: name, path: account.authorityFile)
         let hasOwn =
-            isInCluster || values.isFromDropInVariable(setting) && FileManager.default.fileExists(atPath: ownAuthority.path)
+            isInCluster
+            || values.isFromDropInVariable(setting) && FileManager.default.fileExists(atPath: ownAuthority.path)
         authority =
             CatalogSettings.text(KubernetesSettings.authority, values).map {
                 CertificateFiles.File(place: values.place(KubernetesSettings.authority.spec.name), path: $0)

@@ -176,7 +176,9 @@ struct ServeSettings: Sendable {
         var traceWarnings: [String] = []
         traces = try TraceConfiguration(values, warnings: &traceWarnings)
         lameDuck = values.value(OperationSettings.lameDuck) ?? .zero
-        warnings = Self.warnings(values, store: store) + AccessConfiguration.openListenerWarnings(["http": http, "etcd": etcd], values)
+        warnings =
+            Self.warnings(values, store: store)
+            + AccessConfiguration.openListenerWarnings(["http": http, "etcd": etcd], values)
         warnings += KubernetesConfiguration.warnings(values, kubernetes) + traceWarnings + (gossip?.keys.warnings ?? [])
         try check(values)
     }
@@ -270,7 +272,8 @@ struct ServeSettings: Sendable {
             lines.append(
                 "\(values.place("query-log-file")) has no effect: --query-log is off; set it to sampled or all")
         }
-        lines += AccessConfiguration.warnings(values) + store.warnings(values) + DataSettings.warnings(values, store: store)
+        lines +=
+            AccessConfiguration.warnings(values) + store.warnings(values) + DataSettings.warnings(values, store: store)
         lines += ClusterConfiguration.warnings(values, store: store) + DockerSourceConfiguration.warnings(values)
         lines += RegistryAddresses.warnings(EurekaCatalogSettings.flags, EurekaCatalogSettings.others, values)
         lines += RegistryAddresses.warnings(ConsulCatalogSettings.flags, ConsulCatalogSettings.others, values)

@@ -61,7 +61,9 @@ struct TraceConfiguration: Sendable {
     ) throws(UserError) -> RegistryAddresses? {
         let flags = TraceSettings.flags
         var values = values
-        if values.isFromDropInVariable(flags.urls.spec), values.list(flags.urls).contains(where: { $0.hasPrefix("https://") }) {
+        if values.isFromDropInVariable(flags.urls.spec),
+            values.list(flags.urls).contains(where: { $0.hasPrefix("https://") })
+        {
             let files = [
                 (flags.authority, "CERTIFICATE"), (flags.certificate, "CLIENT_CERTIFICATE"), (flags.key, "CLIENT_KEY"),
             ]

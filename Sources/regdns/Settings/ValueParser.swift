@@ -70,7 +70,8 @@ extension ValueParser where Value == Int {
     }
 
     /// A DNS TTL in seconds, written as a number or as a duration of whole seconds.
-    static let seconds = ValueParser(noun: "a number of seconds", example: "whole seconds, such as 3600 or 1h") { text in
+    static let seconds = ValueParser(noun: "a number of seconds", example: "whole seconds, such as 3600 or 1h") {
+        text in
         let limit = Int(Int32.max)
         if let number = Int(text) { return (0...limit).contains(number) ? number : nil }
         guard let duration = DurationText.parse(text), duration.components.attoseconds == 0,

@@ -19,7 +19,8 @@ struct EntryUpload: Sendable {
         }
         guard isDry else { return nil }
         switch entry.kind {
-        case .instance where !hasTransferAPI: return BodyValidator.refusal(ofInstance: (entry.body ?? .null).serialized())
+        case .instance where !hasTransferAPI:
+            return BodyValidator.refusal(ofInstance: (entry.body ?? .null).serialized())
         case .instance(_, let details):
             return BodyValidator.refusal(ofImported: (entry.body ?? .null).serialized(), isPlain: details == nil)
         case .definition(let service, let text): return BodyValidator.refusal(ofDefinition: text, of: service)

@@ -31,7 +31,9 @@ struct NamespaceExport {
         let directories = Keyspace.explicitDirectories(in: outside ?? registry, of: namespace)
 
         for entry in definitions.compactMap(definition) { try await take(entry) }
-        for node in consulRoutes.compactMap(consul.exportedNode) { try await take(TransferEntry(kind: .consulNode(node))) }
+        for node in consulRoutes.compactMap(consul.exportedNode) {
+            try await take(TransferEntry(kind: .consulNode(node)))
+        }
         for session in consulRoutes.compactMap(consul.exportedSession) {
             try await take(TransferEntry(kind: .consulSession(session)))
         }

@@ -114,7 +114,8 @@ struct TransferAPI: Sendable {
         let (call, namespace) = (invocation.call, invocation.namespace)
         if isOfConsul {
             let isLocalRequest = PeerText.isLocalRequest(call.origin.peer) { call.headers[HeaderName($0)] }
-            return try await consul.importService(registration, lease: lease, isLocalRequest: isLocalRequest, in: namespace)
+            return try await consul.importService(
+                registration, lease: lease, isLocalRequest: isLocalRequest, in: namespace)
         }
         let key = registry.layout.primaryKey(service: instance.service, id: instance.id)
         try await Self.apply(

@@ -75,7 +75,8 @@ struct V3LockTests {
         ),
     ]
 
-    @Test("A gossiping node rejects transactions that nodes could evaluate differently", arguments: transactions.indices)
+    @Test(
+        "A gossiping node rejects transactions that nodes could evaluate differently", arguments: transactions.indices)
     func refusal(index: Int) throws {
         let (what, request, isServed) = Self.transactions[index]
         let isLock = Self.locks.contains(what)

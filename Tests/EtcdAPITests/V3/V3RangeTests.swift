@@ -66,7 +66,9 @@ struct V3RangeTests {
         #expect(!response.more)
     }
 
-    @Test("limit, count_only and keys_only shape the result but not the count", arguments: [(0, 3, false), (-1, 3, false), (1, 1, true), (3, 3, false), (4, 3, false)])
+    @Test(
+        "limit, count_only and keys_only shape the result but not the count",
+        arguments: [(0, 3, false), (-1, 3, false), (1, 1, true), (3, 3, false), (4, 3, false)])
     func limits(limit: Int64, given: Int, more: Bool) throws {
         for key in ["a", "b", "c"] { try api.put(key, "v") }
         let response = try api.range("a", "z") { $0.limit = limit }

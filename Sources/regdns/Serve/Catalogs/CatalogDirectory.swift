@@ -215,7 +215,8 @@ final class CatalogDirectory: CatalogSource {
     private func filePath(of name: String) -> String { path.hasSuffix("/") ? path + name : "\(path)/\(name)" }
 
     private func read(
-        _ name: String, _ kind: (namespace: Namespace, format: CatalogFile.Format), after before: TrackedObject?, all: Bool
+        _ name: String, _ kind: (namespace: Namespace, format: CatalogFile.Format), after before: TrackedObject?,
+        all: Bool
     ) -> (TrackedObject, isRead: Bool) {
         let file = filePath(of: name)
         if var before, !all {

@@ -117,7 +117,8 @@ final class ConsulSession {
 
     private func scheduleReport(_ group: inout Events) {
         // Report nothing until every new service has had its first response.
-        guard names != nil, !isReportScheduled, new.isEmpty, !inFlight.values.contains(true), isFirst || !news.isEmpty else {
+        guard names != nil, !isReportScheduled, new.isEmpty, !inFlight.values.contains(true), isFirst || !news.isEmpty
+        else {
             return
         }
         isReportScheduled = true

@@ -107,7 +107,8 @@ final class ContainerChecks: Sendable {
             }
             let next = check.ttl ?? min(Self.spread, check.question?.interval ?? .zero) * Double.random(in: 0..<1)
             let isHealthy = check.startsHealthy || predatesStartup && wasHealthy(service.key.id)
-            return CheckState(wish: wish, check: check, complaint: nil, isHealthy: isHealthy, unhealthySince: now, next: now + next)
+            return CheckState(
+                wish: wish, check: check, complaint: nil, isHealthy: isHealthy, unhealthySince: now, next: now + next)
         } catch {
             return CheckState(
                 wish: wish, check: nil, complaint: "\(service.key.id): skipped the health check: \(error.detail)",

@@ -31,7 +31,8 @@ struct DockerContainerClient: Sendable {
     init(_ origin: HTTPOrigin, tls: ClientTLS?, tags: TagTemplate) {
         self.origin = origin
         self.tags = tags
-        agent = HTTPAgent(origin, tls: tls, settings: HTTPAgent.Settings(maxIdleConnections: 8, bodyMax: Self.maxResponseBytes))
+        agent = HTTPAgent(
+            origin, tls: tls, settings: HTTPAgent.Settings(maxIdleConnections: 8, bodyMax: Self.maxResponseBytes))
     }
 
     // MARK: Containers

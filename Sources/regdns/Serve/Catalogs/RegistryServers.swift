@@ -52,11 +52,13 @@ final class RegistryServers: Sendable {
     ///   - headers: Sent with every request, in addition to the credentials in `addresses`.
     ///   - maxConcurrentRequests: The maximum number of pooled connections per server.
     init(
-        _ addresses: RegistryAddresses, headers: HTTPHeaders = [:], bodyMax: Int, maxConcurrentRequests: Int, logger: Logger
+        _ addresses: RegistryAddresses, headers: HTTPHeaders = [:], bodyMax: Int, maxConcurrentRequests: Int,
+        logger: Logger
     ) {
         self.logger = logger
         servers = addresses.servers.map { server in
-            var settings = HTTPAgent.Settings(maxIdleConnections: maxConcurrentRequests, maxRedirects: 3, bodyMax: bodyMax)
+            var settings = HTTPAgent.Settings(
+                maxIdleConnections: maxConcurrentRequests, maxRedirects: 3, bodyMax: bodyMax)
             // Pooling connections between polls saves handshakes.
             settings.idleTimeout = .seconds(60)
             var credentials = server.credentials

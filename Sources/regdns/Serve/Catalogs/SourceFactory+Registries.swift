@@ -20,7 +20,8 @@ extension SourceFactory {
     func consul() throws(UserError) -> CatalogsPart.Source? {
         guard let choice = settings.consul else { return nil }
         let servers = RegistryServers(
-            choice.addresses, headers: choice.token.map { ["X-Consul-Token": $0] } ?? [:], bodyMax: Self.maxResponseBytes,
+            choice.addresses, headers: choice.token.map { ["X-Consul-Token": $0] } ?? [:],
+            bodyMax: Self.maxResponseBytes,
             maxConcurrentRequests: ConsulCatalog.maxConcurrentRequests, logger: logs.logger("catalogs"))
         return mirror(ConsulCatalog(servers, clock: clock), "consul", choice.addresses)
     }

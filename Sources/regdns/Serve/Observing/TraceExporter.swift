@@ -46,7 +46,8 @@ final class TraceExporter: Service, ServerPart, RequestTracer {
         agents = choice.addresses.servers.map { server in
             (
                 HTTPAgent(
-                    server.origin, tls: choice.addresses.tls?.side, settings: .init(maxIdleConnections: 1, bodyMax: 1 << 20)),
+                    server.origin, tls: choice.addresses.tls?.side,
+                    settings: .init(maxIdleConnections: 1, bodyMax: 1 << 20)),
                 server
             )
         }
