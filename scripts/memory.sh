@@ -14,7 +14,7 @@ case $what in
         export REGDNS_ONLY=DNSServerTests REGDNS_VIEW_STEPS=${REGDNS_VIEW_STEPS:-1000000}
         scripts/build.sh --build-tests "${options[@]}"
         scripts/swift-test.sh view "$counts" --skip-build "${options[@]}" \
-            --filter '^DNSServerTests\.(View|Plain|Zone|Epoch|NameTable|Concurrency|Asked)'
+            --filter '^DNSServerTests\.(View|Plain|Zone|Epoch|NameTable|Concurrency|Synthesized)'
         ;;
     server)
         scripts/build.sh --product regdns "${options[@]}"

@@ -42,8 +42,8 @@ package final class DataDirectory: Sendable {
         package let entriesRecovered: Int
 
         package var description: String {
-            "registry.db is damaged: \(problems.joined(separator: "; ")); recovered \(entriesRecovered) entries and moved "
-                + "the damaged file to \(movedTo)"
+            "registry.db is damaged: \(problems.joined(separator: "; ")); recovered \(entriesRecovered) entries and "
+                + "moved the damaged file to \(movedTo)"
         }
     }
 

@@ -8,7 +8,7 @@ final class FakeHTTP2: Sendable {
 
     var received: [UInt8] { octets.withLock { $0 } }
 
-    private final class Keeper: ChannelInboundHandler {
+    private final class FrameRecorder: ChannelInboundHandler {
         typealias InboundIn = ByteBuffer
         let owner: FakeHTTP2
 
@@ -20,7 +20,7 @@ final class FakeHTTP2: Sendable {
     }
 
     func begin(_ channel: any Channel, farewell: @escaping (any Channel) -> Void) throws {
-        try channel.pipeline.syncOperations.addHandler(Keeper(self))
+        try channel.pipeline.syncOperations.addHandler(FrameRecorder(self))
         channel.eventLoop.assumeIsolated().scheduleTask(in: Self.life) { farewell(channel) }
     }
 }

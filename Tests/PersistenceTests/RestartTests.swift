@@ -229,7 +229,8 @@ struct RestartTests {
             ),
             RemoteOperation(
                 namespace: .default, key: key("r2"), version: version(4), value: .bytes([1]),
-                lease: .init(id: LeaseID(501), milliseconds: 8_000, isShared: true, isSuspended: false, ownerNode: "z")),
+                lease: .init(
+                    id: LeaseID(501), milliseconds: 8_000, isShared: true, isSuspended: false, ownerNode: "z")),
             RemoteOperation(namespace: .default, key: key("gone"), version: version(6, .delete), value: nil),
         ])
         try await kept.keeper.settle()

@@ -1,8 +1,7 @@
 import Basics
 import NIOCore
 
-/// The channel handler for one HTTP/1.1 connection. It reads a request, runs its handler, writes the response, and
-/// repeats.
+/// The channel handler for one HTTP/1.1 connection: it reads requests, runs their handlers and writes the responses.
 ///
 /// Small responses to pipelined requests are batched into one write. If the client is slow to read a batch, later
 /// requests wait. Confined to the connection's event loop.
@@ -16,8 +15,7 @@ final class HTTPConnection: ChannelDuplexHandler {
     /// The maximum size of a batch of responses. Batching matters because a system call costs more than the rest of a
     /// small response. A response that does not fit is sent on its own, and the next request waits for it.
     static let maxBatchBytes = 65_536
-    /// How many bytes of bodiless responses may be written without a promise. A write promise costs as much as such a
-    /// response.
+    /// How many bytes of bodiless responses may be written without a promise, which costs as much as such a response.
     private static let maxUnconfirmedBytes = 32_768
     /// The assumed size of a response head, for the two limits above.
     private static let headBytes = 512
@@ -154,10 +152,8 @@ final class HTTPConnection: ChannelDuplexHandler {
 
     // MARK: Requests
 
-    /// Processes the buffered requests in order.
-    ///
-    /// After a synchronous response, this loop continues with the next request. Recursing instead would overflow the
-    /// stack on a long pipeline.
+    /// Processes the buffered requests in order. This loops because recursion would overflow the stack on a long
+    /// pipeline of synchronous responses.
     private func goOn(_ context: ChannelHandlerContext) {
         guard !isProcessing else { return }
         isProcessing = true
@@ -478,9 +474,8 @@ final class HTTPConnection: ChannelDuplexHandler {
 
     // MARK: Errors
 
-    /// Rejects a request and closes the connection after the error response.
-    ///
-    /// - Returns: False if the responder has no error response, in which case the connection is closed immediately.
+    /// Sends an error response and then closes the connection. Returns false, and closes it immediately, if the
+    /// responder has no such response.
     @discardableResult
     private func refuse(_ fault: RequestRejection, of call: HTTPCall? = nil, context: ChannelHandlerContext) -> Bool {
         setup.counters.count(fault)

@@ -15,8 +15,7 @@ struct LeaseTable {
     private var owners = Column<LeaseEntries>()
     /// The interned name of the owner node. The top bit marks a granted lease, and the next bit a suspended one.
     private var ownerNodes = Column<UInt16>()
-    /// For each granted lease, the version of the operation that set its owner. Operations on different keys can name
-    /// different owners.
+    /// For each granted lease, the version of the write that set its owner; writes to different keys can disagree.
     private var ownerVersions: [UInt32: Version] = [:]
     /// For leases that another node owns, when this node last received a heartbeat, in monotonic milliseconds.
     private var heartbeats: [UInt32: Int64] = [:]
@@ -123,9 +122,7 @@ struct LeaseTable {
     /// Returns all lease IDs in ascending order, or only those of granted leases if `sharedOnly`. O(n log n).
     func allIDs(sharedOnly: Bool) -> [LeaseID] { ids(in: ids.indices, sharedOnly: sharedOnly).sorted() }
 
-    /// Returns the IDs of the leases in a range of slots.
-    ///
-    /// - Parameter namespace: The tenant to filter by, or nil for all tenants.
+    /// Returns the IDs of the leases in a range of slots, for one tenant or, if `namespace` is nil, for all.
     func ids(in slots: Range<Int>, sharedOnly: Bool, of namespace: Namespace? = nil) -> [LeaseID] {
         slots.filter { slot in
             ids[slot] != 0 && (!sharedOnly || isShared(UInt32(slot)))
@@ -133,8 +130,7 @@ struct LeaseTable {
         }.map { LeaseID(ids[$0]) }
     }
 
-    /// Returns the earliest deadline of the leases that this node owns. O(slots). Used by the simulator to skip to the
-    /// next event.
+    /// Returns the earliest deadline of this node's leases, so that the simulator can skip to it. O(slots).
     func nextDeadline() -> Int64? {
         var earliest: Int64?
         for slot in ids.indices where ids[slot] != 0 && isOwnedLocally(UInt32(slot)) {
@@ -238,8 +234,7 @@ struct LeaseTable {
         return age < lengths[Int(slot)] ? age : nil
     }
 
-    /// Starts or restarts a lease with its full duration, counted from `age` milliseconds ago. A suspended lease gets
-    /// no deadline.
+    /// Starts or restarts a lease with its full duration from `age` milliseconds ago; no deadline if it is suspended.
     mutating func start(_ slot: UInt32, length: Int64, suspended: Bool, age: Int64 = 0, now: Moment) {
         let index = Int(slot)
         if touched != nil, isShared(slot), lengths[index] != length || isSuspended(slot) != suspended {
@@ -408,8 +403,7 @@ struct LeaseTable {
         return now.unix &- renewals[Int(slot)] &- lengths[Int(slot)]
     }
 
-    /// Records that a mirrored lease expired on schedule, so that later readers of its entries see the real expiry
-    /// time.
+    /// Records that a mirrored lease expired on schedule, so that later readers see the real expiry time.
     mutating func endMirrored(_ slot: UInt32, overdue: Int64, now: Moment) {
         setDeadline(slot, max(0, now.monotonic &- overdue))
         wheel.cancel(slot)

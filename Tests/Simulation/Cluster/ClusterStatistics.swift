@@ -116,8 +116,8 @@ package struct ClusterStatistics: Sendable {
             sessions: \(packetSessions) by packets (\(packetSessionsFailed) given up), \(pulls) pulls \
             (\(pullsFailed) failed), \(pages) pages, \(sessions) whole, \(resets) resets, \(divergences) divergences, \
             \(repairs) repairs, \(rejoins) rejoins
-            leases: \(adopted) adopted, \(expiredAsSuccessor) ended by stewards, \(lostRegistrations) registered again, \
-            \(stickChecks) looks at clients that stay with a node
+            leases: \(adopted) adopted, \(expiredAsSuccessor) expired by successors, \
+            \(lostRegistrations) registered again, \(stickChecks) checks of clients that stay with one node
             APIs: \(acknowledgedWrites) writes acknowledged, \(writeChecks) reads checked
             preservation: \(preservingRuns) runs, \(preserved) leases kept, \(preservationChecks) ends looked at
             arrival of operations, ms: p50 \(share(0.5)), p90 \(share(0.9)), p99 \(share(0.99)); keys set aside: \

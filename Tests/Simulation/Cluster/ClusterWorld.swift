@@ -58,7 +58,7 @@ package final class ClusterWorld {
     var ledger: ClusterLedger
     var clients: [ClusterClient] = []
     var writers: [ClusterWriter] = []
-    var watch = ClusterWatch()
+    var watch = InvariantChecker()
     package var figures = ClusterStatistics()
     /// A hash of everything that was delivered.
     package var trace: UInt64 { delivered.value }

@@ -14,7 +14,7 @@ import Synchronization
 /// Requests never wait for the collector. Traces are dropped while the queue is full.
 final class TraceExporter: Service, ServerPart, RequestTracer {
     /// The maximum number of queued requests. `maxBatchSize` limits the number in one export.
-    static let maxPendingChecks = 8192
+    static let maxQueuedRequests = 8192
     private static let maxBatchSize = 512
     private static let pause: Duration = .seconds(1)
     /// The timeout for one export request.
@@ -76,7 +76,7 @@ final class TraceExporter: Service, ServerPart, RequestTracer {
     func end(_ request: TracedRequest) {
         let ended = TraceSpans.Request(request, end: SystemTime.unixNanoseconds())
         let isKept = waiting.withLock { waiting in
-            guard waiting.count < Self.maxPendingChecks else { return false }
+            guard waiting.count < Self.maxQueuedRequests else { return false }
             waiting.append(ended)
             return true
         }

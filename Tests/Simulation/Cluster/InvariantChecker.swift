@@ -4,7 +4,7 @@ import RegistryStore
 import Replication
 
 /// The state of the periodic checks. Times are in microseconds.
-struct ClusterWatch {
+struct InvariantChecker {
     /// Since when no fault has been active and all nodes have seen each other, or nil if that is not the case now.
     var calmSince: Int64?
     /// When the nodes were last seen to be equal, and to differ.

@@ -4,7 +4,7 @@ import Testing
 
 /// Heartbeats and re-registration, with a manual clock and a scripted server.
 @Suite("Lease renewal", .timeLimit(.minutes(1)))
-struct KeepingTests {
+struct LeaseRenewalTests {
     private let clock = ManualClock()
 
     private func client(_ servers: ScriptedRegistry...) throws -> RegdnsClient {
