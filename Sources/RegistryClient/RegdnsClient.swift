@@ -25,7 +25,7 @@ public struct RegdnsClient: Sendable {
     /// Limits concurrent heartbeats, so that thousands of registrations leave connections free for other calls.
     let renewals: AsyncSemaphore
     /// Batches the heartbeats of this client's registrations.
-    let heartbeatGroup = HeartbeatBatcher()
+    let batcher = HeartbeatBatcher()
 
     /// Creates a client without connecting.
     ///

@@ -3,7 +3,7 @@ import Synchronization
 extension Registry {
     /// The most times that a transaction's conditions are evaluated outside the lock before it fails. Each retry means
     /// that a concurrent write invalidated the result.
-    private static let maxChecks = 16
+    private static let maxEvaluations = 16
 
     /// Runs steps atomically in one revision, each seeing the effects of earlier steps. If no step changes anything, no
     /// revision is used.
@@ -23,8 +23,8 @@ extension Registry {
             case .again: state.yieldToWaiters()
             case .look(let look):
                 looks += 1
-                guard looks <= Self.maxChecks else {
-                    throw .limitExceeded(limit: "transaction_looks", value: looks, bound: Self.maxChecks)
+                guard looks <= Self.maxEvaluations else {
+                    throw .limitExceeded(limit: "transaction_looks", value: looks, bound: Self.maxEvaluations)
                 }
                 findings = try look.findings(for: steps)
             }

@@ -173,7 +173,7 @@ import Testing
     }
 
     @Test("Compression pointers stay valid in long responses")
-    func largeResponseBuilder() throws {
+    func longResponses() throws {
         let server = try ViewHarness()
         for number in 0..<700 {
             try server.put(

@@ -7,7 +7,7 @@ import Testing
 /// Tests clients that arrive with revisions from another node.
 struct RevisionNumbersTests {
     /// Returns one fixture per node tag, as in one cluster.
-    private func tenantHandlers(_ marks: UInt8...) throws -> [V3Fixture] { try marks.map { try V3Fixture(mark: $0) } }
+    private func fixtures(_ marks: UInt8...) throws -> [V3Fixture] { try marks.map { try V3Fixture(mark: $0) } }
 
     @Test func indicesAreTheRevisionsOfTheStore() async throws {
         let api = try EtcdFixture()
@@ -20,15 +20,15 @@ struct RevisionNumbersTests {
 
     @Test(arguments: [(UInt8(5), UInt8(9)), (9, 5)])
     func aWaitThatMovesIsRefusedWithAGreaterIndex(_ first: UInt8, _ second: UInt8) throws {
-        let tenantHandlers = try tenantHandlers(first, second)
-        for _ in 0..<100 { try tenantHandlers[0].put("a", "1") }
-        let asked = tenantHandlers[0].keyspace.index + 1
+        let fixtures = try fixtures(first, second)
+        for _ in 0..<100 { try fixtures[0].put("a", "1") }
+        let asked = fixtures[0].keyspace.index + 1
         let error = try #require(throws: V2Error.self) {
-            try tenantHandlers[1].keyspace.watch([], recursive: true, stream: false, since: UInt64(asked))
+            try fixtures[1].keyspace.watch([], recursive: true, stream: false, since: UInt64(asked))
         }
         #expect(error.code == .historyCleared && error.index > asked)
         #expect(throws: Never.self) {
-            try tenantHandlers[1].keyspace.watch([], recursive: true, stream: false, since: UInt64(error.index + 1))
+            try fixtures[1].keyspace.watch([], recursive: true, stream: false, since: UInt64(error.index + 1))
         }
     }
 

@@ -186,12 +186,12 @@ struct TenantTests {
 
     @Test("Two tenants can use the same lease number independently")
     func leases() throws {
-        let tenantHandlers = [v3(.default), v3(Self.red), v3(Self.blue)]
+        let fixtures = [v3(.default), v3(Self.red), v3(Self.blue)]
         var grant = EtcdLeaseGrantRequest()
         (grant.id, grant.ttl) = (7, 60)
         var revoke = EtcdLeaseRevokeRequest()
         revoke.id = 7
-        for api in tenantHandlers {
+        for api in fixtures {
             #expect(try api.lease.grant(grant).id == 7)
             #expect(throws: GRPCStatus.leaseExists) { try api.lease.grant(grant) }
             _ = try api.kv.put(.put("k", "v", lease: 7))
@@ -200,10 +200,10 @@ struct TenantTests {
         }
         // The default tenant's lease numbers are also their IDs on disk and between nodes.
         #expect(api.registry.leases(in: .default) == [LeaseID(7)])
-        _ = try tenantHandlers[1].lease.revoke(revoke)
-        #expect(throws: GRPCStatus.leaseNotFound) { try tenantHandlers[1].lease.revoke(revoke) }
-        #expect(throws: GRPCStatus.leaseNotFound) { try tenantHandlers[1].kv.put(.put("k", "v", lease: 7)) }
-        for (api, count) in zip(tenantHandlers, [1, 0, 1]) { #expect(try api.kv.range(.range("k")).kvs.count == count) }
+        _ = try fixtures[1].lease.revoke(revoke)
+        #expect(throws: GRPCStatus.leaseNotFound) { try fixtures[1].lease.revoke(revoke) }
+        #expect(throws: GRPCStatus.leaseNotFound) { try fixtures[1].kv.put(.put("k", "v", lease: 7)) }
+        for (api, count) in zip(fixtures, [1, 0, 1]) { #expect(try api.kv.range(.range("k")).kvs.count == count) }
     }
 
     @Test("A tenant cannot use another tenant's lease")

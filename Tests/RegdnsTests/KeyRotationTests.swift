@@ -60,7 +60,7 @@ struct KeyRotationTests {
     }
 
     @Test("A refusing member stops each step, the error reports the progress, and the next run resumes")
-    func didResume() async throws {
+    func resumesAfterRefusal() async throws {
         let folder = try TemporaryFolder()
         // The temporary file's name would be too long, so the last node can change its keys only by SIGHUP.
         let stubborn = String(repeating: "k", count: 254)

@@ -11,7 +11,7 @@ import Synchronization
 func now() -> Double { Double(NIODeadline.now().uptimeNanoseconds) / 1e9 }
 
 /// Records the membership events and messages that one node observes.
-final class Visibility: Sendable {
+final class Observations: Sendable {
     struct Content: Sendable {
         var members: Set<NodeName> = []
         /// When each member was last seen to leave or fail, and last seen to update its metadata.
@@ -45,7 +45,7 @@ final class Visibility: Sendable {
 
 /// A gossip application that rebroadcasts each new message once.
 struct Relaying: GossipApplication {
-    let sight: Visibility
+    let sight: Observations
 
     func receive(_ message: [UInt8], from sender: GossipAddress) -> Bool {
         let at = now()
@@ -58,7 +58,7 @@ struct Relaying: GossipApplication {
     }
 }
 
-extension Visibility: RegistryObserver {
+extension Observations: RegistryObserver {
     func registryDidChange(_ batch: ChangeBatch) {
         let at = now()
         see { content in
@@ -77,7 +77,7 @@ final class BenchNode: Sendable {
     private static let loops = MultiThreadedEventLoopGroup(numberOfThreads: 2)
 
     let node: GossipNode
-    let sight: Visibility
+    let sight: Observations
     let registry: Registry?
     private let service: ReplicationService?
     private let tasks: [Task<Void, Never>]
@@ -85,7 +85,7 @@ final class BenchNode: Sendable {
     var name: NodeName { node.name }
 
     static func start(_ name: String, at bind: GossipAddress, replicates: Bool) async throws -> BenchNode {
-        let sight = Visibility()
+        let sight = Observations()
         var settings = GossipSettings(name: NodeName(name), bind: bind)
         guard let key = GossipKey(octets: key) else { throw BadOption("a key of 16 octets") }
         settings.keys = KeyChain(keys: [key])
@@ -112,7 +112,7 @@ final class BenchNode: Sendable {
     static func layout() throws -> KeyLayout { KeyLayout(prefix: "skydns", domain: try OwnerName("skydns.local")) }
 
     private init(
-        _ node: GossipNode, _ sight: Visibility, _ replication: (registry: Registry, service: ReplicationService)?
+        _ node: GossipNode, _ sight: Observations, _ replication: (registry: Registry, service: ReplicationService)?
     ) async throws {
         self.node = node
         self.sight = sight

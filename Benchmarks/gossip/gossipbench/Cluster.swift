@@ -52,7 +52,7 @@ struct Cluster: Sendable {
     var deaths: Int { nodes.reduce(0) { sum, node in sum + node.sight.see { $0.deaths } } }
 
     /// The sorted times, in milliseconds, that the nodes other than `by` took to learn of a change.
-    func times(besides by: Int, since at: Double, _ heard: (Visibility.Content) -> Double?) -> [Double] {
+    func times(besides by: Int, since at: Double, _ heard: (Observations.Content) -> Double?) -> [Double] {
         nodes.enumerated().compactMap { number, node in
             guard number != by, let when = node.sight.see({ heard($0) }), when >= at else { return nil }
             return (when - at) * 1_000

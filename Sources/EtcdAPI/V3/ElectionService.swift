@@ -26,7 +26,7 @@ struct ElectionService: Sendable {
                 throw error
             }
         }
-        _ = try await queue.planAndApply(of: place)
+        _ = try await queue.waitUntilFirst(of: place)
         var response = EtcdCampaignResponse()
         response.header = place.header
         response.leader = leader

@@ -87,7 +87,7 @@ final class KeyQueue: Sendable {
     /// Waits until `place` is first in its queue. Leaves the queue on failure or cancellation.
     ///
     /// - Returns: The header of the read that found it first.
-    func planAndApply(of place: Place) async throws(GRPCStatus) -> EtcdResponseHeader {
+    func waitUntilFirst(of place: Place) async throws(GRPCStatus) -> EtcdResponseHeader {
         do throws(GRPCStatus) {
             let header = try await wait(at: place)
             // The client would never learn that it holds the lock, and the others would wait for it.

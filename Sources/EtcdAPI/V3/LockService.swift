@@ -10,7 +10,7 @@ struct LockService: Sendable {
     func lock(_ request: EtcdLockRequest) async throws(GRPCStatus) -> EtcdLockResponse {
         let place = try queue.enter(request.name, lease: request.lease)
         var response = EtcdLockResponse()
-        response.header = try await queue.planAndApply(of: place)
+        response.header = try await queue.waitUntilFirst(of: place)
         response.key = place.key
         return response
     }

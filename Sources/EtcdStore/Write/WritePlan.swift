@@ -173,13 +173,13 @@ struct WritePlan {
         if let registration = planned.registration, !wanted.isEmpty {
             let value = SkyDNSMessage.encodeAlias(of: planned.key, registration)
             for key in wanted {
-                guard let remote = registry.entry(namespace: .default, key: key) else {
+                guard let existing = registry.entry(namespace: .default, key: key) else {
                     // A new alias has no lease to keep, so it takes its registration's lease.
                     let kept = previous?.lease.map { Life.shared($0) } ?? .permanent
                     write(key, .put(value: value, life == .keep ? kept : life), guarded: nil)
                     continue
                 }
-                if Self.isAlias(remote, of: planned.key, in: registry) {
+                if Self.isAlias(existing, of: planned.key, in: registry) {
                     write(key, .put(value: value, life), guarded: nil)
                 }
             }
@@ -189,8 +189,8 @@ struct WritePlan {
 
     private mutating func deleteAliases(of entry: Entry, besides kept: [[UInt8]] = [], in registry: Registry) {
         for key in Self.aliasKeys(of: entry, in: registry) where !kept.contains(key) {
-            guard let remote = registry.entry(namespace: .default, key: key),
-                Self.isAlias(remote, of: entry.key, in: registry)
+            guard let existing = registry.entry(namespace: .default, key: key),
+                Self.isAlias(existing, of: entry.key, in: registry)
             else { continue }
             write(key, .delete, guarded: nil)
         }

@@ -101,8 +101,8 @@ final class LeaseRenewer: Sendable {
 
     /// Sends heartbeats until the task is cancelled.
     func hold() async {
-        client.heartbeatGroup.join(self)
-        defer { client.heartbeatGroup.leave(self) }
+        client.batcher.join(self)
+        defer { client.batcher.leave(self) }
         var failures = 0
         while await client.time.sleep(pause(after: failures)), !state.withLock({ $0.isOver }) {
             do throws(RegdnsError) {
@@ -163,7 +163,7 @@ final class LeaseRenewer: Sendable {
         let sent = client.time.now()
         guard begin(at: sent, asPartOfBatch: false) else { return }
         let isUnbatched = state.withLock { $0.isUnbatched }
-        let heartbeatGroup = isUnbatched ? [self] : client.heartbeatGroup.begin(with: self, at: sent)
+        let heartbeatGroup = isUnbatched ? [self] : client.batcher.begin(with: self, at: sent)
         let gone: [String]
         do throws(RegdnsError) {
             // Leave enough time to try every server before the shortest lease expires.

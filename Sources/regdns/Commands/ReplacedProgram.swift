@@ -27,11 +27,11 @@ enum ReplacedProgram: String, CaseIterable {
             let command = named == .registryCLI ? Array(words.dropFirst(2).prefix(1)) : []
             return (named, ArraySlice(command + ["--help"]))
         }
-        return suggestionText(by: words).map { ($0, words) }
+        return inferred(by: words).map { ($0, words) }
     }
 
     /// Infers the program from its flags or from a registry URL argument.
-    private static func suggestionText(by words: ArraySlice<String>) -> Self? {
+    private static func inferred(by words: ArraySlice<String>) -> Self? {
         guard let first = words.first, let last = words.last else { return nil }
         let isAddress = last.contains("://") || (try? TargetAddress(last)) != nil
         if isAddress, words.count == 1 || RegistratorProgram.hasFlag(first) { return .registrator }

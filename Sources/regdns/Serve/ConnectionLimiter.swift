@@ -71,7 +71,7 @@ final class ConnectionLimiter: ServerPart {
 
     // MARK: Handler callbacks
 
-    fileprivate func markApplied(_ connection: any Channel) {
+    fileprivate func didAccept(_ connection: any Channel) {
         connections.add(1, ordering: .relaxed)
         connection.closeFuture.whenComplete { _ in self.connections.subtract(1, ordering: .relaxed) }
     }
@@ -181,7 +181,7 @@ private final class ListenerHandler: ChannelDuplexHandler {
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
         let connection = unwrapInboundIn(data)
         eventLoops[ObjectIdentifier(connection.eventLoop)] = connection.eventLoop
-        listeners.markApplied(connection)
+        listeners.didAccept(connection)
         context.fireChannelRead(data)
         if !mayTakeMore { wait(context, Self.full) }
     }

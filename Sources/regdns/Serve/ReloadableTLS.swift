@@ -52,15 +52,15 @@ final class ReloadableTLS<Side: RenewableTLS>: Sendable {
     /// Reloads the files if they have changed. An error is reported only if it persists until the next call.
     func look(_ logger: Logger) {
         let (haveChanged, isDoubtful) = state.withLock { ($0.followed.haveChanged, $0.isDoubtful) }
-        if haveChanged || isDoubtful { reload(logger, acceptsEmptyFile: isDoubtful && !haveChanged) }
+        if haveChanged || isDoubtful { reload(logger, filesAreComplete: isDoubtful && !haveChanged) }
     }
 
     /// Reloads the files for future connections. If they are invalid, the current certificates stay in use and the
     /// error is logged once.
     ///
-    /// - Parameter acceptsEmptyFile: Whether the files are known to be completely written. If not, an error is not
+    /// - Parameter filesAreComplete: Whether the files are known to be completely written. If not, an error is not
     ///   reported yet.
-    func reload(_ logger: Logger, acceptsEmptyFile: Bool = true) {
+    func reload(_ logger: Logger, filesAreComplete: Bool = true) {
         var followed = WatchedFiles()
         do throws(UserError) {
             let end = try renew(&followed)
@@ -68,10 +68,10 @@ final class ReloadableTLS<Side: RenewableTLS>: Sendable {
             logger.notice("reloaded TLS certificates for \(purpose)")
         } catch {
             let isNew = state.withLock { state in
-                defer { if acceptsEmptyFile { state.problem = error } }
+                defer { if filesAreComplete { state.problem = error } }
                 state.followed = followed
-                state.isDoubtful = !acceptsEmptyFile
-                return acceptsEmptyFile && state.problem != error
+                state.isDoubtful = !filesAreComplete
+                return filesAreComplete && state.problem != error
             }
             if isNew { logger.error("\(error.place); keeping the current certificates") }
         }

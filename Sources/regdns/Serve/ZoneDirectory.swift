@@ -82,12 +82,12 @@ struct ZoneDirectory: Sendable {
     // MARK: Skipped files
 
     /// The maximum number of skipped files to inspect and, below, the number of bytes read from each.
-    private static let maxMissedChecks = 100
+    private static let maxInspectedFiles = 100
     private static let inspectedBytes = 1 << 16
 
     /// Warnings about skipped files that look like zone files, and about a directory without any.
     var complaints: [UserError] {
-        var list = others.filter { ZoneFileName($0) == .other }.prefix(Self.maxMissedChecks).filter {
+        var list = others.filter { ZoneFileName($0) == .other }.prefix(Self.maxInspectedFiles).filter {
             holdsZone(file($0))
         }
         .map { name in

@@ -25,16 +25,16 @@ struct NamespaceExport {
     func run(_ take: (TransferEntry) async throws -> Void) async throws {
         // Read all lists first, so that a slow client still gets the entries as of one point in time.
         let definitions = Self.entries(registry, namespace.with(.definitions))
-        let consulRoutes = Self.entries(registry, namespace.with(.consul))
+        let consulEntries = Self.entries(registry, namespace.with(.consul))
         let registrations = Self.entries(registry, namespace)
         let outsideKeys = outside.map { Self.entries($0, namespace) } ?? []
         let directories = Keyspace.explicitDirectories(in: outside ?? registry, of: namespace)
 
         for entry in definitions.compactMap(definition) { try await take(entry) }
-        for node in consulRoutes.compactMap(consul.exportedNode) {
+        for node in consulEntries.compactMap(consul.exportedNode) {
             try await take(TransferEntry(kind: .consulNode(node)))
         }
-        for session in consulRoutes.compactMap(consul.exportedSession) {
+        for session in consulEntries.compactMap(consul.exportedSession) {
             try await take(TransferEntry(kind: .consulSession(session)))
         }
         // When entries share an instance ID, the last one written owns it, so export the others first.
@@ -43,7 +43,7 @@ struct NamespaceExport {
         if let outside {
             try await keys(outsideKeys.filter { !$0.key.starts(with: registry.layout.prefixBytes) }, in: outside, take)
         }
-        try await keys(consulRoutes.filter { ConsulAPI.isKV($0.key) }, in: registry, take)
+        try await keys(consulEntries.filter { ConsulAPI.isKV($0.key) }, in: registry, take)
         for (path, expiry) in directories {
             let seconds = expiry.map { Self.seconds($0 &- clock.unixMilliseconds()) }
             try await take(TransferEntry(kind: .directory(path), lease: .init(seconds: seconds)))

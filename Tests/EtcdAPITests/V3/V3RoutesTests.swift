@@ -48,7 +48,7 @@ struct V3RoutesTests {
     }
 
     @Test("Operations on many keys run off the event loop and give the same result", arguments: [999, 1001])
-    func largeResponseBuilder(count: Int) async throws {
+    func manyKeys(count: Int) async throws {
         for number in 0..<count { try api.put("k\(number)", "value") }
         let range = EtcdRangeRequest.range("k", "l")
         var removal = EtcdDeleteRangeRequest.delete("k", "l")

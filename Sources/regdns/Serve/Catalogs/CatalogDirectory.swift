@@ -23,7 +23,7 @@ final class CatalogDirectory: CatalogSource {
         func place(of fault: CatalogFile.Fault) -> String { path + (fault.place.map { ":" + $0 } ?? "") }
     }
 
-    private struct TrackedObject: Sendable {
+    private struct TrackedFile: Sendable {
         var thing: Thing
         var files = WatchedFiles()
         /// The state of the file when a change was noticed. The file is parsed only once it has stayed the same until
@@ -35,7 +35,7 @@ final class CatalogDirectory: CatalogSource {
     }
 
     private struct State: Sendable {
-        var known: [String: TrackedObject] = [:]
+        var known: [String: TrackedFile] = [:]
         /// The identity of the directory, after resolving symbolic links.
         var trace: FileStatus?
         var follower: FilePoller?
@@ -172,7 +172,7 @@ final class CatalogDirectory: CatalogSource {
             // The volume may have been unmounted, so keep the instances.
             throw CatalogError("\(path) was replaced by an empty directory; restore it, or send SIGHUP to accept it")
         }
-        var known: [String: TrackedObject] = [:]
+        var known: [String: TrackedFile] = [:]
         var (hasChanges, needsRescan) = (false, false)
         for (name, kind) in kinds {
             let (next, isRead) = read(name, kind, after: old.known[name], all: all)
@@ -215,9 +215,9 @@ final class CatalogDirectory: CatalogSource {
     private func filePath(of name: String) -> String { path.hasSuffix("/") ? path + name : "\(path)/\(name)" }
 
     private func read(
-        _ name: String, _ kind: (namespace: Namespace, format: CatalogFile.Format), after before: TrackedObject?,
+        _ name: String, _ kind: (namespace: Namespace, format: CatalogFile.Format), after before: TrackedFile?,
         all: Bool
-    ) -> (TrackedObject, isRead: Bool) {
+    ) -> (TrackedFile, isRead: Bool) {
         let file = filePath(of: name)
         if var before, !all {
             before.isGone = false
@@ -233,7 +233,7 @@ final class CatalogDirectory: CatalogSource {
                 return (before, false)
             }
         }
-        var next = TrackedObject(thing: Thing(path: file, namespace: kind.namespace, content: before?.thing.content))
+        var next = TrackedFile(thing: Thing(path: file, namespace: kind.namespace, content: before?.thing.content))
         do throws(TextFile.ReadError) {
             let octets = try next.files.readText(file, maxBytes: Self.maxFileBytes)
             do throws(CatalogFile.Fault) {
