@@ -21,13 +21,14 @@ extension ConsulAPI {
     }
 
     /// The intents that restore the attributes of a KV key, or remove them if the key is being deleted. A session in
-    /// `saved` is ignored. Returns nil if a session holds the key.
+    /// `saved` is ignored. Returns nil if a session holds the key, or if a key to delete has ever been locked: it may
+    /// be missing from the backup only because it was locked at that time.
     package func attributeIntents(
         ofKV key: [UInt8], restoring saved: JSONValue?, isDeleting: Bool, in tenant: Namespace
     ) -> [Intent]? {
         guard let name = KeyValues.name(ofKey: key) else { return [] }
         var attributes = keys.attributes(of: name, tenant)
-        guard attributes.session == nil else { return nil }
+        guard attributes.session == nil, !isDeleting || attributes.lockIndex == 0 else { return nil }
         let saved = KeyAttributes(stored: saved)
         attributes.flags = saved.flags
         // Clients use the lock index as a fencing token, so it never goes back while the key exists.
@@ -124,7 +125,8 @@ extension ConsulAPI {
 
     /// Deletes a node's record and checks. Unlike a catalog deregistration, this keeps the services on the node.
     package func pruneNode(_ name: String, in namespace: Namespace) async throws(APIError) {
-        guard let node = changes.node(name, in: namespace) else { return }
+        // Lookups ignore case, so this may find a node that the restore has just written under another spelling.
+        guard let node = changes.node(name, in: namespace), node.name == name else { return }
         if !node.checks.isEmpty {
             // Otherwise a critical node check would keep the remaining services unhealthy.
             try await changes.change(node: name, in: namespace, beats: []) { _ in

@@ -148,6 +148,35 @@ struct BackupRestoreTests {
         #expect(try await state() == protected)
     }
 
+    @Test("Pruning keeps a key that was locked during the backup, and a node whose name changed case")
+    func pruneKeepsRestoredEntries() async throws {
+        let server = try await RunningServer()
+        let created = try await server.call(.PUT, "/v1/session/create", "{}")
+        let session = try #require(JSONValue.parse(Array(created.utf8)).member("ID")?.stringValue)
+        try await server.call(.PUT, "/v1/kv/config?acquire=\(session)", "1")
+        try await server.call(.PUT, "/v1/catalog/register", #"{"Node":"Db1","Address":"10.0.0.9"}"#)
+        #expect(try await server.run("backup", file).status == 0)
+        try await server.call(.PUT, "/v1/kv/config?release=\(session)", "1")
+        try await server.call(.PUT, "/v1/catalog/deregister", #"{"Node":"Db1"}"#)
+        try await server.call(.PUT, "/v1/catalog/register", #"{"Node":"db1","Address":"10.0.0.9"}"#)
+
+        #expect(try await server.run("restore", file, "--prune", "--yes").status == 0)
+        #expect(try await server.call(.GET, "/v1/kv/config?raw") == "1")
+        #expect(try await server.call(.GET, "/v1/catalog/nodes").contains("Db1"))
+    }
+
+    @Test("A definition at the JSON nesting limit is restored")
+    func deepDefinition() async throws {
+        let server = try await RunningServer()
+        let text = String(repeating: #"{"a":"#, count: 512) + "1" + String(repeating: "}", count: 512)
+        try await server.call(.PUT, "/api/v1/definitions/deep", text)
+        #expect(try await server.run("backup", file).status == 0)
+        try await server.call(.DELETE, "/api/v1/definitions/deep")
+        let restore = try await server.run("restore", file)
+        #expect(restore.status == 0, "\(restore)")
+        #expect(try await server.call(.GET, "/api/v1/definitions/deep") == text)
+    }
+
     private func prompt(_ server: RunningServer, reply: String) async throws -> ChildProcess.Ended {
         let script = TestFiles.tests.appending(path: "on-terminal.py").path()
         let steps = #"[["see","[y/N]"],["type","\#(reply)\n"]]"#

@@ -222,7 +222,7 @@ struct NamespaceRestorer: Sendable {
 
     // MARK: Protected entries
 
-    private static let locked = "a Consul session holds a lock on it"
+    private static let locked = "it is used as a Consul lock"
     private static let expiringDirectory = "it expires with an etcd directory that has a TTL"
 
     /// Why a restore must leave an entry alone; nil if it is permanent or missing.

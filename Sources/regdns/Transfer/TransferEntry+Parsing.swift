@@ -65,9 +65,11 @@ extension TransferEntry {
         guard let service = json.member("definition")?.stringValue, !service.isEmpty else {
             throw .expected("the name of a service in \"definition\"")
         }
-        guard let value = json.member("value"), case .object = value else { throw .expected("an object in \"value\"") }
+        let exact = try json.bytes("text")
+        let value = json.member("value") ?? exact.flatMap(parseDefinition)
+        guard let value, case .object = value else { throw .expected("an object in \"value\"") }
         // "text" only preserves the formatting, so an edited "value" overrides it.
-        let text = try json.bytes("text").flatMap { parseDefinition($0) == value ? $0 : nil }
+        let text = exact.flatMap { parseDefinition($0) == value ? $0 : nil }
         return .definition(service: service, text: text ?? value.serialized())
     }
 

@@ -101,7 +101,10 @@ struct TransferEntry: Sendable {
         case .instance(_, let details):
             return [("instance", body ?? .null)] + (details.map { [("details", $0.json)] } ?? [])
         case .definition(let service, let text):
-            let value = Self.parseDefinition(text) ?? .null
+            // A definition at the nesting limit would make the line itself too deep to parse.
+            guard let value = InstanceDetails.embeddable(LineReader.withoutByteOrderMark(text)) else {
+                return [("definition", .string(service)), JSONValue.field("text", bytes: text)]
+            }
             let exact = value.serialized() == text ? [] : [JSONValue.field("text", bytes: text)]
             return [("definition", .string(service)), ("value", value)] + exact
         case .key(let key):
