@@ -4,7 +4,7 @@ import RegistryStore
 /// Resolves one query from the view without holding its lock throughout, so that registry changes are not blocked.
 ///
 /// A resolver runs inside an epoch and sees an immutable snapshot of the zones. It finds names lock-free, as the hot
-/// path does. It reads registrations in short tree reads (`ViewTree+Looks`), each of which holds the lock for a limited
+/// path does. It reads registrations in short tree reads (`ViewTree+Reads`), each of which holds the lock for a limited
 /// number of names. The tree may change before the response is ready, so `ViewState.publish` revalidates it.
 struct Resolver {
     let view: DNSView

@@ -382,7 +382,7 @@ package final class DNSView: RegistryObserver, Sendable {
     }
 
     /// Reads the tree under the lock. This blocks writers, so `body` should use only the limited operations in
-    /// `ViewTree+Looks`.
+    /// `ViewTree+Reads`.
     func look<Result: Sendable>(_ body: (inout ViewTree) -> Result) -> Result {
         state.withLock { state in
             state.tree.steps = 0

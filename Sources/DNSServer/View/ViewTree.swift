@@ -89,7 +89,7 @@ struct ViewTree {
     var hand = EvictionHand()
     /// The view's change count after the changes in progress.
     var upcomingChange: UInt64 = 0
-    /// The number of names visited by the current read (`ViewTree+Looks`).
+    /// The number of names visited by the current read (`ViewTree+Reads`).
     var steps = 0
     var known = KnownMembers()
     /// The claims on each derived name.

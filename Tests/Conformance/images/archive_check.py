@@ -108,9 +108,9 @@ def check_files(layers, folder):
 def check_words():
     """What people write behind the image's name."""
     for words, expected in [
-        (["--api_port", "9000", "--help"], "a8registry [flags]"),
-        (["-internal", "-h", "consul:"], "registrator [flags]"),
-        (["registry-service", "--help"], "registry-service [flags]"), (["--help"], "USAGE: regdns <subcommand>"),
+        (["--api_port", "9000", "--help"], "a8registry [FLAGS]"),
+        (["-internal", "-h", "consul:"], "registrator [FLAGS]"),
+        (["registry-service", "--help"], "registry-service [FLAGS]"), (["--help"], "USAGE: regdns <subcommand>"),
         (["ready", "--help"], "USAGE: regdns ready"),
     ]:
         told = run(regdns, *words)
