@@ -3,7 +3,7 @@ import Testing
 
 @testable import RegistryStore
 
-/// One test per row of the collision table of RegistryStore.md ("Identity").
+/// One test for each way that instance IDs can collide (see "Identities" in RegistryStore.md).
 struct CollisionTests {
     @Test("Keys that differ only in case are separate entries")
     func letterCase() throws {
