@@ -86,7 +86,7 @@ struct TransferTests {
         #expect(never.errors == "")
         #expect(try await !server.run("export").output.contains(#""ttl":"#))
         let wrong = try await load(server, Self.whole, ["--lease", "soon"]).ended
-        #expect(wrong.status == 2 && wrong.errors.contains("'soon' is not a duration"))
+        #expect(wrong.status == 2 && wrong.errors.contains("'soon' is not a valid lease"))
     }
 
     @Test(
