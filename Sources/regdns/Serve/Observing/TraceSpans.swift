@@ -43,7 +43,9 @@ struct TraceSpans: Sendable {
     /// Returns the request's span, and a child span for each operation that it waited for.
     private func spans(_ ended: Request) -> [JSONValue] {
         let (request, trace) = (ended.request, ended.request.trace)
-        let start = ended.end - Int64(request.duration / .nanoseconds(1))
+        // The end time is read after the duration, so the difference is too late if the thread was preempted between.
+        let latestStart = ended.end - Int64(request.duration / .nanoseconds(1))
+        let start = trace.waits.map(\.start).reduce(latestStart, min)
         var facts: [(String, JSONValue)] = [
             ("http.request.method", .string(request.method)), ("http.response.status_code", .integer(request.status)),
         ]
