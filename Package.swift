@@ -255,7 +255,7 @@ let package = Package(
                 "RegdnsTestKit", "RegistryStore", "Replication",
                 .product(name: "Logging", package: "swift-log"),
             ],
-            path: "Tests/Simulation"),
+            path: "Tests/Simulation", exclude: ["README.md"]),
         .testTarget(name: "BasicsTests", dependencies: ["Basics"]),
         .testTarget(name: "BackupTests", dependencies: ["Backup"]),
         .testTarget(name: "JSONTests", dependencies: ["JSON", "RegdnsTestKit"]),
