@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
-"""embed-dashboard.py: writes the files of Sources/Dashboard/Web into Swift sources, as texts that compile at once (as
+"""embed-dashboard.py: writes the files of Sources/APIs/Dashboard/Web into Swift sources, as texts that compile at once (as
 arrays of octets, SwiftPM's way, they take ten seconds). `make test` compares them."""
 import pathlib
 
-root = pathlib.Path(__file__).resolve().parent.parent / "Sources/Dashboard"
+root = pathlib.Path(__file__).resolve().parent.parent / "Sources/APIs/Dashboard"
 files = {"style": "dashboard.css", "script": "dashboard.js", "icon": "icon.svg"}
 for name, file in files.items():
     text = (root / "Web" / file).read_text()

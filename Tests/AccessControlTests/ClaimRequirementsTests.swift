@@ -1,7 +1,7 @@
 import Cryptography
 import Testing
 
-@testable import Tokens
+@testable import AccessControl
 
 struct ClaimRequirementsTests {
     private let secret = SecretBytes("a secret that is only used by these tests".utf8)

@@ -2,7 +2,7 @@ import Cryptography
 import RegdnsTestKit
 import Testing
 
-@testable import Tokens
+@testable import AccessControl
 
 struct TokenCacheTests {
     private static func hash(_ number: Int) -> TokenHash { TokenHash("token \(number)") }

@@ -2,7 +2,7 @@ import Cryptography
 import RegdnsTestKit
 import Testing
 
-@testable import Tokens
+@testable import AccessControl
 
 /// Tokens and keys generated with another JWT library by `Tests/Vectors/tokens.py`.
 struct TokenVectors: Decodable, Sendable {

@@ -4,7 +4,7 @@ import RegistryStore
 import Synchronization
 import Testing
 
-@testable import Consul
+@testable import ConsulAPI
 @testable import HTTPServer
 
 @Suite("Active checks", .timeLimit(.minutes(1)))

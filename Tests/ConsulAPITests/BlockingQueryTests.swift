@@ -4,7 +4,7 @@ import RegistryStore
 import Synchronization
 import Testing
 
-@testable import Consul
+@testable import ConsulAPI
 @testable import HTTPServer
 
 /// A blocking query returns once for a relevant change, and never for unrelated ones.

@@ -3,7 +3,7 @@ import RegdnsTestKit
 import RegistryStore
 import Testing
 
-@testable import Consul
+@testable import ConsulAPI
 @testable import HTTPServer
 
 @Suite("Catalog and keys", .timeLimit(.minutes(1)))

@@ -4,7 +4,7 @@ import RegistryStore
 import Synchronization
 import Testing
 
-@testable import Consul
+@testable import ConsulAPI
 @testable import HTTPServer
 
 @Suite("The target of a check is verified at each probe", .timeLimit(.minutes(1)))

@@ -3,7 +3,7 @@ import RegdnsTestKit
 import RegistryStore
 import Testing
 
-@testable import Consul
+@testable import ConsulAPI
 @testable import HTTPServer
 
 @Suite("Writes on two nodes of a gossip cluster", .timeLimit(.minutes(1)))

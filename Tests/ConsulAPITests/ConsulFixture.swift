@@ -6,7 +6,7 @@ import RegdnsTestKit
 import RegistryStore
 import Testing
 
-@testable import Consul
+@testable import ConsulAPI
 @testable import HTTPServer
 
 /// A store on a virtual clock with the Consul API and the HTTP API, called without sockets.

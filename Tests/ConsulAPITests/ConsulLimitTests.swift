@@ -2,7 +2,7 @@ import JSON
 import RegistryStore
 import Testing
 
-@testable import Consul
+@testable import ConsulAPI
 @testable import HTTPServer
 
 @Suite("Limits of the Consul API", .timeLimit(.minutes(1)))

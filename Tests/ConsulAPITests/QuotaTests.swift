@@ -2,7 +2,7 @@ import HTTPServer
 import RegistryStore
 import Testing
 
-@testable import Consul
+@testable import ConsulAPI
 
 @Suite("Consul API: quotas", .timeLimit(.minutes(1)))
 struct QuotaTests {

@@ -137,7 +137,7 @@ struct PagesTests {
 
     @Test("Embedded files match the repository and are served under content-hashed names")
     func files() async throws {
-        let web = TestFiles.tests.deletingLastPathComponent().appending(path: "Sources/Dashboard/Web")
+        let web = TestFiles.tests.deletingLastPathComponent().appending(path: "Sources/APIs/Dashboard/Web")
         let fixture = try DashboardFixture()
         let page = await fixture.ask("/ui/").text
         for (asset, file) in [

@@ -2,7 +2,7 @@ import RegdnsTestKit
 import RegistryStore
 import Testing
 
-@testable import Eureka
+@testable import EurekaAPI
 @testable import HTTPServer
 
 /// Parsing of application lists from remote Eureka servers.

@@ -3,7 +3,7 @@ import RegdnsTestKit
 import RegistryStore
 import Testing
 
-@testable import Eureka
+@testable import EurekaAPI
 @testable import HTTPServer
 
 /// Instances are shared between the Eureka API and the other APIs.

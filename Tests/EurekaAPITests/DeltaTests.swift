@@ -3,7 +3,7 @@ import RegdnsTestKit
 import RegistryStore
 import Testing
 
-@testable import Eureka
+@testable import EurekaAPI
 @testable import HTTPServer
 
 struct DeltaTests {

@@ -6,7 +6,7 @@ import RegdnsTestKit
 import RegistryStore
 import Testing
 
-@testable import Eureka
+@testable import EurekaAPI
 @testable import HTTPServer
 
 /// A store on a virtual clock with the Eureka API and the HTTP API, called without sockets.

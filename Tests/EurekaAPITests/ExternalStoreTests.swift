@@ -2,7 +2,7 @@ import RegdnsTestKit
 import RegistryStore
 import Testing
 
-@testable import Eureka
+@testable import EurekaAPI
 @testable import HTTPServer
 
 /// The Eureka API on a registry that mirrors an external store.

@@ -2,7 +2,7 @@ import RegdnsTestKit
 import Testing
 import XML
 
-@testable import Eureka
+@testable import EurekaAPI
 
 struct FriendlyNameTests {
     @Test(

@@ -4,7 +4,7 @@ import RegistryStore
 import Testing
 import XML
 
-@testable import Eureka
+@testable import EurekaAPI
 @testable import HTTPServer
 
 /// The routes that imitate Netflix's server.

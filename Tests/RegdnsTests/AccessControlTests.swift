@@ -6,7 +6,7 @@ import Logging
 import RegdnsTestKit
 import RegistryStore
 import Testing
-import Tokens
+import AccessControl
 
 @testable import regdns
 

@@ -3,7 +3,7 @@ import NIOCore
 import NIOPosix
 import Testing
 
-@testable import Consul
+@testable import ConsulAPI
 @testable import regdns
 
 @Suite("Health check probes", .timeLimit(.minutes(1)))

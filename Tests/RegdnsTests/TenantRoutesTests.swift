@@ -1,8 +1,8 @@
-import Consul
+import ConsulAPI
 import DNSWire
 import Dashboard
 import EtcdAPI
-import Eureka
+import EurekaAPI
 import Foundation
 import HTTPAdmin
 import HTTPServer

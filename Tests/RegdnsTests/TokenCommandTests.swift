@@ -3,7 +3,7 @@ import Foundation
 import RegdnsTestKit
 import RegistryClient
 import Testing
-import Tokens
+import AccessControl
 
 @testable import regdns
 

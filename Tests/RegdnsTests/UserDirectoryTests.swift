@@ -4,7 +4,7 @@ import HTTPClient
 import NIOHTTP1
 import RegdnsTestKit
 import Testing
-import Tokens
+import AccessControl
 
 @testable import regdns
 

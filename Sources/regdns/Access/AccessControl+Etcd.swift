@@ -1,7 +1,7 @@
 import EtcdAPI
 import HTTPServer
 import RegistryStore
-import Tokens
+import AccessControl
 
 /// Authenticates calls on the etcd port, by user name and password or by any kind of token that the server accepts.
 extension AccessControl: EtcdAuthenticator {

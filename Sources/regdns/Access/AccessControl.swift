@@ -3,7 +3,7 @@ import HTTPServer
 import Logging
 import RegistryStore
 import Synchronization
-import Tokens
+import AccessControl
 
 /// Authenticates requests and applies the access settings: operators, trusted proxies and rate limits.
 ///

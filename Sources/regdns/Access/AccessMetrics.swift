@@ -1,5 +1,5 @@
 import HTTPServer
-import Tokens
+import AccessControl
 
 /// Builds the metrics for authentication and rate limiting.
 enum AccessMetrics {

@@ -3,7 +3,7 @@ import HTTPServer
 import Logging
 import RegistryStore
 import Synchronization
-import Tokens
+import AccessControl
 
 /// Implements the `jwt` authentication mode, in which a signed token names its namespace.
 final class TokenAuthenticator: Authenticator {

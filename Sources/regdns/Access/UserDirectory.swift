@@ -1,7 +1,7 @@
 import Cryptography
 import Dispatch
 import Synchronization
-import Tokens
+import AccessControl
 
 /// Verifies the passwords of etcd users and manages their session tokens.
 ///

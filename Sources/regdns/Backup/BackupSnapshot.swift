@@ -1,4 +1,4 @@
-import Consul
+import ConsulAPI
 import EtcdAPI
 import JSON
 import RegistryStore

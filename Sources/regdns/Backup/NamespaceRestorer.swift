@@ -1,5 +1,5 @@
 import Backup
-import Consul
+import ConsulAPI
 import EtcdAPI
 import HTTPAdmin
 import HTTPServer

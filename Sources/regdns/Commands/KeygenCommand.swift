@@ -1,7 +1,7 @@
 import ArgumentParser
 import Basics
 import Cryptography
-import Tokens
+import AccessControl
 
 /// `regdns keygen`: generates a secret and prints it or writes it to a new file.
 struct KeygenCommand: ParsableCommand {

@@ -3,7 +3,7 @@ import Basics
 import Cryptography
 import RegistryStore
 import TextFiles
-import Tokens
+import AccessControl
 
 /// `regdns token`: issues a JSON Web Token for one namespace, without contacting a server.
 struct TokenCommand: ParsableCommand {

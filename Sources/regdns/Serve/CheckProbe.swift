@@ -1,5 +1,5 @@
 import Basics
-import Consul
+import ConsulAPI
 import GRPC
 import HTTPClient
 import NIOCore

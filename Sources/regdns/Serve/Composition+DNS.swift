@@ -1,4 +1,4 @@
-import Consul
+import ConsulAPI
 import DNSServer
 import DNSWire
 import NIOCore

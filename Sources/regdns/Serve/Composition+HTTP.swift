@@ -1,9 +1,9 @@
 import Basics
-import Consul
+import ConsulAPI
 import DNSServer
 import Dashboard
 import EtcdAPI
-import Eureka
+import EurekaAPI
 import HTTPAdmin
 import HTTPServer
 import RegistryStore

@@ -1,4 +1,4 @@
-import Consul
+import ConsulAPI
 import HTTPAdmin
 import HTTPServer
 import Logging

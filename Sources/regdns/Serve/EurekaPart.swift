@@ -1,4 +1,4 @@
-import Eureka
+import EurekaAPI
 import HTTPServer
 
 /// Exports the metrics of the Eureka API.

@@ -1,6 +1,6 @@
 import Cryptography
 import TextFiles
-import Tokens
+import AccessControl
 
 /// The validated settings for authentication, HTTPS enforcement, trusted proxies and rate limits.
 struct AccessConfiguration: Sendable {

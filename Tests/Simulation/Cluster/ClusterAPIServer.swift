@@ -1,6 +1,6 @@
-import Consul
+import ConsulAPI
 import EtcdAPI
-import Eureka
+import EurekaAPI
 import HTTPAdmin
 import HTTPServer
 import Logging

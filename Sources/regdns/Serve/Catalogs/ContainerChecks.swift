@@ -1,5 +1,5 @@
 import Catalogs
-import Consul
+import ConsulAPI
 import HTTPServer
 import Publishing
 import Synchronization

@@ -1,5 +1,5 @@
 import Catalogs
-import Eureka
+import EurekaAPI
 import HTTPClient
 import NIOHTTP1
 import RegistryStore
