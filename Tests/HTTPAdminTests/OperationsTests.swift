@@ -47,7 +47,7 @@ struct OperationsTests {
 
     @Test func hungComponentsAreReported() async throws {
         var providers = OperationsAPI.Providers()
-        providers.notAlive = { ["thread 1: no sign of life"] }
+        providers.livenessFailures = { ["thread 1: no sign of life"] }
         let fixture = try APIFixture(operations: providers)
         let answer = await fixture.ask(.get, "/healthz")
         #expect(answer.status == .serviceUnavailable)

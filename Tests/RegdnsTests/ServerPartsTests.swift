@@ -60,9 +60,9 @@ struct ServerPartsTests {
 
         var notReady: String? { reason.withLock { $0 } }
         func becomeReady() { reason.withLock { $0 = nil } }
-        var facts: [Fact] { [(name: name, value: "here")] }
+        var facts: [StatusField] { [(name: name, value: "here")] }
         var figures: [(name: String, value: Double)] { [(name: name, value: 1)] }
-        var notAlive: [String] { name == "hanging" ? ["it hangs"] : [] }
+        var livenessFailures: [String] { name == "hanging" ? ["it hangs"] : [] }
         func metrics() -> [MetricFamily] { [MetricFamily("regdns_\(name)", .gauge, help: "Of a test.", value: 1)] }
         func reload() async { diary.note("\(name) reads") }
     }
@@ -93,7 +93,7 @@ struct ServerPartsTests {
     /// A component that ignores graceful shutdown and runs until it is cancelled.
     private struct Stubborn: Service, ServerPart {
         let diary: EventLog
-        var endTime: Duration { .milliseconds(50) }
+        var shutdownTime: Duration { .milliseconds(50) }
 
         func run() async throws {
             diary.note("stubborn runs")
@@ -144,7 +144,7 @@ struct ServerPartsTests {
         #expect(parts.notReady == [])
         parts.add(Part("hanging"))
         #expect(parts.notReady == ["it hangs"])
-        #expect(parts.notAlive == ["it hangs"])
+        #expect(parts.livenessFailures == ["it hangs"])
     }
 
     @Test("Facts and metrics are reported in start order, after those of earlier releases")

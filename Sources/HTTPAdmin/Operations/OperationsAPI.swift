@@ -35,7 +35,7 @@ package struct OperationsAPI: Sendable {
         package var notReady: @Sendable () -> [String] = { [] }
         /// Returns the components that have hung or exited and need a restart, or an empty array. Must not block on
         /// anything that could hang.
-        package var notAlive: @Sendable () -> [String] = { [] }
+        package var livenessFailures: @Sendable () -> [String] = { [] }
         /// Facts for `/healthz`, in order: `store`, `sync`, ….
         package var facts: @Sendable () -> [(name: String, value: String)] = { [] }
         package var degradations: @Sendable () -> [Degradation] = { [] }
@@ -100,7 +100,7 @@ package struct OperationsAPI: Sendable {
             json.name("UPTIME")
             json.beginObject()
             json.name("healthy")
-            json.bool(providers.notAlive().isEmpty)
+            json.bool(providers.livenessFailures().isEmpty)
             json.name("properties")
             json.beginObject()
             json.member("uptime", GoText.duration(milliseconds: uptimeMilliseconds))
@@ -135,7 +135,7 @@ package struct OperationsAPI: Sendable {
 
     /// Returns a 503 that lists the hung components, or nil if all are alive. Never blocks.
     private func hanging() -> HTTPResponse? {
-        let reasons = providers.notAlive()
+        let reasons = providers.livenessFailures()
         if reasons.isEmpty { return nil }
         return .json(.serviceUnavailable) { json in
             json.member("status", "hanging")

@@ -62,7 +62,7 @@ struct Composition: Sendable {
         for warning in settings.warnings { log.warning("\(warning)") }
         // Nothing on this loop waits for a lock, so the monitor keeps running when other components hang.
         let watchLoop = Self.operatorLoops.next()
-        manager.follow(on: watchLoop) { [parts] in parts.notAlive.isEmpty }
+        manager.follow(on: watchLoop) { [parts] in parts.livenessFailures.isEmpty }
 
         let registry = makeRegistry()
         let report = RegistryReport(registry, settings, logger: logs.logger("store"))

@@ -115,7 +115,7 @@ final class ConnectionLimiter: ServerPart {
     // MARK: Status and metrics
 
     /// The listeners that were closed by an error.
-    var notAlive: [String] {
+    var livenessFailures: [String] {
         state.withLock { $0.lost }.sorted { $0.key < $1.key }.map { "\($0.key) stopped listening: \($0.value)" }
     }
 

@@ -20,9 +20,9 @@ struct DNSPart: Service, ServerPart {
     /// The view is filled slightly after the store or replication reports ready. Clients query as soon as the node is
     /// ready, so readiness must wait for the view too.
     var notReady: String? { server.view.isFilled ? nil : "dns: waiting for the registry to load" }
-    var notAlive: [String] { server.lostSockets.filter(\.isAll).map { "DNS over UDP: \($0)" } }
+    var livenessFailures: [String] { server.lostSockets.filter(\.isAll).map { "DNS over UDP: \($0)" } }
     var livenessSignals: [LivenessSignal] { server.livenessSignals }
-    var facts: [Fact] {
+    var facts: [StatusField] {
         server.lostSockets.prefix(1).map { (name: "dns", value: "\($0)") }
             + (server.interfaces.map { [(name: "dns_xdp", value: $0)] } ?? [])
     }

@@ -86,7 +86,7 @@ struct DataService: Service, ServerPart {
 
     // MARK: Status and metrics
 
-    var facts: [Fact] {
+    var facts: [StatusField] {
         [
             (name: "data_dir", value: settings.directory), (name: "sync", value: settings.sync.rawValue),
             (name: "data", value: keeper.failure.map { "cannot be written: \($0)" } ?? "ok"),

@@ -5,7 +5,7 @@ import Replication
 
 /// Reports the cluster's status and metrics. Replication has its own part, `ReplicationPart`.
 extension GossipService: ServerPart {
-    var endTime: Duration { Self.leaveTime }
+    var shutdownTime: Duration { Self.leaveTime }
 
     /// The node is ready once it has the data that existed when it joined. Later departures of other nodes do not make
     /// it unready.
@@ -32,7 +32,7 @@ extension GossipService: ServerPart {
     /// Reloads the gossip key file.
     func reload() async { await reloadKeys() }
 
-    var facts: [Fact] {
+    var facts: [StatusField] {
         let view = view
         let counts = NodeState.allCases.compactMap { state -> String? in
             let count = view?.members.count { $0.state == state } ?? 0
@@ -73,5 +73,5 @@ extension GossipService: ServerPart {
 
 /// Takes the place of `GossipService` on a standalone node.
 struct StandaloneNode: ServerPart {
-    var facts: [Fact] { [(name: "gossip", value: "off")] }
+    var facts: [StatusField] { [(name: "gossip", value: "off")] }
 }

@@ -63,7 +63,7 @@ final class HangMonitor: Service, ServerPart {
     }
 
     /// The components that have been unresponsive for several seconds.
-    var notAlive: [String] { state.withLock { $0.silent }.map { "\($0): unresponsive" } }
+    var livenessFailures: [String] { state.withLock { $0.silent }.map { "\($0): unresponsive" } }
 
     func run() async throws {
         let signs = parts.livenessSignals + probes.map(\.sign)

@@ -49,7 +49,7 @@ struct ReplicationPart: ReplicationControl, ServerPart {
         service.preserve(isOn ? Preservation() : nil, on: node)
     }
 
-    var facts: [Fact] { service.status.facts }
+    var facts: [StatusField] { service.status.facts }
     var degradations: [OperationsAPI.Degradation] { service.status.degradations }
     func metrics() -> [MetricFamily] { ReplicationMetrics.families(service.status) }
 }
@@ -89,7 +89,7 @@ extension ReplicationStatus {
         "\(Double(offset.magnitude) / 1_000) s \(offset > 0 ? "behind" : "ahead of")"
     }
 
-    var facts: [Fact] {
+    var facts: [StatusField] {
         [
             (name: "replication", value: phase.rawValue),
             (name: "preservation", value: preservation == nil ? "off" : preserves ? "keeping leases" : "on"),

@@ -122,7 +122,7 @@ final class ActiveSettings: ServerPart {
         } ?? []
     }
 
-    var facts: [Fact] {
+    var facts: [StatusField] {
         let waiting = state.withLock { $0.waiting }
         return waiting.isEmpty ? [] : [(name: "needs_restart", value: waiting.joined(separator: ", "))]
     }

@@ -16,12 +16,12 @@ final class LameDuck: Service, ServerPart {
         self.logger = logger
     }
 
-    var endTime: Duration { time.withLock { $0 } }
+    var shutdownTime: Duration { time.withLock { $0 } }
 
     func run() async throws {
         try? await gracefulShutdown()
         readiness.stopping()
-        let time = endTime
+        let time = shutdownTime
         guard time > .zero else { return }
         logger.notice("entering lame duck mode before shutdown", metadata: ["duration_ms": "\(time.wholeMilliseconds)"])
         try? await Task.sleep(for: time)

@@ -10,17 +10,17 @@ protocol ServerPart: Sendable {
     /// The part's background work, or nil if it has none. For a part that is a `Service`, this is the part itself.
     var service: (any Service)? { get }
     /// The time that the part may need to shut down, in addition to the drain time for in-flight requests.
-    var endTime: Duration { get }
+    var shutdownTime: Duration { get }
 
     /// The reason why this part keeps the node from being ready, or nil if it is ready.
     var notReady: String? { get }
     /// Hangs and failures that may need a restart to fix. This must not wait for anything that could hang.
-    var notAlive: [String] { get }
+    var livenessFailures: [String] { get }
     /// The part's threads, event loops and locks that are monitored for hangs.
     var livenessSignals: [LivenessSignal] { get }
 
     /// Name-value pairs that describe the part's configuration and state, for `/healthz` and `regdns status`.
-    var facts: [Fact] { get }
+    var facts: [StatusField] { get }
     /// Numeric statistics for `regdns status`.
     var figures: [(name: String, value: Double)] { get }
     /// Problems that do not stop the node from serving.
@@ -43,15 +43,15 @@ protocol ServerPart: Sendable {
 }
 
 /// A name-value pair in the server's status.
-typealias Fact = (name: String, value: String)
+typealias StatusField = (name: String, value: String)
 
 extension ServerPart {
     var service: (any Service)? { nil }
-    var endTime: Duration { .zero }
+    var shutdownTime: Duration { .zero }
     var notReady: String? { nil }
-    var notAlive: [String] { [] }
+    var livenessFailures: [String] { [] }
     var livenessSignals: [LivenessSignal] { [] }
-    var facts: [Fact] { [] }
+    var facts: [StatusField] { [] }
     var figures: [(name: String, value: Double)] { [] }
     var degradations: [OperationsAPI.Degradation] { [] }
     var catalogs: [OperationsAPI.Catalog] { [] }

@@ -38,7 +38,7 @@ final class ServerParts: Sendable {
         let (ends, end) = AsyncStream<Duration>.makeStream()
         let first = ShutdownNotifier {
             // Computed at shutdown, because a reload may have changed it.
-            let time = parts.map(\.endTime).reduce(drainTime, +)
+            let time = parts.map(\.shutdownTime).reduce(drainTime, +)
             whenStopping(time)
             end.yield(time)
         }
@@ -120,14 +120,14 @@ final class ServerParts: Sendable {
     // MARK: Status and metrics
 
     /// The reasons why the node should receive no traffic. Empty if it is ready.
-    var notReady: [String] { readiness.notReady + all.compactMap(\.notReady) + notAlive }
+    var notReady: [String] { readiness.notReady + all.compactMap(\.notReady) + livenessFailures }
 
     /// Hangs and failures that may need a restart to fix. This never waits for anything that could hang.
-    var notAlive: [String] { all.flatMap(\.notAlive) }
+    var livenessFailures: [String] { all.flatMap(\.livenessFailures) }
 
     var livenessSignals: [LivenessSignal] { all.flatMap(\.livenessSignals) }
 
-    var facts: [Fact] { OutputOrder.facts.sort(all).flatMap(\.facts) }
+    var facts: [StatusField] { OutputOrder.facts.sort(all).flatMap(\.facts) }
 
     var degradations: [OperationsAPI.Degradation] { all.flatMap(\.degradations) }
 
@@ -144,7 +144,7 @@ final class ServerParts: Sendable {
     func providers(warnings: @escaping @Sendable () -> [String]) -> OperationsAPI.Providers {
         var providers = OperationsAPI.Providers()
         providers.notReady = { self.notReady }
-        providers.notAlive = { self.notAlive }
+        providers.livenessFailures = { self.livenessFailures }
         providers.facts = { self.facts }
         providers.degradations = { self.degradations }
         providers.warnings = warnings
