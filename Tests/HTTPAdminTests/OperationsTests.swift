@@ -32,7 +32,7 @@ struct OperationsTests {
 
     @Test func aliveAndReady() async throws {
         var providers = OperationsAPI.Providers()
-        providers.facts = { [("store", "memory"), ("sync", "interval")] }
+        providers.statusFields = { [("store", "memory"), ("sync", "interval")] }
         providers.notReady = { ["zones: loading"] }
         let fixture = try APIFixture(operations: providers)
         #expect(
@@ -76,7 +76,7 @@ struct OperationsTests {
     @Test func statusIsOneScreen() async throws {
         var providers = OperationsAPI.Providers()
         providers.degradations = { [OperationsAPI.Degradation(what: "forwarding", why: "no forwarder answers")] }
-        providers.figures = { [("queries_per_second", 12.5)] }
+        providers.statistics = { [("queries_per_second", 12.5)] }
         let fixture = try APIFixture(operations: providers)
         _ = try await fixture.register("web", "a")
         let status = try JSONValue.parse(await fixture.ask(.get, "/api/v1/status").bytes)

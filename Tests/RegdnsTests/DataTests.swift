@@ -117,7 +117,7 @@ struct DataTests {
     }
 
     @Test("The log, /healthz and the metrics report the data directory and sync mode")
-    func facts() async throws {
+    func statusFields() async throws {
         let folder = try TemporaryFolder()
         let server = try await RunningServer(["--data-dir", folder.path, "--sync", "always"])
         let line = try await server.process.error(containing: "registrations are stored in")

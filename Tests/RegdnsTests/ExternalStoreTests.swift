@@ -11,7 +11,7 @@ import Testing
 
 @Suite("External store service")
 struct ExternalStoreTests {
-    private static let figures = [
+    private static let statistics = [
         ExternalStoreMetric("questions", 2, isTotal: false, help: "Questions that wait."),
         ExternalStoreMetric("lists", 3, isTotal: true, help: "Lists read."),
     ]
@@ -19,7 +19,7 @@ struct ExternalStoreTests {
     private func service(_ status: ExternalStoreStatus) throws -> (ExternalStoreService, FakeExternalStore) {
         let domain = try OwnerName("skydns.local")
         let registry = Registry(layout: KeyLayout(prefix: "skydns", domain: domain), node: "n1", origin: 1)
-        let store = FakeExternalStore(registry, status, figures: Self.figures)
+        let store = FakeExternalStore(registry, status, statistics: Self.statistics)
         let view = DNSView(configuration: ViewConfiguration(Tenant(.default, domain: domain)), layout: registry.layout)
         let service = ExternalStoreService(
             StoreConnection(store: store), noun: "the test's store", view: view,

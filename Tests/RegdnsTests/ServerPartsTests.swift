@@ -60,8 +60,8 @@ struct ServerPartsTests {
 
         var notReady: String? { reason.withLock { $0 } }
         func becomeReady() { reason.withLock { $0 = nil } }
-        var facts: [StatusField] { [(name: name, value: "here")] }
-        var figures: [(name: String, value: Double)] { [(name: name, value: 1)] }
+        var statusFields: [StatusField] { [(name: name, value: "here")] }
+        var statistics: [(name: String, value: Double)] { [(name: name, value: 1)] }
         var livenessFailures: [String] { name == "hanging" ? ["it hangs"] : [] }
         func metrics() -> [MetricFamily] { [MetricFamily("regdns_\(name)", .gauge, help: "Of a test.", value: 1)] }
         func reload() async { diary.note("\(name) reads") }
@@ -154,9 +154,9 @@ struct ServerPartsTests {
         parts.add(nil)
         parts.add(Part("second"))
         parts.add(StandaloneNode())
-        #expect(parts.facts.map(\.name) == ["gossip", "first", "second"])
+        #expect(parts.statusFields.map(\.name) == ["gossip", "first", "second"])
         #expect(parts.metrics().map(\.name).suffix(2) == ["regdns_first", "regdns_second"])
-        #expect(parts.providers(warnings: { [] }).figures().map(\.name) == ["first", "second"])
+        #expect(parts.providers(warnings: { [] }).statistics().map(\.name) == ["first", "second"])
     }
 
     @Test("A reload reaches every component")
@@ -176,11 +176,11 @@ struct ServerPartsTests {
     func domains(given: [String], expected: [String]) async throws {
         let server = try await RunningServer(given.flatMap { ["--domain", $0] })
         let status = try JSONValue.parse(Array(try await server.run("status").output.utf8))
-        guard case .object(let facts)? = status.member("facts") else {
+        guard case .object(let statusFields)? = status.member("facts") else {
             Issue.record("\(status)")
             return
         }
-        let shown = facts.map { name, value in "\(name)=\(value.stringValue ?? "")" }
+        let shown = statusFields.map { name, value in "\(name)=\(value.stringValue ?? "")" }
         #expect(Array(shown.prefix(expected.count)) == expected)
         #expect(shown.count { $0.hasPrefix("domain") } == given.count)
         let table = try await server.run("status", "--output", "table").output

@@ -19,8 +19,8 @@ struct StatusPageTests {
             (#""store":"memory","data_dir":"/d","data":"disk full""#, "Changes are not persisted, because /d cannot"),
             (#""store":"etcd""#, "Data is persisted by the external store (etcd)"),
         ])
-    func persistence(facts: String, expected: String) throws {
-        let lines = try page(#""facts":{\#(facts)}"#)
+    func persistence(statusFields: String, expected: String) throws {
+        let lines = try page(#""facts":{\#(statusFields)}"#)
         #expect(lines[1].hasPrefix(expected), "\(lines)")
     }
 

@@ -37,12 +37,12 @@ package struct OperationsAPI: Sendable {
         /// anything that could hang.
         package var livenessFailures: @Sendable () -> [String] = { [] }
         /// Facts for `/healthz`, in order: `store`, `sync`, ….
-        package var facts: @Sendable () -> [(name: String, value: String)] = { [] }
+        package var statusFields: @Sendable () -> [(name: String, value: String)] = { [] }
         package var degradations: @Sendable () -> [Degradation] = { [] }
         /// Returns warnings about settings that are permissive or ineffective and may be unintended.
         package var warnings: @Sendable () -> [String] = { [] }
         /// Returns additional statistics for `/api/v1/status` in display order, such as queries per second and members.
-        package var figures: @Sendable () -> [(name: String, value: Double)] = { [] }
+        package var statistics: @Sendable () -> [(name: String, value: Double)] = { [] }
         /// Returns the 1, 5 and 15 minute load averages.
         package var loadAverages: @Sendable () -> [Double] = { LoadAverage.read() }
         /// Returns the status of the discovery sources, for `/api/v1/sources`.
@@ -124,7 +124,7 @@ package struct OperationsAPI: Sendable {
         return .json(.ok) { json in
             json.member("status", "alive")
             json.member("node", registry.node)
-            for fact in providers.facts() { json.member(fact.name, fact.value) }
+            for fact in providers.statusFields() { json.member(fact.name, fact.value) }
         }
     }
 
@@ -180,15 +180,15 @@ package struct OperationsAPI: Sendable {
             json.member("revision", registry.revision)
             json.name("facts")
             json.beginObject()
-            for fact in providers.facts() { json.member(fact.name, fact.value) }
+            for fact in providers.statusFields() { json.member(fact.name, fact.value) }
             json.endObject()
             json.name("counts")
             json.beginObject()
-            for (name, value) in RegistryMetrics.figures(registry.counts()) { json.member(name, Int64(value)) }
+            for (name, value) in RegistryMetrics.statistics(registry.counts()) { json.member(name, Int64(value)) }
             json.endObject()
             json.name("figures")
             json.beginObject()
-            for figure in providers.figures() {
+            for figure in providers.statistics() {
                 json.name(figure.name)
                 json.number(figure.value)
             }

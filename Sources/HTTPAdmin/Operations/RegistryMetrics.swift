@@ -36,7 +36,7 @@ package enum RegistryMetrics {
     }
 
     /// Returns the headline counts for the status page, in display order.
-    package static func figures(_ counts: RegistryCounts) -> [(name: String, value: Int)] {
+    package static func statistics(_ counts: RegistryCounts) -> [(name: String, value: Int)] {
         [
             ("services", counts.services), ("instances", counts.instances), ("entries", counts.entries),
             ("namespaces", counts.namespaces), ("leases", counts.leases), ("expirations", counts.expirations),

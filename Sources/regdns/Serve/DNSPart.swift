@@ -22,7 +22,7 @@ struct DNSPart: Service, ServerPart {
     var notReady: String? { server.view.isFilled ? nil : "dns: waiting for the registry to load" }
     var livenessFailures: [String] { server.lostSockets.filter(\.isAll).map { "DNS over UDP: \($0)" } }
     var livenessSignals: [LivenessSignal] { server.livenessSignals }
-    var facts: [StatusField] {
+    var statusFields: [StatusField] {
         server.lostSockets.prefix(1).map { (name: "dns", value: "\($0)") }
             + (server.interfaces.map { [(name: "dns_xdp", value: $0)] } ?? [])
     }

@@ -55,12 +55,12 @@ struct DataService: Service, ServerPart {
                 "dropped stored entries that exceed the registry limits",
                 metadata: ["registrations": "\(start.refused)"])
         }
-        if let node = start.facts.node, node != registry.node {
+        if let node = start.statusFields.node, node != registry.node {
             logger.warning(
                 "the data directory belongs to a node with another name; taking over its leases",
                 metadata: ["before": "\(node)", "now": "\(registry.node)"])
         }
-        if let layout = start.facts.layout, layout != Self.layout(of: registry) {
+        if let layout = start.statusFields.layout, layout != Self.layout(of: registry) {
             logger.warning(
                 "the data directory has a different --domain or --path-prefix; the old names no longer resolve",
                 metadata: ["before": "\(layout)", "now": "\(Self.layout(of: registry))"])
@@ -86,7 +86,7 @@ struct DataService: Service, ServerPart {
 
     // MARK: Status and metrics
 
-    var facts: [StatusField] {
+    var statusFields: [StatusField] {
         [
             (name: "data_dir", value: settings.directory), (name: "sync", value: settings.sync.rawValue),
             (name: "data", value: keeper.failure.map { "cannot be written: \($0)" } ?? "ok"),

@@ -28,7 +28,7 @@ struct EtcdPart: ServerPart {
 
     func add(to line: inout StartupLine) { line.etcd = addresses }
 
-    var facts: [StatusField] { [(name: "etcd", value: StartupLine.shown(addresses))] }
+    var statusFields: [StatusField] { [(name: "etcd", value: StartupLine.shown(addresses))] }
 
     private var addresses: [String] { server?.addresses.map(tls.shown) ?? [] }
 }

@@ -92,7 +92,7 @@ struct ExternalStoreService: Service, ServerPart {
                 help: "Latest revision of \(noun) that this node has applied.",
                 value: Int(clamping: status.revision)),
         ]
-            + store.figures.map { figure in
+            + store.statistics.map { figure in
                 MetricFamily(
                     "regdns_store_\(figure.name)" + (figure.isTotal ? "_total" : ""),
                     figure.isTotal ? .counter : .gauge,

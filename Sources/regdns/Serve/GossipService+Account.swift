@@ -32,7 +32,7 @@ extension GossipService: ServerPart {
     /// Reloads the gossip key file.
     func reload() async { await reloadKeys() }
 
-    var facts: [StatusField] {
+    var statusFields: [StatusField] {
         let view = view
         let counts = NodeState.allCases.compactMap { state -> String? in
             let count = view?.members.count { $0.state == state } ?? 0
@@ -73,5 +73,5 @@ extension GossipService: ServerPart {
 
 /// Takes the place of `GossipService` on a standalone node.
 struct StandaloneNode: ServerPart {
-    var facts: [StatusField] { [(name: "gossip", value: "off")] }
+    var statusFields: [StatusField] { [(name: "gossip", value: "off")] }
 }

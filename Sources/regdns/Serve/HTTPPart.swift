@@ -74,7 +74,7 @@ final class HTTPPart: Service, ServerPart {
         }
     }
 
-    var facts: [StatusField] { [(name: "http", value: StartupLine.shown(bound.withLock { $0 }))] }
+    var statusFields: [StatusField] { [(name: "http", value: StartupLine.shown(bound.withLock { $0 }))] }
     func metrics() -> [MetricFamily] { counters.families() + ServerMetrics.http2(http2.metrics.snapshot) }
     func add(to line: inout StartupLine) { line.http = bound.withLock { $0 } }
 }

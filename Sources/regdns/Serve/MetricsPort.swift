@@ -9,7 +9,7 @@ struct MetricsPort: ServerPart {
 
     var service: (any Service)? { listener }
     private var addresses: [String] { listener.addresses.map(\.description) }
-    var facts: [StatusField] { [(name: "metrics", value: StartupLine.shown(addresses))] }
+    var statusFields: [StatusField] { [(name: "metrics", value: StartupLine.shown(addresses))] }
     func add(to line: inout StartupLine) { line.metrics = addresses }
 }
 

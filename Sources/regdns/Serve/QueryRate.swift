@@ -39,7 +39,7 @@ final class QueryRate: Service, ServerPart {
         }
     }
 
-    var figures: [(name: String, value: Double)] {
+    var statistics: [(name: String, value: Double)] {
         let now = samples.withLock { samples in Self.traffic(samples, at: samples.count - 1) }
         return [
             (name: "queries_per_second", value: now.questions),

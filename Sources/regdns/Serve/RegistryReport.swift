@@ -61,7 +61,7 @@ struct RegistryReport: Service, ServerPart {
     }
 
     /// `domain` is the first domain, which is the only field that clients of the first release read.
-    var facts: [StatusField] {
+    var statusFields: [StatusField] {
         let domains = settings.tenants.own.domains.map(\.textWithoutFinalDot)
         let all = domains.count > 1 ? [(name: "domains", value: domains.joined(separator: ","))] : []
         return [

@@ -49,7 +49,7 @@ struct ReplicationPart: ReplicationControl, ServerPart {
         service.preserve(isOn ? Preservation() : nil, on: node)
     }
 
-    var facts: [StatusField] { service.status.facts }
+    var statusFields: [StatusField] { service.status.statusFields }
     var degradations: [OperationsAPI.Degradation] { service.status.degradations }
     func metrics() -> [MetricFamily] { ReplicationMetrics.families(service.status) }
 }
@@ -89,7 +89,7 @@ extension ReplicationStatus {
         "\(Double(offset.magnitude) / 1_000) s \(offset > 0 ? "behind" : "ahead of")"
     }
 
-    var facts: [StatusField] {
+    var statusFields: [StatusField] {
         [
             (name: "replication", value: phase.rawValue),
             (name: "preservation", value: preservation == nil ? "off" : preserves ? "keeping leases" : "on"),

@@ -38,7 +38,7 @@ final class ZoneFiles: Service, ServerPart {
 
     private var places: ZoneLocations { configuredLocations.withLock { $0 } }
 
-    var facts: [StatusField] { [(name: "zones", value: "\(state.withLock { $0.selection.zones.count })")] }
+    var statusFields: [StatusField] { [(name: "zones", value: "\(state.withLock { $0.selection.zones.count })")] }
 
     var degradations: [OperationsAPI.Degradation] { problems.map { .init(what: "zones", why: $0) } }
 

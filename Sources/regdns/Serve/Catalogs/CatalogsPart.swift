@@ -54,7 +54,7 @@ struct CatalogsPart: Service, ServerPart {
         return names.isEmpty ? nil : "waiting for the first listing from \(names.joined(separator: ", "))"
     }
 
-    var facts: [StatusField] {
+    var statusFields: [StatusField] {
         accounts.map { _, account in
             (name: "catalog_\(account.source)", value: "\(account.state), \(account.entries) instances")
         }

@@ -49,16 +49,16 @@ struct InheritedSocket: Hashable, Sendable {
             throw refuse("is not open", "the service manager must pass as many sockets as LISTEN_FDS specifies")
         }
         let listen = "expected ListenStream= or ListenDatagram= with an IP address and a port"
-        guard let facts = SocketInfo(descriptor) else { throw refuse("is not a socket", listen) }
-        guard let address = facts.address, let endpoint = SocketEndpoint(address) else {
+        guard let statusFields = SocketInfo(descriptor) else { throw refuse("is not a socket", listen) }
+        guard let address = statusFields.address, let endpoint = SocketEndpoint(address) else {
             throw refuse("is not an IPv4 or IPv6 socket", listen)
         }
         self.endpoint = endpoint
-        isStream = facts.isStream
-        guard facts.isStream || facts.isDatagram else {
+        isStream = statusFields.isStream
+        guard statusFields.isStream || statusFields.isDatagram else {
             throw refuse("is not a stream or datagram socket", listen)
         }
-        guard !facts.isStream || facts.isListening else {
+        guard !statusFields.isStream || statusFields.isListening else {
             throw refuse("is a connected socket, not a listening socket", "set Accept=no in its socket unit")
         }
     }

@@ -14,9 +14,9 @@ enum ServiceManagerSyscalls {
     /// Returns the device and inode of an open file in the format of `JOURNAL_STREAM`, or nil if the descriptor is
     /// closed.
     static func identity(of descriptor: Int32) -> String? {
-        var facts = stat()
-        guard unsafe fstat(descriptor, &facts) == 0 else { return nil }
-        return "\(facts.st_dev):\(facts.st_ino)"
+        var statusFields = stat()
+        guard unsafe fstat(descriptor, &statusFields) == 0 else { return nil }
+        return "\(statusFields.st_dev):\(statusFields.st_ino)"
     }
 }
 

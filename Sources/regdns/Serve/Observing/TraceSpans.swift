@@ -46,17 +46,17 @@ struct TraceSpans: Sendable {
         // The end time is read after the duration, so the difference is too late if the thread was preempted between.
         let latestStart = ended.end - Int64(request.duration / .nanoseconds(1))
         let start = trace.waits.map(\.start).reduce(latestStart, min)
-        var facts: [(String, JSONValue)] = [
+        var statusFields: [(String, JSONValue)] = [
             ("http.request.method", .string(request.method)), ("http.response.status_code", .integer(request.status)),
         ]
-        if let client = request.client { facts.append(("client.address", .string(client))) }
-        if let namespace = request.namespace { facts.append(("regdns.namespace", .string(namespace))) }
+        if let client = request.client { statusFields.append(("client.address", .string(client))) }
+        if let namespace = request.namespace { statusFields.append(("regdns.namespace", .string(namespace))) }
         // By the OpenTelemetry conventions, a 4xx status is not an error for a server span.
         let isFailure = request.status >= 500
-        if isFailure { facts.append(("error.type", .string("\(request.status)"))) }
-        if let error = request.error { facts.append(("regdns.error", .string(error))) }
+        if isFailure { statusFields.append(("error.type", .string("\(request.status)"))) }
+        if let error = request.error { statusFields.append(("regdns.error", .string(error))) }
         let own = span(
-            trace, trace.span, parent: trace.parent, request.operation, .server, start, ended.end, facts,
+            trace, trace.span, parent: trace.parent, request.operation, .server, start, ended.end, statusFields,
             error: isFailure ? request.error ?? "" : nil)
         return [own]
             + trace.waits.map { wait in
@@ -68,7 +68,7 @@ struct TraceSpans: Sendable {
 
     private func span(
         _ trace: RequestTrace, _ id: UInt64, parent: UInt64?, _ name: String, _ kind: Kind, _ start: Int64,
-        _ end: Int64, _ facts: [(String, JSONValue)], error: String?
+        _ end: Int64, _ statusFields: [(String, JSONValue)], error: String?
     ) -> JSONValue {
         var members: [(String, JSONValue)] = [
             ("traceId", .string(trace.traceText)), ("spanId", .string(RequestTrace.text(id))),
@@ -77,15 +77,15 @@ struct TraceSpans: Sendable {
         if let state = trace.state { members.append(("traceState", .string(state))) }
         members += [
             ("name", .string(name)), ("kind", .integer(kind.rawValue)), ("startTimeUnixNano", .string("\(start)")),
-            ("endTimeUnixNano", .string("\(end)")), ("attributes", attributes(facts)),
+            ("endTimeUnixNano", .string("\(end)")), ("attributes", attributes(statusFields)),
         ]
         if let error { members.append(("status", .object([("code", .integer(2)), ("message", .string(error))]))) }
         return .object(members)
     }
 
-    private func attributes(_ facts: [(String, JSONValue)]) -> JSONValue {
+    private func attributes(_ statusFields: [(String, JSONValue)]) -> JSONValue {
         .array(
-            facts.map { key, value in
+            statusFields.map { key, value in
                 let kind = if case .string = value { "stringValue" } else { "intValue" }
                 return .object([("key", .string(key)), ("value", .object([(kind, value)]))])
             })

@@ -122,7 +122,7 @@ final class ActiveSettings: ServerPart {
         } ?? []
     }
 
-    var facts: [StatusField] {
+    var statusFields: [StatusField] {
         let waiting = state.withLock { $0.waiting }
         return waiting.isEmpty ? [] : [(name: "needs_restart", value: waiting.joined(separator: ", "))]
     }

@@ -20,9 +20,9 @@ protocol ServerPart: Sendable {
     var livenessSignals: [LivenessSignal] { get }
 
     /// Name-value pairs that describe the part's configuration and state, for `/healthz` and `regdns status`.
-    var facts: [StatusField] { get }
+    var statusFields: [StatusField] { get }
     /// Numeric statistics for `regdns status`.
-    var figures: [(name: String, value: Double)] { get }
+    var statistics: [(name: String, value: Double)] { get }
     /// Problems that do not stop the node from serving.
     var degradations: [OperationsAPI.Degradation] { get }
     /// The sources that the part runs, for `/api/v1/sources`.
@@ -51,8 +51,8 @@ extension ServerPart {
     var notReady: String? { nil }
     var livenessFailures: [String] { [] }
     var livenessSignals: [LivenessSignal] { [] }
-    var facts: [StatusField] { [] }
-    var figures: [(name: String, value: Double)] { [] }
+    var statusFields: [StatusField] { [] }
+    var statistics: [(name: String, value: Double)] { [] }
     var degradations: [OperationsAPI.Degradation] { [] }
     var catalogs: [OperationsAPI.Catalog] { [] }
     func metrics() -> [MetricFamily] { [] }

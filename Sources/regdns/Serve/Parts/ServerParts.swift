@@ -127,7 +127,7 @@ final class ServerParts: Sendable {
 
     var livenessSignals: [LivenessSignal] { all.flatMap(\.livenessSignals) }
 
-    var facts: [StatusField] { OutputOrder.facts.sort(all).flatMap(\.facts) }
+    var statusFields: [StatusField] { OutputOrder.statusFields.sort(all).flatMap(\.statusFields) }
 
     var degradations: [OperationsAPI.Degradation] { all.flatMap(\.degradations) }
 
@@ -145,10 +145,10 @@ final class ServerParts: Sendable {
         var providers = OperationsAPI.Providers()
         providers.notReady = { self.notReady }
         providers.livenessFailures = { self.livenessFailures }
-        providers.facts = { self.facts }
+        providers.statusFields = { self.statusFields }
         providers.degradations = { self.degradations }
         providers.warnings = warnings
-        providers.figures = { self.all.flatMap(\.figures) }
+        providers.statistics = { self.all.flatMap(\.statistics) }
         providers.catalogs = { self.all.flatMap(\.catalogs) }
         providers.metrics = [{ self.metrics() }]
         return providers
@@ -166,7 +166,7 @@ struct OutputOrder {
         places = Dictionary(uniqueKeysWithValues: types.enumerated().map { (ObjectIdentifier($1), $0) })
     }
 
-    static let facts = OutputOrder([
+    static let statusFields = OutputOrder([
         RegistryReport.self, ZoneFiles.self, StandaloneNode.self, GossipService.self, ReplicationPart.self,
         DataService.self, DNSPart.self,
     ])
