@@ -10,7 +10,6 @@ let support: [Target] = [
     module("Support/XML", []),
     module("Support/YAML", ["CYAML"]),
     module("Support/Cryptography", ["COpenSSL"]),
-    module("Support/TextFiles", []),
     .target(name: "CDatagram", path: "Sources/Support/CDatagram"),
     .target(name: "CXDP", path: "Sources/Support/CXDP"),
     .target(
@@ -20,9 +19,19 @@ let support: [Target] = [
         name: "CSQLite", path: "Sources/Support/CSQLite", pkgConfig: "sqlite3", providers: [.apt(["libsqlite3-dev"])]),
     .systemLibrary(
         name: "CYAML", path: "Sources/Support/CYAML", pkgConfig: "yaml-0.1", providers: [.apt(["libyaml-dev"])]),
+    module("Support/Files", ["Basics"]),
 ]
 
-let runtime: [Target] = []
+let runtime: [Target] = [
+    module("Runtime/Metrics", ["Basics"]),
+    module(
+        "Runtime/ServerRuntime",
+        [
+            "Basics", "JSON", "Metrics", "Settings", "Logging", "NIOCore", "NIOPosix", "ServiceLifecycle",
+            "SystemPackage", "UnixSignals",
+        ]),
+    module("Runtime/Settings", ["Basics", "DNSWire", "Files", "TLS", "YAML", "Logging", "NIOCore"]),
+]
 
 let networking: [Target] = [
     module("Networking/DNSClient", ["DNSWire", "NIOCore", "NIOPosix"]),
@@ -43,18 +52,20 @@ let core: [Target] = [
     module(
         "Replication",
         [
-            "Basics", "Cryptography", "DNSClient", "DNSWire", "Memberlist", "RegistryStore", "TextFiles", "DequeModule",
+            "Basics", "Cryptography", "DNSClient", "DNSWire", "Files", "Memberlist", "RegistryStore", "DequeModule",
             "Logging", "NIOCore", "NIOPosix",
         ]),
-    module("HTTPAdmin", ["Basics", "HTTPServer", "JSON", "RegistryStore"], exclude: ["Description/openapi.yaml"]),
+    module(
+        "HTTPAdmin", ["Basics", "HTTPServer", "JSON", "Metrics", "RegistryStore", "ServerRuntime"],
+        exclude: ["Description/openapi.yaml"]),
 ]
 
 let dns: [Target] = [
     module(
         "DNS/DNSServer",
         [
-            "Basics", "CDatagram", "CXDP", "DNSClient", "DNSWire", "RegistryStore", "DequeModule", "Logging", "NIOCore",
-            "NIOPosix", "ServiceLifecycle",
+            "Basics", "CDatagram", "CXDP", "DNSClient", "DNSWire", "RegistryStore", "ServerRuntime", "Settings",
+            "DequeModule", "Logging", "NIOCore", "NIOPosix", "ServiceLifecycle",
         ])
 ]
 
@@ -63,7 +74,7 @@ let storage: [Target] = [
     module(
         "Storage/EtcdStore",
         ["Basics", "EtcdMessages", "GRPC", "RegistryStore", "DequeModule", "Logging", "NIOCore", "SwiftProtobuf"]),
-    module("Storage/Persistence", ["Basics", "CSQLite", "RegistryStore", "Logging"]),
+    module("Storage/Persistence", ["Basics", "CSQLite", "Files", "RegistryStore", "Logging"]),
     module("Storage/RedisStore", ["Basics", "DNSWire", "JSON", "RESP", "RegistryStore", "Logging"]),
 ]
 
@@ -83,7 +94,7 @@ let apis: [Target] = [
             "Basics", "EtcdMessages", "GRPC", "HTTPServer", "JSON", "RegistryStore", "NIOCore", "NIOPosix",
             "ServiceLifecycle", "SwiftProtobuf",
         ]),
-    module("APIs/EurekaAPI", ["Basics", "HTTPServer", "JSON", "RegistryStore", "XML", "DequeModule"]),
+    module("APIs/EurekaAPI", ["Basics", "HTTPServer", "JSON", "Metrics", "RegistryStore", "XML", "DequeModule"]),
 ]
 
 let discovery: [Target] = [
@@ -107,10 +118,10 @@ let executable = Target.executableTarget(
     dependencies: dependencies(
         [
             "AccessControl", "Backup", "Basics", "ConsulAPI", "Cryptography", "DNSClient", "DNSServer", "DNSWire",
-            "Dashboard", "EtcdAPI", "EtcdStore", "EurekaAPI", "GRPC", "HTTPAdmin", "HTTPClient", "HTTPServer", "JSON",
-            "Memberlist", "Persistence", "RESP", "RedisStore", "RegistryClient", "RegistryStore", "Replication", "TLS",
-            "TextFiles", "YAML", "ArgumentParser", "Logging", "NIOCore", "NIOHTTP1", "NIOPosix", "ServiceLifecycle",
-            "Subprocess", "SystemPackage", "UnixSignals",
+            "Dashboard", "EtcdAPI", "EtcdStore", "EurekaAPI", "Files", "GRPC", "HTTPAdmin", "HTTPClient", "HTTPServer",
+            "JSON", "Memberlist", "Metrics", "Persistence", "RESP", "RedisStore", "RegistryClient", "RegistryStore",
+            "Replication", "ServerRuntime", "Settings", "TLS", "ArgumentParser", "Logging", "NIOCore", "NIOHTTP1",
+            "NIOPosix", "ServiceLifecycle", "Subprocess", "SystemPackage", "UnixSignals",
         ] + discovery.map(\.name)),
     swiftSettings: swiftSettings)
 
@@ -204,10 +215,10 @@ let testTargets: [Target] = [
         ]),
     tests("SimulationTests", ["RegdnsTestKit", "RegistryStore", "Simulation"]),
     tests("TLSTests", ["RegdnsTestKit", "TLS", "NIOCore", "NIOEmbedded", "NIOPosix"]),
-    tests("TextFilesTests", ["TextFiles"]),
     tests("TidyTests", []),
     tests("XMLTests", ["RegdnsTestKit", "XML"]),
     tests("YAMLTests", ["RegdnsTestKit", "YAML"]),
+    tests("FilesTests", ["Files"]),
 ]
 
 let package = Package(

@@ -8,7 +8,7 @@ archive=.build/package/regdns-image.tar
 mkdir -p "$(dirname "$archive")"
 
 if [ -z "${REGDNS:-}" ] && docker version >/dev/null 2>&1; then
-    version=$(sed -n 's/.*static let number = "\(.*\)".*/\1/p' Sources/regdns/RegdnsCommand.swift)
+    version=$(sed -n 's/.*static let version = "\(.*\)".*/\1/p' Sources/Support/Basics/BuildInfo.swift)
     docker build --file deploy/image/Dockerfile --tag regdns:latest --build-arg "VERSION=$version" \
         --build-arg "REVISION=$(git rev-parse HEAD 2>/dev/null || echo unknown)" .
     docker save --output "$archive" regdns:latest

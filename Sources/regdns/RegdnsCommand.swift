@@ -16,7 +16,7 @@ struct RegdnsCommand: AsyncParsableCommand {
             for example.
             """,
             examples: "regdns serve", "regdns add web 10.0.0.5:8080 --lease never", "regdns lookup web.skydns.local"),
-        version: Version.text,
+        version: BuildInfo.versionText,
         groupedSubcommands: [
             CommandGroup(name: "Server", subcommands: [ServeCommand.self, CheckConfigCommand.self]),
             CommandGroup(
@@ -145,17 +145,3 @@ extension CommandConfiguration {
 
 /// Lets a subcommand that has already reported its errors exit with a status and no further message.
 extension ExitStatus: Error {}
-
-/// The version of this build.
-enum Version {
-    static let number = "0.1.0"
-    static let text = "regdns \(number)"
-
-    #if compiler(>=6.4)
-        static let compiler = "Swift 6.4 or newer"
-    #elseif compiler(>=6.3)
-        static let compiler = "Swift 6.3"
-    #else
-        static let compiler = "Swift 6.2"
-    #endif
-}

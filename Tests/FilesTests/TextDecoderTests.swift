@@ -1,5 +1,5 @@
+import Files
 import Testing
-import TextFiles
 
 @Suite("Text decoding")
 struct TextDecoderTests {

@@ -75,7 +75,7 @@ struct OperationsTests {
 
     @Test func statusIsOneScreen() async throws {
         var providers = OperationsAPI.Providers()
-        providers.degradations = { [OperationsAPI.Degradation(what: "forwarding", why: "no forwarder answers")] }
+        providers.degradations = { [Degradation(what: "forwarding", why: "no forwarder answers")] }
         providers.statistics = { [("queries_per_second", 12.5)] }
         let fixture = try APIFixture(operations: providers)
         _ = try await fixture.register("web", "a")

@@ -1,3 +1,4 @@
+import AccessControl
 import EtcdAPI
 import Foundation
 import HTTPAdmin
@@ -6,7 +7,6 @@ import Logging
 import RegdnsTestKit
 import RegistryStore
 import Testing
-import AccessControl
 
 @testable import regdns
 
@@ -52,7 +52,7 @@ struct AccessControlTests {
     private func control(
         _ flags: [String: [String]], _ environment: [String: String] = [:]
     ) throws -> AccessControl {
-        let values = try SettingValues(flags: flags, environment: environment)
+        let values = try SettingValues(.server, flags: flags, environment: environment)
         return try AccessControl(
             ServeSettings(values, hostName: "host").access, clock: .system,
             logger: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })
@@ -214,7 +214,7 @@ struct AccessControlTests {
         ].filter { $0.key != "jwt-secret-file" || modes.contains("jwt") }
         var texts: [String] = []
         do throws(UserError) {
-            texts = try ServeSettings(SettingValues(flags: flags, environment: [:]), hostName: "host").warnings
+            texts = try ServeSettings(SettingValues(.server, flags: flags, environment: [:]), hostName: "host").warnings
         } catch {
             texts = [error.line]
         }

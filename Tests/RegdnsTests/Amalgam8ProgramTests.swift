@@ -34,7 +34,8 @@ struct Amalgam8ProgramTests {
 
     @Test("Every flag has a variable that the server knows")
     func variables() throws {
-        let known = Set(SettingTable.all.flatMap { $0.variables.map(\.name) } + UnsupportedVariable.all.map(\.name))
+        let known = Set(
+            SettingTable.server.all.flatMap { $0.variables.map(\.name) } + UnsupportedVariable.all.map(\.name))
         let names = Amalgam8Program.help.matches(of: #/--([a-z0-9]+(?:_[a-z0-9]+)*)  /#).map {
             "A8_" + $0.1.uppercased()
         }

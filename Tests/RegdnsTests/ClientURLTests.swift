@@ -11,7 +11,7 @@ struct ClientURLTests {
     ])
     func urls(text: String, url: String) throws {
         let settings = try ServeSettings(
-            SettingValues(flags: ["etcd-advertise": [text, "http://b:1"]], environment: [:]), hostName: "host")
+            SettingValues(.server, flags: ["etcd-advertise": [text, "http://b:1"]], environment: [:]), hostName: "host")
         #expect(settings.etcdAdvertise == [url, "http://b:1"])
     }
 

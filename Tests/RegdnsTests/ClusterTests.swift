@@ -46,7 +46,7 @@ struct ClusterTests {
         let shown = try #require(members.first { $0.member("name")?.stringValue == "n1" })
         #expect(shown.member("address")?.stringValue == first.gossip)
         #expect(shown.member("role")?.stringValue == "regdns")
-        #expect(shown.member("version")?.stringValue == Version.number)
+        #expect(shown.member("version")?.stringValue == BuildInfo.version)
         #expect(shown.member("since")?.stringValue?.hasSuffix("Z") == true)
         let port = first.server.addresses["http"]?.split(separator: ":").last.map(String.init)
         #expect(shown.member("metadata")?.member("a")?.stringValue == port)

@@ -15,7 +15,7 @@ struct CommandLineTests {
             #expect(ended.errors == "", "\(arguments)")
         }
         let help = try await RegdnsProcess.run(["serve", "--help"]).output
-        for spec in SettingTable.all { #expect(help.contains("--\(spec.name)"), "\(spec.name)") }
+        for spec in SettingTable.server.all { #expect(help.contains("--\(spec.name)"), "\(spec.name)") }
         let verbs = try await RegdnsProcess.run(["--help"]).output
         for verb in [
             "serve", "check-config", "add", "get", "list", "delete", "watch", "lookup", "members", "status", "keygen",

@@ -8,7 +8,7 @@ import Testing
 @Suite("Variables of the programs that regdns replaces")
 struct DropInVariableTests {
     private func values(_ environment: [String: String], _ flags: [String: [String]] = [:]) throws -> SettingValues {
-        try SettingValues(flags: flags, environment: environment)
+        try SettingValues(.server, flags: flags, environment: environment)
     }
 
     // MARK: Coverage
@@ -28,7 +28,7 @@ struct DropInVariableTests {
     func manual() throws {
         let rows = try rows()
         var used: [(variable: String, setting: String)] = []
-        for spec in SettingTable.all {
+        for spec in SettingTable.server.all {
             for variable in spec.variables { used.append((variable.name, spec.name)) }
         }
         let idle = UnsupportedVariable.all.map(\.name)
@@ -57,7 +57,8 @@ struct DropInVariableTests {
             ETCD_TLSKEY ETCD_TLSPEM ETCD_CACERT ETCD_USERNAME ETCD_PASSWORD PROMETHEUS_PORT PROMETHEUS_PATH
             PROMETHEUS_NAMESPACE PROMETHEUS_SUBSYSTEM
             """.split { $0 == " " || $0 == "\n" }.map(String.init)
-        let known = Set(SettingTable.all.flatMap(\.variables).map(\.name)).union(UnsupportedVariable.all.map(\.name))
+        let known = Set(SettingTable.server.all.flatMap(\.variables).map(\.name)).union(
+            UnsupportedVariable.all.map(\.name))
         let unknown = (amalgam8 + skydns).filter { !known.contains($0) }
         #expect(unknown.isEmpty)
     }

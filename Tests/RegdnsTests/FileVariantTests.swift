@@ -8,7 +8,8 @@ import Testing
 struct FileVariantTests {
     private func settings(_ yaml: String, _ environment: [String: String] = [:]) throws -> ServeSettings {
         let file = try SettingsFile(path: "f", bytes: Array(yaml.utf8))
-        return try ServeSettings(SettingValues(flags: [:], environment: environment, file: file), hostName: "host")
+        return try ServeSettings(
+            SettingValues(.server, flags: [:], environment: environment, file: file), hostName: "host")
     }
 
     private func write(_ bytes: [UInt8], _ name: String, in folder: TemporaryFolder) throws -> String {
@@ -129,7 +130,7 @@ struct FileVariantTests {
         let help = try await RegdnsProcess.run([command, "-h"]).output
         let lines = help.split(separator: "\n", omittingEmptySubsequences: false)
         #expect(lines.count <= 25 && lines.allSatisfy { $0.count <= 80 }, "\(help)")
-        let known = SettingTable.all.map(\.name) + ["config", "help", "output", "template"]
+        let known = SettingTable.server.all.map(\.name) + ["config", "help", "output", "template"]
         for flag in help.matches(of: /--([a-z-]+)/) { #expect(known.contains(String(flag.1))) }
     }
 }

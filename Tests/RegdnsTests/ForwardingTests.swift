@@ -23,7 +23,7 @@ struct ForwardingTests {
     }
 
     private static func source(_ flags: [String: [String]]) throws -> (UpstreamProvider, Forwarder) {
-        let values = try SettingValues(flags: flags, environment: [:], file: nil)
+        let values = try SettingValues(.server, flags: flags, environment: [:], file: nil)
         let forwarder = Forwarder(
             configuration: ForwarderConfiguration(upstreams: []), group: MultiThreadedEventLoopGroup.singleton)
         let source = UpstreamProvider(
@@ -99,7 +99,7 @@ struct ForwardingTests {
 
     @Test("Stale responses are served for one day by default")
     func expiredAnswers() throws {
-        let values = try SettingValues(flags: [:], environment: [:], file: nil)
+        let values = try SettingValues(.server, flags: [:], environment: [:], file: nil)
         #expect(try ServeSettings(values, hostName: "host").serveStale == .seconds(86_400))
     }
 

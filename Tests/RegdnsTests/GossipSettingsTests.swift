@@ -15,7 +15,7 @@ struct GossipSettingsTests {
     private func settings(
         _ flags: [String: [String]], environment: [String: String] = [:]
     ) throws -> ServeSettings {
-        try ServeSettings(try SettingValues(flags: flags, environment: environment), hostName: "host")
+        try ServeSettings(try SettingValues(.server, flags: flags, environment: environment), hostName: "host")
     }
 
     private func choice(_ flags: [String: [String]], environment: [String: String] = [:]) throws -> ClusterConfiguration

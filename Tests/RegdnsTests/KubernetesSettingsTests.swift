@@ -11,7 +11,7 @@ struct KubernetesSettingsTests {
     private func choice(
         _ flags: [String: [String]] = [:], _ environment: [String: String] = [:], account: ServiceAccount? = nil
     ) throws -> KubernetesConfiguration? {
-        let values = try SettingValues(flags: flags, environment: environment)
+        let values = try SettingValues(.server, flags: flags, environment: environment)
         return try KubernetesConfiguration(values, account: account ?? ServiceAccount(folder: "/nowhere") { [:] })
     }
 
@@ -29,7 +29,8 @@ struct KubernetesSettingsTests {
     func dnsTTL() throws {
         var flags = ["catalog-kubernetes": ["http://127.0.0.1:8001"], "catalog-docker": ["unix:///d"]]
         func ttls() throws -> [UInt32?] {
-            let docker = try DockerSourceConfiguration(try SettingValues(flags: flags, environment: [:]), hostName: "h")
+            let docker = try DockerSourceConfiguration(
+                try SettingValues(.server, flags: flags, environment: [:]), hostName: "h")
             return [try choice(flags)?.rules.dnsTTL, docker?.containers.dnsTTL]
         }
         #expect(try ttls() == [5, 5])

@@ -22,7 +22,7 @@ import Testing
     private func choice(_ environment: [String: String], _ flags: [String: [String]] = [:]) throws
         -> TraceConfiguration?
     {
-        try ServeSettings(SettingValues(flags: flags, environment: environment), hostName: "host").traces
+        try ServeSettings(SettingValues(.server, flags: flags, environment: environment), hostName: "host").traces
     }
 
     @Test("OpenTelemetry variables configure tracing, and flags override them")
@@ -46,9 +46,9 @@ import Testing
 
     @Test("Trace settings without an endpoint cause a warning for flags but not for variables")
     func warnings() throws {
-        let flags = try SettingValues(flags: ["traces-sample": ["0.5"]], environment: [:])
+        let flags = try SettingValues(.server, flags: ["traces-sample": ["0.5"]], environment: [:])
         #expect(TraceConfiguration.warnings(flags).count == 1)
-        let variables = try SettingValues(flags: [:], environment: ["OTEL_SERVICE_NAME": "names"])
+        let variables = try SettingValues(.server, flags: [:], environment: ["OTEL_SERVICE_NAME": "names"])
         #expect(TraceConfiguration.warnings(variables).isEmpty)
     }
 }

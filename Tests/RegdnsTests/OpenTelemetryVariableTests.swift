@@ -7,7 +7,7 @@ import Testing
 struct OpenTelemetryVariableTests {
     private func settings(_ variables: [String: String], _ flags: [String: [String]] = [:]) throws -> ServeSettings {
         let environment = ["OTEL_EXPORTER_OTLP_ENDPOINT": "http://127.0.0.1:4318"].merging(variables) { $1 }
-        return try ServeSettings(SettingValues(flags: flags, environment: environment), hostName: "host")
+        return try ServeSettings(SettingValues(.server, flags: flags, environment: environment), hostName: "host")
     }
 
     @Test(

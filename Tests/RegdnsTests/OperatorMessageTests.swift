@@ -112,7 +112,7 @@ struct OperatorMessageTests {
             ([:], []), (["etcd": ["127.0.0.2:1", "[::1]:1", "localhost:1"]], []), (["etcd": ["off"]], []),
         ] as [([String: [String]], [String])])
     func openListenerWarnings(flags: [String: [String]], places: [String]) throws {
-        let settings = try ServeSettings(SettingValues(flags: flags, environment: [:]), hostName: "host")
+        let settings = try ServeSettings(SettingValues(.server, flags: flags, environment: [:]), hostName: "host")
         #expect(settings.warnings.count == places.count)
         for (warning, place) in zip(settings.warnings, places) {
             #expect(warning.hasPrefix(place + " has no authentication"), "\(warning)")
@@ -124,18 +124,18 @@ struct OperatorMessageTests {
     @Test("The help marks exactly the unavailable settings as unavailable")
     func marks() throws {
         let mark = "not available in this version"
-        for spec in SettingTable.all {
+        for spec in SettingTable.server.all {
             if case .later = spec.availability {
                 #expect(spec.fullHelp.contains(mark), "\(spec.name)")
             } else {
                 #expect(!spec.fullHelp.contains(mark), "\(spec.name)")
             }
         }
-        func help(_ name: String) -> String { SettingTable.byName[name]?.fullHelp ?? "" }
+        func help(_ name: String) -> String { SettingTable.server.byName[name]?.fullHelp ?? "" }
         #expect(help("dns-tls") == "DNS over TLS (RFC 7858). (\(mark); default: off)")
         #expect(
             help("data-dir") == "Directory in which to persist the registry across restarts. (default: memory only)")
-        #expect(help("insecure") == SettingTable.byName["insecure"]?.help)
+        #expect(help("insecure") == SettingTable.server.byName["insecure"]?.help)
     }
 
     // MARK: Lease expiry

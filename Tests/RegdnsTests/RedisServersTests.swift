@@ -13,7 +13,8 @@ struct RedisServersTests {
         var flags = flags
         flags["store"] = ["redis"]
         if !address.isEmpty { flags["store-address"] = [address] }
-        let settings = try ServeSettings(SettingValues(flags: flags, environment: environment), hostName: "host")
+        let settings = try ServeSettings(
+            SettingValues(.server, flags: flags, environment: environment), hostName: "host")
         guard case .redis(let servers) = settings.store else { throw CancellationError() }
         return servers
     }
@@ -73,7 +74,7 @@ struct RedisServersTests {
             "A8_STORE": "redis", "A8_STORE_ADDRESS": "10.0.0.1:6379", "A8_STORE_PASSWORD": "pw",
             "ETCD_USERNAME": "root",
         ]
-        let settings = try ServeSettings(SettingValues(flags: [:], environment: environment), hostName: "host")
+        let settings = try ServeSettings(SettingValues(.server, flags: [:], environment: environment), hostName: "host")
         guard case .redis(let servers) = settings.store else {
             Issue.record("\(settings.store)")
             return

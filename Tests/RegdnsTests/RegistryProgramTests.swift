@@ -45,7 +45,7 @@ struct RegistryProgramTests {
 @Suite("SSDP settings")
 struct SSDPSettingsTests {
     private func read(_ flags: [String: [String]]) throws(UserError) -> SSDPConfiguration? {
-        try SSDPConfiguration(SettingValues(flags: flags, environment: [:]))
+        try SSDPConfiguration(SettingValues(.server, flags: flags, environment: [:]))
     }
 
     @Test("Interfaces are a list or 'all', and the source is off without one")
@@ -67,7 +67,7 @@ struct SSDPSettingsTests {
 
     @Test("A setting without effect causes a warning")
     func warnings() throws {
-        let values = try SettingValues(flags: ["catalog-ssdp-search": ["1m"]], environment: [:])
+        let values = try SettingValues(.server, flags: ["catalog-ssdp-search": ["1m"]], environment: [:])
         #expect(SSDPConfiguration.warnings(values).count == 1)
     }
 }

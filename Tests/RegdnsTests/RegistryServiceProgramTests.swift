@@ -79,7 +79,7 @@ struct RegistryServiceProgramTests {
         let wish = try RegistryServiceProgram.read([
             "-new-etcd-cluster", "-bootstrap", "/ip4/10.0.0.1/tcp/7946", "-psk", "sesame", "-etcd-client-port", "1",
         ])
-        let values = try SettingValues(flags: [:], environment: wish.defaults.merging(wish.typed) { $1 })
+        let values = try SettingValues(.server, flags: [:], environment: wish.defaults.merging(wish.typed) { $1 })
         let settings = try ServeSettings(values, hostName: "host")
         #expect(settings.gossip?.keys.passphrase == "sesame")
         #expect(settings.gossip?.seeds == [try Seed("10.0.0.1:7946")])

@@ -60,7 +60,7 @@ struct ReloadTests {
 
     @Test("Every reloadable setting is applied on reload and listed in the manual", arguments: [false, true])
     func all(inCluster: Bool) async throws {
-        let names = SettingTable.all.filter(\.isReloadable).map(\.name).sorted()
+        let names = SettingTable.server.all.filter(\.isReloadable).map(\.name).sorted()
         #expect(names == Self.others("").keys.sorted())
         let page = try String(
             contentsOf: TestFiles.tests.deletingLastPathComponent().appending(path: "docs/reference/configuration.md"),

@@ -13,7 +13,7 @@ struct SettingTemplateTests {
 
     private func settings(_ lines: [String]) throws -> ServeSettings {
         let file = try SettingsFile(path: "regdns.yaml", bytes: Array(lines.joined(separator: "\n").utf8))
-        return try ServeSettings(SettingValues(flags: [:], environment: [:], file: file), hostName: "host")
+        return try ServeSettings(SettingValues(.server, flags: [:], environment: [:], file: file), hostName: "host")
     }
 
     @Test("The template sets nothing and lists every setting in table order")
@@ -21,7 +21,7 @@ struct SettingTemplateTests {
         #expect(lines.allSatisfy { $0.hasPrefix("#") })
         #expect(lines.allSatisfy { $0.count <= 100 })
         let names = lines.compactMap(setting).map { String($0.prefix { $0 != ":" }) }
-        #expect(names == SettingTable.all.map(\.name))
+        #expect(names == SettingTable.server.all.map(\.name))
     }
 
     @Test("The settings with defaults, or all settings, can be uncommented", arguments: [false, true])

@@ -10,7 +10,7 @@ struct SettingValuesTests {
         flags: [String: [String]] = [:], environment: [String: String] = [:], file: String? = nil
     ) throws -> SettingValues {
         let file = try file.map { try SettingsFile(path: "/etc/regdns.yaml", bytes: Array($0.utf8)) }
-        return try SettingValues(flags: flags, environment: environment, file: file)
+        return try SettingValues(.server, flags: flags, environment: environment, file: file)
     }
 
     private func failure(
@@ -52,12 +52,12 @@ struct SettingValuesTests {
             query-log query-log-file zone metrics dnstap
             traces traces-ca traces-cert traces-key traces-service traces-sample
             """.split { $0 == " " || $0 == "\n" }.map(String.init)
-        #expect(SettingTable.all.map(\.name).sorted() == promised.sorted())
+        #expect(SettingTable.server.all.map(\.name).sorted() == promised.sorted())
     }
 
     @Test("Every default is valid for its setting")
     func defaults() {
-        for spec in SettingTable.all {
+        for spec in SettingTable.server.all {
             if let text = spec.defaultText { #expect(spec.accepts(text), "\(spec.name)") }
         }
     }
@@ -447,7 +447,7 @@ struct SettingValuesTests {
 
     @Test("Secrets never appear in reports or errors")
     func secrets() throws {
-        let spec = try #require(SettingTable.byName["gossip-key"])
+        let spec = try #require(SettingTable.server.byName["gossip-key"])
         let row = SettingReport.row(spec, entry: .init(text: "c2VjcmV0", origin: .flag), node: "n")
         #expect(row.text == "(hidden)")
         let message = try #require(failure(flags: ["store": ["etcd"], "store-address": ["http://user:hunter2@h"]]))

@@ -36,7 +36,7 @@ struct StoredSettingsTests {
     }
 
     private func overruled(_ json: String, _ flags: [String: [String]]) throws -> ServeSettings {
-        let values = try SettingValues(flags: flags, environment: [:])
+        let values = try SettingValues(.server, flags: flags, environment: [:])
         let own = try ServeSettings(values, hostName: "host")
         return ServeSettings.overruled(
             values, own, by: StoredSettings(key: Self.key, json: Array(json.utf8))

@@ -1,9 +1,9 @@
+import AccessControl
 import ArgumentParser
 import Foundation
 import RegdnsTestKit
 import RegistryClient
 import Testing
-import AccessControl
 
 @testable import regdns
 
@@ -26,7 +26,7 @@ struct TokenCommandTests {
 
     /// Verifies a token as a server with these flags does.
     private func claims(of token: String, server flags: [String: [String]]) throws -> TokenKeys.Claims {
-        let files = try TokenFiles(SettingValues(flags: flags, environment: [:]))
+        let files = try TokenFiles(SettingValues(.server, flags: flags, environment: [:]))
         return try files.read().claims(of: token, at: Double(Self.now), requiring: files.requirements)
     }
 

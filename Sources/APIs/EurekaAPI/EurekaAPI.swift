@@ -1,4 +1,5 @@
 package import HTTPServer
+package import Metrics
 package import RegistryStore
 
 /// The Eureka API on top of the store, in two dialects: Netflix's server (`/eureka`, `/eureka/v2`) and Amalgam8's

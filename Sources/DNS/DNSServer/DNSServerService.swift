@@ -4,7 +4,9 @@ package import Logging
 package import NIOCore
 import NIOPosix
 package import RegistryStore
+package import ServerRuntime
 import ServiceLifecycle
+import Settings
 import Synchronization
 
 /// The DNS server as a service. It runs the view, the UDP workers, the TCP server and forwarding.

@@ -1,4 +1,5 @@
 package import HTTPServer
+package import Metrics
 
 extension HTTPCounters {
     /// Returns the HTTP listener's metrics.

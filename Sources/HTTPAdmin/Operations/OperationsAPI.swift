@@ -1,5 +1,7 @@
 package import HTTPServer
+package import Metrics
 package import RegistryStore
+package import ServerRuntime
 
 /// Serves health and readiness to everyone, and metrics and status to operators.
 package struct OperationsAPI: Sendable {
@@ -15,17 +17,6 @@ package struct OperationsAPI: Sendable {
             self.revision = revision
             self.date = date
             self.compiler = compiler
-        }
-    }
-
-    /// A component that is running in a degraded state, and the reason.
-    package struct Degradation: Sendable {
-        package var what: String
-        package var why: String
-
-        package init(what: String, why: String) {
-            self.what = what
-            self.why = why
         }
     }
 
@@ -124,7 +115,7 @@ package struct OperationsAPI: Sendable {
         return .json(.ok) { json in
             json.member("status", "alive")
             json.member("node", registry.node)
-            for fact in providers.statusFields() { json.member(fact.name, fact.value) }
+            for field in providers.statusFields() { json.member(field.name, field.value) }
         }
     }
 
@@ -180,7 +171,7 @@ package struct OperationsAPI: Sendable {
             json.member("revision", registry.revision)
             json.name("facts")
             json.beginObject()
-            for fact in providers.statusFields() { json.member(fact.name, fact.value) }
+            for field in providers.statusFields() { json.member(field.name, field.value) }
             json.endObject()
             json.name("counts")
             json.beginObject()

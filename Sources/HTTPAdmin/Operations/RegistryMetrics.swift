@@ -1,4 +1,5 @@
-package import HTTPServer
+import HTTPServer
+package import Metrics
 package import RegistryStore
 
 /// The store's metrics, for `/metrics` and `/api/v1/status`.

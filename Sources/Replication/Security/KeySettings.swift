@@ -1,7 +1,7 @@
+import Files
 import FoundationEssentials
 import Memberlist
 import NIOPosix
-import TextFiles
 
 /// The sources of a node's gossip keys. All are loaded in this order, and the first key is the primary.
 package struct KeySettings: Sendable {

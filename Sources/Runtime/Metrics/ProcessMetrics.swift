@@ -1,13 +1,11 @@
-import DNSServer
+import Basics
 import FoundationEssentials
 import Glibc
-import HTTPAdmin
-import HTTPServer
 
 /// Build information, readiness and the standard Prometheus process metrics.
-enum ProcessMetrics {
-    static func families(notReady: [String]) -> [MetricFamily] {
-        let build = MetricSample(1, labels: [("version", Version.number), ("compiler", Version.compiler)])
+package enum ProcessMetrics {
+    package static func families(notReady: [String]) -> [MetricFamily] {
+        let build = MetricSample(1, labels: [("version", BuildInfo.version), ("compiler", BuildInfo.compiler)])
         let own = [
             MetricFamily(
                 "regdns_build_info", .gauge, help: "Always 1; the labels give the regdns version and the compiler.",
@@ -21,7 +19,7 @@ enum ProcessMetrics {
     }
 
     /// The process's resource usage, or nil if `/proc` cannot be read.
-    static var usage: ProcessUsage? {
+    package static var usage: ProcessUsage? {
         (try? String(contentsOfFile: "/proc/self/stat", encoding: .utf8)).flatMap {
             ProcessUsage($0, ticksPerSecond: ticksPerSecond, pageSize: pageSize)
         }
@@ -57,41 +55,18 @@ enum ProcessMetrics {
         }
         return families
     }
-
-    /// Returns the DNS latency histogram, split into queries answered locally and those that waited for an upstream.
-    static func latency(_ latency: (own: LatencyCounts, others: LatencyCounts)) -> MetricFamily {
-        MetricFamily(
-            "regdns_dns_response_seconds", .histogram,
-            help: "Time from receiving a DNS query to sending its response, in seconds. source=local: a sample "
-                + "of queries resolved from the registry, zone files or the cache; source=others: all "
-                + "queries that waited for an upstream server.",
-            samples: samples(latency.own, source: "local") + samples(latency.others, source: "others"))
-    }
-
-    private static func samples(_ counts: LatencyCounts, source: String) -> [MetricSample] {
-        let bounds = LatencyCounts.bounds.map { "\($0 / .seconds(1))" } + ["+Inf"]
-        var sum = 0
-        let buckets = zip(counts.answers, bounds).map { count, bound in
-            sum += Int(clamping: count)
-            return MetricSample(sum, labels: [("source", source), ("le", bound)], suffix: "_bucket")
-        }
-        return buckets + [
-            MetricSample(counts.seconds, labels: [("source", source)], suffix: "_sum"),
-            MetricSample(sum, labels: [("source", source)], suffix: "_count"),
-        ]
-    }
 }
 
 /// A process's resource usage from `/proc/PID/stat` (proc(5)).
-struct ProcessUsage: Equatable {
-    var processorSeconds: Double
+package struct ProcessUsage: Equatable {
+    package var processorSeconds: Double
     /// The process's start time, in seconds since boot.
     var startSeconds: Double
     var virtualBytes: Double
     var residentBytes: Double
 
     /// Returns nil if `text` is malformed.
-    init?(_ text: String, ticksPerSecond: Double, pageSize: Double) {
+    package init?(_ text: String, ticksPerSecond: Double, pageSize: Double) {
         // The second field is the program name, which may contain spaces and parentheses.
         guard let name = text.lastIndex(of: ")") else { return nil }
         let fields = text[name...].split(whereSeparator: \.isWhitespace).dropFirst().map { Double($0) ?? 0 }

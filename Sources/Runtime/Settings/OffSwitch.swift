@@ -1,28 +1,22 @@
+import Basics
+
 /// Handles boolean words in settings whose value is an address, a name or a path.
 ///
 /// YAML 1.1 tools such as Ansible read an unquoted `off` as a boolean and write it back as `false`. That must still
 /// turn the feature off, and must never become a file name, a domain or a host.
 enum OffSwitch {
-    /// The settings that take `off` although it is not their default.
-    private static let names: Set<String> = [
-        "dns", "http", "etcd", "forward", "traces", "catalog-files", "catalog-docker", "catalog-kubernetes",
-        "catalog-eureka", "catalog-consul", "catalog-ssdp",
-    ]
-    /// The settings whose path the server creates, so that a mistaken value would go unnoticed.
-    private static let createdPaths: Set<String> = ["data-dir", "join-dir", "query-log-file"]
-
     /// The text with `false` and `no` replaced by `off`, if the setting can be turned off.
     static func normalized(_ text: String, for spec: SettingSpec) -> String {
-        applies(to: spec) && boolean(text) == false ? "off" : text
+        spec.canBeOff && boolean(text) == false ? "off" : text
     }
 
     /// Rejects a value that is well formed but would be misread. `place` names the setting in the error.
     static func check(_ text: String, for spec: SettingSpec, place: String) throws(UserError) {
         let why = "\(PlainText.quoted(text)) is a boolean"
-        if applies(to: spec), boolean(text) == true {
+        if spec.canBeOff, boolean(text) == true {
             throw UserError(what: place, why: why, remedy: "use \(spec.placeholder ?? "a value"), or off")
         }
-        guard createdPaths.contains(spec.name) else { return }
+        guard spec.createsPath else { return }
         if boolean(text) != nil {
             throw UserError(
                 what: place, why: why + ", not a path", remedy: "remove this setting, or write it as ./\(text)")
@@ -30,10 +24,6 @@ enum OffSwitch {
         if text.hasPrefix("~/") {
             throw UserError(what: place, why: "regdns does not expand ~ in paths", remedy: "use an absolute path")
         }
-    }
-
-    private static func applies(to spec: SettingSpec) -> Bool {
-        names.contains(spec.name) || (spec.defaultText == "off" && spec.name != ClusterSettings.preservation.spec.name)
     }
 
     private static func boolean(_ text: String) -> Bool? {

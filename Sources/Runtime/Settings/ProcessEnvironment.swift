@@ -2,10 +2,10 @@ import FoundationEssentials
 import Synchronization
 
 /// Information about the process and its host: environment variables, executable path, host name and resolver file.
-enum ProcessEnvironment {
+package enum ProcessEnvironment {
     /// The process environment, merged with the variables that were translated from the command line of a program that
     /// regdns emulates.
-    static var environment: [String: String] {
+    package static var environment: [String: String] {
         let (own, added) = (ProcessInfo.processInfo.environment, added.withLock { $0 })
         return added.defaults.merging(own) { $1 }.merging(added.typed) { $1 }
     }
@@ -13,14 +13,14 @@ enum ProcessEnvironment {
     private static let added = Mutex<(defaults: [String: String], typed: [String: String])>(([:], [:]))
 
     /// - Parameter overriding: Whether `variables` override those in the real environment.
-    static func addVariables(_ variables: [String: String], overriding: Bool) {
+    package static func addVariables(_ variables: [String: String], overriding: Bool) {
         added.withLock { added in
             if overriding { added.typed.merge(variables) { $1 } } else { added.defaults.merge(variables) { $1 } }
         }
     }
 
     /// The path of the running executable.
-    static var binary: String {
+    package static var binary: String {
         (try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe")) ?? "regdns"
     }
 
@@ -28,13 +28,13 @@ enum ProcessEnvironment {
     ///
     /// If `path` links to systemd-resolved's stub file, this returns the file that lists resolved's own upstreams.
     /// Querying those directly avoids a loop when resolved forwards to regdns.
-    static func resolverFile(_ path: String = "/etc/resolv.conf") -> String {
+    package static func resolverFile(_ path: String = "/etc/resolv.conf") -> String {
         let target = (try? FileManager.default.destinationOfSymbolicLink(atPath: path)) ?? ""
         return target.hasSuffix("run/systemd/resolve/stub-resolv.conf") ? "/run/systemd/resolve/resolv.conf" : path
     }
 
     /// The host name, or `localhost` if it is empty.
-    static var hostName: String {
+    package static var hostName: String {
         let name = ProcessInfo.processInfo.hostName
         return name.isEmpty ? "localhost" : name
     }

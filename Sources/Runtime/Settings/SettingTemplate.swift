@@ -1,10 +1,12 @@
 /// The output of `check-config --template`: a configuration file in which every setting is documented and commented
 /// out.
-enum SettingTemplate {
+package enum SettingTemplate {
     /// The template. Explanations start with `# `, and settings with `#` and no space.
     ///
     /// Uncommenting any setting changes nothing, because it either shows its default or has no value.
-    static let text: String = ([introduction] + SettingTable.sections.map(section)).joined(separator: "\n\n")
+    package static func text(_ table: SettingTable) -> String {
+        ([introduction] + table.sections.map(section)).joined(separator: "\n\n")
+    }
 
     private static let introduction = comment(
         """

@@ -1,5 +1,7 @@
+import Basics
+
 /// Where a value came from.
-enum SettingOrigin: Hashable, Sendable, CustomStringConvertible {
+package enum SettingOrigin: Hashable, Sendable, CustomStringConvertible {
     case flag
     /// A `REGDNS_` variable, or one of a replaced program.
     case variable(String)
@@ -10,7 +12,7 @@ enum SettingOrigin: Hashable, Sendable, CustomStringConvertible {
     case manager(socket: String)
     case byDefault
 
-    var description: String {
+    package var description: String {
         switch self {
         case .flag: "flag"
         case .variable(let name): "environment \(name)"
@@ -26,20 +28,27 @@ enum SettingOrigin: Hashable, Sendable, CustomStringConvertible {
 ///
 /// The precedence, from highest to lowest, is: flag, `REGDNS_` variable, variable of a replaced program, configuration
 /// file, default.
-struct SettingValues: Sendable {
-    struct Entry: Sendable {
-        let text: String
-        let origin: SettingOrigin
+package struct SettingValues: Sendable {
+    package struct Entry: Sendable {
+        package let text: String
+        package let origin: SettingOrigin
+
+        package init(text: String, origin: SettingOrigin) {
+            self.text = text
+            self.origin = origin
+        }
     }
 
+    package let table: SettingTable
     private var entries: [String: Entry]
     /// Unrecognised `REGDNS_` variables, each with the closest known name.
-    let unknownVariables: [(name: String, nearest: String?)]
+    package let unknownVariables: [(name: String, nearest: String?)]
     /// Secrets given directly in environment variables, keyed by their pseudo-path (`$NAME`).
-    let secrets: [String: String]
-    let openTelemetry: OpenTelemetryVariables
+    package let secrets: [String: String]
+    /// The environment variables that are not empty.
+    package let environment: [String: String]
     /// Warnings about values that were given but are ignored.
-    private(set) var notes: [String]
+    package private(set) var notes: [String]
 
     /// Resolves and validates every setting in the table.
     ///
@@ -47,13 +56,15 @@ struct SettingValues: Sendable {
     ///   - flags: The command-line values by setting name. The last one wins, unless the setting is a list.
     ///   - environment: All environment variables. Empty ones count as unset.
     ///   - file: The configuration file, if there is one.
-    init(flags: [String: [String]], environment: [String: String], file: SettingsFile? = nil) throws(UserError) {
+    package init(
+        _ table: SettingTable, flags: [String: [String]], environment: [String: String], file: SettingsFile? = nil
+    ) throws(UserError) {
         let environment = environment.filter { !$0.value.isEmpty }
         var notes = UnsupportedVariable.notes(environment)
-        let dropIns = Self.dropIns(environment, &notes)
-        let flags = Self.joined(flags)
+        let dropIns = Self.dropIns(table, environment, &notes)
+        let flags = Self.joined(table, flags)
         var entries: [String: Entry] = [:]
-        for spec in SettingTable.all {
+        for spec in table.all {
             let name = spec.name
             let entry =
                 flags[name].map { Entry(text: $0, origin: .flag) }
@@ -69,31 +80,40 @@ struct SettingValues: Sendable {
             entries[spec.name] = normalized
         }
         self.entries = entries
-        unknownVariables = Self.unknown(environment)
-        secrets = Self.secrets(environment)
-        openTelemetry = OpenTelemetryVariables(environment)
+        unknownVariables = Self.unknown(table, environment)
+        secrets = Self.secrets(table, environment)
+        self.environment = environment
+        self.table = table
         self.notes = notes
     }
 
     /// Returns a setting's text and origin, or nil if it is unset and has no default.
-    func entry(_ name: String) -> Entry? { entries[name] }
+    package func entry(_ name: String) -> Entry? { entries[name] }
 
     /// Returns a setting's parsed value, or nil if it is unset and has no default.
-    func value<Value>(_ setting: Setting<Value>) -> Value? {
+    package func value<Value>(_ setting: Setting<Value>) -> Value? {
         entries[setting.spec.name].flatMap { setting.form.read($0.text) }
     }
 
     /// Returns the parsed values of a list setting, which are empty if it is unset.
-    func list<Value>(_ setting: Setting<Value>) -> [Value] {
+    package func list<Value>(_ setting: Setting<Value>) -> [Value] {
         guard let entry = entries[setting.spec.name] else { return [] }
         return Self.parts(entry.text).compactMap(setting.form.read)
     }
 
+    /// Returns the addresses in the listener setting `name`, which are empty if it is off.
+    package func endpoints(_ name: String) -> [SocketEndpoint] {
+        guard let entry = entries[name] else { return [] }
+        return Self.parts(entry.text).compactMap { SocketEndpoint.parse($0) }
+    }
+
+    package func endpoints(_ setting: Setting<ListenSpec>) -> [SocketEndpoint] { endpoints(setting.spec.name) }
+
     /// Returns the flag, variable or file position that supplied a setting, for error messages.
-    func place(_ name: String) -> String { Self.place(name, entries[name]?.origin ?? .byDefault) }
+    package func place(_ name: String) -> String { Self.place(name, entries[name]?.origin ?? .byDefault) }
 
     /// Returns whether the value came from another program's variable, whose user may not know what it means to regdns.
-    func isFromDropInVariable(_ spec: SettingSpec) -> Bool {
+    package func isFromDropInVariable(_ spec: SettingSpec) -> Bool {
         guard case .variable(let name)? = entries[spec.name]?.origin else { return false }
         return name != spec.environmentName
     }
@@ -101,58 +121,51 @@ struct SettingValues: Sendable {
     // MARK: Overrides
 
     /// Returns a copy in which the named settings are unset.
-    func removing(_ names: some Sequence<String>) -> SettingValues {
+    package func removing(_ names: some Sequence<String>) -> SettingValues {
         var values = self
         for name in names { values.entries[name] = nil }
         return values
     }
 
     /// Overrides a setting regardless of precedence, or unsets it if `entry` is nil.
-    mutating func replace(_ name: String, by entry: Entry?) { entries[name] = entry }
+    package mutating func replace(_ name: String, by entry: Entry?) { entries[name] = entry }
 
     /// Adds a warning about a value that is ignored.
-    mutating func note(_ line: String) { notes.append(line) }
+    package mutating func note(_ line: String) { notes.append(line) }
 
     /// Removes the warnings about a variable.
-    mutating func removeNotes(on variable: String) { notes.removeAll { $0.hasPrefix(variable + " ") } }
+    package mutating func removeNotes(on variable: String) { notes.removeAll { $0.hasPrefix(variable + " ") } }
 
-    /// Returns a copy in which the shared settings from the store override the local ones.
-    func overruled(by stored: StoredSettings) -> SettingValues {
-        var values = self
-        values.notes += stored.problems
-        for (name, text) in stored.texts.sorted(by: { $0.key < $1.key }) {
-            guard let spec = SettingTable.byName[name] else { continue }
-            let entry = Entry(text: text, origin: .store(key: stored.key))
-            do throws(UserError) {
-                try Self.check(spec, entry)
-            } catch {
-                values.notes.append("\(error.what) has no effect: \(error.why)")
-                continue
-            }
-            if let own = entries[name], own.origin != .byDefault, own.text != text {
-                values.notes.append(
-                    "\(place(name)) has no effect: \(stored.key) in the store overrides it with \(text)")
-            }
-            values.entries[name] = entry
+    /// Overrides a setting with a shared value from the external store. An invalid value only adds a warning.
+    package mutating func override(_ name: String, with text: String, fromStoreKey key: String) {
+        guard let spec = table.byName[name] else { return }
+        let entry = Entry(text: text, origin: .store(key: key))
+        do throws(UserError) {
+            try Self.check(spec, entry)
+        } catch {
+            return notes.append("\(error.what) has no effect: \(error.why)")
         }
-        return values
+        if let own = entries[name], own.origin != .byDefault, own.text != text {
+            notes.append("\(place(name)) has no effect: \(key) in the store overrides it with \(text)")
+        }
+        entries[name] = entry
     }
 
     // MARK: Resolution
 
-    private static func joined(_ flags: [String: [String]]) -> [String: String] {
+    private static func joined(_ table: SettingTable, _ flags: [String: [String]]) -> [String: String] {
         flags.reduce(into: [:]) { texts, flag in
             guard let last = flag.value.last else { return }
-            let isList = SettingTable.byName[flag.key]?.isList ?? false
+            let isList = table.byName[flag.key]?.isList ?? false
             texts[flag.key] = isList ? flag.value.joined(separator: ",") : last
         }
     }
 
     private static func dropIns(
-        _ environment: [String: String], _ notes: inout [String]
+        _ table: SettingTable, _ environment: [String: String], _ notes: inout [String]
     ) -> [String: (text: String, variable: String)] {
         var texts: [String: (text: String, variable: String)] = [:]
-        for spec in SettingTable.all {
+        for spec in table.all {
             for variable in spec.variables {
                 guard let given = environment[variable.name], let text = variable.translate(given, environment) else {
                     continue
@@ -168,14 +181,16 @@ struct SettingValues: Sendable {
         return texts
     }
 
-    private static func secrets(_ environment: [String: String]) -> [String: String] {
-        SettingTable.all.flatMap(\.variables).filter(\.isSecret).reduce(into: [:]) { secrets, variable in
+    private static func secrets(_ table: SettingTable, _ environment: [String: String]) -> [String: String] {
+        table.all.flatMap(\.variables).filter(\.isSecret).reduce(into: [:]) { secrets, variable in
             secrets[DropInVariable.place(ofSecret: variable.name)] = environment[variable.name]
         }
     }
 
-    private static func unknown(_ environment: [String: String]) -> [(name: String, nearest: String?)] {
-        let known = Set(SettingTable.all.map(\.environmentName)).union(ClientVariables.names)
+    private static func unknown(_ table: SettingTable, _ environment: [String: String]) -> [(
+        name: String, nearest: String?
+    )] {
+        let known = Set(table.all.map(\.environmentName)).union(ClientVariables.names)
         return environment.keys.filter { $0.hasPrefix("REGDNS_") && !known.contains($0) }.sorted()
             .map { ($0, EditDistance.nearest(to: $0, among: Array(known))) }
     }

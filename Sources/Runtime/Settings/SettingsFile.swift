@@ -1,32 +1,32 @@
-import TextFiles
+import Files
 import YAML
 
 /// A YAML configuration file. Its keys are the flag names, which may be split into nested mappings at any dash.
-struct SettingsFile: Sendable {
-    struct Value: Sendable, Hashable {
+package struct SettingsFile: Sendable {
+    package struct Value: Sendable, Hashable {
         /// The scalar, or the sequence joined by commas.
-        let text: String
+        package let text: String
         /// The 1-based line number.
-        let line: Int
+        package let line: Int
     }
 
-    let path: String
+    package let path: String
     /// Values by setting name.
-    let values: [String: Value]
+    package let values: [String: Value]
 
     /// Reads the file at `path`.
-    init(path: String) throws(UserError) {
+    package init(path: String, table: SettingTable) throws(UserError) {
         let bytes: [UInt8]
         do {
             bytes = try TextFile.read(path, maxBytes: YAMLLimits().octets)
         } catch {
             throw UserError(what: "--config \(path)", why: error.why, remedy: "specify a readable YAML file")
         }
-        try self.init(path: path, bytes: bytes)
+        try self.init(path: path, bytes: bytes, table: table)
     }
 
     /// Parses a file's content. `path` is used in error messages.
-    init(path: String, bytes: [UInt8]) throws(UserError) {
+    package init(path: String, bytes: [UInt8], table: SettingTable) throws(UserError) {
         self.path = path
         let text: [UInt8]
         do {
@@ -46,7 +46,7 @@ struct SettingsFile: Sendable {
         }
         var values: [String: Value] = [:]
         switch root?.content {
-        case .map(let members): try Self.collect(members, prefix: [], path: path, into: &values)
+        case .map(let members): try Self.collect(members, prefix: [], path: path, table: table, into: &values)
         case _ where root?.isNothing ?? true: break
         default:
             throw UserError(
@@ -77,19 +77,20 @@ struct SettingsFile: Sendable {
 
     /// Flattens nested mappings. A prefix that no setting has is rejected, so the longest flag name limits the depth.
     private static func collect(
-        _ members: [YAMLValue.Member], prefix: [String], path: String, into values: inout [String: Value]
+        _ members: [YAMLValue.Member], prefix: [String], path: String, table: SettingTable,
+        into values: inout [String: Value]
     ) throws(UserError) {
         for member in members {
             let components = prefix + [member.key]
             let name = components.joined(separator: "-")
             let place = "\(path):\(member.place.line): \(components.joined(separator: "."))"
             if case .map(let inner) = member.value.content,
-                SettingTable.all.contains(where: { $0.name.hasPrefix(name + "-") })
+                table.all.contains(where: { $0.name.hasPrefix(name + "-") })
             {
-                try collect(inner, prefix: components, path: path, into: &values)
+                try collect(inner, prefix: components, path: path, table: table, into: &values)
                 continue
             }
-            guard let spec = SettingTable.byName[name] else { throw unknownKey(name, place: place) }
+            guard let spec = table.byName[name] else { throw unknownKey(name, place: place, table: table) }
             guard values[name] == nil else {
                 throw UserError(what: place, why: "is set twice", remedy: "remove one of the two")
             }
@@ -141,9 +142,9 @@ struct SettingsFile: Sendable {
         }
     }
 
-    private static func unknownKey(_ name: String, place: String) -> UserError {
+    private static func unknownKey(_ name: String, place: String, table: SettingTable) -> UserError {
         UserError(
             what: place, why: "is not a known setting",
-            remedy: SettingTable.suggestionText(name) + "see 'regdns serve --help' for all settings")
+            remedy: table.suggestionText(name) + "see 'regdns serve --help' for all settings")
     }
 }

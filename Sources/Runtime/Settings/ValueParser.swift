@@ -1,56 +1,65 @@
 import Basics
 
 /// A parser for a setting's value, with a description of valid input for error messages.
-struct ValueParser<Value: Sendable>: Sendable {
+package struct ValueParser<Value: Sendable>: Sendable {
     /// A noun phrase for a valid value, such as "a duration".
-    let noun: String
+    package let noun: String
     /// Examples of valid input, such as "30s, 1m30s or 500ms".
-    let example: String
-    let read: @Sendable (String) -> Value?
+    package let example: String
+    package let read: @Sendable (String) -> Value?
+
+    package init(noun: String, example: String, read: @escaping @Sendable (String) -> Value?) {
+        self.noun = noun
+        self.example = example
+        self.read = read
+    }
 }
 
 extension ValueParser where Value == String {
-    static let text = ValueParser(noun: "a string", example: "any string") { $0 }
-    static let claimValue = ValueParser(noun: "a claim value", example: "the exact string in the token") {
+    package static let text = ValueParser(noun: "a string", example: "any string") { $0 }
+    package static let claimValue = ValueParser(noun: "a claim value", example: "the exact string in the token") {
         $0.isEmpty ? nil : $0
     }
-    static let path = ValueParser(noun: "a path", example: "the path of a file or directory") { $0.isEmpty ? nil : $0 }
+    package static let path = ValueParser(noun: "a path", example: "the path of a file or directory") {
+        $0.isEmpty ? nil : $0
+    }
     /// A network interface name, which Linux limits to 15 bytes.
-    static let interface = ValueParser(noun: "a network interface", example: "an interface name such as eth0") { name in
+    package static let interface = ValueParser(noun: "a network interface", example: "an interface name such as eth0") {
+        name in
         (1...15).contains(name.utf8.count) && !name.contains { $0 == "/" || $0.isWhitespace } ? name : nil
     }
-    static let url = ValueParser(noun: "a URL", example: "scheme://host:port") { $0.isEmpty ? nil : $0 }
+    package static let url = ValueParser(noun: "a URL", example: "scheme://host:port") { $0.isEmpty ? nil : $0 }
 
-    static func choice(_ words: String...) -> ValueParser {
+    package static func choice(_ words: String...) -> ValueParser {
         let choices = words.dropLast().joined(separator: ", ") + " or " + (words.last ?? "")
         return ValueParser(noun: "a valid choice", example: choices) { words.contains($0) ? $0 : nil }
     }
 }
 
 extension ValueParser where Value == ListenSpec {
-    static let listen = ValueParser(
+    package static let listen = ValueParser(
         noun: "a listen address", example: "IP:PORT such as 127.0.0.1:5354 or [::]:53, or off",
         read: ListenSpec.parse)
 }
 
 extension ValueParser where Value == SocketEndpoint {
-    static let endpoint = ValueParser(noun: "an address", example: "IP:PORT such as 10.0.0.1:7946") {
+    package static let endpoint = ValueParser(noun: "an address", example: "IP:PORT such as 10.0.0.1:7946") {
         SocketEndpoint.parse($0)
     }
 }
 
 extension ValueParser where Value == NetworkText {
-    static let network = ValueParser(
+    package static let network = ValueParser(
         noun: "a network", example: "CIDR notation such as 10.0.0.0/8", read: NetworkText.parse)
 }
 
 extension ValueParser where Value == Duration {
-    static let duration = ValueParser(
+    package static let duration = ValueParser(
         noun: "a duration", example: "a number with a unit, such as 30s, 1m30s, 500ms or 2h", read: DurationText.parse)
 }
 
 extension ValueParser where Value == Bool {
-    static let boolean = ValueParser(noun: "a boolean", example: "true or false") { text in
+    package static let boolean = ValueParser(noun: "a boolean", example: "true or false") { text in
         switch text.lowercased() {
         case "true", "t", "yes", "on", "1": true
         case "false", "f", "no", "off", "0": false
@@ -60,7 +69,7 @@ extension ValueParser where Value == Bool {
 }
 
 extension ValueParser where Value == Int {
-    static func integer(_ range: ClosedRange<Int>) -> ValueParser {
+    package static func integer(_ range: ClosedRange<Int>) -> ValueParser {
         let span =
             range.upperBound == .max
             ? "of \(range.lowerBound) or more" : "from \(range.lowerBound) to \(range.upperBound)"
@@ -70,7 +79,8 @@ extension ValueParser where Value == Int {
     }
 
     /// A DNS TTL in seconds, written as a number or as a duration of whole seconds.
-    static let seconds = ValueParser(noun: "a number of seconds", example: "whole seconds, such as 3600 or 1h") {
+    package static let seconds = ValueParser(noun: "a number of seconds", example: "whole seconds, such as 3600 or 1h")
+    {
         text in
         let limit = Int(Int32.max)
         if let number = Int(text) { return (0...limit).contains(number) ? number : nil }

@@ -1,3 +1,4 @@
+import Files
 package import RegistryStore
 
 /// Copies of entries that replication discards.

@@ -1,3 +1,4 @@
+import Files
 import RegistryStore
 import Synchronization
 

@@ -1,8 +1,8 @@
 /// Suggests corrections for misspelled words.
-enum EditDistance {
+package enum EditDistance {
     /// Returns the number of insertions, deletions, substitutions and adjacent transpositions that turn one string into
     /// the other. O(n · m).
-    static func between(_ first: String, _ second: String) -> Int {
+    package static func between(_ first: String, _ second: String) -> Int {
         let a = Array(first.utf8)
         let b = Array(second.utf8)
         var beforeLast: [Int] = []
@@ -23,7 +23,7 @@ enum EditDistance {
 
     /// Returns the closest word in `known`, or nil if that is empty. Only the first 64 characters of `word` are
     /// compared, to limit the cost of arbitrary input.
-    static func nearest(to word: String, among known: [String]) -> String? {
+    package static func nearest(to word: String, among known: [String]) -> String? {
         let word = String(word.prefix(64))
         return known.map { ($0, between(word, $0)) }.min { ($0.1, $0.0) < ($1.1, $1.0) }?.0
     }
@@ -34,7 +34,7 @@ extension EditDistance {
     /// string.
     ///
     /// - Parameter shown: Formats the suggestion as the user would type it.
-    static func suggestionText(
+    package static func suggestionText(
         _ word: String, among known: some Sequence<String>, shown: (String) -> String = { $0 }
     ) -> String {
         guard let nearest = nearest(to: word, among: Array(known)), nearest != word,

@@ -9,7 +9,7 @@ package enum DurableFile {
     package struct Failure: Error, CustomStringConvertible {
         package let description: String
 
-        init(_ step: String) { description = "\(step): \(OpenFile.reason)" }
+        package init(_ step: String) { description = "\(step): \(OpenFile.reason)" }
     }
 
     /// Atomically replaces the contents of a file.

@@ -17,10 +17,10 @@ import Glibc
     deinit { close(descriptor) }
 
     /// The identity of the open file, even if it has since been renamed or replaced.
-    var trace: FileStatus? { FileStatus(descriptor: descriptor) }
+    package var trace: FileStatus? { FileStatus(descriptor: descriptor) }
 
     /// Takes an exclusive lock until the file is closed. Returns false if another process holds the lock.
-    func lock() -> Bool { flock(descriptor, LOCK_EX | LOCK_NB) == 0 }
+    package func lock() -> Bool { flock(descriptor, LOCK_EX | LOCK_NB) == 0 }
 
     /// Syncs the file's data, including writes through other descriptors. Returns false and sets `errno` on failure.
     package func sync() -> Bool { fdatasync(descriptor) == 0 }
@@ -33,10 +33,10 @@ import Glibc
     }
 
     /// The first 256 bytes of the file as text. Empty if the file cannot be read.
-    var text: String { String(decoding: beginning(octets: 256), as: UTF8.self) }
+    package var text: String { String(decoding: beginning(octets: 256), as: UTF8.self) }
 
     /// Replaces the file's contents with a short text and syncs it. Returns false and sets `errno` on failure.
-    func replace(with text: String) -> Bool {
+    package func replace(with text: String) -> Bool {
         guard ftruncate(descriptor, 0) == 0 else { return false }
         let bytes = Array(text.utf8)
         let count = unsafe bytes.withUnsafeBytes { unsafe pwrite(descriptor, $0.baseAddress, $0.count, 0) }
@@ -44,13 +44,13 @@ import Glibc
     }
 
     /// The error message for the current `errno`.
-    static var reason: String { unsafe String(cString: strerror(errno)) }
+    package static var reason: String { unsafe String(cString: strerror(errno)) }
 }
 
 /// Path-based file system operations. Failures set `errno`.
-enum FileOperations {
+package enum FileOperations {
     /// Creates a directory and its missing parents with mode 0700. An existing directory is left unchanged.
-    static func makeFolder(_ path: String) -> Bool {
+    package static func makeFolder(_ path: String) -> Bool {
         if unsafe mkdir(path, 0o700) == 0 { return true }
         switch errno {
         case EEXIST: return FileStatus(path)?.kind == .folder
@@ -63,7 +63,7 @@ enum FileOperations {
     }
 
     /// Renames a file. Fails if the destination exists.
-    static func move(_ old: String, to new: String) -> Bool {
+    package static func move(_ old: String, to new: String) -> Bool {
         guard FileStatus(new) == nil else {
             errno = EEXIST
             return false
@@ -72,13 +72,13 @@ enum FileOperations {
     }
 
     /// Whether the file system that holds a path has run out of blocks or inodes.
-    static func isFull(_ path: String) -> Bool {
+    package static func isFull(_ path: String) -> Bool {
         var status = statvfs()
         guard unsafe statvfs(path, &status) == 0 else { return false }
         return (status.f_blocks > 0 && status.f_bavail == 0) || (status.f_files > 0 && status.f_favail == 0)
     }
 
-    static func remove(_ path: String) { _ = unsafe unlink(path) }
+    package static func remove(_ path: String) { _ = unsafe unlink(path) }
 }
 
 /// A file's identity, size and ctime, from `stat`. Symbolic links are followed.
@@ -98,7 +98,7 @@ package struct FileStatus: Hashable, Sendable, CustomStringConvertible {
     package let octets: Int
     private let device: UInt64
     /// The inode number.
-    let number: UInt64
+    package let number: UInt64
     private let changedSeconds: Int
     private let changedNanoseconds: Int
 

@@ -1,11 +1,11 @@
 import Basics
 
 /// Makes JSON text safe to print on a terminal without changing its meaning.
-enum TerminalSafeJSON {
+package enum TerminalSafeJSON {
     /// Replaces DEL and the C1 control characters (U+007F to U+009F) with `\u` escapes.
     ///
     /// JSON allows these characters unescaped in strings, and only there. U+009B starts a terminal control sequence.
-    static func escaped(_ json: [UInt8]) -> [UInt8] {
+    package static func escaped(_ json: [UInt8]) -> [UInt8] {
         guard json.contains(where: { $0 == delete || $0 == c1LeadByte }) else { return json }
         var output: [UInt8] = []
         output.reserveCapacity(json.count)

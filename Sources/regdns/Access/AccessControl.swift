@@ -1,9 +1,9 @@
+import AccessControl
 import HTTPAdmin
 import HTTPServer
 import Logging
 import RegistryStore
 import Synchronization
-import AccessControl
 
 /// Authenticates requests and applies the access settings: operators, trusted proxies and rate limits.
 ///
@@ -126,9 +126,9 @@ final class AccessControl: ServerPart {
         problems.withLock { $0 = found }
     }
 
-    var degradations: [OperationsAPI.Degradation] {
+    var degradations: [Degradation] {
         problems.withLock { $0 }.map {
-            OperationsAPI.Degradation(what: "access", why: "\($0.line); still using the previous version")
+            Degradation(what: "access", why: "\($0.line); still using the previous version")
         }
     }
 

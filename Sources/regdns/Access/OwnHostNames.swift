@@ -1,8 +1,8 @@
 import DNSServer
 import DNSWire
+import Files
 import FoundationEssentials
 import HTTPServer
-import TextFiles
 
 /// The host names that belong to this server, which the Host check accepts without `--allowed-hosts`.
 enum OwnHostNames {

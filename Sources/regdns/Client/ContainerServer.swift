@@ -1,6 +1,6 @@
 import ArgumentParser
+import Files
 import FoundationEssentials
-import TextFiles
 
 /// Locates the HTTP listener of the regdns server that runs as PID 1 of a container.
 enum ContainerServer: Equatable {

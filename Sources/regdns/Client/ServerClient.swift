@@ -24,7 +24,7 @@ struct ServerClient: Sendable {
     func link(connections: Int) -> ServerLink {
         var link = ServerLink(
             server.address, token: token, tls: tls, deadline: deadline, connections: connections,
-            name: "regdns/\(Version.number)")
+            name: "regdns/\(BuildInfo.version)")
         link.namespace = namespace
         return link
     }

@@ -25,11 +25,11 @@ struct CheckConfigCommand: AsyncParsableCommand {
     var template = false
 
     func run() async throws {
-        if template { return StandardStreams.print(SettingTemplate.text) }
+        if template { return StandardStreams.print(SettingTemplate.text(.server)) }
         let (values, settings) = try await ServeSettings.load(options)
         let complaints = try Self.checkFiles(settings, values)
         let notes = try await settings.gossip?.keys.fingerprints() ?? [:]
-        let rows = SettingTable.all.map { spec -> SettingReport.Row in
+        let rows = SettingTable.server.all.map { spec -> SettingReport.Row in
             SettingReport.row(spec, entry: values.entry(spec.name), node: settings.node, note: notes[spec.name])
         }
         for warning in settings.warnings + complaints {

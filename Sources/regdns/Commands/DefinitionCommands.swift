@@ -1,9 +1,9 @@
 import ArgumentParser
+import Files
 import Glibc
 import HTTPServer
 import JSON
 import RegistryStore
-import TextFiles
 
 /// `regdns define`: stores the definition of a service.
 struct DefineCommand: AsyncParsableCommand {

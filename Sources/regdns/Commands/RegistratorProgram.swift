@@ -62,7 +62,7 @@ struct RegistratorProgram {
     static func run(_ arguments: some Collection<String>) async throws(UserError) -> ExitStatus {
         let line = try GoFlags(arguments, of: name, flags: flags + [version])
         if line.isHelpRequested || line.text(version.name) != nil {
-            StandardStreams.print(line.isHelpRequested ? help : Version.text)
+            StandardStreams.print(line.isHelpRequested ? help : BuildInfo.versionText)
             return .done
         }
         let program = try RegistratorProgram(line, environment: ProcessEnvironment.environment)
@@ -129,7 +129,7 @@ struct RegistratorProgram {
         if ttl > 0 { given[DockerSettings.lease.spec.name] = ["\(ttl)"] }
         do throws(UserError) {
             let own = environment.filter { $0.key.hasPrefix("REGDNS_CATALOG_DOCKER_") }
-            let values = try SettingValues(flags: given, environment: own)
+            let values = try SettingValues(.server, flags: given, environment: own)
             guard var choice = try DockerSourceConfiguration(values, hostName: ProcessEnvironment.hostName) else {
                 throw UserError(
                     what: "DOCKER_HOST", why: "does not select an engine",

@@ -123,7 +123,7 @@ struct RegistryProgram {
         let own = ProcessEnvironment.environment.filter {
             $0.key.hasPrefix(SSDPSettings.interfaces.spec.environmentName)
         }
-        guard let ssdp = try SSDPConfiguration(SettingValues(flags: [:], environment: own)) else {
+        guard let ssdp = try SSDPConfiguration(SettingValues(.server, flags: [:], environment: own)) else {
             throw UserError(
                 what: SSDPSettings.interfaces.spec.environmentName, why: "selects no interface",
                 remedy: "set it to an interface such as eth0, or unset it")

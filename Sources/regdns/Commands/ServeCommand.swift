@@ -24,7 +24,8 @@ struct ServeCommand: AsyncParsableCommand {
         ProcessLimits.raiseOpenFiles()
         ProcessLimits.ignoreBrokenPipes()
         let logs = LogFactory(
-            format: settings.logFormat, level: settings.logLevel, includesTraceIDs: settings.traces != nil)
+            format: settings.logFormat, level: settings.logLevel,
+            metadataProvider: settings.traces == nil ? nil : .traceIDs)
         logs.bootstrap()
         let isAlone = options.file == nil && !settings.store.account.isExternal
         let composition = Composition(loaded, logs: logs, hangups: hangups, manager: manager) {

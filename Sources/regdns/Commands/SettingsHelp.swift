@@ -39,13 +39,13 @@ enum SettingsHelp {
           --auth <MODE>         Authentication: none, trusted or jwt. \(shownDefault(AccessSettings.auth.spec))
           --gossip <IP:PORT>    Enable clustering on this address.
           --join <HOST:PORT>    Join the cluster through this member.
-          --log-level <LEVEL>   Minimum level to log. \(shownDefault(OperationSettings.logLevel.spec))
+          --log-level <LEVEL>   Minimum level to log. \(shownDefault(RuntimeSettings.logLevel.spec))
 
         EXAMPLES:
           \(ServeCommand.examples.standalone)
           \(ServeCommand.examples.cluster)
 
-        Run 'regdns serve --help' for all \(SettingTable.all.count) settings.
+        Run 'regdns serve --help' for all \(SettingTable.server.all.count) settings.
         """
 
     static let checkConfigSummary = """

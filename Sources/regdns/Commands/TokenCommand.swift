@@ -1,9 +1,9 @@
+import AccessControl
 import ArgumentParser
 import Basics
 import Cryptography
+import Files
 import RegistryStore
-import TextFiles
-import AccessControl
 
 /// `regdns token`: issues a JSON Web Token for one namespace, without contacting a server.
 struct TokenCommand: ParsableCommand {
@@ -87,7 +87,8 @@ struct TokenCommand: ParsableCommand {
         ]
         let path = config ?? environment[ClientVariables.config].flatMap { $0.isEmpty ? nil : $0 }
         let file = try path.map { path throws(UserError) in try SettingsFile(path: path) }
-        return try SettingValues(flags: flags.filter { !$0.value.isEmpty }, environment: environment, file: file)
+        return try SettingValues(
+            .server, flags: flags.filter { !$0.value.isEmpty }, environment: environment, file: file)
     }
 
     /// - Parameter now: seconds since 1970.

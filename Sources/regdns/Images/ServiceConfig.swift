@@ -1,6 +1,6 @@
+import Files
 import JSON
 import RegistryStore
-import TextFiles
 
 /// A PhysarumSM service configuration: the service's requirements and how to build its image.
 ///

@@ -1,7 +1,7 @@
+import Files
 import FoundationEssentials
 import JSON
 import RegistryStore
-import TextFiles
 
 /// Builds, pushes and pulls the image described by a PhysarumSM service configuration.
 struct ServiceImage: Sendable {

@@ -59,7 +59,9 @@ final class ActiveSettings: ServerPart {
 
     private func change(to new: Settings) throws(UserError) {
         let old = state.withLock { $0.now }
-        let changed = SettingTable.all.filter { new.values.entry($0.name)?.text != old.values.entry($0.name)?.text }
+        let changed = SettingTable.server.all.filter {
+            new.values.entry($0.name)?.text != old.values.entry($0.name)?.text
+        }
         let (ready, waiting) = Self.sort(changed, old.settings, new.settings)
         var values = new.values
         for spec in waiting { values.replace(spec.name, by: old.values.entry(spec.name)) }
@@ -69,7 +71,7 @@ final class ActiveSettings: ServerPart {
             settings.sockets = new.settings.sockets
         }
         let change = SettingChange(settings, names: Set(ready.map(\.name)))
-        if !ready.isEmpty { try parts.take(change) }
+        if !ready.isEmpty { try parts.apply(change) }
         state.withLock { state in
             state.now = (values, settings)
             state.waiting = waiting.map(\.name)
@@ -112,11 +114,11 @@ final class ActiveSettings: ServerPart {
     // MARK: ServerPart
 
     func prepare(_ change: SettingChange) -> SettingChange.Step? {
-        guard change.concerns(OperationSettings.logLevel.spec, OperationSettings.logFormat.spec) else { return nil }
+        guard change.concerns(RuntimeSettings.logLevel.spec, RuntimeSettings.logFormat.spec) else { return nil }
         return { [logs] in logs.use(format: change.settings.logFormat, level: change.settings.logLevel) }
     }
 
-    var degradations: [OperationsAPI.Degradation] {
+    var degradations: [Degradation] {
         state.withLock { $0.problem }.map {
             [.init(what: "settings", why: "\($0.line); the previous settings remain in effect")]
         } ?? []

@@ -1,9 +1,9 @@
 import Basics
 import Cryptography
+import Files
 import FoundationEssentials
 import Logging
 import Synchronization
-import TextFiles
 
 /// The key that signs Consul checks registered from this machine when the store is an etcd cluster, where any client
 /// could write an unsigned mark. It is read from its file, or created, when the first such check needs it.

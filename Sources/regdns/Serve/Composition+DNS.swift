@@ -13,7 +13,7 @@ extension Composition {
         view.consul = settings.consulDomain.map { makeConsulDomain($0, registry) }
         var configuration = DNSServerConfiguration(
             listen: settings.dns.compactMap(\.socketAddress), threads: settings.dnsThreads ?? System.coreCount,
-            view: view, allowRecursion: settings.recursionClients, version: Version.text)
+            view: view, allowRecursion: settings.recursionClients, version: BuildInfo.versionText)
         configuration.open = settings.sockets.dnsSockets
         configuration.xdp = settings.dnsXDP
         configuration.udpSizes = UDPSizes(

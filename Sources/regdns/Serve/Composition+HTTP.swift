@@ -21,7 +21,7 @@ extension Composition {
     ) -> HTTPPart {
         let (counters, activeSettings) = (httpCounters, activeSettings)
         let operations = OperationsAPI(
-            registry: registry, build: .init(version: Version.number, compiler: Version.compiler),
+            registry: registry, build: .init(version: BuildInfo.version, compiler: BuildInfo.compiler),
             providers: parts.providers { activeSettings.warnings }, clock: clock)
         let control = gossip.map { GossipControl(service: $0, data: $0.replicationPart) } as (any ClusterControl)?
         var routes = RouteTable<HTTPServer.Operation>()

@@ -166,11 +166,3 @@ struct Composition: Sendable {
         return try DataService(data, registry: registry, clock: clock, logger: logs.logger("data"))
     }
 }
-
-extension Duration {
-    /// The duration in milliseconds, truncated.
-    var wholeMilliseconds: Int64 {
-        let (seconds, attoseconds) = components
-        return seconds &* 1_000 &+ attoseconds / 1_000_000_000_000_000
-    }
-}

@@ -77,7 +77,8 @@ struct ConsulPart: Service, ServerPart {
 extension ServeSettings {
     /// How this node presents itself as a Consul agent.
     var consulAgent: ConsulAgent {
-        ConsulAgent(node: node, address: ownAddress, datacenter: consulDatacenter, version: Version.number, dnsTTL: ttl)
+        ConsulAgent(
+            node: node, address: ownAddress, datacenter: consulDatacenter, version: BuildInfo.version, dnsTTL: ttl)
     }
 
     /// The default address of services that register without one.

@@ -26,7 +26,7 @@ struct DNSPart: Service, ServerPart {
         server.lostSockets.prefix(1).map { (name: "dns", value: "\($0)") }
             + (server.interfaces.map { [(name: "dns_xdp", value: $0)] } ?? [])
     }
-    var degradations: [OperationsAPI.Degradation] { server.lostSockets.map { .init(what: "dns", why: "\($0)") } }
+    var degradations: [Degradation] { server.lostSockets.map { .init(what: "dns", why: "\($0)") } }
     func prepare(_ change: SettingChange) -> SettingChange.Step? {
         guard
             change.concerns(

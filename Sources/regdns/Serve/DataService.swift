@@ -55,12 +55,12 @@ struct DataService: Service, ServerPart {
                 "dropped stored entries that exceed the registry limits",
                 metadata: ["registrations": "\(start.refused)"])
         }
-        if let node = start.statusFields.node, node != registry.node {
+        if let node = start.facts.node, node != registry.node {
             logger.warning(
                 "the data directory belongs to a node with another name; taking over its leases",
                 metadata: ["before": "\(node)", "now": "\(registry.node)"])
         }
-        if let layout = start.statusFields.layout, layout != Self.layout(of: registry) {
+        if let layout = start.facts.layout, layout != Self.layout(of: registry) {
             logger.warning(
                 "the data directory has a different --domain or --path-prefix; the old names no longer resolve",
                 metadata: ["before": "\(layout)", "now": "\(Self.layout(of: registry))"])
@@ -93,8 +93,8 @@ struct DataService: Service, ServerPart {
         ]
     }
 
-    var degradations: [OperationsAPI.Degradation] {
-        var list: [OperationsAPI.Degradation] = []
+    var degradations: [Degradation] {
+        var list: [Degradation] = []
         if let failure = keeper.failure {
             list.append(
                 .init(what: "data", why: "writes are refused because the data directory cannot be written: \(failure)"))

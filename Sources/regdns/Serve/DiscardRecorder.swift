@@ -56,7 +56,7 @@ final class DiscardRecorder: ServerPart {
         return true
     }
 
-    var degradations: [OperationsAPI.Degradation] {
+    var degradations: [Degradation] {
         guard let failure = state.withLock({ $0.failure }) else { return [] }
         let why = "entries that a peer has deleted are kept, because a copy of them cannot be saved: \(failure)"
         return [.init(what: "replication", why: why)]

@@ -68,8 +68,8 @@ struct ExternalStoreService: Service, ServerPart {
     /// Reloads the TLS files for future connections.
     func reload() async { connection.tls?.reload(logger) }
 
-    var degradations: [OperationsAPI.Degradation] {
-        var list: [OperationsAPI.Degradation] = []
+    var degradations: [Degradation] {
+        var list: [Degradation] = []
         let status = store.status
         if status.hasContent, let seconds = status.staleSeconds {
             let why = status.problem.map { ": \($0)" } ?? ""
@@ -92,7 +92,7 @@ struct ExternalStoreService: Service, ServerPart {
                 help: "Latest revision of \(noun) that this node has applied.",
                 value: Int(clamping: status.revision)),
         ]
-            + store.statistics.map { figure in
+            + store.figures.map { figure in
                 MetricFamily(
                     "regdns_store_\(figure.name)" + (figure.isTotal ? "_total" : ""),
                     figure.isTotal ? .counter : .gauge,

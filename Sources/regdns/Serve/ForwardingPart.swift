@@ -61,7 +61,7 @@ struct ForwardingPart: ServerPart {
     var service: (any Service)? { source }
     func reload() async { source.reload(acceptsEmptyFile: true) }
 
-    var degradations: [OperationsAPI.Degradation] {
+    var degradations: [Degradation] {
         let silent = forwarder.silentUpstreams.map { "upstream \(SocketEndpoint.text(of: $0)) is not responding" }
         return ([source.trouble].compactMap { $0 } + silent).map { .init(what: "forwarding", why: $0) }
     }

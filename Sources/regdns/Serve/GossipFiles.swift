@@ -1,6 +1,6 @@
+import Files
 import FoundationEssentials
 import Replication
-import TextFiles
 
 /// The gossip state that a node persists in its data directory.
 struct GossipFiles: Sendable {

@@ -45,10 +45,10 @@ extension GossipService: ServerPart {
         ]
     }
 
-    var degradations: [OperationsAPI.Degradation] {
+    var degradations: [Degradation] {
         let (view, mark) = (view, localTags.current.revisionMark)
         let rival = view.flatMap { view in peers(view).first { $0.tags.revisionMark == mark }?.member.name }
-        var list: [OperationsAPI.Degradation] = []
+        var list: [Degradation] = []
         func add(_ why: String) { list.append(.init(what: "cluster", why: why)) }
         for why in nameDegradations { add(why) }
         if let problem = keyManager.problem { add(problem) }

@@ -59,7 +59,7 @@ final class GossipService: Service {
         let files = GossipFiles(needs.data)
         var chain = try await needs.choice.keys.chain(unixMilliseconds: needs.clock.unixMilliseconds())
         if chain.hasPassphrase, let epoch = try files?.epoch() { chain.advance(to: epoch) }
-        var tags = GossipTags(origin: needs.registry.origin, version: Version.number)
+        var tags = GossipTags(origin: needs.registry.origin, version: BuildInfo.version)
         tags.take(chain)
         var environment = GossipEnvironment()
         environment.clock = needs.clock.monotonicMilliseconds

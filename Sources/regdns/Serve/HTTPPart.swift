@@ -66,7 +66,7 @@ final class HTTPPart: Service, ServerPart {
                 addresses, responder: router, limits: limits, counters: counters, held: held, hangReport: hangReport,
                 tls: tls?.front("--http", logger),
                 http2: { [http2] in try http2.configure($0, requests: $1, farewell: $2) },
-                browserGuard: browserGuard, eventLoopGroup: Composition.operatorLoops)
+                browserGuard: browserGuard, eventLoopGroup: ServerContext.operatorLoops)
             for socket in listener.sockets { await listeners.manage(for: socket, "--http", usesReserve: true) }
             return listener
         } catch {

@@ -48,8 +48,8 @@ struct ListenerTLS: Sendable {
 
     // MARK: Status and metrics
 
-    func degradations(_ clock: RegistryClock = .system) -> [OperationsAPI.Degradation] {
-        var list: [OperationsAPI.Degradation] = []
+    func degradations(_ clock: RegistryClock = .system) -> [Degradation] {
+        var list: [Degradation] = []
         if let problem = source.problem { list.append(.init(what: "certificates", why: problem)) }
         if let end = source.certificateExpiry, let file = source.files.certificate {
             let now = clock.unixMilliseconds() / 1000
@@ -84,7 +84,7 @@ struct ListenerTLSPart: Service, ServerPart {
     }
 
     func reload() async { tls.source.reload(logger) }
-    var degradations: [OperationsAPI.Degradation] { tls.degradations() }
+    var degradations: [Degradation] { tls.degradations() }
     func metrics() -> [MetricFamily] { tls.metrics() }
 }
 

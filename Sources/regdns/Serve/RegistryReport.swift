@@ -70,7 +70,7 @@ struct RegistryReport: Service, ServerPart {
         ] + all
     }
 
-    var degradations: [OperationsAPI.Degradation] {
+    var degradations: [Degradation] {
         let skipped = registry.counts().skippedValues
         guard skipped > 0 else { return [] }
         return [

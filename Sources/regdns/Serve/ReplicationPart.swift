@@ -50,7 +50,7 @@ struct ReplicationPart: ReplicationControl, ServerPart {
     }
 
     var statusFields: [StatusField] { service.status.statusFields }
-    var degradations: [OperationsAPI.Degradation] { service.status.degradations }
+    var degradations: [Degradation] { service.status.degradations }
     func metrics() -> [MetricFamily] { ReplicationMetrics.families(service.status) }
 }
 
@@ -60,8 +60,8 @@ extension GossipService {
 
 extension ReplicationStatus {
     /// Replication problems that do not stop the node from serving.
-    var degradations: [OperationsAPI.Degradation] {
-        var list: [OperationsAPI.Degradation] = []
+    var degradations: [Degradation] {
+        var list: [Degradation] = []
         func add(_ why: String) { list.append(.init(what: "replication", why: why)) }
         switch clock {
         case .fine: break

@@ -19,7 +19,7 @@ enum ServerMetrics {
                 help: "DNS queries that this node resolved itself, by outcome: answered (with records), nodata (the "
                     + "name has no records of that type), an error code, or dropped (no response).",
                 samples: answers.map { MetricSample(sum($0), labels: [("outcome", $0)]) }),
-            ProcessMetrics.latency(dns.latency),
+            LatencyMetrics.latency(dns.latency),
             counter(
                 "regdns_dns_truncated_total",
                 "DNS responses sent with the TC (truncated) flag.",

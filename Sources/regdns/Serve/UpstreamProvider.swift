@@ -1,10 +1,10 @@
 import DNSServer
+import Files
 import Logging
 import NIOCore
 import Persistence
 import ServiceLifecycle
 import Synchronization
-import TextFiles
 
 /// Supplies the forwarder's upstream servers, from `--forward` or from a resolv.conf file, excluding this server
 /// itself.

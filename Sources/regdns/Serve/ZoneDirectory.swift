@@ -1,8 +1,8 @@
 import DNSServer
 import DNSWire
+import Files
 import FoundationEssentials
 import Persistence
-import TextFiles
 
 /// A listing of the `--zones` directory, classified by file name.
 struct ZoneDirectory: Sendable {

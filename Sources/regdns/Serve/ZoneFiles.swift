@@ -40,7 +40,7 @@ final class ZoneFiles: Service, ServerPart {
 
     var statusFields: [StatusField] { [(name: "zones", value: "\(state.withLock { $0.selection.zones.count })")] }
 
-    var degradations: [OperationsAPI.Degradation] { problems.map { .init(what: "zones", why: $0) } }
+    var degradations: [Degradation] { problems.map { .init(what: "zones", why: $0) } }
 
     /// The current problems with the zone files.
     private var problems: [String] {

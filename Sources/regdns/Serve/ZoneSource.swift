@@ -1,6 +1,6 @@
 import DNSServer
 import DNSWire
-import TextFiles
+import Files
 
 /// A zone file and the zone that it is expected to contain, according to `--zone` or its file name.
 struct ZoneSource: Hashable, Sendable {

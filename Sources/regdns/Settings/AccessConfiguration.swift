@@ -1,6 +1,6 @@
-import Cryptography
-import TextFiles
 import AccessControl
+import Cryptography
+import Files
 
 /// The validated settings for authentication, HTTPS enforcement, trusted proxies and rate limits.
 struct AccessConfiguration: Sendable {
@@ -95,7 +95,7 @@ struct AccessConfiguration: Sendable {
     ///
     /// Amalgam8's registry is open by default, so a listener configured through its variable only gets a warning.
     static func refuseOpenListener(_ listeners: [SocketEndpoint], _ values: SettingValues) throws(UserError) {
-        guard values.list(AccessSettings.auth).contains("none"), values.value(AccessSettings.insecure) != true,
+        guard values.list(AccessSettings.auth).contains("none"), values.value(RuntimeSettings.insecure) != true,
             let open = listeners.first(where: { !$0.isLoopback }),
             !values.isFromDropInVariable(ListenerSettings.http.spec)
         else { return }

@@ -4,7 +4,7 @@ enum CatalogSettings: SettingSection {
     static let title = "Discovery sources"
 
     static let files = Setting(
-        "catalog-files", "DIR", .path, variables: [DropInVariable("A8_FS_CATALOG")],
+        "catalog-files", "DIR", .path, canBeOff: true, variables: [DropInVariable("A8_FS_CATALOG")],
         help: "Directory of catalog files (NAMESPACE.json or NAMESPACE.yaml), watched for changes.")
 
     /// Declares the setting for the DNS TTL of a source's instances.

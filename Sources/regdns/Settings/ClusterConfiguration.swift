@@ -59,7 +59,7 @@ struct ClusterConfiguration: Sendable {
         allowsSkew = values.value(ClusterSettings.allowSkew) ?? false
         preservation = values.value(ClusterSettings.preservation) ?? false
         // Amalgam8 clusters have no encryption keys, and must keep working unchanged.
-        isInsecure = values.value(AccessSettings.insecure) == true || Amalgam8Cluster.asks(values)
+        isInsecure = values.value(RuntimeSettings.insecure) == true || Amalgam8Cluster.asks(values)
         try checkExposure(values)
         try checkDirectory(values)
     }
@@ -154,7 +154,7 @@ struct ClusterConfiguration: Sendable {
 
     /// Returns whether `--insecure`, which the container image sets for HTTP, also exposes gossip on a public address.
     private static func isPublic(_ bind: SocketEndpoint, _ values: SettingValues) -> Bool {
-        guard values.value(AccessSettings.insecure) == true, let bind = GossipAddress(bind) else { return false }
+        guard values.value(RuntimeSettings.insecure) == true, let bind = GossipAddress(bind) else { return false }
         let told = try? advertise(values)
         return (try? Exposure.check(bind: bind, advertise: told ?? nil)) == nil
     }

@@ -16,7 +16,7 @@ enum ClusterSettings: SettingSection {
         "join-dns", "NAME", .seed,
         help: "DNS name whose SRV or address records list the members to join. Resolved periodically.")
     static let joinDirectory = Setting(
-        "join-dir", "DIR", .path, variables: Amalgam8Cluster.directory,
+        "join-dir", "DIR", .path, createsPath: true, variables: Amalgam8Cluster.directory,
         help: "Shared directory in which members find each other, as in Amalgam8.")
     static let joinTimeout = Setting(
         "join-timeout", "DURATION", .duration, default: "10s",

@@ -6,6 +6,7 @@ import TLS
 enum DockerSettings {
     static let engine = Setting(
         "catalog-docker", "URL", .url,
+        canBeOff: true,
         help: "Register the containers of this Docker engine: unix:///var/run/docker.sock or tcp://HOST:PORT.")
     static let authority = Setting(
         "catalog-docker-ca", "FILE", .path, help: "CA bundle for verifying the Docker engine (PEM).")

@@ -1,8 +1,8 @@
+import Files
 import FoundationEssentials
 import Memberlist
 import Persistence
 import Replication
-import TextFiles
 
 /// The gossip key file, which is rewritten when keys are changed through the HTTP API.
 struct GossipKeyFile: Hashable, Sendable {

@@ -1,7 +1,7 @@
+import Files
 import Memberlist
 import RegistryStore
 import Replication
-import TextFiles
 
 /// The gossip keys and passphrase, loaded from the settings and the files that they name.
 struct GossipKeys: Sendable {

@@ -1,10 +1,10 @@
 import Basics
 import Catalogs
+import Files
 import FoundationEssentials
 import HTTPClient
 import NIOHTTP1
 import TLS
-import TextFiles
 
 /// The API server address and service account credentials that Kubernetes provides to a pod.
 struct ServiceAccount: Sendable {

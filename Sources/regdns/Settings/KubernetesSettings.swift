@@ -5,7 +5,7 @@ import RegistryStore
 /// The settings of `--catalog-kubernetes`.
 enum KubernetesSettings {
     static let server = Setting(
-        "catalog-kubernetes", "URL|in-cluster|FILE", .text, variables: [DropInVariable("A8_K8S_URL")],
+        "catalog-kubernetes", "URL|in-cluster|FILE", .text, canBeOff: true, variables: [DropInVariable("A8_K8S_URL")],
         help: "Register Kubernetes services, from an API server URL, in-cluster, or a kubeconfig.")
     static let token = Setting(
         "catalog-kubernetes-token-file", "FILE", .path, note: "the service account token in a pod",

@@ -24,7 +24,8 @@ struct RegistryAddresses: Sendable {
         ///   - name: The URL setting's name, such as `catalog-eureka`, which also prefixes the other settings.
         ///   - product: The product name used in help texts.
         init(_ name: String, product: String, variables: [DropInVariable] = [], help: String) {
-            urls = Setting(name, "URL", .url, list: true, secret: true, variables: variables, help: help)
+            urls = Setting(
+                name, "URL", .url, list: true, secret: true, canBeOff: true, variables: variables, help: help)
             authority = Setting(
                 name + "-ca", "FILE", .path, note: "system CAs",
                 help: "CA bundle for verifying the \(product) servers (PEM).")

@@ -60,13 +60,10 @@ enum AccessSettings: SettingSection {
     static let usersFile = Setting(
         "users-file", "FILE", .path,
         help: "File of etcd users, one per line, as written by 'regdns keygen user'. Needs --auth trusted or jwt.")
-    static let insecure = Setting(
-        "insecure", nil, .boolean, default: "false",
-        help: "Allow unauthenticated HTTP on non-loopback addresses, and unencrypted gossip on public addresses.")
 
     static let settings = [
         auth.spec, jwtSecretFile.spec, jwtKeyFile.spec, jwtAudience.spec, jwtIssuer.spec, operatorTokenFile.spec,
-        usersFile.spec, insecure.spec,
+        usersFile.spec, RuntimeSettings.insecure.spec,
     ]
 }
 
@@ -75,7 +72,7 @@ enum StoreSettings: SettingSection {
 
     static let dataDirectory = Setting(
         "data-dir", "DIR", .path, note: "memory only",
-        help: "Directory in which to persist the registry across restarts.")
+        createsPath: true, help: "Directory in which to persist the registry across restarts.")
     static let sync = Setting(
         "sync", "always|interval", .choice("always", "interval"), default: "interval",
         help: "When to fsync: before each response (always), or once a second (interval).")
@@ -122,17 +119,6 @@ enum StoreSettings: SettingSection {
 enum OperationSettings: SettingSection {
     static let title = "Logging and operations"
 
-    static let node = Setting(
-        "node", "NAME", .text, note: "host name",
-        help: "Name of this node. Must be unique in a cluster.")
-    static let logLevel = Setting(
-        "log-level", "LEVEL", .logLevel, default: "info", reloadable: true, variables: [DropInVariable("A8_LOG_LEVEL")],
-        help: "Minimum level to log: trace, debug, info, notice, warning, error or critical.")
-    static let logFormat = Setting(
-        "log-format", "text|json|logstash", .logFormat, default: "text",
-        reloadable: true, variables: [DropInVariable("A8_LOG_FORMAT")],
-        help: "Format of the log, which goes to standard error."
-    )
     static let queryLog = Setting(
         "query-log", "off|sampled|all", .choice("off", "sampled", "all"), default: "off",
         reloadable: true,
@@ -140,18 +126,15 @@ enum OperationSettings: SettingSection {
     static let queryLogFile = Setting(
         "query-log-file", "FILE", .path, note: "standard error",
         reloadable: true,
-        help: "File for the query log. At 64 MiB it is rotated to FILE.1.")
+        createsPath: true, help: "File for the query log. At 64 MiB it is rotated to FILE.1.")
     static let dnstap = Setting(
         "dnstap", "unix:PATH|HOST:PORT|FILE", .dnstap, default: "off",
         help: "Send all DNS queries and responses to a dnstap collector or file.")
-    static let lameDuck = Setting(
-        "lame-duck", "DURATION", .duration, default: "0s",
-        reloadable: true,
-        help: "How long to continue serving after SIGTERM while reporting not ready.")
 
     static let settings =
         [
-            node.spec, logLevel.spec, logFormat.spec, queryLog.spec, queryLogFile.spec, dnstap.spec,
-            lameDuck.spec,
+            RuntimeSettings.node.spec, RuntimeSettings.logLevel.spec, RuntimeSettings.logFormat.spec, queryLog.spec,
+            queryLogFile.spec, dnstap.spec,
+            RuntimeSettings.lameDuck.spec,
         ] + TraceSettings.all
 }

@@ -4,7 +4,7 @@ import Catalogs
 enum SSDPSettings {
     static let interfaces = Setting(
         "catalog-ssdp", "IFACE|all", .text, list: true,
-        help: "Discover devices with SSDP on this network interface. Repeatable.")
+        canBeOff: true, help: "Discover devices with SSDP on this network interface. Repeatable.")
     static let urns = Setting(
         "catalog-ssdp-urns", "FILE|rackhd", .path,
         help: "File of URNs to register, in RackHD's registry.json format, or rackhd for the built-in list.")

@@ -167,15 +167,15 @@ struct ServeSettings: Sendable {
         consul = try ConsulCatalogConfiguration(values)
         ssdp = try SSDPConfiguration(values)
 
-        node = values.value(OperationSettings.node) ?? hostName
-        logLevel = values.value(OperationSettings.logLevel) ?? .info
-        logFormat = values.value(OperationSettings.logFormat) ?? .text
+        node = values.value(RuntimeSettings.node) ?? hostName
+        logLevel = values.value(RuntimeSettings.logLevel) ?? .info
+        logFormat = values.value(RuntimeSettings.logFormat) ?? .text
         queryLog = values.value(OperationSettings.queryLog).flatMap(QueryTap.Choice.init)
         queryLogFile = values.value(OperationSettings.queryLogFile)
         dnstap = values.value(OperationSettings.dnstap) ?? .off
         var traceWarnings: [String] = []
         traces = try TraceConfiguration(values, warnings: &traceWarnings)
-        lameDuck = values.value(OperationSettings.lameDuck) ?? .zero
+        lameDuck = values.value(RuntimeSettings.lameDuck) ?? .zero
         warnings =
             Self.warnings(values, store: store)
             + AccessConfiguration.openListenerWarnings(["http": http, "etcd": etcd], values)
@@ -192,35 +192,6 @@ struct ServeSettings: Sendable {
         addresses.compactMap { address in
             if case .endpoint(let endpoint) = address { return endpoint }
             return nil
-        }
-    }
-
-    /// Parses a setting as a domain name. Returns nil if it is not set.
-    private static func name(_ setting: Setting<String>, _ values: SettingValues) throws(UserError) -> OwnerName? {
-        guard let text = values.value(setting) else { return nil }
-        return try name(text, values.place(setting.spec.name))
-    }
-
-    /// Parses a domain name. `place` names its setting in errors.
-    static func name(_ text: String, _ place: String) throws(UserError) -> OwnerName {
-        // DNS allows any byte in a label, but these come from a mistyped list or from quotes that were not removed.
-        if let stray = text.first(where: { $0.isWhitespace || ",;\"'".contains($0) }) {
-            let found = stray.isWhitespace ? "a space" : ",;".contains(stray) ? "'\(stray)'" : "a quotation mark"
-            throw UserError(
-                what: place, why: "\(PlainText.quoted(text)) is not a domain name: it contains \(found)",
-                remedy: "use a name such as skydns.local, and separate the values of a list with commas")
-        }
-        guard !["true", "false"].contains(text.lowercased()) else {
-            throw UserError(
-                what: place, why: "\(PlainText.quoted(text)) is a boolean, not a domain name",
-                remedy: "use a name such as skydns.local, or remove this setting")
-        }
-        do {
-            return try OwnerName(text)
-        } catch {
-            throw UserError(
-                what: place, why: "\(PlainText.quoted(text)) is not a domain name: \(error)",
-                remedy: "use a name such as skydns.local")
         }
     }
 
@@ -261,7 +232,7 @@ struct ServeSettings: Sendable {
 
     private static func warnings(_ values: SettingValues, store: StoreConfiguration) -> [String] {
         var lines = values.notes
-        for spec in SettingTable.all {
+        for spec in SettingTable.server.all {
             guard case .withoutEffect(let warning) = spec.availability, let entry = values.entry(spec.name),
                 entry.text != spec.defaultText
             else { continue }

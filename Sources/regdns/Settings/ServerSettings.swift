@@ -8,7 +8,7 @@ enum ListenerSettings: SettingSection {
 
     static let dns = Setting(
         "dns", "IP:PORT", .listen, default: "127.0.0.1:5354", list: true,
-        variables: [DropInVariable("SKYDNS_ADDR")],
+        canBeOff: true, variables: [DropInVariable("SKYDNS_ADDR")],
         help: "Listen address for DNS over UDP and TCP. [::]:53 accepts IPv4 and IPv6; port 0 picks a free port.")
     static let dnsThreads = Setting(
         "dns-threads", "N", .integer(1...1_024), note: "number of cores",
@@ -21,11 +21,11 @@ enum ListenerSettings: SettingSection {
         help: "DNS over TLS (RFC 7858).")
     static let http = Setting(
         "http", "IP:PORT", .listen, default: "127.0.0.1:8080", list: true,
-        variables: [DropInVariable("A8_API_PORT") { "0.0.0.0:" + $0 }],
+        canBeOff: true, variables: [DropInVariable("A8_API_PORT") { "0.0.0.0:" + $0 }],
         help: "Listen address for the HTTP API, the dashboard and the Consul and Eureka APIs, or off.")
     static let etcd = Setting(
         "etcd", "IP:PORT", .listen, default: "127.0.0.1:2379", list: true,
-        help: "Listen address for the etcd v2 and v3 APIs, or off.")
+        canBeOff: true, help: "Listen address for the etcd v2 and v3 APIs, or off.")
     static let etcdAdvertise = Setting(
         "etcd-advertise", "URL", .clientURL, note: "the address that the client connected to", list: true,
         help: "Client URL that this node advertises in the etcd member list, as http://HOST:PORT.")
@@ -147,7 +147,7 @@ enum ForwardSettings: SettingSection {
 
     static let forward = Setting(
         "forward", "IP:PORT", .forward, note: "/etc/resolv.conf", list: true,
-        reloadable: true, variables: [DropInVariable("SKYDNS_NAMESERVERS")],
+        reloadable: true, canBeOff: true, variables: [DropInVariable("SKYDNS_NAMESERVERS")],
         help: "Upstream DNS servers for external names, the absolute path of a resolv.conf file, or off to "
             + "respond with REFUSED.")
     static let policy = Setting(

@@ -82,17 +82,6 @@ struct SettingOptions: ParsableArguments {
     /// Merges the flags, the environment and the configuration file by precedence.
     func resolve(environment: [String: String]) throws(UserError) -> SettingValues {
         let file = try file.map { path throws(UserError) in try SettingsFile(path: path) }
-        return try SettingValues(flags: given, environment: environment, file: file)
+        return try SettingValues(.server, flags: given, environment: environment, file: file)
     }
-}
-
-/// The `REGDNS_` environment variables that are not server settings.
-enum ClientVariables {
-    static let config = "REGDNS_CONFIG"
-    static let server = "REGDNS_SERVER"
-    static let token = "REGDNS_TOKEN"
-    static let authorities = "REGDNS_CACERT"
-    static let certificate = "REGDNS_CERT"
-    static let key = "REGDNS_KEY"
-    static let names: Set<String> = [config, server, token, authorities, certificate, key]
 }

@@ -31,7 +31,7 @@ struct TraceConfiguration: Sendable {
 
     /// Nil when tracing is off. Problems with `OTEL_*` variables are added to `warnings` instead of thrown.
     init?(_ values: SettingValues, warnings: inout [String]) throws(UserError) {
-        let variables = values.openTelemetry
+        let variables = OpenTelemetryVariables(values.environment)
         let urls = TraceSettings.flags.urls.spec
         if values.entry(urls.name) == nil, let warning = variables.unsupportedTransport { warnings.append(warning) }
         guard let addresses = try Self.addresses(values, warnings: &warnings) else { return nil }
@@ -68,7 +68,7 @@ struct TraceConfiguration: Sendable {
                 (flags.authority, "CERTIFICATE"), (flags.certificate, "CLIENT_CERTIFICATE"), (flags.key, "CLIENT_KEY"),
             ]
             for (setting, option) in files where values.entry(setting.spec.name) == nil {
-                guard let variable = values.openTelemetry.option(option) else { continue }
+                guard let variable = OpenTelemetryVariables(values.environment).option(option) else { continue }
                 let entry = SettingValues.Entry(text: variable.text, origin: .variable(variable.name))
                 values.replace(setting.spec.name, by: entry)
             }

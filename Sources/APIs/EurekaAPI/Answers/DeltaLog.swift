@@ -1,5 +1,6 @@
 import DequeModule
 import HTTPServer
+import Metrics
 import RegistryStore
 import Synchronization
 

@@ -291,16 +291,6 @@ extension SocketAddress {
         }
     }
 
-    /// The index of the interface that a scoped IPv6 address belongs to (`sin6_scope_id`).
-    var scopeID: Int? {
-        guard family == AF_INET6 else { return nil }
-        let offset = MemoryLayout<sockaddr_in6>.size - MemoryLayout<UInt32>.size
-        let index = unsafe withSockAddr { pointer, _ in
-            unsafe UnsafeRawPointer(pointer).loadUnaligned(fromByteOffset: offset, as: UInt32.self)
-        }
-        return index == 0 ? nil : Int(index)
-    }
-
     /// Whether this is `0.0.0.0` or `::`.
     var isWildcard: Bool {
         let address = ClientAddress(self)

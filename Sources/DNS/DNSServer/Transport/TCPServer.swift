@@ -3,6 +3,7 @@ import Logging
 package import NIOCore
 import NIOPosix
 import RegistryStore
+import ServerRuntime
 import Synchronization
 
 /// Limits of DNS over TCP (RFC 7766 section 6).

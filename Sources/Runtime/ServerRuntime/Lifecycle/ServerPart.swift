@@ -1,12 +1,11 @@
-import DNSServer
-import HTTPAdmin
-import HTTPServer
-import ServiceLifecycle
+package import Metrics
+package import ServiceLifecycle
+package import Settings
 
 /// A component of the server. Every requirement has a default, so a part implements only those that it needs.
 ///
 /// The synchronous members are called by status endpoints, concurrently and from any thread, and must return quickly.
-protocol ServerPart: Sendable {
+package protocol ServerPart: Sendable {
     /// The part's background work, or nil if it has none. For a part that is a `Service`, this is the part itself.
     var service: (any Service)? { get }
     /// The time that the part may need to shut down, in addition to the drain time for in-flight requests.
@@ -24,9 +23,7 @@ protocol ServerPart: Sendable {
     /// Numeric statistics for `regdns status`.
     var statistics: [(name: String, value: Double)] { get }
     /// Problems that do not stop the node from serving.
-    var degradations: [OperationsAPI.Degradation] { get }
-    /// The sources that the part runs, for `/api/v1/sources`.
-    var catalogs: [OperationsAPI.Catalog] { get }
+    var degradations: [Degradation] { get }
     /// Returns the part's metrics for `/metrics`.
     func metrics() -> [MetricFamily]
 
@@ -43,25 +40,24 @@ protocol ServerPart: Sendable {
 }
 
 /// A name-value pair in the server's status.
-typealias StatusField = (name: String, value: String)
+package typealias StatusField = (name: String, value: String)
 
 extension ServerPart {
-    var service: (any Service)? { nil }
-    var shutdownTime: Duration { .zero }
-    var notReady: String? { nil }
-    var livenessFailures: [String] { [] }
-    var livenessSignals: [LivenessSignal] { [] }
-    var statusFields: [StatusField] { [] }
-    var statistics: [(name: String, value: Double)] { [] }
-    var degradations: [OperationsAPI.Degradation] { [] }
-    var catalogs: [OperationsAPI.Catalog] { [] }
-    func metrics() -> [MetricFamily] { [] }
-    func prepare(_ change: SettingChange) throws(UserError) -> SettingChange.Step? { nil }
-    func reload() async {}
-    func add(to line: inout StartupLine) {}
+    package var service: (any Service)? { nil }
+    package var shutdownTime: Duration { .zero }
+    package var notReady: String? { nil }
+    package var livenessFailures: [String] { [] }
+    package var livenessSignals: [LivenessSignal] { [] }
+    package var statusFields: [StatusField] { [] }
+    package var statistics: [(name: String, value: Double)] { [] }
+    package var degradations: [Degradation] { [] }
+    package func metrics() -> [MetricFamily] { [] }
+    package func prepare(_ change: SettingChange) throws(UserError) -> SettingChange.Step? { nil }
+    package func reload() async {}
+    package func add(to line: inout StartupLine) {}
 
     /// Returns when the part is ready, or the task is cancelled.
-    func waitUntilReady() async {
+    package func waitUntilReady() async {
         while notReady != nil {
             guard (try? await Task.sleep(for: .milliseconds(5))) != nil else { return }
         }
@@ -69,5 +65,5 @@ extension ServerPart {
 }
 
 extension ServerPart where Self: Service {
-    var service: (any Service)? { self }
+    package var service: (any Service)? { self }
 }

@@ -1,45 +1,45 @@
-import Logging
-import Persistence
+package import Logging
 import ServiceLifecycle
 
 /// Prints the startup line once all listeners are open and the node is ready to serve.
-struct StartupAnnouncer: Service, ServerPart {
+package struct StartupAnnouncer: Service, ServerPart {
     private let parts: ServerParts
-    private let settings: ServeSettings
+    private let line: StartupLine
+    private let storageLocation: String
     private let manager: ServiceManager
     private let logger: Logger
     /// Finishes when the HTTP listeners, which open last, are bound.
     private let opening: AsyncStream<Void>
     private let opened: AsyncStream<Void>.Continuation
 
-    init(_ parts: ServerParts, _ settings: ServeSettings, _ manager: ServiceManager, logger: Logger) {
+    /// - Parameter storageLocation: Completes the log message "registrations are stored …".
+    package init(
+        _ line: StartupLine, storageLocation: String, parts: ServerParts, manager: ServiceManager, logger: Logger
+    ) {
         self.manager = manager
         self.parts = parts
-        self.settings = settings
+        self.line = line
+        self.storageLocation = storageLocation
         self.logger = logger
         (opening, opened) = AsyncStream.makeStream()
     }
 
     /// Signals that the HTTP listeners are bound.
-    func listening() { opened.finish() }
+    package func listening() { opened.finish() }
 
-    func run() async throws {
+    package func run() async throws {
         await cancelWhenGracefulShutdown {
             for await _ in opening {}
             guard !Task.isCancelled else { return }
             parts.readiness.started()
             await parts.waitUntilReady(logger)
             guard !Task.isCancelled else { return }
-            var line = StartupLine(settings)
+            var line = line
             parts.complete(&line)
             StandardStreams.print(line.description)
-            manager.ready(at: line.places)
-            logger.info("ready; registrations are stored \(locationPhrase)")
+            manager.ready(at: line.addresses)
+            logger.info("ready; registrations are stored \(storageLocation)")
         }
         try? await gracefulShutdown()
-    }
-
-    private var locationPhrase: String {
-        settings.data.map { "in \($0.directory), sync \($0.sync.rawValue)" } ?? settings.store.account.locationPhrase
     }
 }

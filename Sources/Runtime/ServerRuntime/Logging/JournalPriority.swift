@@ -1,7 +1,8 @@
-import Logging
+package import Logging
+import Settings
 
 /// The log level prefixes that the systemd journal parses and strips from each line (sd-daemon(3)).
-enum JournalPriority {
+package enum JournalPriority {
     /// Whether standard error is connected to the journal.
     ///
     /// `JOURNAL_STREAM` identifies the journal's stream. It must match standard error, because a process whose output
@@ -12,10 +13,12 @@ enum JournalPriority {
     }()
 
     /// Returns the prefix for a line on standard error, which is empty unless the journal reads that stream.
-    static func mark(_ level: Logger.Level) -> [UInt8] { isConnectedToJournal ? Array("<\(number(level))>".utf8) : [] }
+    package static func mark(_ level: Logger.Level) -> [UInt8] {
+        isConnectedToJournal ? Array("<\(number(level))>".utf8) : []
+    }
 
     /// Returns the syslog(3) priority for `level`.
-    static func number(_ level: Logger.Level) -> Int {
+    package static func number(_ level: Logger.Level) -> Int {
         switch level {
         case .critical: 2
         case .error: 3

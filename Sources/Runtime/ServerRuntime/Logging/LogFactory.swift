@@ -1,46 +1,41 @@
-import HTTPServer
-import Logging
+package import Logging
 import Synchronization
 
 /// Creates the loggers for the server's components. The format and level can change while the loggers are in use.
-struct LogFactory: Sendable {
+package struct LogFactory: Sendable {
     private let rules: LogConfiguration
-    /// Whether lines logged while handling a request include its trace and span IDs.
-    private let includesTraceIDs: Bool
+    /// Adds fields, such as the current trace ID, to every line.
+    private let metadataProvider: Logger.MetadataProvider?
 
-    init(format: LogFormat, level: Logger.Level, includesTraceIDs: Bool = false) {
+    package init(format: LogFormat, level: Logger.Level, metadataProvider: Logger.MetadataProvider? = nil) {
         rules = LogConfiguration(format: format, level: level)
-        self.includesTraceIDs = includesTraceIDs
+        self.metadataProvider = metadataProvider
     }
 
-    var format: LogFormat { rules.format }
+    package var format: LogFormat { rules.format }
 
     /// Changes the format and level of all loggers, including existing ones.
-    func use(format: LogFormat, level: Logger.Level) { rules.use(format: format, level: level) }
+    package func use(format: LogFormat, level: Logger.Level) { rules.use(format: format, level: level) }
 
     /// - Parameter module: The component name that appears in each line.
-    func logger(_ module: String) -> Logger {
-        Logger(label: module) { traced(ServerLogHandler(module: $0, rules)) }
+    package func logger(_ module: String) -> Logger {
+        Logger(label: module) { withMetadata(ServerLogHandler(module: $0, rules)) }
     }
 
     /// Returns a logger that never blocks, for threads and event loops that must keep running if standard error is
     /// full.
-    func loggerForEventLoops(_ module: String) -> Logger {
-        Logger(label: module) { traced(ServerLogHandler(module: $0, rules, write: StandardStreams.enqueueError)) }
+    package func loggerForEventLoops(_ module: String) -> Logger {
+        Logger(label: module) { withMetadata(ServerLogHandler(module: $0, rules, write: StandardStreams.enqueueError)) }
     }
 
-    private func traced(_ handler: ServerLogHandler) -> ServerLogHandler {
-        guard includesTraceIDs else { return handler }
+    private func withMetadata(_ handler: ServerLogHandler) -> ServerLogHandler {
         var handler = handler
-        handler.metadataProvider = Logger.MetadataProvider {
-            guard let trace = RequestTrace.current else { return [:] }
-            return ["trace_id": "\(trace.traceText)", "span_id": "\(RequestTrace.text(trace.span))"]
-        }
+        handler.metadataProvider = metadataProvider
         return handler
     }
 
     /// Routes the logs of libraries that use swift-log through our handler, at warning level and above.
-    func bootstrap() {
+    package func bootstrap() {
         let rules = rules
         LoggingSystem.bootstrap { ServerLogHandler(module: $0, rules, least: .warning) }
     }

@@ -1,20 +1,21 @@
-import Logging
+package import Logging
+package import Settings
 
 /// The output format of log lines.
-enum LogFormat: String, Sendable, CaseIterable {
+package enum LogFormat: String, Sendable, CaseIterable {
     case text
     case json
     case logstash
 }
 
 extension ValueParser where Value == LogFormat {
-    static let logFormat = ValueParser(
+    package static let logFormat = ValueParser(
         noun: "a log format", example: LogFormat.allCases.map(\.rawValue).joined(separator: ", "),
         read: LogFormat.init(rawValue:))
 }
 
 extension ValueParser where Value == Logger.Level {
-    static let logLevel = ValueParser(
+    package static let logLevel = ValueParser(
         noun: "a log level", example: "trace, debug, info, notice, warning, error or critical"
     ) { text in
         switch text.lowercased() {

@@ -1,12 +1,12 @@
-import FoundationEssentials
+import Basics
+package import FoundationEssentials
 import JSON
-import Logging
-import RegistryStore
+package import Logging
 
 /// Formats a log event as one line of bytes, including the trailing newline.
-enum LogLine {
+package enum LogLine {
     /// The `json` format uses Amalgam8's field names, and `logstash` follows the Logstash event schema.
-    static func bytes(
+    package static func bytes(
         _ format: LogFormat, time: Date, level: Logger.Level, module: String, message: String,
         metadata: [(key: String, value: String)]
     ) -> [UInt8] {

@@ -1,8 +1,8 @@
 import Glibc
-import HTTPAdmin
-import HTTPServer
-import Logging
-import NIOCore
+package import Logging
+package import Metrics
+package import NIOCore
+import Settings
 import Synchronization
 
 /// Shares the process's file descriptors among all TCP listeners. Each connection uses one.
@@ -11,7 +11,7 @@ import Synchronization
 /// cluster peers, and other listeners pause when only those are left. A few are never given to connections, because the
 /// Swift runtime aborts if it has none left to inspect its threads. The start and end of a shortage are logged once for
 /// all listeners.
-final class ConnectionLimiter: ServerPart {
+package final class ConnectionLimiter: ServerPart {
     private struct State {
         /// The reason why each paused listener is paused.
         var waiting: [String: String] = [:]
@@ -29,7 +29,7 @@ final class ConnectionLimiter: ServerPart {
     private let maxConnectionsWithReserve = Atomic<Int>(.max)
 
     /// - Parameter maxOutgoingSockets: The maximum number of outgoing sockets that the server has open at a time.
-    init(maxOutgoingSockets: Int, logger: Logger) {
+    package init(maxOutgoingSockets: Int, logger: Logger) {
         self.maxOutgoingSockets = maxOutgoingSockets
         self.logger = logger
     }
@@ -39,7 +39,7 @@ final class ConnectionLimiter: ServerPart {
     /// - Parameters:
     ///   - name: The listener's flag, for logs and status.
     ///   - usesReserve: Whether it may use the descriptors reserved for operators and cluster peers.
-    func manage(for listener: any Channel, _ name: String, usesReserve: Bool = false) async {
+    package func manage(for listener: any Channel, _ name: String, usesReserve: Bool = false) async {
         let address = listener.localAddress.map(SocketEndpoint.text(of:)) ?? ""
         do {
             try await listener.eventLoop.submit {
@@ -62,11 +62,11 @@ final class ConnectionLimiter: ServerPart {
 
     /// Computes the connection limits from the descriptors that are still free. Call this once startup has opened
     /// everything else.
-    func finishStartup() {
-        guard let most = ProcessLimits.maxOpenFiles, let open = ProcessLimits.openFiles else { return }
-        let rest = most - open - maxOutgoingSockets - max(4, min(64, most / 16))
+    package func finishStartup() {
+        guard let limit = ProcessLimits.maxOpenFiles, let open = ProcessLimits.openFiles else { return }
+        let rest = limit - open - maxOutgoingSockets - max(4, min(64, limit / 16))
         maxConnectionsWithReserve.store(max(rest, 1), ordering: .relaxed)
-        maxConnections.store(max(rest - min(256, most / 8), 1), ordering: .relaxed)
+        maxConnections.store(max(rest - min(256, limit / 8), 1), ordering: .relaxed)
     }
 
     // MARK: Handler callbacks
@@ -76,13 +76,13 @@ final class ConnectionLimiter: ServerPart {
         connection.closeFuture.whenComplete { _ in self.connections.subtract(1, ordering: .relaxed) }
     }
 
-    fileprivate func areFull(usesReserve: Bool) -> Bool {
-        let most =
+    fileprivate func isFull(usesReserve: Bool) -> Bool {
+        let limit =
             usesReserve ? maxConnectionsWithReserve.load(ordering: .relaxed) : maxConnections.load(ordering: .relaxed)
-        return connections.load(ordering: .relaxed) >= most
+        return connections.load(ordering: .relaxed) >= limit
     }
 
-    fileprivate func waits(_ name: String, _ reason: String) {
+    fileprivate func didPause(_ name: String, _ reason: String) {
         let isFirst = state.withLock { state in
             state.pauses += 1
             defer { state.waiting[name] = reason }
@@ -104,7 +104,7 @@ final class ConnectionLimiter: ServerPart {
         if isLast { logger.notice("accepting connections without delay again") }
     }
 
-    fileprivate func isLost(_ name: String, _ reason: String) {
+    fileprivate func didFail(_ name: String, _ reason: String) {
         state.withLock { state in
             state.waiting[name] = nil
             state.lost[name] = reason
@@ -115,17 +115,17 @@ final class ConnectionLimiter: ServerPart {
     // MARK: Status and metrics
 
     /// The listeners that were closed by an error.
-    var livenessFailures: [String] {
+    package var livenessFailures: [String] {
         state.withLock { $0.lost }.sorted { $0.key < $1.key }.map { "\($0.key) stopped listening: \($0.value)" }
     }
 
-    var degradations: [OperationsAPI.Degradation] {
+    package var degradations: [Degradation] {
         state.withLock { $0.waiting }.sorted { $0.key < $1.key }.map { name, reason in
             .init(what: "connections", why: "\(name) is delaying new connections: \(reason)")
         }
     }
 
-    func metrics() -> [MetricFamily] {
+    package func metrics() -> [MetricFamily] {
         let (waiting, pauses) = state.withLock { ($0.waiting.count, $0.pauses) }
         var families = [
             MetricFamily(
@@ -165,8 +165,8 @@ private final class ListenerHandler: ChannelDuplexHandler {
     private let usesReserve: Bool
     private var pause = firstPause
     private var isWaiting = false
-    private var isEnding = false
-    private var calm: Scheduled<Void>?
+    private var isClosing = false
+    private var recoveryTimer: Scheduled<Void>?
     /// The event loops of the accepted connections.
     private var eventLoops: [ObjectIdentifier: any EventLoop] = [:]
 
@@ -176,14 +176,14 @@ private final class ListenerHandler: ChannelDuplexHandler {
         self.usesReserve = usesReserve
     }
 
-    private var mayTakeMore: Bool { !listeners.areFull(usesReserve: usesReserve) }
+    private var canAccept: Bool { !listeners.isFull(usesReserve: usesReserve) }
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
         let connection = unwrapInboundIn(data)
         eventLoops[ObjectIdentifier(connection.eventLoop)] = connection.eventLoop
         listeners.didAccept(connection)
         context.fireChannelRead(data)
-        if !mayTakeMore { wait(context, Self.full) }
+        if !canAccept { wait(context, Self.full) }
     }
 
     private static let full = "only reserved file descriptors are left"
@@ -206,27 +206,27 @@ private final class ListenerHandler: ChannelDuplexHandler {
         case EMFILE, ENFILE, ENOBUFS, ENOMEM: wait(context, "\(error)")
         default:
             // On any other error, the channel closes itself.
-            listeners.isLost(name, "\(error)")
+            listeners.didFail(name, "\(error)")
             context.fireErrorCaught(error)
         }
     }
 
     private func wait(_ context: ChannelHandlerContext, _ reason: String) {
-        calm?.cancel()
+        recoveryTimer?.cancel()
         guard !isWaiting else { return }
         isWaiting = true
-        listeners.waits(name, reason)
+        listeners.didPause(name, reason)
         setReading(false, context)
-        context.eventLoop.assumeIsolated().scheduleTask(in: pause) { self.tryAgain(context) }
+        context.eventLoop.assumeIsolated().scheduleTask(in: pause) { self.resume(context) }
         pause = min(pause * 2, Self.longestPause)
     }
 
-    private func tryAgain(_ context: ChannelHandlerContext) {
-        guard context.channel.isActive, !isEnding else { return }
+    private func resume(_ context: ChannelHandlerContext) {
+        guard context.channel.isActive, !isClosing else { return }
         isWaiting = false
-        guard mayTakeMore else { return wait(context, Self.full) }
+        guard canAccept else { return wait(context, Self.full) }
         setReading(true, context)
-        calm = context.eventLoop.assumeIsolated().scheduleTask(in: Self.recoveryTime) {
+        recoveryTimer = context.eventLoop.assumeIsolated().scheduleTask(in: Self.recoveryTime) {
             self.pause = Self.firstPause
             self.listeners.didResume(self.name)
         }
@@ -235,10 +235,10 @@ private final class ListenerHandler: ChannelDuplexHandler {
     /// Delays the close until accepted connections have been initialised. A listener closes uninitialised ones along
     /// with itself, which would drop clients of a socket that is meant to outlive a restart.
     func close(context: ChannelHandlerContext, mode: CloseMode, promise: EventLoopPromise<Void>?) {
-        guard !isEnding else { return context.channel.closeFuture.cascade(to: promise) }
-        isEnding = true
+        guard !isClosing else { return context.channel.closeFuture.cascade(to: promise) }
+        isClosing = true
         isWaiting = true
-        calm?.cancel()
+        recoveryTimer?.cancel()
         setReading(false, context)
         let own = context.eventLoop
         let areSetUp = own.makePromise(of: Void.self)

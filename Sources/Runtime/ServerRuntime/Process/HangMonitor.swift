@@ -1,7 +1,5 @@
-import DNSServer
-import Logging
-import NIOCore
-import RegistryStore
+package import Logging
+package import NIOCore
 import ServiceLifecycle
 import Synchronization
 
@@ -10,11 +8,11 @@ import Synchronization
 ///
 /// The monitor never blocks. It runs on an event loop where nothing waits for a lock, and only records which components
 /// have made no progress since the last check.
-final class HangMonitor: Service, ServerPart {
+package final class HangMonitor: Service, ServerPart {
     private struct State {
-        var silence = StallCounter(parts: 0)
+        var stalls = StallCounter(parts: 0)
         var lastCheck: NIODeadline?
-        var silent: [String] = []
+        var unresponsive: [String] = []
     }
 
     private static let period = TimeAmount.seconds(1)
@@ -24,24 +22,24 @@ final class HangMonitor: Service, ServerPart {
 
     private let eventLoop: any EventLoop
     private let parts: ServerParts
-    private let probes: [Question]
+    private let probes: [Probe]
     private let logger: Logger
     private let state = Mutex(State())
 
     /// A small job that a task runs on request, to show that it can still make progress.
-    private struct Question: Sendable {
-        let sign: LivenessSignal
+    private struct Probe: Sendable {
+        let signal: LivenessSignal
         private let echoes: AsyncStream<@Sendable () -> Void>
         private let work: @Sendable () -> Void
 
         init(_ name: String, _ work: @escaping @Sendable () -> Void = {}) {
-            let (echoes, wanted) = AsyncStream<@Sendable () -> Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
+            let (echoes, requests) = AsyncStream<@Sendable () -> Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
             self.echoes = echoes
             self.work = work
-            sign = .echo(name) { wanted.yield($0) }
+            signal = .echo(name) { requests.yield($0) }
         }
 
-        func answer() async {
+        func respond() async {
             for await echo in echoes {
                 work()
                 echo()
@@ -49,45 +47,45 @@ final class HangMonitor: Service, ServerPart {
         }
     }
 
-    /// - Parameter eventLoop: An event loop that never waits for a lock.
-    init(
-        _ parts: ServerParts, registry: Registry, view: DNSView, eventLoop: any EventLoop, logger: Logger
+    /// - Parameters:
+    ///   - locks: The shared locks to monitor, each with a closure that acquires and releases it.
+    ///   - eventLoop: An event loop that never waits for a lock.
+    package init(
+        _ parts: ServerParts, locks: KeyValuePairs<String, @Sendable () -> Void>, eventLoop: any EventLoop,
+        logger: Logger
     ) {
         self.parts = parts
-        probes = [
-            Question("tasks"), Question("registry lock") { _ = registry.revision },
-            Question("DNS view lock") { _ = view.counts },
-        ]
+        probes = [Probe("tasks")] + locks.map { Probe($0.key, $0.value) }
         self.eventLoop = eventLoop
         self.logger = logger
     }
 
     /// The components that have been unresponsive for several seconds.
-    var livenessFailures: [String] { state.withLock { $0.silent }.map { "\($0): unresponsive" } }
+    package var livenessFailures: [String] { state.withLock { $0.unresponsive }.map { "\($0): unresponsive" } }
 
-    func run() async throws {
-        let signs = parts.livenessSignals + probes.map(\.sign)
-        state.withLock { $0.silence = StallCounter(parts: signs.count) }
-        let looking = eventLoop.scheduleRepeatedTask(initialDelay: Self.period, delay: Self.period) { _ in
-            self.look(signs)
+    package func run() async throws {
+        let signals = parts.livenessSignals + probes.map(\.signal)
+        state.withLock { $0.stalls = StallCounter(parts: signals.count) }
+        let timer = eventLoop.scheduleRepeatedTask(initialDelay: Self.period, delay: Self.period) { _ in
+            self.check(signals)
         }
         await cancelWhenGracefulShutdown {
             await withDiscardingTaskGroup { group in
-                for question in self.probes { group.addTask { await question.answer() } }
+                for probe in self.probes { group.addTask { await probe.respond() } }
             }
         }
-        looking.cancel()
+        timer.cancel()
     }
 
-    private func look(_ signs: [LivenessSignal]) {
-        let counts = signs.map { $0.count() }
+    private func check(_ signals: [LivenessSignal]) {
+        let counts = signals.map { $0.count() }
         let now = eventLoop.now
         let (before, after) = state.withLock { state in
             let isLate = state.lastCheck.map { now - $0 > Self.period + Self.lateness } ?? true
             state.lastCheck = now
-            let before = state.silent
-            state.silent = state.silence.look(counts, isLate: isLate).map { signs[$0].name }
-            return (before, state.silent)
+            let before = state.unresponsive
+            state.unresponsive = state.stalls.check(counts, isLate: isLate).map { signals[$0].name }
+            return (before, state.unresponsive)
         }
         for name in after where !before.contains(name) {
             logger.critical("server component is unresponsive", metadata: ["part": "\(name)"])
@@ -106,7 +104,7 @@ struct StallCounter {
     static let maxMissedLateChecks = 30
 
     private var last: [UInt64?]
-    private var missed: [(looks: Int, lateLooks: Int)]
+    private var missed: [(checks: Int, lateChecks: Int)]
 
     init(parts: Int) {
         last = Array(repeating: nil, count: parts)
@@ -115,15 +113,15 @@ struct StallCounter {
 
     /// Records each component's progress counter and returns the indices of those that are hung. A nil counter means
     /// that no progress is expected.
-    mutating func look(_ counts: [UInt64?], isLate: Bool) -> [Int] {
+    mutating func check(_ counts: [UInt64?], isLate: Bool) -> [Int] {
         zip(last.indices, counts).filter { part, count in
             defer { last[part] = count }
             guard let count, count == last[part] else {
                 missed[part] = (0, 0)
                 return false
             }
-            if isLate { missed[part].lateLooks += 1 } else { missed[part].looks += 1 }
-            return missed[part].looks >= Self.maxMissedChecks || missed[part].lateLooks >= Self.maxMissedLateChecks
+            if isLate { missed[part].lateChecks += 1 } else { missed[part].checks += 1 }
+            return missed[part].checks >= Self.maxMissedChecks || missed[part].lateChecks >= Self.maxMissedLateChecks
         }.map(\.0)
     }
 }

@@ -2,9 +2,9 @@ import FoundationEssentials
 import Glibc
 
 /// The process's resource limits and signal setup.
-enum ProcessLimits {
+package enum ProcessLimits {
     /// Raises the open file limit to the hard limit, because every connection needs a descriptor.
-    static func raiseOpenFiles() {
+    package static func raiseOpenFiles() {
         guard var limit = openFilesLimit else { return }
         limit.rlim_cur = limit.rlim_max
         // SAFETY: `limit` is a live local that the call reads; it keeps no pointer.
@@ -22,7 +22,7 @@ enum ProcessLimits {
     static var maxOpenFiles: Int? { openFilesLimit.map { Int(clamping: $0.rlim_cur) } }
 
     /// Returns an eighth of the open file limit, capped at `most`.
-    static func shareOfOpenFiles(most: Int) -> Int { maxOpenFiles.map { min(most, max(1, $0 / 8)) } ?? most }
+    package static func shareOfOpenFiles(most: Int) -> Int { maxOpenFiles.map { min(most, max(1, $0 / 8)) } ?? most }
 
     /// The number of open file descriptors, or nil if it is unknown, for example because none is left to read `/proc`.
     static var openFiles: Int? {
@@ -31,13 +31,13 @@ enum ProcessLimits {
     }
 
     /// Ignores SIGPIPE, so that writing to a closed pipe is an error and does not terminate the process.
-    static func ignoreBrokenPipes() { signal(SIGPIPE, SIG_IGN) }
+    package static func ignoreBrokenPipes() { signal(SIGPIPE, SIG_IGN) }
 
     /// Makes SIGTERM and SIGINT exit immediately with status 0, until the service group installs its own handlers.
     ///
     /// Nothing has been served yet, so there is nothing to drain. Without a handler, PID 1 in a container would ignore
     /// these signals.
-    static func exitOnStopSignals() {
+    package static func exitOnStopSignals() {
         for number in [SIGTERM, SIGINT] { signal(number) { _ in _exit(0) } }
     }
 }

@@ -1,13 +1,15 @@
 import Basics
 import FoundationEssentials
-import NIOCore
+import Metrics
+package import NIOCore
+package import Settings
 import Synchronization
 
 /// The service manager, such as systemd, that started the server. It receives status notifications (`sd_notify`) and
 /// may pass in sockets.
 ///
 /// If there is no manager, all methods do nothing. This type is thread-safe.
-final class ServiceManager: Sendable {
+package final class ServiceManager: Sendable {
     /// The state last reported to the manager.
     private enum Phase { case starting, ready, reloading, stopping }
 
@@ -23,9 +25,9 @@ final class ServiceManager: Sendable {
     }
 
     /// All sockets that the manager passed in.
-    let sockets: [InheritedSocket]
+    package let sockets: [InheritedSocket]
     /// Warnings about the manager's environment variables.
-    let warnings: [String]
+    package let warnings: [String]
     /// Nil if the manager does not accept notifications.
     private let socket: NotifySocket?
     /// The interval between watchdog notifications, or nil if the watchdog is disabled.
@@ -37,7 +39,7 @@ final class ServiceManager: Sendable {
     private static let startTime = Duration.seconds(30)
 
     /// Reads the manager's environment variables and removes them from the environment.
-    static func takeOver() throws(UserError) -> ServiceManager {
+    package static func takeOver() throws(UserError) -> ServiceManager {
         let environment = ProcessEnvironment.environment
         ServiceManagerSyscalls.forget(variables)
         return try ServiceManager(environment, pid: ProcessInfo.processInfo.processIdentifier)
@@ -47,7 +49,7 @@ final class ServiceManager: Sendable {
         "NOTIFY_SOCKET", "WATCHDOG_USEC", "WATCHDOG_PID", "LISTEN_PID", "LISTEN_FDS", "LISTEN_FDNAMES",
     ]
 
-    init(_ environment: [String: String], pid: Int32) throws(UserError) {
+    package init(_ environment: [String: String], pid: Int32) throws(UserError) {
         sockets = try InheritedSocket.all(environment, pid: pid)
         let place = environment["NOTIFY_SOCKET"] ?? ""
         socket = place.isEmpty ? nil : NotifySocket(place)
@@ -59,7 +61,7 @@ final class ServiceManager: Sendable {
         watchdogInterval = isForUs && microseconds > 1 ? .microseconds(microseconds / 2) : nil
     }
 
-    var isThere: Bool { socket != nil }
+    package var isThere: Bool { socket != nil }
 
     // MARK: Lifecycle notifications
 
@@ -68,7 +70,7 @@ final class ServiceManager: Sendable {
     /// - Parameters:
     ///   - eventLoop: An event loop that never waits for a lock.
     ///   - isAlive: Returns whether all components are responsive. It must not block.
-    func follow(on eventLoop: any EventLoop, isAlive: @escaping @Sendable () -> Bool) {
+    package func follow(on eventLoop: any EventLoop, isAlive: @escaping @Sendable () -> Bool) {
         guard isThere else { return }
         if let watchdogInterval {
             eventLoop.scheduleRepeatedTask(initialDelay: .zero, delay: watchdogInterval) { _ in
@@ -100,10 +102,10 @@ final class ServiceManager: Sendable {
     }
 
     /// Records that the components have started and the server is waiting for them to become ready.
-    func running() { state.withLock { $0.runs = true } }
+    package func running() { state.withLock { $0.runs = true } }
 
     /// Reports that startup is complete and the server is serving.
-    func ready(at place: String) {
+    package func ready(at place: String) {
         let status = ServiceManagerReporter.line(notReady: [], degradations: [], place: place)
         let hasChanges = state.withLock { state in
             guard state.phase == .starting else { return false }
@@ -116,17 +118,17 @@ final class ServiceManager: Sendable {
     }
 
     /// The listen addresses, or an empty string until the server is ready.
-    var place: String { state.withLock { $0.place } }
+    package var place: String { state.withLock { $0.place } }
 
     /// Reports that a reload has begun. A reload during startup counts as part of startup and is not reported.
-    func reloading() {
+    package func reloading() {
         guard move(from: .ready, to: .reloading) else { return }
         // This is `CLOCK_MONOTONIC`, which the manager uses to match the message to its reload request.
         let now = NIODeadline.now().uptimeNanoseconds / 1_000
         send(["RELOADING=1", "MONOTONIC_USEC=\(now)", Self.shown("Reloading configuration")])
     }
 
-    func reloaded() {
+    package func reloaded() {
         guard move(from: .reloading, to: .ready) else { return }
         send(["READY=1", Self.shown(state.withLock { $0.status })])
     }
@@ -134,7 +136,7 @@ final class ServiceManager: Sendable {
     /// Reports that shutdown has begun.
     ///
     /// - Parameter time: The longest that shutdown may take.
-    func stopping(within time: Duration) {
+    package func stopping(within time: Duration) {
         state.withLock { $0.phase = .stopping }
         send(
             [
@@ -144,7 +146,7 @@ final class ServiceManager: Sendable {
     }
 
     /// Sends a human-readable status if it has changed.
-    func tell(_ status: String) {
+    package func tell(_ status: String) {
         let hasChanges = state.withLock { state in
             guard state.status != status, state.phase == .starting || state.phase == .ready else { return false }
             state.status = status

@@ -1,14 +1,18 @@
-import HTTPAdmin
 import ServiceLifecycle
 
 /// Updates the status line that the service manager shows, as in `systemctl status`.
-struct ServiceManagerReporter: Service, ServerPart {
-    let manager: ServiceManager
-    let parts: ServerParts
+package struct ServiceManagerReporter: Service, ServerPart {
+    private let manager: ServiceManager
+    private let parts: ServerParts
+
+    package init(manager: ServiceManager, parts: ServerParts) {
+        self.manager = manager
+        self.parts = parts
+    }
 
     private static let pause = Duration.seconds(1)
 
-    func run() async throws {
+    package func run() async throws {
         manager.running()
         await cancelWhenGracefulShutdown {
             repeat {
@@ -22,7 +26,7 @@ struct ServiceManagerReporter: Service, ServerPart {
     /// listens.
     ///
     /// - Parameter place: The listen addresses. Empty until the server is listening.
-    static func line(notReady: [String], degradations: [OperationsAPI.Degradation], place: String) -> String {
+    package static func line(notReady: [String], degradations: [Degradation], place: String) -> String {
         func shown(_ reasons: [String]) -> String {
             (reasons.first ?? "") + (reasons.count > 1 ? "; and \(reasons.count - 1) more" : "")
         }
@@ -31,7 +35,7 @@ struct ServiceManagerReporter: Service, ServerPart {
             return "Starting" + (reasons.isEmpty ? "" : ": \(shown(reasons))")
         }
         if !notReady.isEmpty { return "Not ready: \(shown(notReady))" }
-        let faults = degradations.map { "\($0.what): \($0.why)" }
-        return faults.isEmpty ? "Ready: \(place)" : "Degraded: \(shown(faults))"
+        let problems = degradations.map { "\($0.what): \($0.why)" }
+        return problems.isEmpty ? "Ready: \(place)" : "Degraded: \(shown(problems))"
     }
 }

@@ -14,9 +14,9 @@ enum ServiceManagerSyscalls {
     /// Returns the device and inode of an open file in the format of `JOURNAL_STREAM`, or nil if the descriptor is
     /// closed.
     static func identity(of descriptor: Int32) -> String? {
-        var statusFields = stat()
-        guard unsafe fstat(descriptor, &statusFields) == 0 else { return nil }
-        return "\(statusFields.st_dev):\(statusFields.st_ino)"
+        var status = stat()
+        guard unsafe fstat(descriptor, &status) == 0 else { return nil }
+        return "\(status.st_dev):\(status.st_ino)"
     }
 }
 

@@ -1,7 +1,15 @@
 import Basics
+import CNIOLinux
+import Glibc
 package import NIOCore
 
 extension SocketAddress {
+    /// The index of the interface that a scoped IPv6 address belongs to (`sin6_scope_id`).
+    package var scopeID: Int? {
+        guard case .v6(let address) = self else { return nil }
+        return address.address.sin6_scope_id == 0 ? nil : Int(address.address.sin6_scope_id)
+    }
+
     /// The IP address, with its zone if it has one: `fe80::1%eth0` (RFC 4007 §11).
     package var scopedIPAddress: String? {
         guard let index = scopeID, let ipAddress else { return ipAddress }

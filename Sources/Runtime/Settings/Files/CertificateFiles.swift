@@ -1,32 +1,32 @@
-import TLS
-import TextFiles
+package import Files
+package import TLS
 
 /// The PEM files configured for a TLS client or server: CA bundle, certificate and private key.
-struct CertificateFiles: Sendable {
+package struct CertificateFiles: Sendable {
     /// A file path, and the flag or variable that configured it, for error messages.
-    struct File: Sendable {
-        let place: String
-        let path: String
+    package struct File: Sendable {
+        package let place: String
+        package let path: String
 
-        init(place: String, path: String) {
+        package init(place: String, path: String) {
             self.place = place
             self.path = path
         }
 
-        init?(_ setting: Setting<String>, _ values: SettingValues) {
+        package init?(_ setting: Setting<String>, _ values: SettingValues) {
             guard let path = values.value(setting) else { return nil }
             self.init(place: values.place(setting.spec.name), path: path)
         }
     }
 
-    let authorities: File?
-    let certificate: File?
-    let key: File?
+    package let authorities: File?
+    package let certificate: File?
+    package let key: File?
 
     /// The maximum file size, which is far above that of any real certificate bundle.
     private static let maxFileBytes = 4 << 20
 
-    init(
+    package init(
         _ values: SettingValues, authorities: Setting<String>, certificate: Setting<String>, key: Setting<String>
     ) throws(UserError) {
         try self.init(
@@ -37,7 +37,7 @@ struct CertificateFiles: Sendable {
     /// Throws unless the certificate and key are either both given or both omitted.
     ///
     /// - Parameter flags: The names of their flags, for error messages.
-    init(
+    package init(
         authorities: File?, certificate: File?, key: File?, flags: (certificate: String, key: String)
     ) throws(UserError) {
         self.authorities = authorities
@@ -56,10 +56,10 @@ struct CertificateFiles: Sendable {
     }
 
     /// The first configured file, or nil if there is none.
-    var first: File? { authorities ?? certificate ?? key }
+    package var first: File? { authorities ?? certificate ?? key }
 
     /// Reads the files and tracks them in `followed`.
-    func read(_ followed: inout WatchedFiles) throws(UserError) -> TLSMaterial {
+    package func read(_ followed: inout WatchedFiles) throws(UserError) -> TLSMaterial {
         TLSMaterial(
             authorities: try Self.read(authorities, &followed), certificate: try Self.read(certificate, &followed),
             key: try Self.read(key, &followed))
@@ -77,7 +77,7 @@ struct CertificateFiles: Sendable {
     }
 
     /// Reads the files and returns a TLS configuration for an HTTP/1.1 client.
-    func clientTLS() throws(UserError) -> ClientTLS {
+    package func clientTLS() throws(UserError) -> ClientTLS {
         var followed = WatchedFiles()
         let parts = try read(&followed)
         do {
@@ -88,7 +88,7 @@ struct CertificateFiles: Sendable {
     }
 
     /// Converts an error in a file's content to one that names the file and its setting.
-    func error(_ error: TLSMaterialError) -> UserError {
+    package func error(_ error: TLSMaterialError) -> UserError {
         let file =
             switch error.part {
             case .authorities: authorities

@@ -1,9 +1,10 @@
-import Logging
+import Files
+package import Logging
 import Synchronization
-import TLS
+package import TLS
 
 /// A TLS configuration whose certificates can be replaced for future connections.
-protocol RenewableTLS: Sendable {
+package protocol RenewableTLS: Sendable {
     func renew(_ parts: TLSMaterial) throws(TLSMaterialError)
 }
 
@@ -11,7 +12,7 @@ extension ClientTLS: RenewableTLS {}
 extension ServerTLS: RenewableTLS {}
 
 /// A client or server TLS configuration that is loaded from files and can be reloaded.
-final class ReloadableTLS<Side: RenewableTLS>: Sendable {
+package final class ReloadableTLS<Side: RenewableTLS>: Sendable {
     private struct State {
         var followed: WatchedFiles
         /// The current certificate's expiry time in Unix seconds, or nil if there is no certificate.
@@ -22,14 +23,14 @@ final class ReloadableTLS<Side: RenewableTLS>: Sendable {
         var isDoubtful = false
     }
 
-    let side: Side
-    let files: CertificateFiles
+    package let side: Side
+    package let files: CertificateFiles
     /// What the connections are for, as named in log messages.
     private let purpose: String
     private let state: Mutex<State>
 
     /// Loads the files and builds the configuration with `make`.
-    init(
+    package init(
         _ files: CertificateFiles, for purpose: String, _ make: (TLSMaterial) throws(TLSMaterialError) -> Side
     ) throws(UserError) {
         self.files = files
@@ -45,12 +46,12 @@ final class ReloadableTLS<Side: RenewableTLS>: Sendable {
     }
 
     /// The error from the last reload, or nil if it succeeded.
-    var problem: String? { state.withLock { $0.problem?.place } }
+    package var problem: String? { state.withLock { $0.problem?.place } }
 
-    var certificateExpiry: Int64? { state.withLock { $0.end } }
+    package var certificateExpiry: Int64? { state.withLock { $0.end } }
 
     /// Reloads the files if they have changed. An error is reported only if it persists until the next call.
-    func look(_ logger: Logger) {
+    package func look(_ logger: Logger) {
         let (haveChanged, isDoubtful) = state.withLock { ($0.followed.haveChanged, $0.isDoubtful) }
         if haveChanged || isDoubtful { reload(logger, filesAreComplete: isDoubtful && !haveChanged) }
     }
@@ -60,7 +61,7 @@ final class ReloadableTLS<Side: RenewableTLS>: Sendable {
     ///
     /// - Parameter filesAreComplete: Whether the files are known to be completely written. If not, an error is not
     ///   reported yet.
-    func reload(_ logger: Logger, filesAreComplete: Bool = true) {
+    package func reload(_ logger: Logger, filesAreComplete: Bool = true) {
         var followed = WatchedFiles()
         do throws(UserError) {
             let end = try renew(&followed)
@@ -89,11 +90,11 @@ final class ReloadableTLS<Side: RenewableTLS>: Sendable {
 }
 
 /// The TLS configuration for connections to the external store.
-typealias StoreTLS = ReloadableTLS<ClientTLS>
+package typealias StoreTLS = ReloadableTLS<ClientTLS>
 
 extension StoreTLS {
     /// - Parameter protocols: The ALPN protocol names to offer.
-    convenience init(_ files: CertificateFiles, protocols: [String]) throws(UserError) {
+    package convenience init(_ files: CertificateFiles, protocols: [String]) throws(UserError) {
         try self.init(files, for: "the store") { (parts) throws(TLSMaterialError) in
             try ClientTLS(parts, protocols: protocols)
         }

@@ -1,11 +1,12 @@
-import TextFiles
+import Basics
+import Files
 
 /// A secret that is read from a file, or from an environment variable that replaces the file.
-struct SecretFile: Sendable {
+package struct SecretFile: Sendable {
     /// The setting and the path, for error messages.
-    let place: String
+    package let place: String
     private let remedy: String
-    let path: String
+    package let path: String
     /// The secret itself, if it came from an environment variable.
     private let secret: String?
 
@@ -14,7 +15,7 @@ struct SecretFile: Sendable {
     private static let keyRemedy = "specify a file that contains only the secret; create one with 'regdns keygen token'"
 
     /// Returns nil if the setting is not set.
-    init?(_ setting: Setting<String>, _ values: SettingValues, remedy: String = keyRemedy) {
+    package init?(_ setting: Setting<String>, _ values: SettingValues, remedy: String = keyRemedy) {
         guard let path = values.value(setting) else { return nil }
         self.path = path
         self.remedy = remedy
@@ -23,7 +24,7 @@ struct SecretFile: Sendable {
     }
 
     /// - Parameter place: The setting that led to this file, for error messages.
-    init(place: String, path: String) {
+    package init(place: String, path: String) {
         self.path = path
         self.place = "\(place) \(path)"
         remedy = "specify a file that contains only the secret"
@@ -31,7 +32,7 @@ struct SecretFile: Sendable {
     }
 
     /// The secret, without the byte order mark and surrounding white space that editors add to a text file.
-    func read() throws(UserError) -> [UInt8] {
+    package func read() throws(UserError) -> [UInt8] {
         let bytes = try content()
         guard !bytes.isEmpty else { throw error("is empty") }
         return bytes
@@ -47,7 +48,7 @@ struct SecretFile: Sendable {
         }
     }
 
-    func error(_ why: String) -> UserError {
+    package func error(_ why: String) -> UserError {
         UserError(what: place, why: why, remedy: remedy)
     }
 }

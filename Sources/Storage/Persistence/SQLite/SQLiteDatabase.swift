@@ -1,5 +1,6 @@
 import Basics
 import CSQLite
+import Files
 
 // This is the only file that calls SQLite.
 //

@@ -1,10 +1,10 @@
 import Catalogs
+import Files
 import FoundationEssentials
 import Logging
 import Persistence
 import RegistryStore
 import Synchronization
-import TextFiles
 
 /// A source that reads instances from the files in the `--catalog-files` directory. Each file covers one namespace.
 ///

@@ -60,13 +60,13 @@ struct CatalogsPart: Service, ServerPart {
         }
     }
 
-    var degradations: [OperationsAPI.Degradation] {
+    var degradations: [Degradation] {
         accounts.flatMap { source, account in
             let what = "catalog \(account.source)"
             let problem = account.problem.isEmpty ? [] : ["\(account.problem); keeping the last known instances"]
             let unread = account.awaitsInitialLoad ? ["no node has read it yet, so missing names get SERVFAIL"] : []
             return (problem + unread + Self.shown(source.warnings() + account.complaints)).map {
-                OperationsAPI.Degradation(what: what, why: $0)
+                Degradation(what: what, why: $0)
             }
         }
     }

@@ -28,7 +28,7 @@ final class RegistryServers: Sendable {
 
         fileprivate func makeRequest(_ target: String, _ headers: HTTPHeaders = [:]) -> HTTPRequest {
             var request = HTTPRequest(.GET, prefix + target, headers: headers)
-            request.headers.add(name: "User-Agent", value: "regdns/\(Version.number)")
+            request.headers.add(name: "User-Agent", value: "regdns/\(BuildInfo.version)")
             request.credentials = credentials
             return request
         }

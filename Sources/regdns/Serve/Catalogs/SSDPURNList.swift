@@ -1,7 +1,7 @@
 import Catalogs
+import Files
 import RegistryStore
 import Synchronization
-import TextFiles
 
 /// The list of accepted URNs: the one that operators set through the HTTP API, or else the one in this node's file.
 ///

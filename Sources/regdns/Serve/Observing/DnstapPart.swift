@@ -35,7 +35,7 @@ final class DnstapPart: Service, ServerPart {
         }
         self.place = place
         self.logger = logger
-        frames = DnstapFrames(identity: node, version: "regdns \(Version.number)")
+        frames = DnstapFrames(identity: node, version: "regdns \(BuildInfo.version)")
         if file != nil { problem.withLock { $0 = nil } }
     }
 
@@ -143,7 +143,7 @@ final class DnstapPart: Service, ServerPart {
 
     // MARK: Status and metrics
 
-    var degradations: [OperationsAPI.Degradation] {
+    var degradations: [Degradation] {
         problem.withLock { $0 }.map { [.init(what: "dnstap", why: "\(place) \($0)")] } ?? []
     }
 

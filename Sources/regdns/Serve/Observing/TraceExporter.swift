@@ -127,7 +127,7 @@ final class TraceExporter: Service, ServerPart, RequestTracer {
 
     private func export(_ batch: [TraceSpans.Request]) async -> Outcome {
         let (agent, server) = agents[failures.load(ordering: .relaxed) % agents.count]
-        let headers = ["Content-Type": "application/json", "User-Agent": "regdns/\(Version.number)"]
+        let headers = ["Content-Type": "application/json", "User-Agent": "regdns/\(BuildInfo.version)"]
         var request = HTTPRequest(
             .POST, server.prefix + choice.path, headers: .init(headers.map { ($0.key, $0.value) }),
             body: spans.document(batch).serialized())
@@ -160,7 +160,7 @@ final class TraceExporter: Service, ServerPart, RequestTracer {
 
     // MARK: Status and metrics
 
-    var degradations: [OperationsAPI.Degradation] {
+    var degradations: [Degradation] {
         problem.withLock { $0 }.map { [.init(what: "traces", why: $0)] } ?? []
     }
 

@@ -27,10 +27,10 @@ struct TraceSpans: Sendable {
     /// Returns the body of an export request.
     func document(_ requests: [Request]) -> JSONValue {
         let resource = attributes([
-            ("service.name", .string(service)), ("service.version", .string(Version.number)),
+            ("service.name", .string(service)), ("service.version", .string(BuildInfo.version)),
             ("service.instance.id", .string(node)),
         ])
-        let scope = JSONValue.object([("name", .string("regdns")), ("version", .string(Version.number))])
+        let scope = JSONValue.object([("name", .string("regdns")), ("version", .string(BuildInfo.version))])
         let spans = JSONValue.object([("scope", scope), ("spans", .array(requests.flatMap(spans)))])
         return .object([
             (
@@ -46,17 +46,17 @@ struct TraceSpans: Sendable {
         // The end time is read after the duration, so the difference is too late if the thread was preempted between.
         let latestStart = ended.end - Int64(request.duration / .nanoseconds(1))
         let start = trace.waits.map(\.start).reduce(latestStart, min)
-        var statusFields: [(String, JSONValue)] = [
+        var fields: [(String, JSONValue)] = [
             ("http.request.method", .string(request.method)), ("http.response.status_code", .integer(request.status)),
         ]
-        if let client = request.client { statusFields.append(("client.address", .string(client))) }
-        if let namespace = request.namespace { statusFields.append(("regdns.namespace", .string(namespace))) }
+        if let client = request.client { fields.append(("client.address", .string(client))) }
+        if let namespace = request.namespace { fields.append(("regdns.namespace", .string(namespace))) }
         // By the OpenTelemetry conventions, a 4xx status is not an error for a server span.
         let isFailure = request.status >= 500
-        if isFailure { statusFields.append(("error.type", .string("\(request.status)"))) }
-        if let error = request.error { statusFields.append(("regdns.error", .string(error))) }
+        if isFailure { fields.append(("error.type", .string("\(request.status)"))) }
+        if let error = request.error { fields.append(("regdns.error", .string(error))) }
         let own = span(
-            trace, trace.span, parent: trace.parent, request.operation, .server, start, ended.end, statusFields,
+            trace, trace.span, parent: trace.parent, request.operation, .server, start, ended.end, fields,
             error: isFailure ? request.error ?? "" : nil)
         return [own]
             + trace.waits.map { wait in
@@ -68,7 +68,7 @@ struct TraceSpans: Sendable {
 
     private func span(
         _ trace: RequestTrace, _ id: UInt64, parent: UInt64?, _ name: String, _ kind: Kind, _ start: Int64,
-        _ end: Int64, _ statusFields: [(String, JSONValue)], error: String?
+        _ end: Int64, _ fields: [(String, JSONValue)], error: String?
     ) -> JSONValue {
         var members: [(String, JSONValue)] = [
             ("traceId", .string(trace.traceText)), ("spanId", .string(RequestTrace.text(id))),
@@ -77,15 +77,15 @@ struct TraceSpans: Sendable {
         if let state = trace.state { members.append(("traceState", .string(state))) }
         members += [
             ("name", .string(name)), ("kind", .integer(kind.rawValue)), ("startTimeUnixNano", .string("\(start)")),
-            ("endTimeUnixNano", .string("\(end)")), ("attributes", attributes(statusFields)),
+            ("endTimeUnixNano", .string("\(end)")), ("attributes", attributes(fields)),
         ]
         if let error { members.append(("status", .object([("code", .integer(2)), ("message", .string(error))]))) }
         return .object(members)
     }
 
-    private func attributes(_ statusFields: [(String, JSONValue)]) -> JSONValue {
+    private func attributes(_ fields: [(String, JSONValue)]) -> JSONValue {
         .array(
-            statusFields.map { key, value in
+            fields.map { key, value in
                 let kind = if case .string = value { "stringValue" } else { "intValue" }
                 return .object([("key", .string(key)), ("value", .object([(kind, value)]))])
             })

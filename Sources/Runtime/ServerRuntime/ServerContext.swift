@@ -1,0 +1,31 @@
+import NIOCore
+package import NIOPosix
+
+/// The services that the runtime offers to every feature of a server.
+package struct ServerContext: Sendable {
+    /// The name of this node.
+    package let node: String
+    package let logs: LogFactory
+    package let parts: ServerParts
+    /// Every TCP listener must be put under this limit.
+    package let connectionLimiter: ConnectionLimiter
+    /// The sockets inherited from the service manager, which replace the configured listen addresses.
+    package let sockets: InheritedSockets
+
+    package init(
+        node: String, logs: LogFactory, parts: ServerParts, connectionLimiter: ConnectionLimiter,
+        sockets: InheritedSockets
+    ) {
+        self.node = node
+        self.logs = logs
+        self.parts = parts
+        self.connectionLimiter = connectionLimiter
+        self.sockets = sockets
+    }
+
+    /// The event loops of the HTTP listeners and the hang monitor.
+    ///
+    /// Nothing on these loops waits for a lock, so a deadlocked server can still report its state. Requests are handled
+    /// in tasks, so a few loops are enough.
+    package static let operatorLoops: MultiThreadedEventLoopGroup = .init(numberOfThreads: max(1, System.coreCount / 4))
+}

@@ -1,0 +1,37 @@
+/// Helpers for text that is written to a terminal or a log.
+package enum PlainText {
+    /// Replaces every control character with a visible escape, so that the text stays on one line and cannot control
+    /// the terminal.
+    package static func oneLine(_ text: String) -> String {
+        guard text.unicodeScalars.contains(where: isControl) else { return text }
+        var result = ""
+        for scalar in text.unicodeScalars {
+            switch scalar {
+            case "\n": result += "\\n"
+            case "\t": result += "\\t"
+            case "\r": result += "\\r"
+            default:
+                if isControl(scalar) {
+                    result += "\\u{" + String(scalar.value, radix: 16) + "}"
+                } else {
+                    result.unicodeScalars.append(scalar)
+                }
+            }
+        }
+        return result
+    }
+
+    /// Quotes user input for an error message, truncated to `limit` characters.
+    package static func quoted(_ text: String, limit: Int = 60) -> String {
+        text.count <= limit ? "'\(text)'" : "'\(text.prefix(limit))…'"
+    }
+
+    /// Removes the leading and trailing characters for which `shouldTrim` returns true.
+    package static func trimmed(_ text: some StringProtocol, _ shouldTrim: (Character) -> Bool) -> String {
+        String(text.drop(while: shouldTrim).reversed().drop(while: shouldTrim).reversed())
+    }
+
+    private static func isControl(_ scalar: Unicode.Scalar) -> Bool {
+        scalar.value < 0x20 || (0x7F...0x9F).contains(scalar.value)
+    }
+}

@@ -1,0 +1,12 @@
+import ServerRuntime
+
+extension OutputOrder {
+    static let statusFields = OutputOrder([
+        RegistryReport.self, ZoneFiles.self, StandaloneNode.self, GossipService.self, ReplicationPart.self,
+        DataService.self, DNSPart.self,
+    ])
+    static let metrics = OutputOrder([
+        RegistryReport.self, HTTPPart.self, DNSPart.self, QueryLogWriter.self, ForwardingPart.self, EtcdPart.self,
+        ExternalStoreService.self, DataService.self, GossipService.self, ConnectionLimiter.self, ReplicationPart.self,
+    ])
+}
