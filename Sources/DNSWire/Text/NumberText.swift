@@ -1,3 +1,5 @@
+import Basics
+
 /// Parses the numbers in zone files: plain decimals, and durations with units.
 public enum NumberText {
     /// Reads decimal digits up to `limit`; nil for anything else.

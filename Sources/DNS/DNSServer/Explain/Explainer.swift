@@ -244,19 +244,3 @@ final class Explainer: Sendable {
         }
     }
 }
-
-extension ClientNetwork: CustomStringConvertible {
-    /// The network in CIDR notation.
-    package var description: String {
-        let octets = octets
-        let text =
-            octets.count == 4
-            ? IPAddressText.format(ipv4: octets.reduce(0) { $0 << 8 | UInt32($1) })
-            : IPAddressText.formatGroups(
-                ipv6: (
-                    octets.prefix(8).reduce(0) { $0 << 8 | UInt64($1) },
-                    octets.suffix(8).reduce(0) { $0 << 8 | UInt64($1) }
-                ))
-        return "\(text)/\(prefixLength)"
-    }
-}

@@ -1,4 +1,5 @@
 import CDatagram
+package import DNSWire
 import Glibc
 import NIOCore
 
@@ -298,35 +299,9 @@ extension SocketAddress {
     }
 }
 
-/// A network in CIDR form.
-package struct ClientNetwork: Hashable, Sendable {
-    private let address: ClientAddress
-    private let isIPv4: Bool
-    /// The network mask.
-    private let mask: UInt128
-
-    /// Creates a network from a 4- or 16-byte address and a prefix length in bits. Returns nil if either is invalid.
-    package init?(octets: [UInt8], prefixLength: Int) {
-        guard octets.count == 4 || octets.count == 16, (0...octets.count * 8).contains(prefixLength) else { return nil }
-        address = ClientAddress(octets: octets)
-        isIPv4 = octets.count == 4
-        // Shifting by the full width gives 0.
-        mask = UInt128.max << UInt128(octets.count * 8 - prefixLength)
-    }
-
-    private var width: Int { isIPv4 ? 32 : 128 }
-    var prefixLength: Int { width - mask.trailingZeroBitCount }
-    /// The address, in network order.
-    var octets: [UInt8] {
-        stride(from: width - 8, through: 0, by: -8).map { UInt8(truncatingIfNeeded: address.bits >> UInt128($0)) }
-    }
-
+extension IPNetwork {
+    /// Returns whether a client is in this network. A client without an address is in none.
     package func contains(_ client: ClientAddress) -> Bool {
-        client.isIPv4 == isIPv4 && client.bits != 0 && (client.bits ^ address.bits) & mask == 0
-    }
-
-    /// Whether this network contains all of `other`, even if `other` starts at `::`.
-    func contains(_ other: ClientNetwork) -> Bool {
-        other.isIPv4 == isIPv4 && prefixLength <= other.prefixLength && (other.address.bits ^ address.bits) & mask == 0
+        client.isIPv4 == isIPv4 && client.bits != 0 && matchesPrefix(of: client.bits)
     }
 }
