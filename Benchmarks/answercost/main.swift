@@ -110,7 +110,7 @@ func keep(_ name: String, in kept: ForwardCache) throws {
 }
 let now = clock.monotonicMilliseconds()
 let kept = ForwardCache(ndots: 2)
-kept.clients = ClientNetwork.privateUse
+kept.clients = IPNetwork.privateUse
 for number in 0..<names { try keep("www.host\(number).example.org", in: kept) }
 
 guard

@@ -61,7 +61,7 @@ import Testing
     static let inner = Namespace("inner")
 
     /// - Parameter clients: The networks that may query `blue`. Empty allows all clients.
-    static func server(clients: [ClientNetwork] = [], forwards: Bool = false) throws -> ViewHarness {
+    static func server(clients: [IPNetwork] = [], forwards: Bool = false) throws -> ViewHarness {
         var blue = Tenant(blue, domain: try OwnerName("blue.test"))
         blue.clients = clients
         let inner = Tenant(inner, domain: try OwnerName("b.team.skydns.local"))
@@ -191,7 +191,7 @@ import Testing
     private static let stranger: [UInt8] = [192, 0, 2, 1]
 
     private static func guarded(forwards: Bool = false) throws -> ViewHarness {
-        try server(clients: [try #require(ClientNetwork(octets: [10, 0, 0, 0], prefixLength: 8))], forwards: forwards)
+        try server(clients: [try #require(IPNetwork(octets: [10, 0, 0, 0], prefixLength: 8))], forwards: forwards)
     }
 
     /// Summarizes everything that lets a client distinguish responses, apart from the question.
@@ -240,7 +240,7 @@ import Testing
         }
         #expect(try isAnswered(Self.friend) && !isAnswered(Self.stranger))
         configuration.otherTenants[0].clients = [
-            try #require(ClientNetwork(octets: [192, 0, 2, 0], prefixLength: 24))
+            try #require(IPNetwork(octets: [192, 0, 2, 0], prefixLength: 24))
         ]
         server.view.use(configuration)
         #expect(try !isAnswered(Self.friend) && isAnswered(Self.stranger))
@@ -263,7 +263,7 @@ import Testing
 
     /// When the default namespace is restricted, enclosing zones reveal nothing about it.
     @Test func theDefaultNamespaceCanBeRestricted() throws {
-        let network = try #require(ClientNetwork(octets: [10, 0, 0, 0], prefixLength: 8))
+        let network = try #require(IPNetwork(octets: [10, 0, 0, 0], prefixLength: 8))
         let server = try ViewHarness { $0.tenant.clients = [network] }
         try server.register("web", "i1", host: .ipv4(0x0A00_0001))
         try server.put("/skydns/test/example/x", #"{"host":"10.0.0.2"}"#)
@@ -295,7 +295,7 @@ import Testing
         ("x.part.skydns.local", 1, true), ("x.other.test", 0, true), ("web.b.team.skydns.local", 0, true),
     ])
     func stubZonesAreForTheirTenantsNames(name: String, server number: Int, isFriend: Bool) throws {
-        let network = try #require(ClientNetwork(octets: [10, 0, 0, 0], prefixLength: 8))
+        let network = try #require(IPNetwork(octets: [10, 0, 0, 0], prefixLength: 8))
         var configuration = ViewConfiguration(Tenant(.default, domain: try OwnerName("skydns.local")))
         configuration.tenant.clients = [network]
         configuration.otherTenants = [

@@ -9,7 +9,7 @@ import Testing
 struct ExplanationTests {
     private func explain(
         _ server: ViewHarness, _ name: String, _ type: RRType = .a, for namespace: Namespace = .default,
-        from client: [UInt8] = [127, 0, 0, 1], allowed: [ClientNetwork] = []
+        from client: [UInt8] = [127, 0, 0, 1], allowed: [IPNetwork] = []
     ) async throws -> AnswerExplanation {
         func engine() throws -> EngineBox { try server.anotherReader().engine }
         let time = server.time
@@ -42,7 +42,7 @@ struct ExplanationTests {
         let server = try ViewHarness { configuration in
             guard let first = try? OwnerName("open.test"), let second = try? OwnerName("guarded.test") else { return }
             var tenant = Tenant(guarded, domain: second)
-            tenant.clients = [ClientNetwork(octets: [10, 0, 0, 0], prefixLength: 8)].compactMap { $0 }
+            tenant.clients = [IPNetwork(octets: [10, 0, 0, 0], prefixLength: 8)].compactMap { $0 }
             configuration.otherTenants = [Tenant(open, domain: first), tenant]
         }
         for namespace in [open, guarded] {
@@ -98,7 +98,7 @@ struct ExplanationTests {
     @Test("External names are forwarded only for callers that are allowed recursion")
     func recursion() async throws {
         let server = try ViewHarness { $0.forwards = true }
-        let networks = [ClientNetwork(octets: [10, 0, 0, 0], prefixLength: 8)].compactMap { $0 }
+        let networks = [IPNetwork(octets: [10, 0, 0, 0], prefixLength: 8)].compactMap { $0 }
         // There are no upstreams, so SERVFAIL shows that the query was forwarded.
         for (client, allowed, rcode, why) in [
             ([10, 1, 2, 3] as [UInt8], networks, RCODE.servFail, "Only clients in 10.0.0.0/8"),

@@ -15,7 +15,7 @@ import Testing
         let clock: VirtualClock
 
         init(
-            _ forwarder: Forwarder, _ clock: VirtualClock, clients: [ClientNetwork] = ClientNetwork.privateUse,
+            _ forwarder: Forwarder, _ clock: VirtualClock, clients: [IPNetwork] = IPNetwork.privateUse,
             _ change: (inout ViewConfiguration) -> Void = { _ in }
         ) throws {
             let harness = try ViewHarness { configuration in
@@ -105,7 +105,7 @@ import Testing
             #expect(try thread.answer(short) == nil, "other servers are not asked for hosts of one label")
             forwarder.kept.clients = []
             #expect(try thread.answer(Self.plain) == nil, "the client may not have others asked")
-            forwarder.kept.clients = ClientNetwork.privateUse
+            forwarder.kept.clients = IPNetwork.privateUse
             #expect(try DNSThread(forwarder, clock) { $0.forwards = false }.answer(Self.plain) != nil, "it is refused")
             clock.advance(milliseconds: 99_999)
             #expect(try thread.answer(Self.plain) != nil)

@@ -16,7 +16,7 @@ struct ResolverHarness: Sendable {
         let deferred = DeferredAnswers(
             view: server.view, engine: try server.anotherReader().engine, slowQueries: try server.slowQueries(),
             forwarder: forwarder, stubs: nil,
-            allowed: [try #require(ClientNetwork(octets: [127, 0, 0, 0], prefixLength: 8))], clock: .system,
+            allowed: [try #require(IPNetwork(octets: [127, 0, 0, 0], prefixLength: 8))], clock: .system,
             udpSizes: UDPSizes())
         try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask { await deferred.run() }

@@ -60,7 +60,7 @@ import Testing
     }
 
     @Test func clientRestrictionsApply() throws {
-        let network = try #require(ClientNetwork(octets: [172, 16, 0, 0], prefixLength: 12))
+        let network = try #require(IPNetwork(octets: [172, 16, 0, 0], prefixLength: 12))
         let server = try ViewHarness { $0.tenant.clients = [network] }
         try server.serveZone("10.in-addr.arpa", "1.0.0 PTR gw.test.")
         for number in [1, 7] { try server.add("web", number) }

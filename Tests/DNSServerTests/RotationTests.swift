@@ -220,7 +220,7 @@ import Testing
         ] as [([UInt8], Int, Int)])
     func sizes(client: [UInt8], offered: Int, limit: Int) throws {
         let networks = [([127, 0, 0, 0], 8), ([10, 0, 0, 0], 8), ([UInt8](repeating: 0, count: 15) + [1], 128)]
-            .compactMap { ClientNetwork(octets: $0.0, prefixLength: $0.1) }
+            .compactMap { IPNetwork(octets: $0.0, prefixLength: $0.1) }
         let server = try ViewHarness(udpSizes: UDPSizes(near: 3000, nearNetworks: networks))
         for number in 0..<250 {
             try server.put("/skydns/local/skydns/many/i\(number)", #"{"host":"10.0.0.\#(number)"}"#)

@@ -32,7 +32,7 @@ import Testing
         view.forwards = true
         var configuration = DNSServerConfiguration(
             listen: [try SocketAddress(ipAddress: "127.0.0.1", port: 0)], threads: 1, view: view,
-            allowRecursion: [try #require(ClientNetwork(octets: [127, 0, 0, 0], prefixLength: 8))], version: "test")
+            allowRecursion: [try #require(IPNetwork(octets: [127, 0, 0, 0], prefixLength: 8))], version: "test")
         configuration.tcp.idle = idle
         let service = DNSServerService(
             configuration: configuration, registry: harness.registry, clock: .system, forwarder: forwarder, stubs: nil,

@@ -183,7 +183,7 @@ struct AccessControlTests {
             ("127.0.0.1", "127.0.0.2", false), ("10.0.0.1/32", "10.0.0.0/24", false),
         ])
     func networks(network: String, address: String, isInside: Bool) throws {
-        let (network, address) = try (#require(NetworkText.parse(network)), #require(NetworkText.parse(address)))
+        let (network, address) = try (#require(IPNetwork.parse(network)), #require(IPNetwork.parse(address)))
         #expect(network.contains(address) == isInside)
     }
 

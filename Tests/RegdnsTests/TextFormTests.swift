@@ -85,14 +85,14 @@ struct TextFormTests {
             ("10.0.0.0/8", "10.0.0.0/8"), ("::/0", "::/0"), ("10.1.2.3", "10.1.2.3/32"), ("fd00::1", "fd00::1/128"),
         ])
     func networks(text: String, expected: String) {
-        #expect(NetworkText.parse(text)?.description == expected)
+        #expect(IPNetwork.parse(text)?.description == expected)
     }
 
     @Test(
         "Invalid networks are rejected",
         arguments: ["", "/8", "10.0.0.0/33", "::/129", "10.0.0.0/", "10.0.0/8", "a/8", "10.0.0.0/+8"])
     func noNetworks(text: String) {
-        #expect(NetworkText.parse(text) == nil)
+        #expect(IPNetwork.parse(text) == nil)
     }
 
     @Test("Booleans accept the common spellings")

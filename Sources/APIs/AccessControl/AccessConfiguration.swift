@@ -18,7 +18,7 @@ struct AccessConfiguration: Sendable {
     let users: UserFileLocation?
     let requiresHTTPS: Bool
     /// The networks of trusted proxies. If nil, only loopback is trusted.
-    let trustedProxies: [NetworkText]?
+    let trustedProxies: [IPNetwork]?
     /// The rate limit per namespace, or nil for no limit.
     let requestsPerSecond: Int?
 

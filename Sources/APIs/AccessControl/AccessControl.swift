@@ -141,15 +141,15 @@ final class AccessControl: ServerPart {
 /// The networks listed in `--trusted-proxies`, which can change at run time.
 private final class ProxyList: Sendable {
     /// If nil, only loopback addresses are trusted.
-    private let networks: Mutex<[NetworkText]?>
+    private let networks: Mutex<[IPNetwork]?>
 
-    init(_ networks: [NetworkText]?) { self.networks = Mutex(networks) }
+    init(_ networks: [IPNetwork]?) { self.networks = Mutex(networks) }
 
-    func use(_ networks: [NetworkText]?) { self.networks.withLock { $0 = networks } }
+    func use(_ networks: [IPNetwork]?) { self.networks.withLock { $0 = networks } }
 
     func includes(_ peer: String) -> Bool {
         guard let networks = networks.withLock({ $0 }) else { return PeerText.isLoopback(peer) }
-        guard let address = NetworkText.parse(String(PeerText.plain(peer))) else { return false }
+        guard let address = IPNetwork.parse(String(PeerText.plain(peer))) else { return false }
         return networks.contains { $0.contains(address) }
     }
 }

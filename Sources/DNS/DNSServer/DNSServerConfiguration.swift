@@ -13,7 +13,7 @@ package struct DNSServerConfiguration: Sendable {
     package var threads: Int
     package var view: ViewConfiguration
     /// The client networks whose queries for external names are forwarded. Other clients get REFUSED.
-    package var allowRecursion: [ClientNetwork]
+    package var allowRecursion: [IPNetwork]
     package var udpSizes = UDPSizes()
     package var tcp = TCPLimits()
     /// The taps that receive queries for the query log and dnstap.
@@ -22,7 +22,7 @@ package struct DNSServerConfiguration: Sendable {
     package var version: String
 
     package init(
-        listen: [SocketAddress], threads: Int, view: ViewConfiguration, allowRecursion: [ClientNetwork], version: String
+        listen: [SocketAddress], threads: Int, view: ViewConfiguration, allowRecursion: [IPNetwork], version: String
     ) {
         self.listen = listen
         self.threads = threads
@@ -60,11 +60,11 @@ package struct UDPSizes: Sendable {
     package var others: Int
     /// The limit in bytes for clients in `nearNetworks`, where fragmented packets are delivered reliably.
     package var near: Int
-    package var nearNetworks: [ClientNetwork]
+    package var nearNetworks: [IPNetwork]
 
     /// Both limits are clamped between 512 bytes and the largest UDP payload.
     package init(
-        others: Int = Self.unfragmented, near: Int = Self.unfragmented, nearNetworks: [ClientNetwork] = []
+        others: Int = Self.unfragmented, near: Int = Self.unfragmented, nearNetworks: [IPNetwork] = []
     ) {
         self.others = min(max(others, 512), Self.most)
         self.near = min(max(near, 512), Self.most)

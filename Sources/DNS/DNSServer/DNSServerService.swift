@@ -55,7 +55,7 @@ package final class DNSServerService: Service {
     /// Applies a new configuration. See `DNSView.use`.
     ///
     /// - Parameter allowRecursion: The client networks whose queries for external names are forwarded.
-    package func use(_ configuration: ViewConfiguration, allowRecursion: [ClientNetwork]) {
+    package func use(_ configuration: ViewConfiguration, allowRecursion: [IPNetwork]) {
         view.use(configuration)
         stubs?.use(configuration)
         bound.withLock { $0?.deferred }?.allow(allowRecursion)

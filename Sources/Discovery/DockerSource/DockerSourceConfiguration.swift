@@ -136,7 +136,7 @@ struct DockerSourceConfiguration: Sendable {
 
     private static func address(_ setting: Setting<String>, _ values: SettingValues) throws(UserError) -> String? {
         guard let text = CatalogSettings.text(setting, values) else { return nil }
-        guard NetworkText.parse(text) != nil, !text.contains("/") else {
+        guard IPNetwork.parse(text) != nil, !text.contains("/") else {
             throw UserError(
                 what: values.place(setting.spec.name), why: "\(PlainText.quoted(text)) is not an IP address",
                 remedy: "use an address such as 10.0.0.1")

@@ -48,9 +48,9 @@ extension ValueParser where Value == SocketEndpoint {
     }
 }
 
-extension ValueParser where Value == NetworkText {
+extension ValueParser where Value == IPNetwork {
     package static let network = ValueParser(
-        noun: "a network", example: "CIDR notation such as 10.0.0.0/8", read: NetworkText.parse)
+        noun: "a network", example: "CIDR notation such as 10.0.0.0/8", read: IPNetwork.parse)
 }
 
 extension ValueParser where Value == Duration {

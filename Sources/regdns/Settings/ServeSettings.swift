@@ -51,7 +51,7 @@ struct ServeSettings: Sendable {
     /// The order in which upstreams are tried. If nil, the resolv.conf file decides, or else it is random.
     let forwardPolicy: String?
     /// The networks whose queries are forwarded, or nil for loopback and private networks.
-    let allowRecursion: [NetworkText]?
+    let allowRecursion: [IPNetwork]?
     let cacheSize: Int
     let cacheMinTTL: Duration
     let cacheMaxTTL: Duration

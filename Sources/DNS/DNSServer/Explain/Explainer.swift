@@ -117,7 +117,7 @@ final class Explainer: Sendable {
                 : "Only clients in \(Self.text(allowed)) may resolve external names (--allow-recursion).")
         guard allowed.contains(where: { $0.contains(client) }) else {
             let octets = client.octets
-            if !allowed.isEmpty, let own = ClientNetwork(octets: octets, prefixLength: 8 * octets.count) {
+            if !allowed.isEmpty, let own = IPNetwork(octets: octets, prefixLength: 8 * octets.count) {
                 notes.note(.access, "Your address, \(own), is not allowed.")
             }
             return deferred.failure(.refused, .prohibited, query)
@@ -157,7 +157,7 @@ final class Explainer: Sendable {
         return servers.map { HostPort.text($0.ipAddress ?? "?", $0.port ?? 0) }.joined(separator: ", ")
     }
 
-    private static func text(_ networks: [ClientNetwork]) -> String {
+    private static func text(_ networks: [IPNetwork]) -> String {
         networks.map(\.description).joined(separator: ", ")
     }
 

@@ -13,7 +13,7 @@ final class ForwardCache: Sendable {
     /// The state protected by the lock.
     private struct State {
         var retired = RetiredBlocks()
-        var clients: [ClientNetwork] = []
+        var clients: [IPNetwork] = []
     }
 
     let table = NameTable(seed: .random(in: .min ... .max))
@@ -31,7 +31,7 @@ final class ForwardCache: Sendable {
     // MARK: Writer side
 
     /// The client networks that are allowed recursion.
-    var clients: [ClientNetwork] {
+    var clients: [IPNetwork] {
         get { state.withLock { $0.clients } }
         set {
             state.withLock { $0.clients = newValue }
@@ -93,7 +93,7 @@ final class ForwardCache: Sendable {
 /// One thread's state for reading `ForwardCache`.
 struct ForwardCacheReader {
     private let number: Int
-    private var clients: [ClientNetwork] = []
+    private var clients: [IPNetwork] = []
     private var clientsCount = UInt64.max
     /// Whether the reader is inside an epoch. It enters at the first query of a batch that needs the cache.
     private(set) var isInside = false

@@ -31,9 +31,9 @@ enum SpecialName: Sendable {
             return
         }
         guard let network = ReverseName.network(name) else { return nil }
-        if ClientNetwork.hostLocal.contains(where: { $0.contains(network) }) {
+        if IPNetwork.hostLocal.contains(where: { $0.contains(network) }) {
             self = Localhost.reverseNames.contains { TreeName.isSubdomain($0, of: name) } ? .empty : .missing
-        } else if ClientNetwork.privateUse.contains(where: { $0.contains(network) }) {
+        } else if IPNetwork.privateUse.contains(where: { $0.contains(network) }) {
             self = .siteLocal
         } else {
             return nil
@@ -41,7 +41,7 @@ enum SpecialName: Sendable {
     }
 }
 
-extension ClientNetwork {
+extension IPNetwork {
     /// Loopback, private (RFC 1918, RFC 6598, RFC 4193) and link-local networks.
     package static let privateUse = [
         ipv4([127], 8), ipv4([10], 8), ipv4([172, 16], 12), ipv4([192, 168], 16), ipv4([100, 64], 10),
@@ -55,12 +55,12 @@ extension ClientNetwork {
 
     private static let loopback = [UInt8](repeating: 0, count: 15) + [1]
 
-    private static func ipv4(_ first: [UInt8], _ prefixLength: Int) -> ClientNetwork? {
-        ClientNetwork(octets: first + [UInt8](repeating: 0, count: 4 - first.count), prefixLength: prefixLength)
+    private static func ipv4(_ first: [UInt8], _ prefixLength: Int) -> IPNetwork? {
+        IPNetwork(octets: first + [UInt8](repeating: 0, count: 4 - first.count), prefixLength: prefixLength)
     }
 
-    private static func ipv6(_ first: [UInt8], _ prefixLength: Int) -> ClientNetwork? {
-        ClientNetwork(octets: first + [UInt8](repeating: 0, count: 16 - first.count), prefixLength: prefixLength)
+    private static func ipv6(_ first: [UInt8], _ prefixLength: Int) -> IPNetwork? {
+        IPNetwork(octets: first + [UInt8](repeating: 0, count: 16 - first.count), prefixLength: prefixLength)
     }
 }
 
@@ -68,6 +68,6 @@ extension SocketAddress {
     /// Whether the address is loopback, private or link-local.
     var isPrivateUse: Bool {
         let address = ClientAddress(self)
-        return ClientNetwork.privateUse.contains { $0.contains(address) }
+        return IPNetwork.privateUse.contains { $0.contains(address) }
     }
 }

@@ -18,7 +18,7 @@ extension Composition {
         configuration.xdp = settings.dnsXDP
         configuration.udpSizes = UDPSizes(
             others: settings.udpSize, near: settings.udpSizeLocal,
-            nearNetworks: ClientNetwork.privateUse)
+            nearNetworks: IPNetwork.privateUse)
         configuration.taps = taps
         let stubs = settings.stubZones ? StubMatcher(view, layout: registry.layout) : nil
         return DNSServerService(
@@ -73,8 +73,8 @@ extension ViewConfiguration {
 
 extension ServeSettings {
     /// The client networks whose queries for external names may be forwarded.
-    var recursionClients: [ClientNetwork] {
-        allowRecursion?.compactMap { ClientNetwork(octets: $0.octets, prefixLength: $0.prefixLength) }
-            ?? ClientNetwork.privateUse
+    var recursionClients: [IPNetwork] {
+        allowRecursion?.compactMap { IPNetwork(octets: $0.octets, prefixLength: $0.prefixLength) }
+            ?? IPNetwork.privateUse
     }
 }

@@ -111,7 +111,7 @@ struct NamespaceDomain: Sendable {
 /// One value of `--namespace-clients`.
 struct NamespaceClients: Sendable {
     let namespace: Namespace
-    let network: ClientNetwork
+    let network: IPNetwork
 }
 
 extension ValueParser where Value == NamespaceDomain {
@@ -126,8 +126,8 @@ extension ValueParser where Value == NamespaceClients {
     static let namespaceClients = ValueParser(
         noun: "a namespace and a network", example: "NS=CIDR such as team=10.0.0.0/8"
     ) { text in
-        guard let (namespace, network) = parts(text), let network = NetworkText.parse(network),
-            let clients = ClientNetwork(octets: network.octets, prefixLength: network.prefixLength)
+        guard let (namespace, network) = parts(text), let network = IPNetwork.parse(network),
+            let clients = IPNetwork(octets: network.octets, prefixLength: network.prefixLength)
         else { return nil }
         return NamespaceClients(namespace: Namespace(namespace), network: clients)
     }

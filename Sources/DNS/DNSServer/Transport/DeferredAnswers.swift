@@ -64,7 +64,7 @@ final class DeferredAnswers: Sendable {
 
     init(
         view: DNSView, engine: EngineBox, slowQueries: SlowQueryQueue, forwarder: Forwarder, stubs: StubMatcher?,
-        allowed: [ClientNetwork], clock: RegistryClock, udpSizes: UDPSizes
+        allowed: [IPNetwork], clock: RegistryClock, udpSizes: UDPSizes
     ) {
         self.view = view
         isTapped = engine.isTapped
@@ -115,10 +115,10 @@ final class DeferredAnswers: Sendable {
     }
 
     /// Sets the client networks that are allowed recursion.
-    func allow(_ networks: [ClientNetwork]) { forwarder.kept.clients = networks }
+    func allow(_ networks: [IPNetwork]) { forwarder.kept.clients = networks }
 
     /// The client networks that are allowed recursion.
-    var allowed: [ClientNetwork] { forwarder.kept.clients }
+    var allowed: [IPNetwork] { forwarder.kept.clients }
 
     /// Processes queries until `stop` is called.
     func run() async {

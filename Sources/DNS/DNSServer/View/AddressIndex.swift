@@ -19,7 +19,7 @@ struct AddressIndex {
     fileprivate static let maxScanSize = 8_192
 
     /// Whether any address is in a network. True if there are too many addresses to scan.
-    func mayHaveAddress(in network: ClientNetwork) -> Bool {
+    func mayHaveAddress(in network: IPNetwork) -> Bool {
         let bytes = network.octets
         let hostBits = bytes.count * 8 - network.prefixLength
         let prefix = bytes.reduce(UInt128(0)) { $0 << 8 | UInt128($1) } >> hostBits

@@ -10,7 +10,7 @@ package struct Tenant: Sendable {
     /// Additional domains. Keys written through the etcd APIs resolve in every domain, at the names that they spell.
     package var otherDomains: [OwnerName] = []
     /// The client networks that may query its domains. Empty means all clients.
-    package var clients: [ClientNetwork] = []
+    package var clients: [IPNetwork] = []
 
     package init(_ namespace: Namespace, domain: OwnerName) {
         self.namespace = namespace
@@ -129,13 +129,13 @@ final class Domains: Sendable {
 ///
 /// All networks are in one flat array to minimize reference counting, and each thread has its own copy.
 struct ClientLists: Sendable {
-    private let networks: [ClientNetwork]
+    private let networks: [IPNetwork]
     /// For each tenant, the end index of its networks.
     private let ends: [Int]
 
     /// - Parameter lists: The networks of each tenant. An empty list allows all clients.
-    init(_ lists: [[ClientNetwork]]) {
-        var networks: [ClientNetwork] = []
+    init(_ lists: [[IPNetwork]]) {
+        var networks: [IPNetwork] = []
         ends = lists.map { list in
             networks += list
             return networks.count

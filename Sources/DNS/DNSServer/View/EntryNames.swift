@@ -106,7 +106,7 @@ enum ReverseName {
     }
 
     /// The network of a reverse name whose labels are all parts of an address; nil for other names.
-    static func exactNetwork(_ name: [UInt8]) -> ClientNetwork? {
+    static func exactNetwork(_ name: [UInt8]) -> IPNetwork? {
         guard let network = network(name) else { return nil }
         let bitsPerLabel = network.octets.count == 4 ? 8 : 4
         return network.prefixLength == (TreeName.labelCount(name) - 2) * bitsPerLabel ? network : nil
@@ -125,7 +125,7 @@ enum ReverseName {
 
     /// Returns the network described by the leading address labels of a lowercased reverse name, or nil for other
     /// names.
-    static func network(_ name: [UInt8]) -> ClientNetwork? {
+    static func network(_ name: [UInt8]) -> IPNetwork? {
         let labels = TreeName.labels(of: name).dropLast(2).reversed()
         var octets: [UInt8] = []
         if TreeName.isSubdomain(name, of: inAddr) {
@@ -135,7 +135,7 @@ enum ReverseName {
                 else { break }
                 octets.append(octet)
             }
-            return ClientNetwork(
+            return IPNetwork(
                 octets: octets + [UInt8](repeating: 0, count: 4 - octets.count), prefixLength: octets.count * 8)
         }
         guard TreeName.isSubdomain(name, of: ip6) else { return nil }
@@ -147,7 +147,7 @@ enum ReverseName {
             if count.isMultiple(of: 2) { octets.append(nibble << 4) } else { octets[count / 2] |= nibble }
             count += 1
         }
-        return ClientNetwork(
+        return IPNetwork(
             octets: octets + [UInt8](repeating: 0, count: 16 - octets.count), prefixLength: count * 4)
     }
 }
