@@ -48,7 +48,7 @@ struct GossipControl: ClusterControl {
         let joined =
             wasMember
             ? try await ask { node throws(GossipNodeError) in try await node.join(dialled) }
-            : try await service.comeBack(by: dialled)
+            : try await service.rejoinCluster(by: dialled)
         return ClusterJoin(
             dialled: dialled.count, joined: joined.sorted().map(\.description),
             isMember: wasMember || !joined.isEmpty)

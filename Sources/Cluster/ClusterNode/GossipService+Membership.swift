@@ -8,7 +8,7 @@ import Replication
 extension GossipService {
     /// Runs peer discovery whenever the node is a member of the cluster.
     func join() async {
-        for await stay in presence.stays {
+        for await stay in membership.stays {
             await withTaskGroup(of: Void.self) { group in
                 group.addTask { await self.joiner.run() }
                 group.addTask { for await _ in stay {} }
@@ -20,15 +20,15 @@ extension GossipService {
 
     /// Announces that this node is leaving. The node continues to serve, standalone.
     func leave() async throws(ClusterError) {
-        try presence.move(from: .here, to: .leaving)
+        try membership.move(from: .here, to: .leaving)
         await performLeave()
-        try presence.move(from: .leaving, to: .left)
+        try membership.move(from: .leaving, to: .left)
     }
 
     private func performLeave() async {
         logger.notice("leaving the cluster")
         replication.leave(on: node)
-        if names.twin == nil { await node.leave() } else { await node.withdraw() }
+        if names.duplicate == nil { await node.leave() } else { await node.withdraw() }
         replication.left(node)
     }
 
@@ -36,33 +36,33 @@ extension GossipService {
     /// once it has synchronised.
     ///
     /// - Returns: The addresses that responded. If none did, the node returns to the `left` phase.
-    func comeBack(by addresses: [GossipAddress]) async throws(ClusterError) -> Set<GossipAddress> {
-        try presence.move(from: .left, to: .returning)
+    func rejoinCluster(by addresses: [GossipAddress]) async throws(ClusterError) -> Set<GossipAddress> {
+        try membership.move(from: .left, to: .returning)
         let joined: Set<GossipAddress>
         do throws(GossipNodeError) {
             joined = try await dial(addresses)
         } catch {
-            try presence.move(from: .returning, to: .left)
+            try membership.move(from: .returning, to: .left)
             throw ClusterError(error)
         }
-        if let twin = await conflictingNodeAfterJoin() {
+        if let duplicate = await conflictingNodeAfterJoin() {
             await performLeave()
-            try presence.move(from: .returning, to: .left)
-            throw .refused("cannot rejoin: the node at \(twin) now uses this node's name, \(node.name)")
+            try membership.move(from: .returning, to: .left)
+            throw .refused("cannot rejoin: the node at \(duplicate) now uses this node's name, \(node.name)")
         }
         guard !joined.isEmpty else {
             logger.warning(
                 "failed to rejoin the cluster: no member responded", metadata: ["dialled": "\(addresses.count)"])
             await performLeave()
-            try presence.move(from: .returning, to: .left)
+            try membership.move(from: .returning, to: .left)
             return []
         }
         // Before the join is reported as complete, the node must know its peers and report that it is not ready.
         await replication.returned(node)
         dns.setHasContent(notReady == nil)
-        arriving.yield()
+        joinContinuation.yield()
         logger.notice("rejoined the cluster", metadata: ["answered": "\(joined.count)"])
-        try presence.move(from: .returning, to: .here)
+        try membership.move(from: .returning, to: .here)
         return joined
     }
 
@@ -73,13 +73,13 @@ extension GossipService {
         } catch {
             logger.error("\(error)")
         }
-        return names.twin
+        return names.duplicate
     }
 
     private func dial(_ addresses: [GossipAddress]) async throws(GossipNodeError) -> Set<GossipAddress> {
         let tags = localTags.resetForRejoin()
         names.forget()
-        try await node.comeBack(meta: tags.meta)
+        try await node.rejoinCluster(meta: tags.meta)
         return try await node.join(addresses)
     }
 }

@@ -42,14 +42,14 @@ extension GossipService {
         return (try? await Task.sleep(until: end)) != nil
     }
 
-    func watchMembers() async {
+    func monitorMembers() async {
         repeat {
             do {
                 // A node that is not ready may not have found its peers yet. Read readiness first, so that the view
                 // includes the peers that it found.
                 let isReady = notReady == nil
                 let view = try await node.view()
-                sight.take(view)
+                monitor.take(view)
                 if isReady { reportSize(view.members.count { !$0.state.isGone }) }
                 try await follow(view)
             } catch {
@@ -60,16 +60,16 @@ extension GossipService {
     }
 
     private func reportSize(_ present: Int) {
-        switch sight.checkSize(present) {
+        switch monitor.checkSize(present) {
         case .missing(let present):
             logger.error(
                 "cluster has fewer members than --cluster-size",
-                metadata: ["present": "\(present)", "cluster_size": "\(sight.expectedSize)"])
+                metadata: ["present": "\(present)", "cluster_size": "\(monitor.expectedSize)"])
         case .whole: logger.notice("cluster is back to its expected size", metadata: ["present": "\(present)"])
         case nil: break
         }
-        guard presence.phase == .here, let trouble = sight.checkIsolation(present) else { return }
-        logger.warning("\(trouble.text)")
+        guard membership.phase == .here, let problem = monitor.checkIsolation(present) else { return }
+        logger.warning("\(problem.text)")
     }
 
     /// Returns the other regdns members that are neither dead nor have left.
@@ -86,7 +86,7 @@ final class ClusterMonitor: Sendable {
         /// The running total of undecryptable packets and streams, sampled with each view over the last minute.
         var undecryptable = [0]
         var size: ClusterSizeMonitor
-        var solitude: IsolationMonitor
+        var isolation: IsolationMonitor
     }
 
     /// The number of samples in one minute.
@@ -94,7 +94,7 @@ final class ClusterMonitor: Sendable {
 
     private let state: Mutex<State>
 
-    init(size: ClusterSizeMonitor, solitude: IsolationMonitor) { state = Mutex(State(size: size, solitude: solitude)) }
+    init(size: ClusterSizeMonitor, isolation: IsolationMonitor) { state = Mutex(State(size: size, isolation: isolation)) }
 
     /// The expected number of members.
     var expectedSize: Int {
@@ -118,11 +118,11 @@ final class ClusterMonitor: Sendable {
         state.withLock { ($0.undecryptable.last ?? 0) > ($0.undecryptable.first ?? 0) }
     }
 
-    var solitude: IsolationMonitor.Trouble? { state.withLock { $0.solitude.trouble } }
+    var isolation: IsolationMonitor.Trouble? { state.withLock { $0.isolation.problem } }
 
     /// Records the number of members and returns a change in the cluster's size status, if there is one.
     func checkSize(_ present: Int) -> ClusterSizeMonitor.News? { state.withLock { $0.size.look(present) } }
 
     /// Records the number of members and returns a newly detected problem with this node being alone, if there is one.
-    func checkIsolation(_ present: Int) -> IsolationMonitor.Trouble? { state.withLock { $0.solitude.look(present) } }
+    func checkIsolation(_ present: Int) -> IsolationMonitor.Trouble? { state.withLock { $0.isolation.look(present) } }
 }

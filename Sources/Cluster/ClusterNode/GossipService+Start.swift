@@ -6,13 +6,13 @@ import Replication
 extension Composition {
     /// Returns nil for a standalone node.
     func makeGossip(_ registry: Registry, _ view: DNSView) async throws(UserError) -> GossipService? {
-        guard let choice = settings.gossip else { return nil }
+        guard let configuration = settings.gossip else { return nil }
         let logger = logs.logger("replication")
         var environment = SyncEnvironment()
         environment.clock = clock
         environment.logger = logger
         let replication = ReplicationService(
-            choice.replicatorSettings(node: settings.node, isKnown: GossipFiles(settings.data)?.knowsPeers ?? false),
+            configuration.replicatorSettings(node: settings.node, isKnown: GossipFiles(settings.data)?.knowsPeers ?? false),
             registry: registry, clock: clock,
             sync: SyncStreams(registry: registry, node: settings.node, environment: environment), logger: logger,
             vouch: { view.vouch(until: $0) })
@@ -20,7 +20,7 @@ extension Composition {
         view.setHasContent(replication.notReady == nil)
         let gossip = try await GossipService.start(
             GossipService.Dependencies(
-                choice: choice, sockets: settings.sockets, registry: registry, replication: replication, view: view,
+                configuration: configuration, sockets: settings.sockets, registry: registry, replication: replication, view: view,
                 data: settings.data,
                 lookup: .system(servers: UpstreamProvider.resolvers(settings)), readiness: parts.readiness,
                 clock: clock,

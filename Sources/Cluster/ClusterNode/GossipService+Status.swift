@@ -16,16 +16,16 @@ extension GossipService: ServerPart {
 
     func prepare(_ change: SettingChange) -> SettingChange.Step? {
         let (preserves, allowsSkew) = (ClusterSettings.preservation.spec, ClusterSettings.allowSkew.spec)
-        guard change.concerns(preserves, allowsSkew, ClusterSettings.size.spec), let choice = change.settings.gossip
+        guard change.concerns(preserves, allowsSkew, ClusterSettings.size.spec), let configuration = change.settings.gossip
         else { return nil }
         return { [self] in
             // Operators may have toggled this through the API since startup, so override it only if the setting itself
             // changed.
             if change.names.contains(preserves.name) {
-                replication.preserve(choice.preservation ? Preservation() : nil, on: node)
+                replication.preserve(configuration.preservation ? Preservation() : nil, on: node)
             }
-            if change.names.contains(allowsSkew.name) { replication.allowSkew(choice.allowsSkew, on: node) }
-            sight.expectedSize = choice.size
+            if change.names.contains(allowsSkew.name) { replication.allowSkew(configuration.allowsSkew, on: node) }
+            monitor.expectedSize = configuration.size
         }
     }
 
@@ -41,23 +41,23 @@ extension GossipService: ServerPart {
         return [
             (name: "gossip", value: boundAddress),
             (name: "members", value: counts.isEmpty ? "not known yet" : counts.joined(separator: ", ")),
-            (name: "gossip_encryption", value: view?.keys.isEmpty ?? choice.keys.isEmpty ? "off" : "on"),
+            (name: "gossip_encryption", value: view?.keys.isEmpty ?? configuration.keys.isEmpty ? "off" : "on"),
         ]
     }
 
     var degradations: [Degradation] {
         let (view, mark) = (view, localTags.current.revisionMark)
-        let rival = view.flatMap { view in peers(view).first { $0.tags.revisionMark == mark }?.member.name }
+        let conflictingNode = view.flatMap { view in peers(view).first { $0.tags.revisionMark == mark }?.member.name }
         var list: [Degradation] = []
         func add(_ why: String) { list.append(.init(what: "cluster", why: why)) }
         for why in nameDegradations { add(why) }
         if let problem = keyManager.problem { add(problem) }
-        if let rival { add("\(rival) uses the same etcd revision marker as this node; restart one of them") }
+        if let conflictingNode { add("\(conflictingNode) uses the same etcd revision marker as this node; restart one of them") }
         for peer in view.map({ peers($0) }) ?? [] where peer.tags.mistakesRevisions {
             add("\(peer.member.name) treats other nodes' etcd revisions as its own; upgrade or restart it")
         }
-        if let solitude = sight.solitude { add(solitude.text) }
-        if sight.isUndecryptableRising {
+        if let isolation = monitor.isolation { add(isolation.text) }
+        if monitor.isUndecryptableRising {
             add("cannot decrypt gossip from another node (see the log); use the same gossip key on all nodes")
         }
         guard let view else { return list }

@@ -29,7 +29,7 @@ extension GossipService {
     func sharers(of source: String, hasSource: Bool) -> [String] {
         let short = GossipTags.short(source: source)
         localTags.change { $0.sources[short] = hasSource }
-        guard presence.phase == .here, let view else { return [] }
+        guard membership.phase == .here, let view else { return [] }
         let others = peers(view).compactMap { peer in
             peer.tags.hasSource(short).map { (name: "\(peer.member.name)", hasSource: $0) }
         }
@@ -45,7 +45,7 @@ extension GossipService {
 
     /// Returns the furthest state that any peer has reached in the initial load of a shared source.
     func peerLoadState(of source: String) -> InitialLoad.PeerState {
-        guard presence.phase == .here, let view else { return .unread }
+        guard membership.phase == .here, let view else { return .unread }
         let short = GossipTags.short(source: source)
         let states = peers(view).map { peer -> InitialLoad.PeerState in
             let hasSource = peer.tags.hasSource(short) == true
@@ -65,7 +65,7 @@ extension GossipService {
             tags.take(chain)
             tags.isReady = isReady
         }
-        guard presence.phase == .here, let news = localTags.takeUpdate() else { return }
+        guard membership.phase == .here, let news = localTags.takeUpdate() else { return }
         try await node.update(meta: news.meta)
     }
 
@@ -73,7 +73,7 @@ extension GossipService {
     func follow(_ view: GossipSnapshot) async throws(GossipNodeError) {
         if view.keys.hasPassphrase, view.keys.epoch < .max {
             let next = view.keys.epoch + 1
-            let due = choice.keys.followsDate ? GossipKeys.epoch(atUnix: clock.unixMilliseconds()) : 0
+            let due = configuration.keys.followsDate ? GossipKeys.epoch(atUnix: clock.unixMilliseconds()) : 0
             // Advance one epoch at a time. A node that is two epochs behind cannot decrypt its peers' gossip, so it
             // would never catch up.
             if due >= next || peers(view).contains(where: { $0.tags.epoch == next }) {

@@ -10,7 +10,7 @@ import ServiceLifecycle
 final class GossipService: Service {
     /// The service's dependencies.
     struct Dependencies: Sendable {
-        let choice: ClusterConfiguration
+        let configuration: ClusterConfiguration
         /// The sockets passed in by the service manager.
         let sockets: InheritedSockets
         let registry: Registry
@@ -32,7 +32,7 @@ final class GossipService: Service {
     static let leaveTime: Duration = .seconds(8)
 
     let node: GossipNode
-    let choice: ClusterConfiguration
+    let configuration: ClusterConfiguration
     let logger: Logger
     let lookup: NameLookup
     let clock: RegistryClock
@@ -44,57 +44,57 @@ final class GossipService: Service {
     let files: GossipFiles?
     let joiner: GossipJoiner
     let localTags: LocalTags
-    let sight: ClusterMonitor
-    let presence = MembershipState()
+    let monitor: ClusterMonitor
+    let membership = MembershipState()
     /// Yields whenever the node must become ready: at startup and after each rejoin.
-    let (arrivals, arriving) = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
+    let (joinEvents, joinContinuation) = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
 
     // MARK: Startup
 
     /// Loads the keys and binds the sockets. No peer is contacted until `run`.
-    static func start(_ needs: Dependencies) async throws(UserError) -> GossipService {
+    static func start(_ dependencies: Dependencies) async throws(UserError) -> GossipService {
         // Changes replicated before this node has chosen its revision marker also need revisions that clients can
         // resume from. A persisted registry continues its existing sequence.
-        if needs.data == nil { needs.registry.beginRevisions(at: needs.clock.unixMilliseconds(), mark: 0) }
-        let files = GossipFiles(needs.data)
-        var chain = try await needs.choice.keys.chain(unixMilliseconds: needs.clock.unixMilliseconds())
+        if dependencies.data == nil { dependencies.registry.beginRevisions(at: dependencies.clock.unixMilliseconds(), mark: 0) }
+        let files = GossipFiles(dependencies.data)
+        var chain = try await dependencies.configuration.keys.chain(unixMilliseconds: dependencies.clock.unixMilliseconds())
         if chain.hasPassphrase, let epoch = try files?.epoch() { chain.advance(to: epoch) }
-        var tags = GossipTags(origin: needs.registry.origin, version: BuildInfo.version)
+        var tags = GossipTags(origin: dependencies.registry.origin, version: BuildInfo.version)
         tags.take(chain)
         var environment = GossipEnvironment()
-        environment.clock = needs.clock.monotonicMilliseconds
-        environment.logger = needs.logger
-        var settings = needs.choice.settings(node: needs.registry.node, meta: tags.meta, chain: chain)
-        settings.openDatagrams = needs.sockets.gossipSocket(isStream: false)
-        settings.openStreams = needs.sockets.gossipSocket(isStream: true)
+        environment.clock = dependencies.clock.monotonicMilliseconds
+        environment.logger = dependencies.logger
+        var settings = dependencies.configuration.settings(node: dependencies.registry.node, meta: tags.meta, chain: chain)
+        settings.openDatagrams = dependencies.sockets.gossipSocket(isStream: false)
+        settings.openStreams = dependencies.sockets.gossipSocket(isStream: true)
         do throws(GossipNodeError) {
             let node = try await GossipNode.start(
-                settings, application: needs.replication, environment: environment)
-            needs.replication.attach(node)
-            return GossipService(needs, node, tags, files)
+                settings, application: dependencies.replication, environment: environment)
+            dependencies.replication.attach(node)
+            return GossipService(dependencies, node, tags, files)
         } catch {
-            throw UserError(gossip: error, at: "\(needs.choice.bind)")
+            throw UserError(gossip: error, at: "\(dependencies.configuration.bind)")
         }
     }
 
-    private init(_ needs: Dependencies, _ node: GossipNode, _ tags: GossipTags, _ files: GossipFiles?) {
+    private init(_ dependencies: Dependencies, _ node: GossipNode, _ tags: GossipTags, _ files: GossipFiles?) {
         self.node = node
         self.files = files
-        choice = needs.choice
-        keyManager = GossipKeyManager(needs.choice.keys)
-        replication = needs.replication
-        dns = needs.view
-        readiness = needs.readiness
-        logger = needs.logger
-        lookup = needs.lookup
-        clock = needs.clock
-        let solitude = IsolationMonitor(
-            isTold: needs.choice.hasPeerDiscovery, remembers: files != nil, knewPeers: files?.knowsPeers ?? false)
+        configuration = dependencies.configuration
+        keyManager = GossipKeyManager(dependencies.configuration.keys)
+        replication = dependencies.replication
+        dns = dependencies.view
+        readiness = dependencies.readiness
+        logger = dependencies.logger
+        lookup = dependencies.lookup
+        clock = dependencies.clock
+        let isolation = IsolationMonitor(
+            isTold: dependencies.configuration.hasPeerDiscovery, persistsPeers: files != nil, knewPeers: files?.knowsPeers ?? false)
         localTags = LocalTags(tags)
-        sight = ClusterMonitor(size: ClusterSizeMonitor(wanted: needs.choice.size), solitude: solitude)
+        monitor = ClusterMonitor(size: ClusterSizeMonitor(wanted: dependencies.configuration.size), isolation: isolation)
         joiner = GossipJoiner(
-            node, needs.choice.joinSettings(own: node.address, candidates: files?.candidates), lookup: needs.lookup,
-            clock: needs.clock.monotonicMilliseconds, wallClock: needs.clock.unixMilliseconds, logger: needs.logger)
+            node, dependencies.configuration.joinSettings(own: node.address, candidates: files?.candidates), lookup: dependencies.lookup,
+            clock: dependencies.clock.monotonicMilliseconds, wallClock: dependencies.clock.unixMilliseconds, logger: dependencies.logger)
     }
 
     /// The bound address, for the startup log line.
@@ -103,7 +103,7 @@ final class GossipService: Service {
     // MARK: Running
 
     func run() async throws {
-        arriving.yield()
+        joinContinuation.yield()
         do {
             try await serve()
         } catch {
@@ -123,9 +123,9 @@ final class GossipService: Service {
         try await cancelWhenGracefulShutdown {
             try await withThrowingDiscardingTaskGroup { group in
                 group.addTask { await self.join() }
-                group.addTask { try await self.watchName() }
+                group.addTask { try await self.monitorName() }
                 group.addTask { await self.followEvents() }
-                group.addTask { await self.watchMembers() }
+                group.addTask { await self.monitorMembers() }
                 group.addTask { await self.replication.run(on: self.node) }
                 group.addTask { await self.openDNS() }
             }
@@ -134,7 +134,7 @@ final class GossipService: Service {
 
     /// Lets the DNS server answer from the registry each time the node becomes ready.
     private func openDNS() async {
-        for await _ in arrivals {
+        for await _ in joinEvents {
             dns.setHasContent(notReady == nil)
             await waitUntilReady()
             guard !Task.isCancelled else { return }
@@ -146,7 +146,7 @@ final class GossipService: Service {
     // MARK: State
 
     /// Nil until the first sample, at most a second after startup.
-    var view: GossipSnapshot? { sight.view }
+    var view: GossipSnapshot? { monitor.view }
 
-    var phase: MembershipState.Phase { presence.phase }
+    var phase: MembershipState.Phase { membership.phase }
 }

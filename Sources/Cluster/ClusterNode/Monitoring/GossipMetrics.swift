@@ -14,7 +14,7 @@ enum GossipMetrics {
         let states = NodeState.allCases.map { state in
             MetricSample(view.members.count { $0.state == state }, labels: [("state", "\(state)")])
         }
-        let trips = view.roundTrips.sorted { $0.key < $1.key }.map { name, microseconds in
+        let roundTripSamples = view.roundTrips.sorted { $0.key < $1.key }.map { name, microseconds in
             MetricSample(Double(microseconds) / 1_000_000, labels: [("node", "\(name)")])
         }
         return [
@@ -22,7 +22,7 @@ enum GossipMetrics {
                 "members", .gauge, "Cluster members by state as seen by this node, including itself.", states),
             family(
                 "probe_rtt_seconds", .gauge,
-                "Round-trip time of the last probe of each member, in seconds.", trips),
+                "Round-trip time of the last probe of each member, in seconds.", roundTripSamples),
             gauge(
                 "health_score", "Local gossip health score, from 0 (healthy) to 7 (overloaded or unreachable).",
                 view.health),

@@ -26,15 +26,15 @@ struct IsolationMonitor: Sendable {
     /// Whether the settings list seed nodes or another way to discover peers.
     let isTold: Bool
     /// Whether known peers are persisted across restarts.
-    let remembers: Bool
+    let persistsPeers: Bool
     /// Whether the previous run had any peers.
     let knewPeers: Bool
     private var hasPeers = false
-    private(set) var trouble: Trouble?
+    private(set) var problem: Trouble?
 
-    init(isTold: Bool, remembers: Bool, knewPeers: Bool) {
+    init(isTold: Bool, persistsPeers: Bool, knewPeers: Bool) {
         self.isTold = isTold
-        self.remembers = remembers
+        self.persistsPeers = persistsPeers
         self.knewPeers = knewPeers
     }
 
@@ -43,12 +43,12 @@ struct IsolationMonitor: Sendable {
         hasPeers = hasPeers || present > 1
         let now: Trouble? =
             switch (hasPeers, isTold) {
-            case (true, false): remembers ? nil : .peersNotPersisted
+            case (true, false): persistsPeers ? nil : .peersNotPersisted
             case (true, true): nil
             case (false, true): .noPeerResponds
             case (false, false): knewPeers ? .noSeedsConfigured : nil
             }
-        defer { trouble = now }
-        return now == trouble ? nil : now
+        defer { problem = now }
+        return now == problem ? nil : now
     }
 }

@@ -17,7 +17,7 @@ final class NameConflictMonitor: Sendable {
     private struct State {
         var hasServed = false
         /// The address of another live node with the same name.
-        var twin: GossipAddress?
+        var duplicate: GossipAddress?
         /// When each address was last probed.
         var lastProbed: [GossipAddress: Int64] = [:]
         /// The latest claim from an address that did not respond.
@@ -30,7 +30,7 @@ final class NameConflictMonitor: Sendable {
     func serve() { state.withLock { $0.hasServed = true } }
 
     var hasServed: Bool { state.withLock { $0.hasServed } }
-    var twin: GossipAddress? { state.withLock { $0.twin } }
+    var duplicate: GossipAddress? { state.withLock { $0.duplicate } }
 
     /// Returns an unresponsive address that peers recently listed under this node's name, if any.
     func former(now: Int64) -> GossipAddress? {
@@ -44,7 +44,7 @@ final class NameConflictMonitor: Sendable {
     func isDue(_ claim: NameClaim, now: Int64) -> Bool {
         state.withLock { state in
             guard let last = state.lastProbed[claim.address] else { return true }
-            return now &- last >= Self.pause && (state.twin != nil || claim.at > last)
+            return now &- last >= Self.pause && (state.duplicate != nil || claim.at > last)
         }
     }
 
@@ -60,14 +60,14 @@ final class NameConflictMonitor: Sendable {
     ///
     /// - Returns: The previous state: the conflicting node, and whether this address was already known to be
     ///   unresponsive.
-    func judge(_ claim: NameClaim, _ finding: Namesake, now: Int64) -> (twin: GossipAddress?, wasUnanswered: Bool) {
+    func judge(_ claim: NameClaim, _ finding: Namesake, now: Int64) -> (duplicate: GossipAddress?, wasUnanswered: Bool) {
         state.withLock { state in
-            let before = (state.twin, state.unansweredClaim?.address == claim.address)
+            let before = (state.duplicate, state.unansweredClaim?.address == claim.address)
             if state.lastProbed.count >= Self.maxAddresses, state.lastProbed[claim.address] == nil {
                 state.lastProbed = [:]
             }
             state.lastProbed[claim.address] = now
-            state.twin = finding == .other ? claim.address : nil
+            state.duplicate = finding == .other ? claim.address : nil
             state.unansweredClaim = finding == .nobody ? claim : nil
             return before
         }
@@ -77,7 +77,7 @@ final class NameConflictMonitor: Sendable {
     func forget() {
         state.withLock { state in
             state.lastProbed = [:]
-            state.twin = nil
+            state.duplicate = nil
             state.unansweredClaim = nil
         }
     }
@@ -92,7 +92,7 @@ extension GossipService {
     /// Probes each address that is reported to have this node's name, until the task is cancelled.
     ///
     /// - Throws: If another live node has the name and this node has not served yet.
-    func watchName() async throws(UserError) {
+    func monitorName() async throws(UserError) {
         repeat { try await checkNameConflict() } while (try? await Task.sleep(for: .milliseconds(250))) != nil
     }
 
@@ -111,16 +111,16 @@ extension GossipService {
         switch finding {
         case .other:
             guard names.hasServed else { throw nameConflictError(claim.address) }
-            guard before.twin != claim.address else { return }
+            guard before.duplicate != claim.address else { return }
             logger.error(
                 "another live node has the same name; give one of them a different --node",
                 metadata: ["member": "\(node.name)", "other_address": "\(claim.address)"])
-        case .nobody where before.twin == nil && !before.wasUnanswered:
+        case .nobody where before.duplicate == nil && !before.wasUnanswered:
             logger.warning(
                 "peers still list this node at an old address; they will accept it when that entry expires",
                 metadata: ["member": "\(node.name)", "other_address": "\(claim.address)"])
         case .nobody, .itself:
-            guard before.twin != nil else { return }
+            guard before.duplicate != nil else { return }
             logger.notice(
                 "node name conflict resolved", metadata: ["member": "\(node.name)"])
         }
@@ -133,8 +133,8 @@ extension GossipService {
     }
 
     var nameDegradations: [String] {
-        if let twin = names.twin {
-            return ["the node at \(twin) is also named \(node.name); give one of them a different --node"]
+        if let duplicate = names.duplicate {
+            return ["the node at \(duplicate) is also named \(node.name); give one of them a different --node"]
         }
         return names.former(now: clock.monotonicMilliseconds()).map { former in
             [

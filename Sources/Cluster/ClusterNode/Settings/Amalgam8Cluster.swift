@@ -26,5 +26,5 @@ enum Amalgam8Cluster {
     private static func isOn(_ text: String) -> Bool { ValueParser<Bool>.boolean.read(text) == true }
 
     /// Returns whether gossip was enabled through Amalgam8's variables and not through a regdns setting.
-    static func asks(_ values: SettingValues) -> Bool { values.isFromDropInVariable(ClusterSettings.gossip.spec) }
+    static func isRequested(_ values: SettingValues) -> Bool { values.isFromDropInVariable(ClusterSettings.gossip.spec) }
 }

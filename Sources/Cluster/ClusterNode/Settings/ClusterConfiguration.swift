@@ -59,7 +59,7 @@ struct ClusterConfiguration: Sendable {
         allowsSkew = values.value(ClusterSettings.allowSkew) ?? false
         preservation = values.value(ClusterSettings.preservation) ?? false
         // Amalgam8 clusters have no encryption keys, and must keep working unchanged.
-        isInsecure = values.value(RuntimeSettings.insecure) == true || Amalgam8Cluster.asks(values)
+        isInsecure = values.value(RuntimeSettings.insecure) == true || Amalgam8Cluster.isRequested(values)
         try checkExposure(values)
         try checkDirectory(values)
     }
@@ -129,7 +129,7 @@ struct ClusterConfiguration: Sendable {
     /// Returns whether Amalgam8 variables request a cluster although an external store is configured. Amalgam8 allows
     /// this, so the request is ignored.
     private static func isIgnored(_ values: SettingValues, _ store: StoreConfiguration) -> Bool {
-        store.account.isExternal && Amalgam8Cluster.asks(values)
+        store.account.isExternal && Amalgam8Cluster.isRequested(values)
     }
 
     /// Returns warnings about ignored cluster variables and about unencrypted gossip.
@@ -144,7 +144,7 @@ struct ClusterConfiguration: Sendable {
             return ["\(place) has no effect: the store is \(store.account.name), so the nodes already share their data"]
         }
         let keys = [ClusterSettings.key.spec, ClusterSettings.keyFile.spec, ClusterSettings.passphraseFile.spec]
-        guard Amalgam8Cluster.asks(values) || isPublic(bind, values), !keys.contains(where: { isGiven($0, values) })
+        guard Amalgam8Cluster.isRequested(values) || isPublic(bind, values), !keys.contains(where: { isGiven($0, values) })
         else { return [] }
         return [
             "\(place): without a gossip key, anyone who can reach port \(bind.port) can join the cluster and change "

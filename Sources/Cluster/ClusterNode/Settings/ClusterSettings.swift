@@ -33,10 +33,10 @@ enum ClusterSettings: SettingSection {
         "min-peers", "N", .integer(0...1_000), default: "0",
         help: "Number of other regdns nodes that must have joined before this node is ready.")
     static let profile = Setting(
-        "gossip-profile", "lan|wan|local|fast", .choice("lan", "wan", "local", "fast"), default: "lan",
+        "gossip-profile", "lan|wan|local|fast", .configuration("lan", "wan", "local", "fast"), default: "lan",
         help: "Timing preset for failure detection.")
     static let dialect = Setting(
-        "gossip-dialect", "plain|serf", .choice("plain", "serf"), default: "plain",
+        "gossip-dialect", "plain|serf", .configuration("plain", "serf"), default: "plain",
         help: "Gossip protocol: plain for memberlist, or serf to also work with Serf agents.")
     static let allowSkew = Setting(
         "allow-skew", nil, .boolean, default: "false",

@@ -15,7 +15,7 @@ struct GossipKeys: Sendable {
     /// The fixed key epoch, or nil to derive it from the date.
     private let fixedEpoch: UInt32?
     /// The passphrase's setting, for error messages.
-    private let passphrasePlace: String
+    private let passphraseLocation: String
 
     init(_ values: SettingValues) throws(UserError) {
         given = try Self.keys(values)
@@ -27,7 +27,7 @@ struct GossipKeys: Sendable {
         passphrase = try Self.passphrase(values)
         clusterName = values.value(ClusterSettings.clusterName) ?? "regdns"
         fixedEpoch = values.value(ClusterSettings.keyEpoch).flatMap { UInt32(exactly: $0) }
-        passphrasePlace = values.place(ClusterSettings.passphraseFile.spec.name)
+        passphraseLocation = values.place(ClusterSettings.passphraseFile.spec.name)
         // A passphrase contributes three keys, one for each of three epochs.
         let count = given.count + fromFile.count + (passphrase == nil ? 0 : 3)
         guard count <= KeyRing.maxKeys else {
@@ -54,7 +54,7 @@ struct GossipKeys: Sendable {
         }
         if passphrase.contains("\u{fffd}") { problems.append("is not valid UTF-8") }
         return problems.map {
-            "\(passphrasePlace): the passphrase \($0); this node can only join nodes that use exactly the same bytes"
+            "\(passphraseLocation): the passphrase \($0); this node can only join nodes that use exactly the same bytes"
         }
     }
 
@@ -81,7 +81,7 @@ struct GossipKeys: Sendable {
         do throws(KeyMaterialError) {
             return try await settings.load()
         } catch {
-            throw UserError(what: passphrasePlace, why: "\(error)", remedy: "use another passphrase, or a gossip key")
+            throw UserError(what: passphraseLocation, why: "\(error)", remedy: "use another passphrase, or a gossip key")
         }
     }
 
