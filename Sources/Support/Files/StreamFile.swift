@@ -1,6 +1,5 @@
 import Dispatch
 import Glibc
-import Persistence
 
 // SAFETY: `open`, `rename` and `unlink` only read their path strings, which outlive the call. `read` writes at most
 // `buffer.count` bytes into `buffer`, and `count` is set to the number written. `write` reads at most the remaining
@@ -8,51 +7,51 @@ import Persistence
 // `realpath` is copied and then freed once.
 
 /// A file or standard stream of any length that is read or written in chunks.
-@safe final class StreamFile: Sendable {
+@safe package final class StreamFile: Sendable {
     /// A failed system call, described by `strerror`.
-    struct Failure: Error {
-        let why: String
+    package struct Failure: Error {
+        package let why: String
 
-        fileprivate static var now: Failure { Failure(why: unsafe String(cString: strerror(errno))) }
+        fileprivate static var fromErrno: Failure { Failure(why: unsafe String(cString: strerror(errno))) }
     }
 
     private let descriptor: Int32
-    private let isOwn: Bool
+    private let ownsDescriptor: Bool
     /// The temporary path that is written, and the path that `finish` renames it to.
     private let names: (new: String, final: String)?
     /// Runs blocking reads, so that waiting for a disk, pipe or terminal does not block the cooperative thread pool.
     private static let queue = DispatchQueue(label: "files")
 
-    private init(_ descriptor: Int32, isOwn: Bool, names: (new: String, final: String)? = nil) {
+    private init(_ descriptor: Int32, ownsDescriptor: Bool, names: (new: String, final: String)? = nil) {
         self.descriptor = descriptor
-        self.isOwn = isOwn
+        self.ownsDescriptor = ownsDescriptor
         self.names = names
     }
 
-    deinit { if isOwn { close(descriptor) } }
+    deinit { if ownsDescriptor { close(descriptor) } }
 
-    static let standardInput = StreamFile(STDIN_FILENO, isOwn: false)
-    static let standardOutput = StreamFile(STDOUT_FILENO, isOwn: false)
+    package static let standardInput = StreamFile(STDIN_FILENO, ownsDescriptor: false)
+    package static let standardOutput = StreamFile(STDOUT_FILENO, ownsDescriptor: false)
 
-    static func reading(_ path: String) throws(Failure) -> StreamFile {
+    package static func reading(_ path: String) throws(Failure) -> StreamFile {
         let descriptor = unsafe open(path, O_RDONLY | O_CLOEXEC)
-        guard descriptor >= 0 else { throw .now }
-        return StreamFile(descriptor, isOwn: true)
+        guard descriptor >= 0 else { throw .fromErrno }
+        return StreamFile(descriptor, ownsDescriptor: true)
     }
 
     /// Opens a file for writing with mode 0600.
     ///
     /// A regular file is written under a temporary name and replaces `path` atomically in `finish`.
-    static func writing(_ path: String) throws(Failure) -> StreamFile {
+    package static func writing(_ path: String) throws(Failure) -> StreamFile {
         let path = linkTarget(of: path) ?? path
         var status = stat()
-        let isPlain = unsafe lstat(path, &status) != 0 || status.st_mode & S_IFMT == S_IFREG
-        let new = isPlain ? "\(path).new-\(getpid())" : path
+        let isRegular = unsafe lstat(path, &status) != 0 || status.st_mode & S_IFMT == S_IFREG
+        let new = isRegular ? "\(path).new-\(getpid())" : path
         // A leftover temporary file may have other permissions, or be a symbolic link.
-        if isPlain { _ = unsafe unlink(new) }
-        let descriptor = unsafe open(new, O_WRONLY | O_CREAT | O_CLOEXEC | (isPlain ? O_EXCL : O_TRUNC), 0o600)
-        guard descriptor >= 0 else { throw .now }
-        return StreamFile(descriptor, isOwn: true, names: isPlain ? (new, path) : nil)
+        if isRegular { _ = unsafe unlink(new) }
+        let descriptor = unsafe open(new, O_WRONLY | O_CREAT | O_CLOEXEC | (isRegular ? O_EXCL : O_TRUNC), 0o600)
+        guard descriptor >= 0 else { throw .fromErrno }
+        return StreamFile(descriptor, ownsDescriptor: true, names: isRegular ? (new, path) : nil)
     }
 
     /// The regular file that a path resolves to. Links such as `/dev/stdout` name an open stream and are not followed.
@@ -65,58 +64,60 @@ import Persistence
     }
 
     /// Creates a file with mode 0600. Fails if anything exists at `path`, even a dangling symbolic link.
-    static func creating(_ path: String) throws(Failure) -> StreamFile {
+    package static func creating(_ path: String) throws(Failure) -> StreamFile {
         let descriptor = unsafe open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
-        guard descriptor >= 0 else { throw .now }
+        guard descriptor >= 0 else { throw .fromErrno }
         // With both names equal, `finish` only syncs the file and `discard` removes it.
-        return StreamFile(descriptor, isOwn: true, names: (path, path))
+        return StreamFile(descriptor, ownsDescriptor: true, names: (path, path))
     }
 
     /// Reads the next chunk. Returns an empty array at end of file.
-    func read(octetsMax: Int = 256 << 10) async throws(Failure) -> [UInt8] {
+    package func read(maxBytes: Int = 256 << 10) async throws(Failure) -> [UInt8] {
         let result: Result<[UInt8], Failure> = await withCheckedContinuation { continuation in
-            Self.queue.async { continuation.resume(returning: Self.piece(of: self.descriptor, octetsMax: octetsMax)) }
+            Self.queue.async {
+                continuation.resume(returning: Self.readChunk(from: self.descriptor, maxBytes: maxBytes))
+            }
         }
         return try result.get()
     }
 
     /// Reads one chunk from `descriptor`, blocking the calling thread.
-    static func piece(of descriptor: Int32, octetsMax: Int) -> Result<[UInt8], Failure> {
+    package static func readChunk(from descriptor: Int32, maxBytes: Int) -> Result<[UInt8], Failure> {
         var failure: Failure?
-        let octets = unsafe [UInt8](unsafeUninitializedCapacity: octetsMax) { buffer, count in
+        let bytes = unsafe [UInt8](unsafeUninitializedCapacity: maxBytes) { buffer, count in
             var result = unsafe Glibc.read(descriptor, buffer.baseAddress, buffer.count)
             while result < 0, errno == EINTR {
                 result = unsafe Glibc.read(descriptor, buffer.baseAddress, buffer.count)
             }
-            if result < 0 { failure = .now }
+            if result < 0 { failure = .fromErrno }
             count = max(0, result)
         }
-        return failure.map { .failure($0) } ?? .success(octets)
+        return failure.map { .failure($0) } ?? .success(bytes)
     }
 
     /// Writes all bytes, blocking the calling thread. Use it only where nothing else has to run meanwhile.
-    func write(_ octets: [UInt8]) throws(Failure) {
+    package func write(_ bytes: [UInt8]) throws(Failure) {
         var done = 0
-        while done < octets.count {
-            let count = unsafe octets[done...].withUnsafeBytes {
+        while done < bytes.count {
+            let count = unsafe bytes[done...].withUnsafeBytes {
                 unsafe Glibc.write(descriptor, $0.baseAddress, $0.count)
             }
-            guard count > 0 || errno == EINTR else { throw .now }
+            guard count > 0 || errno == EINTR else { throw .fromErrno }
             done += max(count, 0)
         }
     }
 
     /// Syncs the file to disk and renames it to its final path.
-    func finish() throws(Failure) {
+    package func finish() throws(Failure) {
         guard let names else { return }
-        guard fsync(descriptor) == 0, unsafe rename(names.new, names.final) == 0 else { throw .now }
+        guard fsync(descriptor) == 0, unsafe rename(names.new, names.final) == 0 else { throw .fromErrno }
         // Makes the rename durable. A directory that cannot be opened for reading cannot be synced.
         let directory = names.final.lastIndex(of: "/").map { String(names.final[...$0]) } ?? "."
         _ = OpenFile(directory, creating: false)?.sync()
     }
 
     /// Deletes an unfinished file.
-    func discard() {
+    package func discard() {
         if let names { _ = unsafe unlink(names.new) }
     }
 }

@@ -21,9 +21,3 @@ struct ServerURL: Hashable, Sendable, CustomStringConvertible {
     var origin: HTTPOrigin { address.origin }
     var description: String { address.description }
 }
-
-/// Percent-encoding for request targets.
-enum PercentEncoding {
-    /// Encodes a path segment or query value by escaping every byte that is not unreserved in RFC 3986.
-    static func part(_ text: String) -> String { PathText.part(text) }
-}

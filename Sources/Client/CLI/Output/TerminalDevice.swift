@@ -55,7 +55,7 @@ enum TerminalDevice {
         var request = pollfd(fd: STDIN_FILENO, events: Int16(POLLIN), revents: 0)
         // SAFETY: `request` is a live local and the count is 1; the call keeps no pointer.
         guard unsafe poll(&request, 1, time) > 0 else { return [] }
-        guard case .success(let keys) = StreamFile.piece(of: STDIN_FILENO, octetsMax: 64) else { return nil }
+        guard case .success(let keys) = StreamFile.readChunk(from: STDIN_FILENO, maxBytes: 64) else { return nil }
         return keys.isEmpty ? nil : keys
     }
 }

@@ -30,7 +30,7 @@ package final class EventReader {
     /// - Parameter service: The service to watch, or nil for all services.
     package init(_ client: RegdnsClient, service: String?) {
         self.client = client
-        path = "/api/v1/events" + (service.map { "?service_name=" + PathText.part($0) } ?? "")
+        path = "/api/v1/events" + (service.map { "?service_name=" + PercentEncoding.part($0) } ?? "")
         link = client.servers.current
     }
 

@@ -3,7 +3,7 @@ import NIOHTTP1
 
 /// Service definitions describe a service. They stay until they are deleted, whether or not the service has instances.
 extension RegdnsClient {
-    private func path(_ service: String) -> String { "/api/v1/definitions/\(PathText.part(service))" }
+    private func path(_ service: String) -> String { "/api/v1/definitions/\(PercentEncoding.part(service))" }
 
     /// Creates or replaces a service's definition. Returns true if it was created.
     @discardableResult
@@ -47,7 +47,7 @@ extension RegdnsClient {
         var definitions: [(service: String, definition: ServiceDefinition)] = []
         var after: String?
         while true {
-            let query = after.map { "?after=\(PathText.part($0))" } ?? ""
+            let query = after.map { "?after=\(PercentEncoding.part($0))" } ?? ""
             let (reply, link) = try await servers.send(.GET, "/api/v1/definitions" + query)
             let list = try link.document(reply)
             guard case .object(let part)? = list.member("definitions") else {

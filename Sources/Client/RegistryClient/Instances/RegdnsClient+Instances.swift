@@ -14,7 +14,7 @@ extension RegdnsClient {
         public let silence: String?
     }
 
-    private func path(_ id: String) -> String { "/api/v1/instances/\(PathText.part(id))" }
+    private func path(_ id: String) -> String { "/api/v1/instances/\(PercentEncoding.part(id))" }
 
     // MARK: Lookup
 
@@ -47,10 +47,10 @@ extension RegdnsClient {
         _ send: (String) async throws(RegdnsError) -> (reply: HTTPReply, link: ServerLink)
     ) async throws(RegdnsError) -> [ServiceInstance] {
         var query: [String] = []
-        if let service { query.append("service_name=\(PathText.part(service))") }
-        if !tags.isEmpty { query.append("tags=" + tags.map(PathText.part).joined(separator: ",")) }
+        if let service { query.append("service_name=\(PercentEncoding.part(service))") }
+        if !tags.isEmpty { query.append("tags=" + tags.map(PercentEncoding.part).joined(separator: ",")) }
         // Without a status filter, the server would omit instances that are not up.
-        query.append("status=\(PathText.part(status?.rawValue ?? "ALL"))")
+        query.append("status=\(PercentEncoding.part(status?.rawValue ?? "ALL"))")
         let path =
             "/api/v1/instances?" + query.joined(separator: "&") + "&fields=service_name,ttl,status,metadata,"
             + "last_heartbeat,tags,priority,weight,text,ttl_answer,dns,dns_reason"
