@@ -1,125 +1,10 @@
-import DNSServer
 import EtcdAPI
 import GRPC
 import HTTPAdmin
 import HTTPServer
 
-/// Converts the counters of the DNS server, the forwarder and the etcd API to Prometheus metric families.
+/// Converts the counters of the etcd API to Prometheus metric families.
 enum ServerMetrics {
-    static func dns(_ dns: DNSServerService) -> [MetricFamily] {
-        let values = dns.totals.values
-        func sum(_ name: String) -> Int { Int(clamping: values.first { $0.name == name }?.value ?? 0) }
-        let answers = ["answered", "nodata", "nxdomain", "refused", "formerr", "servfail", "other", "dropped"]
-        var families = [
-            counter(
-                "regdns_dns_queries_total", "DNS queries received over UDP and TCP, including malformed ones.",
-                sum("queries")),
-            MetricFamily(
-                "regdns_dns_responses_total", .counter,
-                help: "DNS queries that this node resolved itself, by outcome: answered (with records), nodata (the "
-                    + "name has no records of that type), an error code, or dropped (no response).",
-                samples: answers.map { MetricSample(sum($0), labels: [("outcome", $0)]) }),
-            LatencyMetrics.latency(dns.latency),
-            counter(
-                "regdns_dns_truncated_total",
-                "DNS responses sent with the TC (truncated) flag.",
-                sum("truncated")),
-            counter(
-                "regdns_dns_preserved_total",
-                "DNS responses that contain only expired instances retained by --preservation.",
-                sum("preserved")),
-            counter(
-                "regdns_dns_composed_total",
-                "DNS responses built on demand because the name had changed or its response is not cached.",
-                sum("composed")),
-            counter(
-                "regdns_dns_unsent_total", "DNS responses that the kernel failed to send over UDP.", sum("unsent")),
-            gauge(
-                "regdns_dns_names", "DNS names that exist because of registrations.", dns.view.counts.names),
-            gauge(
-                "regdns_dns_retired_blocks",
-                "Replaced DNS responses whose memory is not yet freed because a thread may be reading them.",
-                dns.view.counts.retired),
-            gauge(
-                "regdns_dns_known_members",
-                "Instances of large services that are cached to speed up building the next DNS response.",
-                dns.view.counts.known),
-            gauge(
-                "regdns_dns_retained_names",
-                "Names of services and Kubernetes namespaces that stay reserved after their last instance is gone.",
-                dns.view.retainedNames.count),
-            counter(
-                "regdns_dns_retained_name_evictions_total",
-                "Reserved names that were released in less than an hour because their namespace had too many.",
-                dns.view.retainedNames.evictions),
-            gauge(
-                "regdns_dns_answer_bytes",
-                "Memory used by cached DNS responses for local names, in bytes.",
-                dns.view.answerMemory.octets),
-            counter(
-                "regdns_dns_answer_evictions_total",
-                "Cached DNS responses for local names evicted because of the memory limit.",
-                dns.view.answerMemory.dropped),
-        ]
-        for (name, help, value) in dns.transportCounts {
-            let kind: MetricFamily.Kind = name.hasSuffix("_total") ? .counter : .gauge
-            families.append(MetricFamily("regdns_dns_\(name)", kind, help: help, value: Int(clamping: value)))
-        }
-        return families
-    }
-
-    static func forwarder(_ counters: ForwarderCounters) -> [MetricFamily] {
-        [
-            counter(
-                "regdns_forward_queries_total", "DNS queries for external names handled by the forwarder.",
-                counters.queries),
-            MetricFamily(
-                "regdns_forward_cache_total", .counter,
-                help: "Forwarding cache lookups, by outcome: hit, miss, or stale (an expired response was served "
-                    + "because no upstream responded).",
-                samples: [
-                    MetricSample(counters.cacheHits, labels: [("outcome", "hit")]),
-                    MetricSample(counters.cacheMisses, labels: [("outcome", "miss")]),
-                    MetricSample(counters.cacheStale, labels: [("outcome", "stale")]),
-                ]),
-            counter(
-                "regdns_forward_cache_evictions_total",
-                "Responses evicted from the forwarding cache before they expired because it was full.",
-                counters.cacheEvictions),
-            gauge(
-                "regdns_forward_cache_entries", "Responses currently in the forwarding cache.", counters.cacheEntries),
-            counter(
-                "regdns_forward_upstream_queries_total", "Queries sent to upstream servers, including retries.",
-                counters.upstreamQueries),
-            counter(
-                "regdns_forward_retries_total", "Upstream queries sent because an earlier attempt failed.",
-                counters.retries),
-            counter(
-                "regdns_forward_timeouts_total", "Upstream queries that timed out.",
-                counters.timeouts),
-            counter(
-                "regdns_forward_unreachable_total",
-                "Upstream queries that failed with a network error or a closed connection.", counters.networkErrors),
-            counter(
-                "regdns_forward_tcp_fallbacks_total",
-                "Upstream queries retried over TCP because the UDP response was truncated.",
-                counters.tcpFallbacks),
-            counter(
-                "regdns_forward_coalesced_total",
-                "Forwarded queries that shared the response to an identical query in flight.",
-                counters.coalesced),
-            counter(
-                "regdns_forward_dropped_total",
-                "Queries not forwarded because too many were in flight.", counters.dropped),
-            counter(
-                "regdns_forward_unsuitable_packets_total",
-                "Packets from upstream addresses that matched no query in flight; many may indicate spoofing.",
-                counters.unsuitablePackets),
-            gauge(
-                "regdns_forward_in_flight", "Queries currently waiting for an upstream server.", counters.inFlight),
-        ]
-    }
-
     static func etcd(_ counters: EtcdCounters) -> [MetricFamily] {
         let samples = counters.requests.sorted { $0.key < $1.key }.flatMap { method, outcomes in
             [
@@ -296,20 +181,5 @@ enum ServerMetrics {
 
     private static func gauge(_ name: String, _ help: String, _ value: Int) -> MetricFamily {
         MetricFamily(name, .gauge, help: help, value: value)
-    }
-}
-
-extension QueryLogWriter: ServerPart {
-    func metrics() -> [MetricFamily] {
-        guard tap.isOn || counts.written > 0 else { return [] }
-        return [
-            ServerMetrics.counter(
-                "regdns_dns_query_log_written_total", "DNS queries written to the query log.",
-                counts.written),
-            ServerMetrics.counter(
-                "regdns_dns_query_log_left_out_total",
-                "DNS queries dropped from the query log because the buffer was full or the write failed.",
-                counts.leftOut),
-        ]
     }
 }
