@@ -12,16 +12,16 @@ struct IsolatedNodeTests {
             (true, false, false, .noPeerResponds, nil), (true, true, true, .noPeerResponds, nil),
             (false, true, true, .noSeedsConfigured, nil), (false, true, false, nil, nil),
             (false, false, false, nil, .peersNotPersisted),
-        ] as [(Bool, Bool, Bool, IsolationMonitor.Trouble?, IsolationMonitor.Trouble?)])
+        ] as [(Bool, Bool, Bool, IsolationMonitor.Problem?, IsolationMonitor.Problem?)])
     func cases(
-        isTold: Bool, remembers: Bool, knewPeers: Bool, alone: IsolationMonitor.Trouble?,
-        together: IsolationMonitor.Trouble?
+        hasPeerDiscovery: Bool, remembers: Bool, knewPeers: Bool, alone: IsolationMonitor.Problem?,
+        together: IsolationMonitor.Problem?
     ) {
-        var watch = IsolationMonitor(isTold: isTold, remembers: remembers, knewPeers: knewPeers)
+        var watch = IsolationMonitor(hasPeerDiscovery: hasPeerDiscovery, remembers: remembers, knewPeers: knewPeers)
         // Each problem is logged once and shown while it lasts. A member that dies later is reported separately.
-        var (told, shown): ([IsolationMonitor.Trouble?], [IsolationMonitor.Trouble?]) = ([], [])
+        var (told, shown): ([IsolationMonitor.Problem?], [IsolationMonitor.Problem?]) = ([], [])
         for present in [1, 1, 3, 1] {
-            told.append(watch.look(present))
+            told.append(watch.check(present))
             shown.append(watch.trouble)
         }
         #expect(told == [alone, nil, together, nil])

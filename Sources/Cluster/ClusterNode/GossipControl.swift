@@ -44,10 +44,10 @@ struct GossipControl: ClusterControl {
             targets += found.filter { !targets.contains($0) }
         }
         let dialled = targets
-        let wasMember = service.phase == .here
+        let wasMember = service.phase == .joined
         let joined =
             wasMember
-            ? try await ask { node throws(GossipNodeError) in try await node.join(dialled) }
+            ? try await perform { node throws(GossipNodeError) in try await node.join(dialled) }
             : try await service.rejoinCluster(by: dialled)
         return ClusterJoin(
             dialled: dialled.count, joined: joined.sorted().map(\.description),
@@ -57,19 +57,19 @@ struct GossipControl: ClusterControl {
     func leave() async throws(ClusterError) { try await service.leave() }
 
     func forceLeave(_ name: String) async throws(ClusterError) {
-        guard service.phase == .here else { throw .left }
+        guard service.phase == .joined else { throw .left }
         let name = NodeName(name)
         let view = try await view()
         guard let member = view.members.first(where: { $0.name == name }) else { throw .unknownMember("\(name)") }
         guard member.state == .dead || member.state == .left else {
             throw .refused("\(name) is \(member.state); only a dead member can be forced to leave")
         }
-        try await ask { node throws(GossipNodeError) in try await node.forceLeave(name) }
+        try await perform { node throws(GossipNodeError) in try await node.forceLeave(name) }
     }
 
     func events() async throws(ClusterError) -> any AsyncSequence<ClusterEvent, Never> & Sendable {
         let clock = service.clock
-        let events = try await ask { node throws(GossipNodeError) in try await node.events() }
+        let events = try await perform { node throws(GossipNodeError) in try await node.events() }
         return events.compactMap { event in
             ClusterEvent(event, now: clock.monotonicMilliseconds(), unixNow: clock.unixMilliseconds())
         }
@@ -115,7 +115,7 @@ struct GossipControl: ClusterControl {
             }
             try await service.change(.remove(source))
         }
-        try await ask { _ throws(GossipNodeError) in try await service.advertiseTags() }
+        try await perform { _ throws(GossipNodeError) in try await service.advertiseTags() }
     }
 
     func rotateKeys() async throws(ClusterError) -> UInt32 {
@@ -128,7 +128,7 @@ struct GossipControl: ClusterControl {
         if let late = service.peers(view).first(where: { $0.tags.epoch != epoch }) {
             throw .refused("\(late.member.name) has not yet reported key epoch \(epoch)")
         }
-        try await ask { _ throws(GossipNodeError) in
+        try await perform { _ throws(GossipNodeError) in
             try await service.advance(to: epoch + 1)
             try await service.advertiseTags()
         }
@@ -158,23 +158,23 @@ struct GossipControl: ClusterControl {
     // MARK: Gossip node
 
     private func view() async throws(ClusterError) -> GossipSnapshot {
-        try await ask { node throws(GossipNodeError) in try await node.view() }
+        try await perform { node throws(GossipNodeError) in try await node.view() }
     }
 
-    private func ask<Value: Sendable>(
-        _ question: (GossipNode) async throws(GossipNodeError) -> Value
+    private func perform<Value: Sendable>(
+        _ operation: (GossipNode) async throws(GossipNodeError) -> Value
     ) async throws(ClusterError) -> Value {
-        try await node.ask(question)
+        try await node.perform(operation)
     }
 }
 
 extension GossipNode {
     /// Runs an operation on the node and converts its errors to `ClusterError`.
-    func ask<Value: Sendable>(
-        _ question: (GossipNode) async throws(GossipNodeError) -> Value
+    func perform<Value: Sendable>(
+        _ operation: (GossipNode) async throws(GossipNodeError) -> Value
     ) async throws(ClusterError) -> Value {
         do throws(GossipNodeError) {
-            return try await question(self)
+            return try await operation(self)
         } catch {
             throw ClusterError(error)
         }

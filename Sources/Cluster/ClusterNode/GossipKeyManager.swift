@@ -80,7 +80,7 @@ final class GossipKeyManager: Sendable {
     /// them.
     ///
     /// - Throws: If the file is invalid.
-    func news() throws(UserError) -> (changes: [KeyChain.Change], keys: [GossipKey]) {
+    func update() throws(UserError) -> (changes: [KeyChain.Change], keys: [GossipKey]) {
         guard let file = settings.file else { return ([], []) }
         let new = try file.read().keys
         return (settings.changes(from: state.withLock { $0.fileKeys }, to: new), new)
@@ -105,7 +105,7 @@ extension KeyChain {
 extension GossipService {
     /// Performs one step of a manual key rotation: saves it to the key file and then activates it.
     func change(_ change: KeyChain.Change) async throws(ClusterError) {
-        var chain = try await node.ask { node throws(GossipNodeError) in try await node.keys() }
+        var chain = try await node.perform { node throws(GossipNodeError) in try await node.keys() }
         do throws(KeyRingError) {
             try chain.apply(change)
         } catch {
@@ -116,7 +116,7 @@ extension GossipService {
         } catch {
             throw .refused("\(error.what): \(error.why); \(error.remedy)")
         }
-        try await node.ask { node throws(GossipNodeError) in try await node.change(change) }
+        try await node.perform { node throws(GossipNodeError) in try await node.change(change) }
         logger.notice(
             "gossip keys changed",
             metadata: [
@@ -131,7 +131,7 @@ extension GossipService {
         }
         defer { keyManager.end() }
         do {
-            let (changes, keys) = try keyManager.news()
+            let (changes, keys) = try keyManager.update()
             keyManager.problem = nil
             guard !changes.isEmpty else { return }
             for change in changes { try await node.change(change) }

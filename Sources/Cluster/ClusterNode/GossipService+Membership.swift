@@ -8,10 +8,10 @@ import Replication
 extension GossipService {
     /// Runs peer discovery whenever the node is a member of the cluster.
     func join() async {
-        for await stay in membership.stays {
+        for await period in membership.periods {
             await withTaskGroup(of: Void.self) { group in
                 group.addTask { await self.joiner.run() }
-                group.addTask { for await _ in stay {} }
+                group.addTask { for await _ in period {} }
                 await group.next()
                 group.cancelAll()
             }
@@ -20,7 +20,7 @@ extension GossipService {
 
     /// Announces that this node is leaving. The node continues to serve, standalone.
     func leave() async throws(ClusterError) {
-        try membership.move(from: .here, to: .leaving)
+        try membership.move(from: .joined, to: .leaving)
         await performLeave()
         try membership.move(from: .leaving, to: .left)
     }
@@ -37,24 +37,24 @@ extension GossipService {
     ///
     /// - Returns: The addresses that responded. If none did, the node returns to the `left` phase.
     func rejoinCluster(by addresses: [GossipAddress]) async throws(ClusterError) -> Set<GossipAddress> {
-        try membership.move(from: .left, to: .returning)
+        try membership.move(from: .left, to: .rejoining)
         let joined: Set<GossipAddress>
         do throws(GossipNodeError) {
             joined = try await dial(addresses)
         } catch {
-            try membership.move(from: .returning, to: .left)
+            try membership.move(from: .rejoining, to: .left)
             throw ClusterError(error)
         }
         if let duplicate = await conflictingNodeAfterJoin() {
             await performLeave()
-            try membership.move(from: .returning, to: .left)
+            try membership.move(from: .rejoining, to: .left)
             throw .refused("cannot rejoin: the node at \(duplicate) now uses this node's name, \(node.name)")
         }
         guard !joined.isEmpty else {
             logger.warning(
                 "failed to rejoin the cluster: no member responded", metadata: ["dialled": "\(addresses.count)"])
             await performLeave()
-            try membership.move(from: .returning, to: .left)
+            try membership.move(from: .rejoining, to: .left)
             return []
         }
         // Before the join is reported as complete, the node must know its peers and report that it is not ready.
@@ -62,7 +62,7 @@ extension GossipService {
         dns.setHasContent(notReady == nil)
         joinContinuation.yield()
         logger.notice("rejoined the cluster", metadata: ["answered": "\(joined.count)"])
-        try membership.move(from: .returning, to: .here)
+        try membership.move(from: .rejoining, to: .joined)
         return joined
     }
 

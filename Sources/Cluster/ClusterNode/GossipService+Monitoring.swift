@@ -68,7 +68,7 @@ extension GossipService {
         case .whole: logger.notice("cluster is back to its expected size", metadata: ["present": "\(present)"])
         case nil: break
         }
-        guard membership.phase == .here, let problem = monitor.checkIsolation(present) else { return }
+        guard membership.phase == .joined, let problem = monitor.checkIsolation(present) else { return }
         logger.warning("\(problem.text)")
     }
 
@@ -118,11 +118,11 @@ final class ClusterMonitor: Sendable {
         state.withLock { ($0.undecryptable.last ?? 0) > ($0.undecryptable.first ?? 0) }
     }
 
-    var isolation: IsolationMonitor.Trouble? { state.withLock { $0.isolation.problem } }
+    var isolation: IsolationMonitor.Problem? { state.withLock { $0.isolation.problem } }
 
     /// Records the number of members and returns a change in the cluster's size status, if there is one.
-    func checkSize(_ present: Int) -> ClusterSizeMonitor.News? { state.withLock { $0.size.look(present) } }
+    func checkSize(_ present: Int) -> ClusterSizeMonitor.Event? { state.withLock { $0.size.check(present) } }
 
     /// Records the number of members and returns a newly detected problem with this node being alone, if there is one.
-    func checkIsolation(_ present: Int) -> IsolationMonitor.Trouble? { state.withLock { $0.isolation.look(present) } }
+    func checkIsolation(_ present: Int) -> IsolationMonitor.Problem? { state.withLock { $0.isolation.check(present) } }
 }

@@ -29,7 +29,7 @@ extension GossipService {
     func sharers(of source: String, hasSource: Bool) -> [String] {
         let short = GossipTags.short(source: source)
         localTags.change { $0.sources[short] = hasSource }
-        guard membership.phase == .here, let view else { return [] }
+        guard membership.phase == .joined, let view else { return [] }
         let others = peers(view).compactMap { peer in
             peer.tags.hasSource(short).map { (name: "\(peer.member.name)", hasSource: $0) }
         }
@@ -45,7 +45,7 @@ extension GossipService {
 
     /// Returns the furthest state that any peer has reached in the initial load of a shared source.
     func peerLoadState(of source: String) -> InitialLoad.PeerState {
-        guard membership.phase == .here, let view else { return .unread }
+        guard membership.phase == .joined, let view else { return .unread }
         let short = GossipTags.short(source: source)
         let states = peers(view).map { peer -> InitialLoad.PeerState in
             let hasSource = peer.tags.hasSource(short) == true
@@ -65,8 +65,8 @@ extension GossipService {
             tags.take(chain)
             tags.isReady = isReady
         }
-        guard membership.phase == .here, let news = localTags.takeUpdate() else { return }
-        try await node.update(meta: news.meta)
+        guard membership.phase == .joined, let update = localTags.takeUpdate() else { return }
+        try await node.update(meta: update.meta)
     }
 
     /// Advances to the next key epoch if a peer or the date requires it, and then advertises any changed tags.

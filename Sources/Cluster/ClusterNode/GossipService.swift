@@ -89,7 +89,7 @@ final class GossipService: Service {
         lookup = dependencies.lookup
         clock = dependencies.clock
         let isolation = IsolationMonitor(
-            isTold: dependencies.configuration.hasPeerDiscovery, persistsPeers: files != nil, knewPeers: files?.knowsPeers ?? false)
+            hasPeerDiscovery: dependencies.configuration.hasPeerDiscovery, persistsPeers: files != nil, knewPeers: files?.knowsPeers ?? false)
         localTags = LocalTags(tags)
         monitor = ClusterMonitor(size: ClusterSizeMonitor(wanted: dependencies.configuration.size), isolation: isolation)
         joiner = GossipJoiner(

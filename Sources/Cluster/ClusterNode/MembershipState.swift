@@ -4,25 +4,25 @@ import Synchronization
 /// Tracks whether this node is a member of its cluster, and serialises requests to leave and rejoin.
 final class MembershipState: Sendable {
     enum Phase: Hashable, Sendable {
-        case here
+        case joined
         case leaving
         case left
-        case returning
+        case rejoining
     }
 
     private struct State {
-        var phase = Phase.here
+        var phase = Phase.joined
         /// Finishes the stream of the current membership period.
-        var stay: AsyncStream<Void>.Continuation?
+        var period: AsyncStream<Void>.Continuation?
     }
 
     /// Yields one stream for each period of membership. That stream finishes when the node starts to leave.
-    let stays: AsyncStream<AsyncStream<Void>>
+    let periods: AsyncStream<AsyncStream<Void>>
     private let periodContinuation: AsyncStream<AsyncStream<Void>>.Continuation
     private let state = Mutex(State())
 
     init() {
-        (stays, periodContinuation) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
+        (periods, periodContinuation) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
         begin()
     }
 
@@ -37,25 +37,25 @@ final class MembershipState: Sendable {
             guard found == old else { return (found, nil) }
             state.phase = new
             guard new == .leaving else { return (found, nil) }
-            defer { state.stay = nil }
-            return (found, state.stay)
+            defer { state.period = nil }
+            return (found, state.period)
         }
         ended?.finish()
         guard found != old else {
-            if new == .here { begin() }
+            if new == .joined { begin() }
             return
         }
         switch found {
         case .left: throw .left
-        case .here: throw .refused("this node has not left the cluster")
+        case .joined: throw .refused("this node has not left the cluster")
         case .leaving: throw .unavailable("this node is leaving the cluster; try again in a few seconds")
-        case .returning: throw .unavailable("this node is rejoining the cluster; try again in a few seconds")
+        case .rejoining: throw .unavailable("this node is rejoining the cluster; try again in a few seconds")
         }
     }
 
     private func begin() {
-        let (stay, end) = AsyncStream<Void>.makeStream()
-        state.withLock { $0.stay = end }
-        periodContinuation.yield(stay)
+        let (period, end) = AsyncStream<Void>.makeStream()
+        state.withLock { $0.period = end }
+        periodContinuation.yield(period)
     }
 }

@@ -1,6 +1,6 @@
 /// Detects when a cluster falls below its expected size, and when it recovers.
 struct ClusterSizeMonitor: Sendable {
-    enum News: Hashable, Sendable {
+    enum Event: Hashable, Sendable {
         /// The cluster is too small. Reported again whenever the member count changes.
         case missing(present: Int)
         case whole
@@ -13,7 +13,7 @@ struct ClusterSizeMonitor: Sendable {
     init(wanted: Int) { self.wanted = wanted }
 
     /// Records the current number of members, including this node, and returns the event to report, if any.
-    mutating func look(_ present: Int) -> News? {
+    mutating func check(_ present: Int) -> Event? {
         guard present < wanted else { return told.take() == nil ? nil : .whole }
         guard told != present else { return nil }
         told = present

@@ -66,22 +66,22 @@ enum GossipMetrics {
     }
 
     private static func traffic(_ transport: TransportCounters) -> [MetricFamily] {
-        func ways(_ received: Int, _ sent: Int) -> [MetricSample] {
+        func byDirection(_ received: Int, _ sent: Int) -> [MetricSample] {
             [MetricSample(received, labels: [("way", "in")]), MetricSample(sent, labels: [("way", "out")])]
         }
         return [
             family(
                 "packets_total", .counter, "Gossip UDP packets received (in) and sent (out).",
-                ways(transport.packetsIn, transport.packetsOut)),
+                byDirection(transport.packetsIn, transport.packetsOut)),
             family(
                 "packet_bytes_total", .counter, "Gossip bytes received (in) and sent (out) over UDP.",
-                ways(transport.packetBytesIn, transport.packetBytesOut)),
+                byDirection(transport.packetBytesIn, transport.packetBytesOut)),
             family(
                 "streams_total", .counter, "Gossip TCP connections accepted (in) and opened (out).",
-                ways(transport.streamsIn, transport.streamsOut)),
+                byDirection(transport.streamsIn, transport.streamsOut)),
             family(
                 "stream_bytes_total", .counter, "Gossip bytes received (in) and sent (out) over TCP.",
-                ways(transport.streamBytesIn, transport.streamBytesOut)),
+                byDirection(transport.streamBytesIn, transport.streamBytesOut)),
             family(
                 "decrypt_failures_total", .counter,
                 "Gossip packets and streams that could not be decrypted with any installed key.",

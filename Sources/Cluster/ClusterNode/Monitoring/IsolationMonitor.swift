@@ -1,6 +1,6 @@
 /// Detects a node that is unexpectedly alone, or that would be after a restart. Such a node still serves.
 struct IsolationMonitor: Sendable {
-    enum Trouble: Hashable, Sendable {
+    enum Problem: Hashable, Sendable {
         /// Seed nodes are configured, but no peer has been seen since startup.
         case noPeerResponds
         /// The previous run had peers, but no seed nodes are configured and no peer has been seen since startup.
@@ -24,25 +24,25 @@ struct IsolationMonitor: Sendable {
     }
 
     /// Whether the settings list seed nodes or another way to discover peers.
-    let isTold: Bool
+    let hasPeerDiscovery: Bool
     /// Whether known peers are persisted across restarts.
     let persistsPeers: Bool
     /// Whether the previous run had any peers.
     let knewPeers: Bool
     private var hasPeers = false
-    private(set) var problem: Trouble?
+    private(set) var problem: Problem?
 
-    init(isTold: Bool, persistsPeers: Bool, knewPeers: Bool) {
-        self.isTold = isTold
+    init(hasPeerDiscovery: Bool, persistsPeers: Bool, knewPeers: Bool) {
+        self.hasPeerDiscovery = hasPeerDiscovery
         self.persistsPeers = persistsPeers
         self.knewPeers = knewPeers
     }
 
     /// Records the current number of members, including this node, and returns a problem if it is new.
-    mutating func look(_ present: Int) -> Trouble? {
+    mutating func check(_ present: Int) -> Problem? {
         hasPeers = hasPeers || present > 1
-        let now: Trouble? =
-            switch (hasPeers, isTold) {
+        let now: Problem? =
+            switch (hasPeers, hasPeerDiscovery) {
             case (true, false): persistsPeers ? nil : .peersNotPersisted
             case (true, true): nil
             case (false, true): .noPeerResponds

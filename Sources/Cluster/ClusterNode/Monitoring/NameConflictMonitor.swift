@@ -33,7 +33,7 @@ final class NameConflictMonitor: Sendable {
     var duplicate: GossipAddress? { state.withLock { $0.duplicate } }
 
     /// Returns an unresponsive address that peers recently listed under this node's name, if any.
-    func former(now: Int64) -> GossipAddress? {
+    func previousAddress(now: Int64) -> GossipAddress? {
         state.withLock { state in
             guard let unansweredClaim = state.unansweredClaim, now &- unansweredClaim.at < Self.keep else { return nil }
             return unansweredClaim.address
@@ -60,15 +60,15 @@ final class NameConflictMonitor: Sendable {
     ///
     /// - Returns: The previous state: the conflicting node, and whether this address was already known to be
     ///   unresponsive.
-    func judge(_ claim: NameClaim, _ finding: Namesake, now: Int64) -> (duplicate: GossipAddress?, wasUnanswered: Bool) {
+    func record(_ claim: NameClaim, _ probeResult: Namesake, now: Int64) -> (duplicate: GossipAddress?, wasUnanswered: Bool) {
         state.withLock { state in
             let before = (state.duplicate, state.unansweredClaim?.address == claim.address)
             if state.lastProbed.count >= Self.maxAddresses, state.lastProbed[claim.address] == nil {
                 state.lastProbed = [:]
             }
             state.lastProbed[claim.address] = now
-            state.duplicate = finding == .other ? claim.address : nil
-            state.unansweredClaim = finding == .nobody ? claim : nil
+            state.duplicate = probeResult == .other ? claim.address : nil
+            state.unansweredClaim = probeResult == .nobody ? claim : nil
             return before
         }
     }
@@ -103,12 +103,12 @@ extension GossipService {
     func checkNameConflict(isStartupCheck: Bool = false) async throws(UserError) {
         let now = clock.monotonicMilliseconds()
         guard let claim = replication.nameClaim, names.isDue(claim, now: now) else { return }
-        let finding = await replication.namesake(
+        let probeResult = await replication.namesake(
             at: claim.address, on: node, patience: isStartupCheck ? Self.startupNameProbeTimeout : Self.nameProbeTimeout
         )
-        guard !Task.isCancelled, !(isStartupCheck && finding == .nobody) else { return }
-        let before = names.judge(claim, finding, now: clock.monotonicMilliseconds())
-        switch finding {
+        guard !Task.isCancelled, !(isStartupCheck && probeResult == .nobody) else { return }
+        let before = names.record(claim, probeResult, now: clock.monotonicMilliseconds())
+        switch probeResult {
         case .other:
             guard names.hasServed else { throw nameConflictError(claim.address) }
             guard before.duplicate != claim.address else { return }
@@ -136,9 +136,9 @@ extension GossipService {
         if let duplicate = names.duplicate {
             return ["the node at \(duplicate) is also named \(node.name); give one of them a different --node"]
         }
-        return names.former(now: clock.monotonicMilliseconds()).map { former in
+        return names.previousAddress(now: clock.monotonicMilliseconds()).map { previousAddress in
             [
-                "peers still list \(node.name) at \(former), which is not responding; they will accept this "
+                "peers still list \(node.name) at \(previousAddress), which is not responding; they will accept this "
                     + "node when that entry expires"
             ]
         } ?? []

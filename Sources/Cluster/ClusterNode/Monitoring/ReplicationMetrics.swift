@@ -93,7 +93,7 @@ enum ReplicationMetrics {
     }
 
     private static func streams(_ sync: SyncCounters) -> [MetricFamily] {
-        func sides(_ value: (SyncCounters.Side) -> Int) -> [MetricSample] {
+        func bySide(_ value: (SyncCounters.Side) -> Int) -> [MetricSample] {
             [
                 MetricSample(value(sync.pulled), labels: [("side", "pulled")]),
                 MetricSample(value(sync.served), labels: [("side", "served")]),
@@ -106,22 +106,22 @@ enum ReplicationMetrics {
             family(
                 "sync_started_total", .counter,
                 "Syncs started, by side: pulled from a peer or served to a peer.",
-                sides(\.started)),
+                bySide(\.started)),
             family(
                 "sync_completed_total", .counter, "Syncs with a peer that completed, by side.",
-                sides(\.completed)),
+                bySide(\.completed)),
             family(
                 "sync_aborted_total", .counter, "Syncs with a peer that were aborted, by side.",
-                sides(\.aborted)),
+                bySide(\.aborted)),
             family(
                 "sync_busy_total", .counter,
-                "Syncs postponed because a node was busy, by side.", sides(\.busy)),
+                "Syncs postponed because a node was busy, by side.", bySide(\.busy)),
             family(
                 "sync_reset_total", .counter,
-                "Syncs that transferred the full state instead of the differences, by side.", sides(\.resets)),
+                "Syncs that transferred the full state instead of the differences, by side.", bySide(\.resets)),
             family(
                 "sync_operations_total", .counter, "Writes and deletes transferred by syncs, by side.",
-                sides(\.operations)),
+                bySide(\.operations)),
             family(
                 "sync_seconds_total", .counter, "Time spent in syncs with peers, in seconds.",
                 [seconds(sync.pulled, "pulled"), seconds(sync.served, "served")]),

@@ -10,7 +10,7 @@ struct GossipKeyFile: Hashable, Sendable {
     let place: String
     let path: String
 
-    static let bytesMax = 65_536
+    static let maxBytes = 65_536
 
     /// The parsed keys and the text of the file.
     struct Content: Hashable, Sendable {
@@ -20,7 +20,7 @@ struct GossipKeyFile: Hashable, Sendable {
 
     func read() throws(UserError) -> Content {
         do {
-            let bytes = try TextFile.utf8(path, maxBytes: Self.bytesMax, invalidBytes: .keep)
+            let bytes = try TextFile.utf8(path, maxBytes: Self.maxBytes, invalidBytes: .keep)
             return Content(keys: try GossipKey.list(file: Data(bytes)), text: String(decoding: bytes, as: UTF8.self))
         } catch let error as TextFile.ReadError {
             throw UserError(what: place, why: error.why, remedy: "specify a readable gossip key file")

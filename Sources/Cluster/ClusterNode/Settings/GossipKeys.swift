@@ -134,7 +134,7 @@ struct GossipKeys: Sendable {
                 remedy: "set \(KeySettings.passphraseVariable), or specify a file")
         }
         do {
-            let text = try TextFile.text(path, maxBytes: GossipKeyFile.bytesMax, invalidBytes: .keep)
+            let text = try TextFile.text(path, maxBytes: GossipKeyFile.maxBytes, invalidBytes: .keep)
             let line = text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline).first ?? ""
             guard !line.isEmpty else { throw TextFile.ReadError(why: "has an empty first line") }
             return String(line)
