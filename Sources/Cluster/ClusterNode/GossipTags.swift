@@ -66,7 +66,7 @@ struct GossipTags: Hashable, Sendable {
 
 /// This node's current tags, and the tags that it last advertised.
 final class LocalTags: Sendable {
-    private let state: Mutex<(current: GossipTags, told: GossipTags)>
+    private let state: Mutex<(current: GossipTags, advertised: GossipTags)>
 
     init(_ tags: GossipTags) { state = Mutex((tags, tags)) }
 
@@ -77,8 +77,8 @@ final class LocalTags: Sendable {
     /// Returns the current tags and marks them as advertised, or returns nil if they have not changed.
     func takeUpdate() -> GossipTags? {
         state.withLock { state in
-            guard state.current != state.told else { return nil }
-            state.told = state.current
+            guard state.current != state.advertised else { return nil }
+            state.advertised = state.current
             return state.current
         }
     }
@@ -87,7 +87,7 @@ final class LocalTags: Sendable {
     func resetForRejoin() -> GossipTags {
         state.withLock { state in
             state.current.isReady = false
-            state.told = state.current
+            state.advertised = state.current
             return state.current
         }
     }

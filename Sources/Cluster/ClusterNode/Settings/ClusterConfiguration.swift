@@ -155,8 +155,8 @@ struct ClusterConfiguration: Sendable {
     /// Returns whether `--insecure`, which the container image sets for HTTP, also exposes gossip on a public address.
     private static func isPublic(_ bind: SocketEndpoint, _ values: SettingValues) -> Bool {
         guard values.value(RuntimeSettings.insecure) == true, let bind = GossipAddress(bind) else { return false }
-        let told = try? advertise(values)
-        return (try? Exposure.check(bind: bind, advertise: told ?? nil)) == nil
+        let advertised = try? advertise(values)
+        return (try? Exposure.check(bind: bind, advertise: advertised ?? nil)) == nil
     }
 
     /// Returns whether the setting was explicitly given a non-default value.
