@@ -1,7 +1,9 @@
 import Basics
 
 /// The exit statuses of all commands.
-package enum ExitStatus: Int32, Sendable {
+///
+/// A subcommand that has already reported its errors throws a status to exit without a further message.
+package enum ExitStatus: Int32, Error {
     /// The command succeeded.
     case done = 0
     /// The server rejected the request, or the named object does not exist.
