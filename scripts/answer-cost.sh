@@ -6,5 +6,5 @@ set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 scripts/install-packages.sh valgrind binutils python3
 options=(--product answercost --scratch-path .build/cost)
-REGDNS_ONLY=answercost CONFIGURATION=release scripts/build.sh "${options[@]}" -Xswiftc -enable-testing
+REGDNS_BENCHMARKS=1 CONFIGURATION=release scripts/build.sh "${options[@]}" -Xswiftc -enable-testing
 scripts/answer-cost.py .build/cost/release/answercost "$@"

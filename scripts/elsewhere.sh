@@ -50,7 +50,7 @@ let places = try await Tutorial.places(of: "web.skydns.local") { query in
 print("\(places.count) places")
 SWIFT
 
-build() { swift build --package-path "$work/web" ${JOBS:+--jobs "$JOBS"}; }
+build() { swift build --package-path "$work/web" ${JOBS:+--jobs "$JOBS"} "$@"; }
 run() {
     "$work/web/.build/debug/web" "http://$server_http" >"$work/said" && cat "$work/said" &&
         grep -q 'the DNS answers \["web.skydns.local"' "$work/said" && grep -qx '0 places' "$work/said"
@@ -73,7 +73,8 @@ lifecycle='.package(url: "https://github.com/swift-server/swift-service-lifecycl
 sed -i "s|branch: \"main\")|branch: \"main\", traits: [\"ServiceLifecycle\"]), $lifecycle|
     s|\.product(name: \"DNSWire\"|.product(name: \"ServiceLifecycle\", package: \"swift-service-lifecycle\"), &|" \
     "$work/web/Package.swift"
-check 'it builds with the trait' build
+# A trait defines its compilation condition only in the package that declares it.
+check 'it builds with the trait' build -Xswiftc -DServiceLifecycle
 check 'it runs with the trait' run
 
 echo "$passed $failed 0" >"$counts"

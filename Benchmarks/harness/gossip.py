@@ -70,7 +70,7 @@ def ours() -> str:
         return given
     done = subprocess.run(
         ["scripts/build.sh", "--product", "gossipbench"], cwd=ROOT, timeout=3600,
-        env=os.environ | {"CONFIGURATION": "release", "REGDNS_GOSSIP_BENCH": "1"})
+        env=os.environ | {"CONFIGURATION": "release", "REGDNS_BENCHMARKS": "1"})
     if done.returncode:
         raise BenchError("gossipbench does not build")
     return str(ROOT / ".build" / "release" / "gossipbench")

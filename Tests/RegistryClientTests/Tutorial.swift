@@ -3,7 +3,7 @@
 import DNSWire
 import RegistryClient
 
-#if canImport(ServiceLifecycle)
+#if ServiceLifecycle
     import Logging
     import ServiceLifecycle
     import UnixSignals
@@ -73,7 +73,7 @@ enum Tutorial {
         return try RegdnsClient("https://10.0.0.1:8080", "https://10.0.0.2:8080", token: token, settings: settings)
     }
 
-    #if canImport(ServiceLifecycle)
+    #if ServiceLifecycle
         /// A program whose registration ends before its server does.
         static func group(_ server: any Service, _ client: RegdnsClient) -> ServiceGroup {
             let registration = RegistrationService(NewInstance("web", at: "10.0.0.7:8000"), with: client)

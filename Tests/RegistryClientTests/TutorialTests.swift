@@ -47,17 +47,19 @@ struct TutorialTests {
         func run() async throws { try await gracefulShutdown() }
     }
 
-    @Test("RegistrationService keeps an instance registered while its group runs")
-    func group() async throws {
-        let server = try await RegistryProcess()
-        let client = try RegdnsClient(server.url)
-        let group = Tutorial.group(WebServer(), client)
-        let running = Task { try await group.run() }
-        try await until { try await client.instances(of: "web").count == 1 }
-        await group.triggerGracefulShutdown()
-        try await running.value
-        #expect(try await client.instances(of: "web").isEmpty)
-    }
+    #if ServiceLifecycle
+        @Test("RegistrationService keeps an instance registered while its group runs")
+        func group() async throws {
+            let server = try await RegistryProcess()
+            let client = try RegdnsClient(server.url)
+            let group = Tutorial.group(WebServer(), client)
+            let running = Task { try await group.run() }
+            try await until { try await client.instances(of: "web").count == 1 }
+            await group.triggerGracefulShutdown()
+            try await running.value
+            #expect(try await client.instances(of: "web").isEmpty)
+        }
+    #endif
 
     @Test("The DNS example builds a query and parses the SRV response")
     func dns() async throws {
