@@ -1,4 +1,6 @@
+import APISupport
 import AccessControl
+import DNSWire
 import EtcdAPI
 import Foundation
 import HTTPAdmin

@@ -1,4 +1,5 @@
 import Basics
+import DNSWire
 import Testing
 
 @testable import regdns

@@ -1,4 +1,4 @@
-import DNSWire
+package import DNSWire
 package import NIOCore
 
 /// The DNS settings of `regdns serve`.

@@ -1,4 +1,5 @@
 import Basics
+package import DNSWire
 
 /// A parser for a setting's value, with a description of valid input for error messages.
 package struct ValueParser<Value: Sendable>: Sendable {

@@ -1,3 +1,4 @@
+import DNSWire
 import RegistryStore
 
 /// An index of registrations by address. IPv4 addresses have a compact table that needs a third of the space.
