@@ -288,6 +288,6 @@ struct RegistryCLIProgramTests {
     @Test(
         "Unsupported DOCKER_HOST values are rejected", arguments: ["ssh://host", "tcp://", "/run/docker.sock"])
     func engines(_ host: String) {
-        #expect(throws: UserError.self) { try DockerEngine(environment: ["DOCKER_HOST": host]) }
+        #expect(throws: UserError.self) { try DockerClient(environment: ["DOCKER_HOST": host]) }
     }
 }

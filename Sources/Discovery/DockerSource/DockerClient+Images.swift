@@ -5,7 +5,7 @@ import NIOHTTP1
 import RegistryStore
 
 /// A client for the Docker Engine API that does not need the Docker CLI.
-struct DockerEngine: Sendable {
+struct DockerClient: Sendable {
     private static let variable = "DOCKER_HOST"
 
     private let origin: HTTPOrigin

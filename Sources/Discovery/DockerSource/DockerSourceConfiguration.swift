@@ -84,7 +84,7 @@ struct DockerSourceConfiguration: Sendable {
         let files = try CertificateFiles(
             values, authorities: DockerSettings.authority, certificate: DockerSettings.certificate,
             key: DockerSettings.key)
-        guard let origin = DockerEngine.origin(text, isSecure: files.first != nil) else {
+        guard let origin = DockerClient.origin(text, isSecure: files.first != nil) else {
             throw UserError(
                 what: values.place(DockerSettings.engine.spec.name),
                 why: "\(PlainText.quoted(text)) is not a valid Docker engine address",

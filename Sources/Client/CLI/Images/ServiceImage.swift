@@ -83,7 +83,7 @@ struct ServiceImage: Sendable {
 
     /// The hashes of an image whose content ID is known. Pulls the image only if the engine does not have it.
     func existing(contentID: String) async throws(UserError) -> Hashes {
-        let engine = try DockerEngine()
+        let engine = try DockerClient()
         var description = try await engine.inspect(name)
         if description == nil {
             // Only the Docker CLI has the user's registry credentials.
