@@ -93,8 +93,8 @@ struct LeaseRenewalTests {
         #expect(lines == Set(single + ["POST /api/v1/heartbeats"]))
     }
 
-    private func register(_ ids: [String], _ client: RegdnsClient) async throws -> [KeptRegistration] {
-        var registrations: [KeptRegistration] = []
+    private func register(_ ids: [String], _ client: RegdnsClient) async throws -> [ManagedRegistration] {
+        var registrations: [ManagedRegistration] = []
         for id in ids {
             var instance = NewInstance("web", at: "10.0.0.1:80")
             instance.id = id

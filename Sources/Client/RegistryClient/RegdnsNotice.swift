@@ -5,7 +5,7 @@ public struct RegdnsNotice: Hashable, Sendable, CustomStringConvertible {
         private let name: String
 
         /// A server failed, and the client switched to another.
-        public static let movedOn = Kind(name: "movedOn")
+        public static let failedOver = Kind(name: "movedOn")
         /// The client switched servers while watching changes. Some may have been missed, so the complete list follows.
         public static let missedChanges = Kind(name: "missedChanges")
         /// No server is reachable, and the client is retrying.
@@ -17,7 +17,7 @@ public struct RegdnsNotice: Hashable, Sendable, CustomStringConvertible {
         /// The lease was shorter than the registration's round trip, so the client is requesting a longer one.
         public static let shortLease = Kind(name: "shortLease")
         /// Deregistration failed, so the instance stays until its lease expires.
-        public static let leftBehind = Kind(name: "leftBehind")
+        public static let deregistrationFailed = Kind(name: "leftBehind")
     }
 
     /// The kind of notice.
@@ -40,13 +40,13 @@ public struct RegdnsNotice: Hashable, Sendable, CustomStringConvertible {
     public var description: String {
         let what =
             switch kind {
-            case .movedOn: "switching to \(server)"
+            case .failedOver: "switching to \(server)"
             case .missedChanges: "switching to \(server) and reloading the instance list"
             case .waiting: "retrying"
             case .recovered: "\(server) is reachable again"
             case .registeredAgain: "the instance is no longer registered; registering it again"
             case .shortLease: "the lease is shorter than the round trip; requesting a longer one"
-            case .leftBehind: "the instance stays registered until its lease expires"
+            case .deregistrationFailed: "the instance stays registered until its lease expires"
             default: "\(kind)"
             }
         return [id, failure?.description, what].compactMap { $0 }.joined(separator: ": ")

@@ -53,7 +53,7 @@ enum ClientNotice {
             failure.map { UserError($0.status, what: $0.what, why: $0.why, remedy: remedy).description }
         }
         switch notice.kind {
-        case .movedOn: return instead("failing over to \(notice.server)")
+        case .failedOver: return instead("failing over to \(notice.server)")
         case .missedChanges:
             return instead("failing over to \(notice.server); changes may be missing, so run 'regdns list'")
         case .waiting: return failure.map { "\($0) (retrying)" }
@@ -61,7 +61,7 @@ enum ClientNotice {
             return notice.id.map { "regdns: \($0): the server is reachable again and the instance is registered" }
         case .registeredAgain:
             return notice.id.map { "regdns: \($0): the registration was lost; registering again" }
-        case .leftBehind: return instead("the instance is removed when its lease expires")
+        case .deregistrationFailed: return instead("the instance is removed when its lease expires")
         default: return "regdns: \(notice)"
         }
     }

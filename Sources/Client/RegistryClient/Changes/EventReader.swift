@@ -115,7 +115,7 @@ package final class EventReader {
         if count > 1 {
             client.servers.moveOn(from: link)
             client.report(
-                RegdnsNotice(lastID == nil ? .movedOn : .missedChanges, failure: error, server: client.server))
+                RegdnsNotice(lastID == nil ? .failedOver : .missedChanges, failure: error, server: client.server))
             lastID = nil
             if failures % count != 0 { return }
         } else if failures == 1 {

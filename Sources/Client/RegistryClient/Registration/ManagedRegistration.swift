@@ -3,7 +3,7 @@
 ///
 /// Call ``deregister()`` when you are done. If the object is released first, heartbeats stop and the instance expires
 /// with its lease.
-public final class KeptRegistration: Sendable {
+public final class ManagedRegistration: Sendable {
     private let client: RegdnsClient
     private let renewer: LeaseRenewer
     private let holding: Task<Void, Never>
@@ -67,8 +67,8 @@ extension RegdnsClient {
     ///
     /// - Throws: Without retrying, if no server is reachable or one rejects the registration. Use
     ///   ``keepRegistered(_:)`` to wait for a server.
-    public func register(_ instance: NewInstance) async throws(RegdnsError) -> KeptRegistration {
-        let outcome = Outcome<Result<KeptRegistration, RegdnsError>>()
+    public func register(_ instance: NewInstance) async throws(RegdnsError) -> ManagedRegistration {
+        let outcome = Outcome<Result<ManagedRegistration, RegdnsError>>()
         Task {
             let result = await attempt(instance)
             // If the caller was cancelled, undo a registration that succeeded anyway.
@@ -81,9 +81,9 @@ extension RegdnsClient {
     private static let unwanted = RegdnsError(
         .cancelled, servers: [], why: "the wait for the registration was cancelled")
 
-    private func attempt(_ instance: NewInstance) async -> Result<KeptRegistration, RegdnsError> {
+    private func attempt(_ instance: NewInstance) async -> Result<ManagedRegistration, RegdnsError> {
         do throws(RegdnsError) {
-            return .success(KeptRegistration(try await LeaseRenewer.make(instance, self), self))
+            return .success(ManagedRegistration(try await LeaseRenewer.make(instance, self), self))
         } catch {
             return .failure(error)
         }
@@ -91,7 +91,7 @@ extension RegdnsClient {
 
     /// Registers an instance. If the task is cancelled meanwhile, deregisters it before returning, because the process
     /// may be about to exit.
-    private func registerForScope(_ instance: NewInstance) async throws(RegdnsError) -> KeptRegistration {
+    private func registerForScope(_ instance: NewInstance) async throws(RegdnsError) -> ManagedRegistration {
         let client = answering(within: ServerLinks.failoverTimeout * 2)
         let registration = try await Task { await client.attempt(instance) }.value.get()
         guard Task.isCancelled else { return registration }
@@ -102,7 +102,7 @@ extension RegdnsClient {
     /// Keeps an instance registered while `body` runs. It is deregistered when `body` returns or throws, even if the
     /// task is cancelled.
     public nonisolated(nonsending) func withRegistration<Result>(
-        _ instance: NewInstance, _ body: (KeptRegistration) async throws -> Result
+        _ instance: NewInstance, _ body: (ManagedRegistration) async throws -> Result
     ) async throws -> Result {
         let registration = try await registerForScope(instance)
         do {
@@ -137,13 +137,13 @@ extension RegdnsClient {
     }
 }
 
-extension KeptRegistration {
+extension ManagedRegistration {
     /// Deregisters the instance, and reports a failure as a notice instead of throwing.
     func endQuietly() async {
         do throws(RegdnsError) {
             try await deregister()
         } catch {
-            client.report(RegdnsNotice(.leftBehind, id: id, failure: error, server: client.server))
+            client.report(RegdnsNotice(.deregistrationFailed, id: id, failure: error, server: client.server))
         }
     }
 }

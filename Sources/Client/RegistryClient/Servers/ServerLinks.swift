@@ -81,7 +81,7 @@ package struct ServerLinks: Sendable {
     private func settle(_ index: Int, after failures: [RegdnsError]) {
         first.index.withLock { $0 = index }
         for failure in failures {
-            report(RegdnsNotice(.movedOn, failure: failure, server: links[index].address.description))
+            report(RegdnsNotice(.failedOver, failure: failure, server: links[index].address.description))
         }
     }
 
