@@ -15,10 +15,10 @@ struct OperatorMessageTests {
 
     private func notes(
         endpoint: String = "10.0.0.8:80", text: Bool = false, out: Bool = false, kept: Bool = false,
-        asked: Int64? = nil, lease: Int64? = 30, names: [String] = [], silence: String? = nil
+        asked: Int64? = nil, lease: Int64? = 30, names: [String] = [], dnsReason: String? = nil
     ) -> [String] {
         RegistrationNotes(
-            service: "web", id: "one", endpoint: endpoint, names: names, silence: silence, hasText: text,
+            service: "web", id: "one", endpoint: endpoint, names: names, dnsReason: dnsReason, hasText: text,
             isOutOfService: out, isKept: kept,
             requestedSeconds: asked, leaseSeconds: lease
         ).lines(now: Self.now)
@@ -47,7 +47,7 @@ struct OperatorMessageTests {
     @Test("The notice includes the server's DNS name or its reason for not resolving")
     func saidByTheServer() {
         #expect(
-            notes(silence: "its namespace has no domain").first
+            notes(dnsReason: "its namespace has no domain").first
                 == "regdns: web/one: does not resolve in DNS: its namespace has no domain; it is still listed by the "
                 + "HTTP API")
         #expect(

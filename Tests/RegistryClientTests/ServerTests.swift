@@ -24,7 +24,7 @@ struct ServerTests {
         #expect(found.tags == ["v1", "eu"] && found.lease == .seconds(60) && found.answerTTL == .seconds(9))
         #expect(found.priority == 3 && found.weight == 4 && found.text == "a text")
         #expect(found.metadata == ["zone": "a", "cores": 4, "tls": false])
-        #expect(found.names.contains("web.skydns.local") && found.silence == nil)
+        #expect(found.names.contains("web.skydns.local") && found.dnsReason == nil)
         #expect(try await client.instance("one")?.service == "web")
         #expect(try await client.services() == ["web"])
 

@@ -17,7 +17,7 @@ struct InstanceRecord: Sendable {
     let answerTTL: Int64?
     let lastHeartbeat: String
     /// Why the instance is omitted from DNS responses. Nil if it resolves or the server gave no reason.
-    let silence: String?
+    let dnsReason: String?
     /// The DNS names that resolve to the instance.
     let names: [String]
     /// The JSON object that the record was parsed from.
@@ -38,7 +38,7 @@ struct InstanceRecord: Sendable {
         leaseSeconds = instance.lease?.components.seconds
         answerTTL = instance.answerTTL?.components.seconds
         lastHeartbeat = instance.lastHeartbeat ?? ""
-        silence = instance.silence
+        dnsReason = instance.dnsReason
         names = instance.names
         json = instance.json
     }

@@ -81,7 +81,7 @@ struct AddCommand: AsyncParsableCommand {
 
     private func notes(_ made: RegdnsClient.Grant) -> RegistrationNotes {
         RegistrationNotes(
-            service: service, id: made.id, endpoint: endpoint, names: made.names, silence: made.silence,
+            service: service, id: made.id, endpoint: endpoint, names: made.names, dnsReason: made.dnsReason,
             hasText: text?.isEmpty == false,
             isOutOfService: status?.uppercased() == "OUT_OF_SERVICE", isKept: keep,
             requestedSeconds: lease.flatMap(DurationText.parse)?.components.seconds,

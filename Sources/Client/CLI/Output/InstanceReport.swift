@@ -33,7 +33,7 @@ enum InstanceReport {
                     .init(instance.leaseSeconds.map { DurationText.format(.seconds($0)) } ?? "none"),
                     .init(instance.answerTTL.map { DurationText.format(.seconds($0)) } ?? "default"),
                     .init(instance.tags.isEmpty ? "-" : instance.tags.joined(separator: ",")),
-                    .init(instance.silence.map { "no: \($0)" } ?? "yes", instance.silence == nil ? nil : .suspect),
+                    .init(instance.dnsReason.map { "no: \($0)" } ?? "yes", instance.dnsReason == nil ? nil : .suspect),
                     .init(instance.names.isEmpty ? "-" : instance.names.joined(separator: ",")),
                 ]
             })

@@ -11,7 +11,7 @@ struct RegistrationNotes: Sendable {
     /// The instance's DNS names, if they differ from the expected ones.
     var names: [String] = []
     /// The server's reason why the instance does not resolve.
-    var silence: String?
+    var dnsReason: String?
     /// Whether the instance has a TXT record, which resolves regardless of the endpoint.
     var hasText = false
     var isOutOfService = false
@@ -33,9 +33,9 @@ struct RegistrationNotes: Sendable {
     /// A notice that the instance does not resolve or resolves under an unexpected name. Nil if neither applies.
     private var dnsNotice: UserError? {
         guard case .unusable(let reason) = EndpointAddress(endpoint) else {
-            if let silence {
+            if let dnsReason {
                 return UserError(
-                    what: what, why: "does not resolve in DNS: \(silence)",
+                    what: what, why: "does not resolve in DNS: \(dnsReason)",
                     remedy: "it is still listed by the HTTP API")
             }
             guard let name = names.first else { return nil }

@@ -11,7 +11,7 @@ extension RegdnsClient {
         /// The instance's DNS names. Empty if it resolves under its service name as expected.
         public let names: [String]
         /// The reason that the instance does not resolve in DNS, if the server reported one.
-        public let silence: String?
+        public let dnsReason: String?
     }
 
     private func path(_ id: String) -> String { "/api/v1/instances/\(PercentEncoding.part(id))" }
@@ -89,7 +89,7 @@ extension RegdnsClient {
         return Grant(
             id: id, lease: json.member("ttl")?.int64Value.map { .seconds($0) },
             names: json.member("dns_names")?.arrayValue?.compactMap(\.stringValue) ?? [],
-            silence: json.member("dns_reason")?.stringValue)
+            dnsReason: json.member("dns_reason")?.stringValue)
     }
 
     /// Sends a heartbeat, which resets the lease to its full length.

@@ -46,7 +46,7 @@ public struct ServiceInstance: Hashable, Identifiable, Sendable {
     /// The DNS names that resolve to the instance.
     public var names: [String] { texts("dns_names") }
     /// The reason that the instance does not resolve in DNS, if the server reported one.
-    public var silence: String? { string("dns_reason") }
+    public var dnsReason: String? { string("dns_reason") }
 
     /// Compares the JSON documents.
     public static func == (one: Self, other: Self) -> Bool { one.json == other.json }
