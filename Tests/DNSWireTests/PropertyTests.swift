@@ -83,7 +83,7 @@ import Testing
 
     @Test func noOctetsEverTrap() throws {
         var random = SeededRandom(test: #function)
-        var out = [UInt8](repeating: 0, count: ErrorResponse.lengthMax)
+        var out = [UInt8](repeating: 0, count: ErrorResponse.maxLength)
         for _ in 0..<20_000 * SeededRandom.effort {
             var octets: [UInt8]
             if random.oneIn(4) {

@@ -87,7 +87,7 @@ import Testing
             counts: "0001000000000001", flags: "0110", "03576562047465737400" + "00010001" + "00002904d0000180000000")
         let query = parseQuery(octets)
         #expect(query.disposition == .badVers)
-        var out = [UInt8](repeating: 0xee, count: ErrorResponse.lengthMax)
+        var out = [UInt8](repeating: 0xee, count: ErrorResponse.maxLength)
         var span = out.mutableSpan
         var bytes = span.octets
         let count = ErrorResponse.write(
@@ -100,7 +100,7 @@ import Testing
     @Test func errorAnswersWithReasonAndWithoutQuestion() throws {
         let octets = try Self.query(counts: "0001000000000001", flags: "2900", Self.question + "00002904d0000000000000")
         let query = parseQuery(octets)
-        var out = [UInt8](repeating: 0xee, count: ErrorResponse.lengthMax)
+        var out = [UInt8](repeating: 0xee, count: ErrorResponse.maxLength)
         var span = out.mutableSpan
         var bytes = span.octets
         var count = ErrorResponse.write(

@@ -4,7 +4,7 @@ public enum ErrorResponse {
     public static let advertisedPayloadSize: UInt16 = 1232
     /// The maximum number of octets that `write` produces: the header, the longest question, and OPT with an extended
     /// error.
-    public static let lengthMax = 12 + 259 + 17
+    public static let maxLength = 12 + 259 + 17
 
     /// Writes an error response to `query`, which was parsed from `message`, at the start of `out`.
     ///

@@ -51,7 +51,7 @@ public enum QueryParser {
     private static func readQuestion(_ message: RawSpan, length: Int, into query: inout ParsedQuery) -> Bool {
         // The name must leave room for the type and class, and is at most 255 octets. The caller has checked `length`
         // against the message, so the unchecked loads below are in bounds.
-        let end = min(length &- 4, nameOffset &+ NameBytes.lengthMax)
+        let end = min(length &- 4, nameOffset &+ NameBytes.maxLength)
         var at = nameOffset
         var labels = 0
         while true {

@@ -46,7 +46,7 @@ enum CompressedName {
             }
             guard octet <= NameBytes.maxLabelLength, here &+ octet < bound else { return nil }
             total &+= octet &+ 1
-            guard total <= NameBytes.lengthMax else { return nil }
+            guard total <= NameBytes.maxLength else { return nil }
             label(here, octet &+ 1)
             here &+= octet &+ 1
         }

@@ -4,13 +4,13 @@
 /// at most 255 octets long (RFC 1035 §3.1).
 enum NameBytes {
     /// The longest name in wire form, the closing zero included.
-    static let lengthMax = 255
+    static let maxLength = 255
     /// The longest label.
     static let maxLabelLength = 63
 
     /// Checks that `wire` is exactly one uncompressed name. O(labels).
     static func validate(_ wire: [UInt8]) throws(WireError) {
-        guard wire.count <= lengthMax else { throw .nameTooLong(offset: lengthMax) }
+        guard wire.count <= maxLength else { throw .nameTooLong(offset: maxLength) }
         var at = 0
         while at < wire.count {
             let length = Int(wire[at])
@@ -59,7 +59,7 @@ enum NameBytes {
         let count = label.count
         guard count > 0 else { throw .emptyLabel(offset: 0) }
         guard count <= maxLabelLength else { throw .labelTooLong(offset: 0) }
-        guard count + 1 + wire.count <= lengthMax else { throw .nameTooLong(offset: count + 1) }
+        guard count + 1 + wire.count <= maxLength else { throw .nameTooLong(offset: count + 1) }
         var result: [UInt8] = []
         result.reserveCapacity(count + 1 + wire.count)
         result.append(UInt8(count))

@@ -25,7 +25,7 @@ public struct RecordTextError: Error, Hashable, Sendable, CustomStringConvertibl
 /// Parsing and formatting round-trip for RDATA that is valid for its type.
 public enum RecordText {
     /// The maximum length of RDATA in octets.
-    public static let lengthMax = 0xffff
+    public static let maxLength = 0xffff
 
     /// Parses the tokens after the type into uncompressed RDATA. `origin` is appended to relative names.
     public static func parse(
@@ -90,9 +90,9 @@ public enum RecordText {
     private static func parseGeneric(
         type: RRType, tokens: ArraySlice<TextToken>
     ) throws(RecordTextError) -> [UInt8] {
-        guard let first = tokens.first, let count = NumberText.decimal(first.octets, limit: UInt32(lengthMax)) else {
+        guard let first = tokens.first, let count = NumberText.decimal(first.octets, limit: UInt32(maxLength)) else {
             throw RecordTextError(
-                field: "RDATA length", value: tokens.first?.text ?? "", expected: "a number up to \(lengthMax)")
+                field: "RDATA length", value: tokens.first?.text ?? "", expected: "a number up to \(maxLength)")
         }
         let digits = tokens.dropFirst().flatMap(\.octets)
         guard let rdata = HexText.decode(digits), rdata.count == Int(count) else {

@@ -17,9 +17,9 @@ struct RecordTextParser {
         if let rest = tokens.first {
             throw RecordTextError(field: "\(type) data", value: rest.text, expected: "the end of the record")
         }
-        guard rdata.count <= RecordText.lengthMax else {
+        guard rdata.count <= RecordText.maxLength else {
             throw RecordTextError(
-                field: "\(type) data", value: "\(rdata.count) bytes", expected: "at most \(RecordText.lengthMax)")
+                field: "\(type) data", value: "\(rdata.count) bytes", expected: "at most \(RecordText.maxLength)")
         }
         return rdata
     }
@@ -58,7 +58,7 @@ struct RecordTextParser {
             }
         case .base32String: try readCounted("base32") { Base32Text.decode($0) }
         case .notation(let notation): rdata += try convert(notation.expected) { notation.decode($0) }
-        case .quotedRest: rdata.append(contentsOf: try unescaped(next("a quoted string"), limit: RecordText.lengthMax))
+        case .quotedRest: rdata.append(contentsOf: try unescaped(next("a quoted string"), limit: RecordText.maxLength))
         case .hexRest: rdata.append(contentsOf: try rest("hexadecimal digits", HexText.decode))
         case .base64Rest:
             rdata.append(contentsOf: try rest("base64") { Base64Text.decode($0, requiresCanonical: true) })
@@ -196,7 +196,7 @@ extension TextToken {
         }
         let start = wire.count
         if try !NameText.parse(octets.span, into: &wire) {
-            guard wire.count - start + origin.wire.count <= NameBytes.lengthMax else {
+            guard wire.count - start + origin.wire.count <= NameBytes.maxLength else {
                 throw .nameTooLong(offset: octets.count)
             }
             wire.append(contentsOf: origin.wire)

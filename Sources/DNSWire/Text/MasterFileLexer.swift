@@ -34,7 +34,7 @@ public struct MasterFileLexer: Sendable {
     }
 
     /// The maximum number of tokens in one entry.
-    public static let itemsMax = 16_384
+    public static let maxItems = 16_384
 
     private let octets: [UInt8]
     private var at = 0
@@ -82,7 +82,7 @@ public struct MasterFileLexer: Sendable {
                 depth -= 1
                 at += 1
             default:
-                guard tokens.count < Self.itemsMax else { throw .tooManyItems(line: nextLine) }
+                guard tokens.count < Self.maxItems else { throw .tooManyItems(line: nextLine) }
                 tokens.append(octet == Self.quote ? try quoted() : bare())
             }
         }

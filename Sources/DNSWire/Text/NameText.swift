@@ -43,17 +43,17 @@ enum NameText {
                 at += 1
             }
             guard wire.count - lengthAt <= NameBytes.maxLabelLength else { throw .labelTooLong(offset: at - 1) }
-            guard wire.count - start < NameBytes.lengthMax else { throw .nameTooLong(offset: at - 1) }
+            guard wire.count - start < NameBytes.maxLength else { throw .nameTooLong(offset: at - 1) }
             wire.append(octet)
         }
         let length = wire.count - lengthAt - 1
         if length == 0 {
             // The text ended in a dot: the length octet just opened is the root's.
-            guard wire.count - start <= NameBytes.lengthMax else { throw .nameTooLong(offset: at) }
+            guard wire.count - start <= NameBytes.maxLength else { throw .nameTooLong(offset: at) }
             return true
         }
         wire[lengthAt] = UInt8(length)
-        guard wire.count - start < NameBytes.lengthMax else { throw .nameTooLong(offset: at) }
+        guard wire.count - start < NameBytes.maxLength else { throw .nameTooLong(offset: at) }
         return false
     }
 

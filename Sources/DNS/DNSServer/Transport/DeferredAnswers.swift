@@ -272,7 +272,7 @@ final class DeferredAnswers: Sendable {
     }
 
     func failure(_ rcode: RCODE, _ extended: ExtendedErrorCode?, _ query: DeferredQuery) -> [UInt8] {
-        var out = [UInt8](repeating: 0, count: ErrorResponse.lengthMax + 32)
+        var out = [UInt8](repeating: 0, count: ErrorResponse.maxLength + 32)
         let parsed = parsed(query)
         let bytes = query.bytes
         var span = out.mutableSpan

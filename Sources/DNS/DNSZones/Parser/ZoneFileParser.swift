@@ -96,7 +96,7 @@ package struct ZoneFileParser {
             case .openQuote(let line): throw problem("entry", "\"", "a closing quote on the same line", line: line)
             case .unbalancedParenthesis(let line): throw problem("entry", "(", "balanced parentheses", line: line)
             case .tooManyItems(let line):
-                let limit = MasterFileLexer.itemsMax
+                let limit = MasterFileLexer.maxItems
                 throw problem("token count", "\(limit + 1)", "at most \(limit) per record", line: line)
             }
         }
