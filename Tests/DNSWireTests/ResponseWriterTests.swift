@@ -27,21 +27,21 @@ import Testing
 
     @Test func aRecordThatDoesNotFitLeavesNoTrace() throws {
         var writer = try Self.writer(edns: EDNS())
-        let room = writer.room
-        #expect(room == 512 - 26 - 11)
+        let remainingCapacity = writer.remainingCapacity
+        #expect(remainingCapacity == 512 - 26 - 11)
         // The record is one octet too long. Its new owner name must not remain a compression target.
         let name = try OwnerName("new.test")
-        let roomForData = room - 16
+        let roomForData = remainingCapacity - 16
         let kept = writer.append(
             .answer, owner: name, type: RRType(rawValue: 65_280), ttl: 0,
             rdata: .init(repeating: 0, count: roomForData + 1))
         #expect(!kept)
-        #expect(writer.room == room && writer.flags.contains(.truncated))
+        #expect(writer.remainingCapacity == remainingCapacity && writer.flags.contains(.truncated))
         let keptNow = writer.append(
             .answer, owner: name, type: RRType(rawValue: 65_280), ttl: 0, rdata: .init(repeating: 0, count: roomForData)
         )
         #expect(keptNow)
-        #expect(writer.room == 0)
+        #expect(writer.remainingCapacity == 0)
         let octets = writer.finish()
         #expect(octets.count == 512)
         let message = try Message(reading: octets)

@@ -131,10 +131,10 @@ import Testing
     }
 
     @Test(arguments: [
-        ("a\nb \"c\nd", MasterFileLexer.Failure.openQuote(line: 2)), ("a\n(b\nc", .unbalancedParenthesis(line: 2)),
+        ("a\nb \"c\nd", MasterFileLexer.SyntaxError.openQuote(line: 2)), ("a\n(b\nc", .unbalancedParenthesis(line: 2)),
         ("a )", .unbalancedParenthesis(line: 1)),
     ])
-    func brokenZoneFiles(text: String, expected: MasterFileLexer.Failure) {
+    func brokenZoneFiles(text: String, expected: MasterFileLexer.SyntaxError) {
         var lexer = MasterFileLexer(Array(text.utf8))
         var tokens: [TextToken] = []
         #expect(throws: expected) { while try lexer.next(into: &tokens) {} }

@@ -51,7 +51,7 @@ public struct ResponseWriter: Sendable {
     }
 
     /// The number of octets still available for records.
-    public var room: Int { limit - octets.count - (edns?.wireLength ?? 0) }
+    public var remainingCapacity: Int { limit - octets.count - (edns?.wireLength ?? 0) }
 
     /// The number of records in a section so far.
     public func count(of section: MessageSection) -> Int { counts[section.rawValue] }
@@ -77,7 +77,7 @@ public struct ResponseWriter: Sendable {
         octets.append(contentsOf: [0, 0])
         appendRDATA(rdata, type: type)
         let length = octets.count - lengthAt - 2
-        guard room >= 0, length <= 0xffff, counts[section.rawValue] < 0xffff else {
+        guard remainingCapacity >= 0, length <= 0xffff, counts[section.rawValue] < 0xffff else {
             octets.removeSubrange(start...)
             names.rollBack(to: start)
             if section != .additional { flags.insert(.truncated) }

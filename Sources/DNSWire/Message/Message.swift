@@ -157,7 +157,7 @@ public struct Message: Hashable, Sendable {
 
 extension EDNS {
     /// Reads the options of an OPT record.
-    init(_ found: MessageReader.Found) throws(WireError) {
+    init(_ found: MessageReader.LocatedRecord) throws(WireError) {
         let record = found.record
         self.init(
             payloadSize: record.rrClass.rawValue, version: UInt8(truncatingIfNeeded: record.ttl >> 16),

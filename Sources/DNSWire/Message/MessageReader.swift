@@ -4,7 +4,7 @@
 /// after which the reader must not be used. The hot path uses `QueryParser` instead.
 public struct MessageReader: Sendable {
     /// A record and its position in the message.
-    public struct Found: Sendable {
+    public struct LocatedRecord: Sendable {
         /// The section that contains the record.
         public var section: MessageSection
         /// The record, with names decompressed. The TTL is clamped to 2^31 - 1, except in OPT.
@@ -62,7 +62,7 @@ public struct MessageReader: Sendable {
     }
 
     /// Returns the next record of any section, or nil after the last. Throws if octets follow the last record.
-    public mutating func nextRecord() throws(WireError) -> Found? {
+    public mutating func nextRecord() throws(WireError) -> LocatedRecord? {
         while questionsRead < questionCount { _ = try nextQuestion() }
         while recordsRead == count(of: section) {
             guard let next = MessageSection(rawValue: section.rawValue + 1) else {
@@ -87,7 +87,7 @@ public struct MessageReader: Sendable {
         recordsRead += 1
         // A TTL with the top bit set is treated as the maximum, not as zero (RFC 8767 §4).
         let ttl = header.type == .opt ? header.ttl : min(header.ttl, 0x7fff_ffff)
-        return Found(
+        return LocatedRecord(
             section: section,
             record: ResourceRecord(
                 owner: DomainName(trusted: owner), type: header.type, rrClass: header.rrClass, ttl: ttl, rdata: rdata),

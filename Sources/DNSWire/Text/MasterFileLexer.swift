@@ -24,7 +24,7 @@ public struct TextToken: Hashable, Sendable {
 /// order mark is skipped. Lexing the whole file takes O(length).
 public struct MasterFileLexer: Sendable {
     /// A syntax error in a zone file.
-    public enum Failure: Error, Hashable, Sendable {
+    public enum SyntaxError: Error, Hashable, Sendable {
         /// A quoted string is not closed before the end of the line.
         case openQuote(line: Int)
         /// A `(` is still open at the end of the file, or a `)` has no matching `(`.
@@ -52,7 +52,7 @@ public struct MasterFileLexer: Sendable {
     }
 
     /// Replaces `tokens` with those of the next non-empty entry. Returns false at the end of the file.
-    public mutating func next(into tokens: inout [TextToken]) throws(Failure) -> Bool {
+    public mutating func next(into tokens: inout [TextToken]) throws(SyntaxError) -> Bool {
         repeat {
             guard at < octets.count else { return false }
             tokens.removeAll(keepingCapacity: true)
@@ -63,7 +63,7 @@ public struct MasterFileLexer: Sendable {
         return true
     }
 
-    private mutating func readEntry(into tokens: inout [TextToken]) throws(Failure) {
+    private mutating func readEntry(into tokens: inout [TextToken]) throws(SyntaxError) {
         var depth = 0
         while at < octets.count {
             let octet = octets[at]
@@ -107,7 +107,7 @@ public struct MasterFileLexer: Sendable {
         return TextToken(octets: octets[start..<at])
     }
 
-    private mutating func quoted() throws(Failure) -> TextToken {
+    private mutating func quoted() throws(SyntaxError) -> TextToken {
         at += 1
         let start = at
         let line = nextLine
