@@ -170,7 +170,7 @@ struct CancellationTests {
     func waiting() async throws {
         let server = try await ScriptedRegistry { _ in nil }
         var settings = RegdnsClient.Settings()
-        settings.connections = 1
+        settings.maxConnections = 1
         let client = try RegdnsClient(server.url, settings: settings)
         let tasks = (0..<3).map { _ in Task { try await client.services() } }
         _ = await server.requests.next()

@@ -42,7 +42,7 @@ final class Notices: Sendable {
 
     var settings: RegdnsClient.Settings {
         var settings = RegdnsClient.Settings()
-        settings.report = { [told] in _ = told.yield($0) }
+        settings.onNotice = { [told] in _ = told.yield($0) }
         return settings
     }
 

@@ -69,7 +69,7 @@ enum Tutorial {
     static func cluster(caBundle: String, token: String) throws -> RegdnsClient {
         var settings = RegdnsClient.Settings()
         settings.certificates = .init(authorities: caBundle)
-        settings.report = { notice in print(notice) }  // "server …: refused the connection: switching to …"
+        settings.onNotice = { notice in print(notice) }  // "server …: refused the connection: switching to …"
         return try RegdnsClient("https://10.0.0.1:8080", "https://10.0.0.2:8080", token: token, settings: settings)
     }
 

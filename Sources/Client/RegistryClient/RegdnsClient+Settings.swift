@@ -10,12 +10,12 @@ extension RegdnsClient {
         public var certificates = Certificates()
         /// The timeout for a request, from connecting to the end of the response. It is capped at five seconds while
         /// other servers remain to be tried.
-        public var deadline: Duration = .seconds(30)
+        public var timeout: Duration = .seconds(30)
         /// The maximum number of concurrent connections per server, not counting one for each `changes` iterator.
         /// Further calls wait. Heartbeats use at most three quarters of them.
-        public var connections = 16
+        public var maxConnections = 16
         /// Called for automatic actions such as failover, so that you can log them.
-        public var report: @Sendable (RegdnsNotice) -> Void = { _ in }
+        public var onNotice: @Sendable (RegdnsNotice) -> Void = { _ in }
         /// The clock used for heartbeats and backoff.
         public var clock: any Clock<Duration> = ContinuousClock()
 
@@ -43,9 +43,9 @@ extension RegdnsClient {
         }
 
         func clientTLS() throws(RegdnsError) -> ClientTLS {
-            func octets(_ text: String?) -> [UInt8]? { text.map { Array($0.utf8) } }
+            func bytes(_ text: String?) -> [UInt8]? { text.map { Array($0.utf8) } }
             let parts = TLSMaterial(
-                authorities: octets(authorities), certificate: octets(certificate), key: octets(key))
+                authorities: bytes(authorities), certificate: bytes(certificate), key: bytes(key))
             do {
                 return try ClientTLS(parts, protocols: ["http/1.1"])
             } catch {

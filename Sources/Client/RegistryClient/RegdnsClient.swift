@@ -56,8 +56,8 @@ public struct RegdnsClient: Sendable {
         let tls = addresses.contains { $0.origin.isSecure } ? try settings.certificates.clientTLS() : nil
         let links = addresses.map {
             ServerLink(
-                $0, token: token, namespace: settings.namespace, tls: tls, deadline: settings.deadline,
-                connections: settings.connections)
+                $0, token: token, namespace: settings.namespace, tls: tls, deadline: settings.timeout,
+                connections: settings.maxConnections)
         }
         guard let first = links.first else {
             throw RegdnsError(.badAddress, servers: [], why: "no server address was given")
@@ -67,10 +67,10 @@ public struct RegdnsClient: Sendable {
 
     /// Creates a client from individually configured servers.
     package init(_ first: ServerLink, others: [ServerLink] = [], settings: Settings) {
-        report = settings.report
+        report = settings.onNotice
         time = AnyClock(settings.clock)
-        renewals = AsyncSemaphore(settings.connections * 3 / 4)
-        servers = ServerLinks(first, others: others, report: settings.report)
+        renewals = AsyncSemaphore(settings.maxConnections * 3 / 4)
+        servers = ServerLinks(first, others: others, report: settings.onNotice)
     }
 
     /// Sends a GET and returns the JSON of a successful response.

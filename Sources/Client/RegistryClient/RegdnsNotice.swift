@@ -2,6 +2,7 @@
 public struct RegdnsNotice: Hashable, Sendable, CustomStringConvertible {
     /// The kind of notice. More kinds may be added, so a `switch` needs a `default`.
     public struct Kind: Hashable, Sendable {
+        /// Visible when a program prints a kind, so it stays the same when a constant is renamed.
         private let name: String
 
         /// A server failed, and the client switched to another.

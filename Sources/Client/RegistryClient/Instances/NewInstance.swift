@@ -8,6 +8,9 @@ public struct NewInstance: Hashable, Sendable {
         case time(Duration)
         /// No lease: the instance stays until it is deregistered.
         case never
+
+        /// The same as ``usual``.
+        public static var serverDefault: Self { .usual }
     }
 
     /// The service name, at most 64 bytes.
@@ -24,7 +27,7 @@ public struct NewInstance: Hashable, Sendable {
     /// Tags that group the service's instances. They can also be queried through DNS.
     public var tags: [String] = []
     /// How long the instance lives without a heartbeat.
-    public var lease: Lease = .usual
+    public var lease: Lease = .serverDefault
     /// The TTL of the instance's DNS records, or nil for the server's default.
     public var answerTTL: Duration?
     /// The priority of its SRV record.

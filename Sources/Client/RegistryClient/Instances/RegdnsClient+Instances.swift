@@ -165,7 +165,7 @@ extension RegdnsClient {
         return try Self.grant(reply, link)
     }
 
-    /// Changes the status of any instance. For an instance held by a ``KeptRegistration``, set the status there so that
+    /// Changes the status of any instance. For an instance held by a ``ManagedRegistration``, set the status there so that
     /// it survives re-registration.
     ///
     /// - Throws: `gone` if the instance does not exist.

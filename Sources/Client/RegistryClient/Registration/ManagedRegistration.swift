@@ -63,7 +63,7 @@ extension RegdnsClient {
         return client
     }
 
-    /// Registers an instance and keeps it registered until ``KeptRegistration/deregister()``.
+    /// Registers an instance and keeps it registered until ``ManagedRegistration/deregister()``.
     ///
     /// - Throws: Without retrying, if no server is reachable or one rejects the registration. Use
     ///   ``keepRegistered(_:)`` to wait for a server.
