@@ -1,11 +1,11 @@
-import Backup
+package import Backup
 
 /// An entry line of a backup: an export line that describes a permanent entry.
-struct BackupEntry: Sendable {
-    let id: EntryID
-    let entry: TransferEntry
+package struct BackupEntry: Sendable {
+    package let id: EntryID
+    package let entry: TransferEntry
 
-    init(line: [UInt8]) throws(TransferEntry.Fault) {
+    package init(line: [UInt8]) throws(TransferEntry.Fault) {
         let entry = try TransferEntry(line: line)
         let (field, names) = entry.identity
         guard entry.lease == .never, let kind = EntryID.Kind(rawValue: field), let name = names.first else {

@@ -1,24 +1,24 @@
-import JSON
-import RegistryStore
+package import JSON
+package import RegistryStore
 
 /// The `details` of an export line: what an instance has beyond the fields of the HTTP API.
-struct InstanceDetails: Sendable, Equatable {
+package struct InstanceDetails: Sendable, Equatable {
     static let httpOrigin = "amalgam8"
 
     /// The API that registered the instance.
-    var origin = httpOrigin
+    package var origin = httpOrigin
     /// The fields that only this API has, as compact JSON.
     var extra: [UInt8]?
     /// The metadata, if `instance.metadata` cannot reproduce its bytes.
-    var metadata: [UInt8]?
+    package var metadata: [UInt8]?
     /// The SkyDNS fields, if they do not follow from the endpoint. Eureka, for example, resolves to `ipAddr`.
-    var dns: Registration?
+    package var dns: Registration?
     /// Whether the lease is suspended, if the status does not imply it.
     var isSuspended: Bool?
 
-    init() {}
+    package init() {}
 
-    init(_ json: JSONValue) throws(TransferEntry.Fault) {
+    package init(_ json: JSONValue) throws(TransferEntry.Fault) {
         guard let origin = json.member("origin")?.stringValue, !origin.isEmpty,
             !origin.utf8.contains(UInt8(ascii: "@")),
             origin != SkyDNSMessage.etcdOrigin
@@ -46,7 +46,7 @@ struct InstanceDetails: Sendable, Equatable {
         return compact
     }
 
-    var json: JSONValue {
+    package var json: JSONValue {
         var fields: [(String, JSONValue)] = [("origin", .string(origin))]
         if let dns, let value = try? JSONValue.parse(SkyDNSMessage.encode(dns)) { fields.append(("dns", value)) }
         if let isSuspended { fields.append(("suspended", .bool(isSuspended))) }

@@ -1,17 +1,17 @@
 import Basics
-import JSON
+package import JSON
 import RegistryStore
 
 extension TransferEntry {
     /// A line that is not a valid entry.
-    struct Fault: Error {
+    package struct Fault: Error {
         /// The reason, worded to follow the file name and line number in a message.
-        let why: String
+        package let why: String
 
-        static func expected(_ what: String) -> Fault { Fault(why: "expected \(what)") }
+        package static func expected(_ what: String) -> Fault { Fault(why: "expected \(what)") }
     }
 
-    init(line: [UInt8]) throws(Fault) {
+    package init(line: [UInt8]) throws(Fault) {
         guard String(validating: line, as: UTF8.self) != nil else {
             throw Fault(why: "is not valid UTF-8; save the file as UTF-8")
         }
@@ -24,7 +24,7 @@ extension TransferEntry {
         try self.init(json)
     }
 
-    init(_ json: JSONValue) throws(Fault) {
+    package init(_ json: JSONValue) throws(Fault) {
         if let instance = json.member("instance") {
             let details = try json.member("details").map { value throws(Fault) in try InstanceDetails(value) }
             let id = instance.member("instance_id")
@@ -101,7 +101,7 @@ extension TransferEntry {
     }
 
     /// - Parameter instance: The instance in the format that the HTTP API accepts or lists.
-    init(instance: JSONValue, id: String?, details: InstanceDetails?, lease: Lease) throws(Fault) {
+    package init(instance: JSONValue, id: String?, details: InstanceDetails?, lease: Lease) throws(Fault) {
         guard let service = instance.member("service_name")?.stringValue, !service.isEmpty else {
             throw .expected("the name of a service in \"instance\".\"service_name\"")
         }
@@ -133,13 +133,13 @@ extension TransferEntry {
 
 /// Encodes arbitrary bytes as a string in the field `NAME` if they are UTF-8, and otherwise as Base64 in `NAME_base64`.
 extension JSONValue {
-    static func field(_ name: String, bytes: [UInt8]) -> (String, JSONValue) {
+    package static func field(_ name: String, bytes: [UInt8]) -> (String, JSONValue) {
         if let text = String(validating: bytes, as: UTF8.self) { return (name, .string(text)) }
         return (name + "_base64", .string(Base64Text.encode(bytes)))
     }
 
     /// Decodes the field `name` or its Base64 variant. Returns nil if the object has neither.
-    func bytes(_ name: String) throws(TransferEntry.Fault) -> [UInt8]? {
+    package func bytes(_ name: String) throws(TransferEntry.Fault) -> [UInt8]? {
         switch (member(name), member(name + "_base64")) {
         case (nil, nil): return nil
         case (.string(let text)?, nil): return Array(text.utf8)

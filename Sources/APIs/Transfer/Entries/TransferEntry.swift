@@ -1,42 +1,42 @@
-import JSON
+package import JSON
 import RegistryStore
 
 /// One registry entry, which is one line of an export file.
-struct TransferEntry: Sendable {
+package struct TransferEntry: Sendable {
     /// The first line of a file.
-    struct Header {
-        static let format = "regdns registrations"
-        static let version = 1
+    package struct Header {
+        package static let format = "regdns registrations"
+        package static let version = 1
 
-        static var line: [UInt8] {
+        package static var line: [UInt8] {
             JSONValue.object([("format", .string(format)), ("version", .integer(version))]).serialized()
         }
     }
 
     /// How long the entry lives without a renewal.
-    enum Lease: Hashable, Sendable {
+    package enum Lease: Hashable, Sendable {
         case seconds(Int64)
         case never
         /// The server's default.
         case usual
 
-        var isEnding: Bool { self != .never }
+        package var isEnding: Bool { self != .never }
 
         /// Creates a lease of `seconds`, or `never` if it is nil.
-        init(seconds: Int64?) { self = seconds.map { .seconds($0) } ?? .never }
+        package init(seconds: Int64?) { self = seconds.map { .seconds($0) } ?? .never }
     }
 
     /// A key of the etcd API or of Consul's KV API.
-    struct Key: Sendable {
-        let key: [UInt8]
-        let value: [UInt8]
+    package struct Key: Sendable {
+        package let key: [UInt8]
+        package let value: [UInt8]
         /// The etcd v3 lease that the key is attached to.
         var leaseID: Int64?
         /// The flags and the lock of a Consul key.
-        var consul: JSONValue?
+        package var consul: JSONValue?
     }
 
-    enum Kind: Sendable {
+    package enum Kind: Sendable {
         /// The fields of `POST /api/v1/instances` except the lease, and what that request cannot express.
         case instance([(String, JSONValue)], details: InstanceDetails?)
         /// A service definition, byte for byte.
@@ -48,11 +48,11 @@ struct TransferEntry: Sendable {
         case consulSession(JSONValue)
     }
 
-    var kind: Kind
-    var lease = Lease.never
+    package var kind: Kind
+    package var lease = Lease.never
 
     /// The entry's name in messages.
-    var name: String {
+    package var name: String {
         let names = identity.names.map { String(decoding: $0, as: UTF8.self) }.joined(separator: "/")
         return switch kind {
         case .instance, .definition, .key, .directory: names
@@ -62,7 +62,7 @@ struct TransferEntry: Sendable {
     }
 
     /// The field that marks lines of this kind, and the names that distinguish entries of the kind.
-    var identity: (kind: String, names: [[UInt8]]) {
+    package var identity: (kind: String, names: [[UInt8]]) {
         func bytes(_ value: JSONValue?) -> [UInt8] { Array((value?.stringValue ?? "").utf8) }
         return switch kind {
         case .instance(let fields, _): ("instance", fields.prefix(2).map { bytes($0.1) })
@@ -75,7 +75,7 @@ struct TransferEntry: Sendable {
     }
 
     /// The instance ID that the entry claims. If several entries claim one ID, the last one written owns it.
-    var claimedID: String? {
+    package var claimedID: String? {
         switch kind {
         case .instance: identity.names.last.map { String(decoding: $0, as: UTF8.self) }
         case .key(let key): (try? JSONValue.parse(key.value))?.member("id")?.stringValue
@@ -84,7 +84,7 @@ struct TransferEntry: Sendable {
     }
 
     /// Replaces the lease, which detaches a key from its etcd v3 lease.
-    mutating func replaceLease(with lease: Lease) {
+    package mutating func replaceLease(with lease: Lease) {
         self.lease = lease
         guard case .key(var key) = kind else { return }
         key.leaseID = nil
@@ -94,7 +94,7 @@ struct TransferEntry: Sendable {
     // MARK: Writing
 
     /// The entry as a line, without the newline.
-    var line: [UInt8] { JSONValue.object(fields).serialized() }
+    package var line: [UInt8] { JSONValue.object(fields).serialized() }
 
     private var fields: [(String, JSONValue)] {
         switch kind {
@@ -102,7 +102,7 @@ struct TransferEntry: Sendable {
             return [("instance", body ?? .null)] + (details.map { [("details", $0.json)] } ?? [])
         case .definition(let service, let text):
             // A definition at the nesting limit would make the line itself too deep to parse.
-            guard let value = InstanceDetails.embeddable(LineReader.withoutByteOrderMark(text)) else {
+            guard let value = InstanceDetails.embeddable(TransferEntry.withoutByteOrderMark(text)) else {
                 return [("definition", .string(service)), JSONValue.field("text", bytes: text)]
             }
             let exact = value.serialized() == text ? [] : [JSONValue.field("text", bytes: text)]
@@ -120,7 +120,7 @@ struct TransferEntry: Sendable {
     }
 
     /// The body of `POST /api/v1/instances`; nil for other kinds.
-    var body: JSONValue? {
+    package var body: JSONValue? {
         guard case .instance(let fields, _) = kind else { return nil }
         return .object(fields + (lease == .never ? [("lease", .string("never"))] : leaseFields))
     }
@@ -131,20 +131,25 @@ struct TransferEntry: Sendable {
     }
 
     static func parseDefinition(_ text: [UInt8]) -> JSONValue? {
-        try? JSONValue.parse(LineReader.withoutByteOrderMark(text))
+        try? JSONValue.parse(TransferEntry.withoutByteOrderMark(text))
+    }
+
+    /// Removes the byte order mark that editors on Windows put at the start of a UTF-8 file.
+    package static func withoutByteOrderMark(_ text: [UInt8]) -> [UInt8] {
+        text.starts(with: [0xEF, 0xBB, 0xBF]) ? Array(text.dropFirst(3)) : text
     }
 
     // MARK: Comparing
 
     /// Hashes of an entry's identity and of its content.
-    struct Fingerprint: Hashable, Sendable {
-        let identity: Int
-        let content: Int
+    package struct Fingerprint: Hashable, Sendable {
+        package let identity: Int
+        package let content: Int
     }
 
     /// The hashes for comparing entries. A lease's length and ID are excluded, because the server may assign different
     /// ones.
-    var trace: Fingerprint {
+    package var trace: Fingerprint {
         var plain = self
         plain.replaceLease(with: lease.isEnding ? .usual : .never)
         var content = Hasher()
@@ -154,7 +159,7 @@ struct TransferEntry: Sendable {
     }
 
     /// Returns the identity hash of an instance, as in `trace`.
-    static func identity(service: String, id: String) -> Int {
+    package static func identity(service: String, id: String) -> Int {
         hash("instance", [Array(service.utf8), Array(id.utf8)])
     }
 

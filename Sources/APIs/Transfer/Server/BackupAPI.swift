@@ -1,13 +1,16 @@
+package import APISupport
 import Backup
+import Basics
 import EtcdAPI
 import HTTPServer
+import JSON
 import RegistryStore
 
 /// The routes behind `regdns backup` and `regdns restore`.
-struct BackupAPI: Sendable {
-    static let backupPath = "/api/v1/backup"
-    static let restorePath = "/api/v1/restore"
-    static let restoreBodyLimit = RestoreOperation.bodyLimit
+package struct BackupAPI: Sendable {
+    package static let backupPath = "/api/v1/backup"
+    package static let restorePath = "/api/v1/restore"
+    package static let restoreBodyLimit = RestoreOperation.bodyLimit
     private static let chunkSize = 64 << 10
     private static let backupFailure = "Failed to read the registry"
     private static let restoreFailure = "Failed to restore"
@@ -17,7 +20,12 @@ struct BackupAPI: Sendable {
     /// Whether the server runs without authentication, which makes every client an operator.
     let isOpen: Bool
 
-    func addRoutes(to routes: inout RouteTable<Operation>) {
+    package init(transfer: TransferAPI, isOpen: Bool) {
+        self.transfer = transfer
+        self.isOpen = isOpen
+    }
+
+    package func addRoutes(to routes: inout RouteTable<Operation>) {
         let download = Operation("Backup", access: .tenant, handle: { call throws(APIError) in try await backup(call) })
         let upload = Operation("Restore", access: .tenant, handle: { call throws(APIError) in try await restore(call) })
         routes.add(.get, Self.backupPath, download.alsoForOperators)

@@ -1,3 +1,4 @@
+import APISupport
 import Backup
 import ConsulAPI
 import EtcdAPI

@@ -1,19 +1,20 @@
-import ConsulAPI
-import EtcdAPI
+package import APISupport
+package import ConsulAPI
+package import EtcdAPI
 import HTTPAdmin
 import HTTPServer
 import JSON
-import RegistryStore
+package import RegistryStore
 
 /// The server side of `regdns export` and `regdns import`. The other APIs each expose only part of an entry; these two
 /// routes read and write all of it.
-struct TransferAPI: Sendable {
-    static let exportPath = "/api/v1/export"
-    static let importPath = "/api/v1/import"
+package struct TransferAPI: Sendable {
+    package static let exportPath = "/api/v1/export"
+    package static let importPath = "/api/v1/import"
     /// Room for the largest value of the store, even if JSON has to escape every byte.
-    static let importBodyLimit = 10 << 20
+    package static let importBodyLimit = 10 << 20
     /// The last line of a complete export.
-    static let endLine = Array(#"{"end":true}"#.utf8)
+    package static let endLine = Array(#"{"end":true}"#.utf8)
     private static let chunkSize = 64 << 10
     private static let failure = APIError(.badRequest, "Failed to import the entry", detail: "")
 
@@ -25,7 +26,19 @@ struct TransferAPI: Sendable {
     let leases: LeasePolicy
     let clock: RegistryClock
 
-    func addRoutes(to routes: inout RouteTable<Operation>) {
+    package init(
+        registry: Registry, writer: any RegistryWriter, wide: FullKeyspace?, consul: ConsulAPI, leases: LeasePolicy,
+        clock: RegistryClock
+    ) {
+        self.registry = registry
+        self.writer = writer
+        self.wide = wide
+        self.consul = consul
+        self.leases = leases
+        self.clock = clock
+    }
+
+    package func addRoutes(to routes: inout RouteTable<Operation>) {
         func add(
             _ method: RequestMethod, _ path: String, _ name: String,
             _ handle: @escaping @Sendable (Invocation) async throws(APIError) -> HTTPResponse
