@@ -143,7 +143,7 @@ struct CheckTests {
         try fixture.registry.apply([.deleteRange(namespace: namespace, lower: [], upper: nil)])
         let other = ConsulAPI(
             registry: fixture.registry, writer: fixture.registry,
-            agent: ConsulAgent(node: "n1", address: "10.0.0.1", version: "1"), manners: fixture.api.manners,
+            agent: ConsulAgent(node: "n1", address: "10.0.0.1", version: "1"), dialect: fixture.api.dialect,
             requiresTokens: false)
         let task = Task { await other.follow { Issue.record("\($0)") } }
         defer { task.cancel() }

@@ -22,7 +22,7 @@ struct ConsulFixture {
         waitingMax: Int = 100, origin: UInt64 = 1, writer: ((Registry) -> any RegistryWriter)? = nil
     ) throws {
         let counters = HTTPCounters()
-        let manners = Amalgam8Dialect(clock: clock.registryClock)
+        let dialect = Amalgam8Dialect(clock: clock.registryClock)
         let registry = Registry(
             layout: KeyLayout(prefix: "skydns", domain: try OwnerName("skydns.local")), node: "n1", origin: origin,
             limits: limits, clock: clock.registryClock)
@@ -34,12 +34,12 @@ struct ConsulFixture {
         ).addRoutes(to: &routes)
         api = ConsulAPI(
             registry: registry, writer: writer?(registry) ?? registry,
-            agent: ConsulAgent(node: "n1", address: "10.0.0.1", version: "1"), manners: manners,
+            agent: ConsulAgent(node: "n1", address: "10.0.0.1", version: "1"), dialect: dialect,
             requiresTokens: requiresTokens, waitingMax: waitingMax, checkSigner: checkSigner,
             roundTrips: { ["Far": 900, "mid": 20] })
         api.addRoutes(to: &routes)
         router = Router(
-            routes: routes, manners: manners, authenticator: authenticator, counters: counters,
+            routes: routes, dialect: dialect, authenticator: authenticator, counters: counters,
             warnings: WarningLimiter(now: { 0 }), logger: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })
     }
 

@@ -29,11 +29,11 @@ struct DashboardFixture {
         OperationsAPI(registry: registry, build: .init(version: "1"), providers: providers).addRoutes(to: &routes)
         ClusterAPI(control: NoCluster(), counters: counters).addRoutes(to: &routes)
         DashboardAPI(
-            registry: registry, api: InternalDispatcher(routes), manners: DashboardDialect(requiresTokens: hasTenants),
+            registry: registry, api: InternalDispatcher(routes), dialect: DashboardDialect(requiresTokens: hasTenants),
             serviceNames: { name, _ in ["\(name).skydns.local"] }
         ).addRoutes(to: &routes)
         router = Router(
-            routes: routes, manners: Amalgam8Dialect(clock: clock.registryClock),
+            routes: routes, dialect: Amalgam8Dialect(clock: clock.registryClock),
             authenticator: hasTenants ? TrustingAuthenticator() : OpenAuthenticator(),
             rules: RequestRules(operators: hasTenants ? Operators { $0 == "operator" } : nil), counters: counters,
             warnings: WarningLimiter(now: { 0 }), logger: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })

@@ -21,7 +21,7 @@ struct EurekaFixture {
         writer: ((Registry) -> any RegistryWriter)? = nil
     ) throws {
         let counters = HTTPCounters()
-        let manners = Amalgam8Dialect(clock: clock.registryClock)
+        let dialect = Amalgam8Dialect(clock: clock.registryClock)
         registry = Registry(
             layout: KeyLayout(prefix: "skydns", domain: try OwnerName("skydns.local")), node: "n1", origin: 1,
             limits: limits, clock: clock.registryClock)
@@ -31,11 +31,11 @@ struct EurekaFixture {
             feed: EventFeed(registry: registry, counters: counters)
         ).addRoutes(to: &routes)
         EurekaAPI(
-            registry: registry, writer: writer?(registry) ?? registry, leases: LeasePolicy(), manners: manners,
+            registry: registry, writer: writer?(registry) ?? registry, leases: LeasePolicy(), dialect: dialect,
             clock: clock.registryClock
         ).addRoutes(to: &routes)
         router = Router(
-            routes: routes, manners: manners, authenticator: authenticator, counters: counters,
+            routes: routes, dialect: dialect, authenticator: authenticator, counters: counters,
             warnings: WarningLimiter(now: { 0 }), logger: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })
     }
 

@@ -27,7 +27,7 @@ enum TestRouter {
         authenticator: any Authenticator = OpenAuthenticator(), rules: RequestRules = RequestRules()
     ) -> Router {
         Router(
-            routes: routes, manners: Amalgam8Dialect(clock: clock), authenticator: authenticator, rules: rules,
+            routes: routes, dialect: Amalgam8Dialect(clock: clock), authenticator: authenticator, rules: rules,
             counters: counters, warnings: WarningLimiter(now: { 0 }),
             logger: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })
     }

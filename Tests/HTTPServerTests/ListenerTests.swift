@@ -324,7 +324,7 @@ struct ListenerTests {
 
     @Test func longPollsEndWithTheirClient() async throws {
         let (ended, continuation) = AsyncStream<Void>.makeStream()
-        let poll = Operation("Poll", access: .open, manners: nil) { invocation in
+        let poll = Operation("Poll", access: .open, dialect: nil) { invocation in
             .longPoll {
                 if invocation.call.path == "/wait" {
                     await Wait().over()

@@ -55,7 +55,7 @@ import Testing
         routes.add(.get, "/now", Operation("Now", access: .open) { _ in .now(look()) })
         routes.add(.get, "/later", Operation("Later", access: .open) { _ in .later { look() } })
         let router = Router(
-            routes: routes, manners: TestDialect(), authenticator: OpenAuthenticator(), counters: HTTPCounters(),
+            routes: routes, dialect: TestDialect(), authenticator: OpenAuthenticator(), counters: HTTPCounters(),
             warnings: WarningLimiter(now: { 0 }), tracer: recorder,
             logger: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })
         for path in ["/now", "/later", "/nowhere"] {

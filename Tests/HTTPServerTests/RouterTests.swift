@@ -60,7 +60,7 @@ struct RouterTests {
         ])
     func operationUsesItsOwnDialect(target: String, type: String, status: Int, text: String) async {
         let router = TestRouter.make { routes in
-            let operation = Operation("Plain", access: .tenant, manners: PlainDialect()) { invocation in
+            let operation = Operation("Plain", access: .tenant, dialect: PlainDialect()) { invocation in
                 .now(.success(HTTPResponse(status: .accepted, body: .bytes(Array(invocation.parameters[1].utf8)))))
             }
             routes.add(nil, "/t/{token}/{rest...}", operation)

@@ -17,7 +17,7 @@ enum TestRouter {
             })
         add(&routes)
         return Router(
-            routes: routes, manners: TestDialect(), authenticator: OpenAuthenticator(), counters: counters,
+            routes: routes, dialect: TestDialect(), authenticator: OpenAuthenticator(), counters: counters,
             warnings: WarningLimiter(now: { 0 }), logger: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })
     }
 

@@ -18,7 +18,7 @@ struct APIDescriptionTests {
             layout: KeyLayout(prefix: "skydns", domain: try OwnerName("skydns.local")), node: "n", origin: 1)
         table = try AllRoutes.table(registry, .system)
         router = Router(
-            routes: table, manners: Amalgam8Dialect(), authenticator: OpenAuthenticator(), counters: HTTPCounters(),
+            routes: table, dialect: Amalgam8Dialect(), authenticator: OpenAuthenticator(), counters: HTTPCounters(),
             warnings: WarningLimiter(now: { 0 }), logger: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })
     }
 

@@ -28,13 +28,13 @@ enum AllRoutes {
         OpenAPIHandler().addRoutes(to: &table)
         ClusterAPI(control: NoCluster(), counters: counters).addRoutes(to: &table)
         EurekaAPI(
-            registry: registry, writer: registry, leases: LeasePolicy(), manners: Amalgam8Dialect(clock: clock),
+            registry: registry, writer: registry, leases: LeasePolicy(), dialect: Amalgam8Dialect(clock: clock),
             clock: clock
         ).addRoutes(to: &table)
         let consul = ConsulAPI(
             registry: registry, writer: registry,
             agent: ConsulAgent(node: "n", address: "10.2.2.2", version: "1"),
-            manners: Amalgam8Dialect(clock: clock), requiresTokens: true)
+            dialect: Amalgam8Dialect(clock: clock), requiresTokens: true)
         consul.addRoutes(to: &table)
         let transfer = TransferAPI(
             registry: registry, writer: registry, wide: nil, consul: consul, leases: LeasePolicy(), clock: clock)
@@ -43,7 +43,7 @@ enum AllRoutes {
         SSDPAPI(list: try SSDPURNList(file: nil, registry: registry), registry: registry, writer: registry)
             .addRoutes(to: &table)
         DashboardAPI(
-            registry: registry, api: InternalDispatcher(table), manners: DashboardDialect(requiresTokens: true)
+            registry: registry, api: InternalDispatcher(table), dialect: DashboardDialect(requiresTokens: true)
         )
         .addRoutes(to: &table)
         EtcdTenants(EtcdHTTPHandler(keyspace: Keyspace(registry: registry, clock: clock)))

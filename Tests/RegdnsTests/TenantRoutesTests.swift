@@ -193,7 +193,7 @@ struct TenantRoutesTests {
             let table = try AllRoutes.table(registry, clock.registryClock)
             routes = table.routes
             router = Router(
-                routes: table, manners: Amalgam8Dialect(clock: clock.registryClock),
+                routes: table, dialect: Amalgam8Dialect(clock: clock.registryClock),
                 authenticator: TrustingAuthenticator(), rules: RequestRules(operators: Operators { $0 == "operator" }),
                 counters: HTTPCounters(), warnings: WarningLimiter(now: { 0 }),
                 logger: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })

@@ -14,19 +14,19 @@ package struct ConsulAPI: Sendable {
     let index: ChangeIndex
     private let rounds: CheckScheduler
     private let writer: any RegistryWriter
-    let manners: ConsulDialect
+    let dialect: ConsulDialect
     let roundTrips: @Sendable () async -> [String: Int64]
 
     /// - Parameters:
     ///   - writer: Applies writes: the registry, or the external store that it mirrors.
-    ///   - manners: The listener's default dialect.
+    ///   - dialect: The listener's default dialect.
     ///   - requiresTokens: Whether credentials select the request's namespace.
     ///   - supportsConditionalWrites: Whether conditional writes are safe. False in a gossip cluster.
     ///   - waitingMax: The maximum number of concurrent blocking queries.
     ///   - checkSigner: Required when clients can write the store directly; see `CheckRegistrants`.
     ///   - roundTrips: Returns the round-trip times to other nodes, by node name.
     package init(
-        registry: Registry, writer: any RegistryWriter, agent: ConsulAgent, manners: any APIDialect,
+        registry: Registry, writer: any RegistryWriter, agent: ConsulAgent, dialect: any APIDialect,
         requiresTokens: Bool, supportsConditionalWrites: Bool = true, waitingMax: Int = 16_384,
         checkSigner: CheckSigner? = nil,
         roundTrips: @escaping @Sendable () async -> [String: Int64] = { [:] }
@@ -41,7 +41,7 @@ package struct ConsulAPI: Sendable {
         keys = KeyValues(registry: registry, writer: writer, supportsConditionalWrites: supportsConditionalWrites)
         index = ChangeIndex(registry: registry, waitingMax: waitingMax)
         rounds = CheckScheduler(catalog: catalog, changes: changes, index: index)
-        self.manners = ConsulDialect(base: manners, requiresTokens: requiresTokens)
+        self.dialect = ConsulDialect(base: dialect, requiresTokens: requiresTokens)
     }
 
     typealias Handler = @Sendable (ConsulRequest) async throws(APIError) -> HTTPResponse
@@ -51,8 +51,8 @@ package struct ConsulAPI: Sendable {
         addAgentRoutes(to: &routes)
         addKeyRoutes(to: &routes)
         // Unknown `/v1` paths get Consul's error format rather than the listener's.
-        let error = manners.error(for: .noRoute)
-        let unknown = Operation("ConsulNotFound", access: .open, manners: manners) { _ in .now(.failure(error)) }
+        let error = dialect.error(for: .noRoute)
+        let unknown = Operation("ConsulNotFound", access: .open, dialect: dialect) { _ in .now(.failure(error)) }
         routes.add(nil, "/v1/{path...}", unknown)
     }
 
@@ -60,7 +60,7 @@ package struct ConsulAPI: Sendable {
         _ method: RequestMethod, _ pattern: String, _ name: String, to routes: inout RouteTable<Operation>,
         _ handle: @escaping Handler
     ) {
-        let operation = Operation("Consul\(name)", access: .tenant, manners: manners) { invocation in
+        let operation = Operation("Consul\(name)", access: .tenant, dialect: dialect) { invocation in
             let answer: @Sendable () async -> Operation.Outcome = {
                 do throws(APIError) {
                     let request = try ConsulRequest(invocation, datacenter: agent.datacenter)

@@ -12,7 +12,7 @@ package struct DashboardAPI: Sendable {
 
     let registry: Registry
     let api: InternalDispatcher
-    private let manners: DashboardDialect
+    private let dialect: DashboardDialect
     private let serviceNames: @Sendable (String, Namespace) -> [String]
     private let times: RevisionTimes
     private let traffic: @Sendable () -> [TrafficSample]
@@ -25,14 +25,14 @@ package struct DashboardAPI: Sendable {
     ///   - traffic: Returns recent DNS traffic samples, newest last.
     ///   - externalKeys: With the etcd store, returns the copy of the cluster's keys outside the SkyDNS prefix.
     package init(
-        registry: Registry, api: InternalDispatcher, manners: DashboardDialect,
+        registry: Registry, api: InternalDispatcher, dialect: DashboardDialect,
         serviceNames: @escaping @Sendable (String, Namespace) -> [String] = { _, _ in [] },
         times: RevisionTimes = RevisionTimes(), traffic: @escaping @Sendable () -> [TrafficSample] = { [] },
         externalKeys: @escaping @Sendable () async throws(APIError) -> Registry? = { nil }
     ) {
         self.registry = registry
         self.api = api
-        self.manners = manners
+        self.dialect = dialect
         self.serviceNames = serviceNames
         self.times = times
         self.traffic = traffic
@@ -44,7 +44,7 @@ package struct DashboardAPI: Sendable {
             _ method: RequestMethod, _ pattern: String, _ name: String,
             _ answer: @escaping @Sendable (Invocation) throws(APIError) -> HTTPResponse
         ) {
-            let operation = Operation(name, access: .open, manners: manners) { invocation in
+            let operation = Operation(name, access: .open, dialect: dialect) { invocation in
                 do throws(APIError) {
                     return .now(.success(try answer(invocation)))
                 } catch {
@@ -72,8 +72,8 @@ package struct DashboardAPI: Sendable {
             _ method: RequestMethod, _ place: Link.Place,
             _ handle: @escaping @Sendable (PageRequest) async throws(APIError) -> HTTPResponse
         ) {
-            let requiresTokens = manners.requiresTokens
-            let operation = Operation("Dashboard", access: .tenant, manners: manners) { (invocation) throws(APIError) in
+            let requiresTokens = dialect.requiresTokens
+            let operation = Operation("Dashboard", access: .tenant, dialect: dialect) { (invocation) throws(APIError) in
                 try await handle(PageRequest(invocation, requiresTokens: requiresTokens))
             }
             // These two pages show why the node is not ready.
@@ -176,7 +176,7 @@ package struct DashboardAPI: Sendable {
     // MARK: The server
 
     private func requireServerAccess(_ visit: PageRequest) throws(APIError) {
-        if !visit.seesServer { throw manners.error(for: .operatorsOnly(hasToken: true)) }
+        if !visit.seesServer { throw dialect.error(for: .operatorsOnly(hasToken: true)) }
     }
 
     private func cluster(_ visit: PageRequest) async throws(APIError) -> HTTPResponse {

@@ -8,17 +8,17 @@ package struct EurekaAPI: Sendable {
     private let registry: Registry
     private let changes: InstanceChanges
     private let lists: EurekaLists
-    private let manners: any APIDialect
+    private let dialect: any APIDialect
 
     /// - Parameters:
     ///   - writer: Applies writes: the registry, or the external store that it mirrors.
-    ///   - manners: The dialect of the Amalgam8 API.
+    ///   - dialect: The dialect of the Amalgam8 API.
     package init(
-        registry: Registry, writer: any RegistryWriter, leases: LeasePolicy, manners: any APIDialect,
+        registry: Registry, writer: any RegistryWriter, leases: LeasePolicy, dialect: any APIDialect,
         clock: RegistryClock = .system
     ) {
         self.registry = registry
-        self.manners = manners
+        self.dialect = dialect
         changes = InstanceChanges(registry: registry, writer: writer, leases: leases)
         lists = EurekaLists(registry: registry, clock: clock)
     }
@@ -30,7 +30,7 @@ package struct EurekaAPI: Sendable {
     private struct Mount {
         let prefix: String
         let dialect: Dialect
-        let manners: any APIDialect
+        let dialect: any APIDialect
         /// The number of path parameters in the prefix.
         var skipped = 0
     }
@@ -38,17 +38,17 @@ package struct EurekaAPI: Sendable {
     private typealias Handler = @Sendable (EurekaRequest) async throws(APIError) -> HTTPResponse
 
     package func addRoutes(to routes: inout RouteTable<Operation>) {
-        let netflix = NetflixDialect(base: manners)
+        let netflix = NetflixDialect(base: dialect)
         let mounts = [
-            Mount(prefix: "/eureka", dialect: .netflix, manners: netflix),
-            Mount(prefix: "/eureka/v2", dialect: .netflix, manners: netflix),
+            Mount(prefix: "/eureka", dialect: .netflix, dialect: netflix),
+            Mount(prefix: "/eureka/v2", dialect: .netflix, dialect: netflix),
             Mount(
                 prefix: "/api/eureka/{token}/v2", dialect: .amalgam8,
-                manners: TokenPathDialect(base: manners, hasToken: true), skipped: 1),
+                dialect: TokenPathDialect(base: dialect, hasToken: true), skipped: 1),
             // An empty token segment means no token.
             Mount(
                 prefix: "/api/eureka//v2", dialect: .amalgam8,
-                manners: TokenPathDialect(base: manners, hasToken: false)),
+                dialect: TokenPathDialect(base: dialect, hasToken: false)),
         ]
         for mount in mounts {
             addCommonRoutes(mount, to: &routes)
@@ -61,7 +61,7 @@ package struct EurekaAPI: Sendable {
         isList: Bool = false, to routes: inout RouteTable<Operation>, _ handle: @escaping Handler
     ) {
         let (dialect, skipped) = (mount.dialect, mount.skipped)
-        let operation = Operation("Eureka\(name)", access: .tenant, manners: mount.manners) { invocation in
+        let operation = Operation("Eureka\(name)", access: .tenant, dialect: mount.dialect) { invocation in
             let request = EurekaRequest(invocation, dialect, skipping: skipped)
             return .later {
                 do throws(APIError) {

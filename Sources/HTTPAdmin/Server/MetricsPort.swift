@@ -22,7 +22,7 @@ extension Composition {
         var routes = RouteTable<HTTPServer.Operation>()
         for method in [RequestMethod.get, .head] { routes.add(method, "/metrics", operation) }
         let router = Router(
-            routes: routes, manners: Amalgam8Dialect(clock: clock), authenticator: OpenAuthenticator(),
+            routes: routes, dialect: Amalgam8Dialect(clock: clock), authenticator: OpenAuthenticator(),
             counters: httpCounters, warnings: WarningLimiter(now: clock.monotonicMilliseconds),
             logger: logs.logger("metrics"))
         do throws(ListenError) {

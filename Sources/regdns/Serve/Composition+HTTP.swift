@@ -28,7 +28,7 @@ extension Composition {
         makeAmalgam8(registry, writer, dns.view, counters).addRoutes(to: &routes)
         DefinitionsAPI(registry: registry, writer: writer).addRoutes(to: &routes)
         let eureka = EurekaAPI(
-            registry: registry, writer: writer, leases: leases, manners: Amalgam8Dialect(clock: clock), clock: clock)
+            registry: registry, writer: writer, leases: leases, dialect: Amalgam8Dialect(clock: clock), clock: clock)
         parts.add(EurekaPart(api: eureka))
         eureka.addRoutes(to: &routes)
         var consulRoutes = RouteTable<HTTPServer.Operation>()
@@ -50,7 +50,7 @@ extension Composition {
         var rules = access.rules
         rules.initialLoad = guards.initialLoad
         let router = Router(
-            routes: routes, manners: Amalgam8Dialect(clock: clock), authenticator: access.authenticator,
+            routes: routes, dialect: Amalgam8Dialect(clock: clock), authenticator: access.authenticator,
             rules: rules, counters: counters, warnings: WarningLimiter(now: clock.monotonicMilliseconds),
             tracer: traces, logger: logs.logger("http"))
         return HTTPPart(
@@ -80,7 +80,7 @@ extension Composition {
         let answering = ServedNames(view)
         return DashboardAPI(
             registry: registry, api: InternalDispatcher(routes),
-            manners: DashboardDialect(requiresTokens: !settings.access.isOpen),
+            dialect: DashboardDialect(requiresTokens: !settings.access.isOpen),
             serviceNames: { answering.of(service: $0, in: $1) }, times: revisions.times,
             traffic: { rate.history },
             externalKeys: { () async throws(APIError) -> Registry? in try await wide?.store().registry })

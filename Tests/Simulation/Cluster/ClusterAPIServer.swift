@@ -22,15 +22,15 @@ struct ClusterAPIServer {
             feed: EventFeed(registry: registry, counters: counters)
         ).addRoutes(to: &routes)
         DefinitionsAPI(registry: registry, writer: registry).addRoutes(to: &routes)
-        EurekaAPI(registry: registry, writer: registry, leases: leases, manners: dialect, clock: clock)
+        EurekaAPI(registry: registry, writer: registry, leases: leases, dialect: dialect, clock: clock)
             .addRoutes(to: &routes)
         ConsulAPI(
             registry: registry, writer: registry,
-            agent: ConsulAgent(node: node.name, address: "10.0.0.1", version: "1"), manners: dialect,
+            agent: ConsulAgent(node: node.name, address: "10.0.0.1", version: "1"), dialect: dialect,
             requiresTokens: false, supportsConditionalWrites: false
         ).addRoutes(to: &routes)
         router = Router(
-            routes: routes, manners: dialect, authenticator: OpenAuthenticator(), counters: counters,
+            routes: routes, dialect: dialect, authenticator: OpenAuthenticator(), counters: counters,
             warnings: WarningLimiter(now: clock.monotonicMilliseconds),
             logger: Logger(label: node.name) { _ in SwiftLogNoOpLogHandler() })
 

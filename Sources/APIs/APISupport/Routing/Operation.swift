@@ -50,7 +50,7 @@ package final class Operation: Sendable {
     /// Whether it is rejected with 503 until the node has loaded its initial state.
     package var needsState: Bool { access == .tenant && !traits.isOperational }
     /// The API's dialect, or nil to use the router's.
-    let manners: (any APIDialect)?
+    let dialect: (any APIDialect)?
     let answer: @Sendable (Invocation) -> Deferred<Outcome>
     /// Whether the handler is cancelled when the client disconnects.
     var cancelsOnDisconnect: Bool { traits.cancelsOnDisconnect }
@@ -67,20 +67,20 @@ package final class Operation: Sendable {
 
     /// - Parameter answer: The handler. It is called on the connection's event loop and must not block.
     package convenience init(
-        _ name: String, access: Access, manners: (any APIDialect)? = nil,
+        _ name: String, access: Access, dialect: (any APIDialect)? = nil,
         answer: @escaping @Sendable (Invocation) -> Deferred<Outcome>
     ) {
-        self.init(name, access, Traits(), manners, answer)
+        self.init(name, access, Traits(), dialect, answer)
     }
 
     private init(
-        _ name: String, _ access: Access, _ traits: Traits, _ manners: (any APIDialect)?,
+        _ name: String, _ access: Access, _ traits: Traits, _ dialect: (any APIDialect)?,
         _ answer: @escaping @Sendable (Invocation) -> Deferred<Outcome>
     ) {
         self.name = name
         self.access = access
         self.traits = traits
-        self.manners = manners
+        self.dialect = dialect
         self.answer = answer
     }
 
@@ -89,7 +89,7 @@ package final class Operation: Sendable {
     ) -> Operation {
         var traits = traits
         change(&traits)
-        return Operation(name, access, traits, manners, answer ?? self.answer)
+        return Operation(name, access, traits, dialect, answer ?? self.answer)
     }
 
     /// Whether only operators may make this request.
@@ -124,7 +124,7 @@ package final class Operation: Sendable {
     /// Returns a copy of this operation that first tries `other` and uses its response if there is one. `other` must
     /// not block.
     package func unless(_ other: @escaping @Sendable (Invocation) -> HTTPResponse?) -> Operation {
-        Operation(name, access, traits, manners) { [answer] invocation in
+        Operation(name, access, traits, dialect) { [answer] invocation in
             other(invocation).map { .now(.success($0)) } ?? answer(invocation)
         }
     }
@@ -133,11 +133,11 @@ package final class Operation: Sendable {
     ///
     /// - Parameter atOnce: A synchronous fast path that avoids starting a task. If it returns nil, `handle` runs.
     package convenience init(
-        _ name: String, access: Access, manners: (any APIDialect)? = nil,
+        _ name: String, access: Access, dialect: (any APIDialect)? = nil,
         atOnce: @escaping @Sendable (Invocation) throws(APIError) -> HTTPResponse? = { _ in nil },
         handle: @escaping @Sendable (Invocation) async throws(APIError) -> HTTPResponse
     ) {
-        self.init(name, access: access, manners: manners) { invocation in
+        self.init(name, access: access, dialect: dialect) { invocation in
             do throws(APIError) {
                 if let answer = try atOnce(invocation) { return .now(.success(answer)) }
             } catch {

@@ -8,7 +8,7 @@ import RegistryStore
 /// It is a class so that deferred handlers capture one reference instead of all its properties.
 package final class Router: HTTPResponder {
     private let routes: RouteTable<Operation>
-    private let manners: any APIDialect
+    private let dialect: any APIDialect
     private let authenticator: any Authenticator
     private let rules: RequestRules
     private let counters: HTTPCounters
@@ -17,15 +17,15 @@ package final class Router: HTTPResponder {
     private let logger: Logger
 
     /// - Parameters:
-    ///   - manners: The dialect for unmatched requests and for operations without their own.
+    ///   - dialect: The dialect for unmatched requests and for operations without their own.
     ///   - tracer: Nil disables tracing.
     package init(
-        routes: RouteTable<Operation>, manners: any APIDialect, authenticator: any Authenticator,
+        routes: RouteTable<Operation>, dialect: any APIDialect, authenticator: any Authenticator,
         rules: RequestRules = RequestRules(), counters: HTTPCounters, warnings: WarningLimiter,
         tracer: (any RequestTracer)? = nil, logger: Logger
     ) {
         self.routes = routes
-        self.manners = manners
+        self.dialect = dialect
         self.authenticator = authenticator
         self.rules = rules
         self.counters = counters
@@ -36,7 +36,7 @@ package final class Router: HTTPResponder {
 
     package func credentials(of call: HTTPCall) -> Credentials {
         if case .found(let operation, let parameters) = routes.match(call) {
-            let credentials = (operation.manners ?? manners).credentials(of: call, parameters)
+            let credentials = (operation.dialect ?? dialect).credentials(of: call, parameters)
             if credentials != .none, credentials != .malformed { return credentials }
         }
         return .authorization(in: call.headers)
@@ -50,7 +50,7 @@ package final class Router: HTTPResponder {
         case .methodNotAllowed(let allowed, let other):
             // Use the dialect of the API that owns the path.
             let fault = RequestRejection.wrongMethod(allowed: allowed)
-            return .answer(refusal(fault, of: head, "MethodNotAllowed", start, other.manners))
+            return .answer(refusal(fault, of: head, "MethodNotAllowed", start, other.dialect))
         case .malformed:
             return .answer(refusal(.malformedPath, of: head, "MalformedPath", start))
         case .notFound:
@@ -68,11 +68,11 @@ package final class Router: HTTPResponder {
         guard operation.access == .tenant || operators != nil else {
             return plan(operation, for: .default, parameters, start)
         }
-        let manners = operation.manners ?? manners
-        if case .known = head.bodyLength, !manners.takes(contentType: head.headers[.contentType]) {
+        let dialect = operation.dialect ?? dialect
+        if case .known = head.bodyLength, !dialect.takes(contentType: head.headers[.contentType]) {
             return .answer(refusal(.contentType, of: head, operation, start))
         }
-        let credentials = manners.credentials(of: head, parameters)
+        let credentials = dialect.credentials(of: head, parameters)
         if credentials == .malformed { return .answer(refusal(.malformedCredentials, of: head, operation, start)) }
         if let operators {
             if let fault = operators.refusal(of: credentials, head) {
@@ -178,13 +178,13 @@ package final class Router: HTTPResponder {
         _ outcome: Operation.Outcome, _ call: HTTPCall, _ operation: Operation, _ start: RequestStart,
         _ namespace: Namespace? = nil
     ) -> HTTPResponse {
-        let manners = operation.manners ?? manners
+        let dialect = operation.dialect ?? dialect
         var answer: HTTPResponse
         switch outcome {
         case .success(let success): answer = success
-        case .failure(let error): answer = manners.answer(to: error)
+        case .failure(let error): answer = dialect.answer(to: error)
         }
-        manners.complete(&answer, to: call)
+        dialect.complete(&answer, to: call)
         // Lets a client distinguish this server from an older one that ignores the header.
         if let namespace, call.headers[NamespaceHeader.name] != nil {
             answer.headers[NamespaceHeader.name] = namespace.tenant
@@ -196,7 +196,7 @@ package final class Router: HTTPResponder {
     private func refusal(
         _ fault: RequestRejection, of call: HTTPCall, _ operation: Operation, _ start: RequestStart
     ) -> HTTPResponse {
-        finish(.failure((operation.manners ?? manners).error(for: fault)), call, operation, start)
+        finish(.failure((operation.dialect ?? dialect).error(for: fault)), call, operation, start)
     }
 
     /// Returns the error response for a request that matched no operation.
@@ -204,9 +204,9 @@ package final class Router: HTTPResponder {
         _ fault: RequestRejection, of call: HTTPCall, _ name: String, _ start: RequestStart,
         _ own: (any APIDialect)? = nil
     ) -> HTTPResponse {
-        let manners = own ?? manners
-        var answer = manners.answer(to: manners.error(for: fault))
-        manners.complete(&answer, to: call)
+        let dialect = own ?? dialect
+        var answer = dialect.answer(to: dialect.error(for: fault))
+        dialect.complete(&answer, to: call)
         note(name, answer, call, start)
         return answer
     }

@@ -24,7 +24,7 @@ struct ConsulPart: Service, ServerPart {
                 CheckSigningKey(node: settings.node, environment: ProcessEnvironment.environment, logger: logger).sign
         }
         api = ConsulAPI(
-            registry: registry, writer: writer, agent: settings.consulAgent, manners: Amalgam8Dialect(clock: clock),
+            registry: registry, writer: writer, agent: settings.consulAgent, dialect: Amalgam8Dialect(clock: clock),
             requiresTokens: !settings.access.isOpen, supportsConditionalWrites: settings.gossip == nil,
             checkSigner: signer
         ) {

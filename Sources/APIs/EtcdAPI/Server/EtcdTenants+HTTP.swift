@@ -7,8 +7,8 @@ import Synchronization
 extension EtcdTenants {
     /// - Parameter requiresTokens: Whether the request's credentials select its namespace.
     func addRoutes(to routes: inout RouteTable<Operation>, requiresTokens: Bool) {
-        let manners = EtcdDialect(requiresTokens: requiresTokens)
-        let operation = Operation("Etcd", access: .tenant, manners: manners) { invocation in
+        let dialect = EtcdDialect(requiresTokens: requiresTokens)
+        let operation = Operation("Etcd", access: .tenant, dialect: dialect) { invocation in
             // Always use a task, even for quick requests, because this port's event loops must never wait for the
             // store.
             .longPoll { .success(await self.answer(to: invocation.call, of: invocation.namespace)) }
