@@ -88,7 +88,7 @@ struct FormsTests {
 @Suite("Dashboard access control")
 struct AccessTests {
     @Test("A tenant sees its own namespace, an operator sees all, and anonymous users must sign in")
-    func sight() async throws {
+    func visibility() async throws {
         let fixture = try DashboardFixture(hasTenants: true)
         try await fixture.register("apple", token: "mine")
         try await fixture.register("pear", "10.0.0.2:80", token: "theirs")

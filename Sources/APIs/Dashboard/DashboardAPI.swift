@@ -103,20 +103,20 @@ package struct DashboardAPI: Sendable {
     ) async -> Page {
         let status = visit.seesServer ? try? await api.document("/api/v1/status") : nil
         // An event stream covers one namespace, so operator pages poll instead.
-        let events = isLive && visit.sight != .all ? Link(.events, ["service_name": service]) : nil
+        let events = isLive && visit.visibility != .all ? Link(.events, ["service_name": service]) : nil
         return Page(
             visit: visit, server: .init(node: registry.node, status: status), title: title, place: place,
             events: events, isLive: isLive)
     }
 
     private func namespaces(_ visit: PageRequest) -> [Namespace] {
-        guard visit.sight == .all, visit.exact("ns").isEmpty else { return [visit.namespace] }
+        guard visit.visibility == .all, visit.exact("ns").isEmpty else { return [visit.namespace] }
         return registry.namespaces().filter { $0.kind == .registrations }
     }
 
     /// The namespaces that an operator's namespace field suggests. A tenant gets none.
     func namespaceSuggestions(_ visit: PageRequest) -> [String] {
-        guard visit.sight == .all else { return [] }
+        guard visit.visibility == .all else { return [] }
         let tenants = Set(
             registry.namespaces().filter { $0.kind == .registrations || $0.kind == .consul }.map(\.tenant))
         return Array(tenants.sortedIgnoringCase().prefix(FilterChoices.limit))
@@ -125,7 +125,7 @@ package struct DashboardAPI: Sendable {
     private func services(_ visit: PageRequest) async throws(APIError) -> HTTPResponse {
         let filter = ListFilter(visit)
         let list = await ServiceList(registry, namespaces(visit), filter)
-        let all = visit.sight == .all && visit.exact("ns").isEmpty
+        let all = visit.visibility == .all && visit.exact("ns").isEmpty
         let content = ServicesPage(
             visit: visit, filter: filter,
             order: ListOrder(visit, default: .health, or: [.name, .instances, .source, .namespace]), list: list,
@@ -156,7 +156,7 @@ package struct DashboardAPI: Sendable {
     }
 
     private func changes(_ visit: PageRequest) async -> HTTPResponse {
-        let all = visit.sight == .all && visit.exact("ns").isEmpty
+        let all = visit.visibility == .all && visit.exact("ns").isEmpty
         let content = ChangesPage(
             visit: visit, changes: ShownChange.latest(registry, times, all ? nil : visit.namespace, ChangesPage.rows))
         return await page(visit, "Changes", .changes).answer { content.write(into: &$0) }
@@ -164,7 +164,7 @@ package struct DashboardAPI: Sendable {
 
     /// Serves the API's event stream, authenticated by the dashboard's cookie.
     private func events(_ visit: PageRequest) async throws(APIError) -> HTTPResponse {
-        guard visit.sight != .all else {
+        guard visit.visibility != .all else {
             throw APIError(.notFound, "No event stream", detail: "Pages opened with the operator token use polling.")
         }
         let query = visit.call.query.map { "?" + $0 } ?? ""

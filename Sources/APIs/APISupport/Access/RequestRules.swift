@@ -24,7 +24,7 @@ package struct RequestRules: Sendable {
     }
 
     /// Returns what the caller may see besides its own namespace.
-    func sight(of credentials: Credentials, _ call: HTTPCall) -> Invocation.Visibility {
+    func visibility(of credentials: Credentials, _ call: HTTPCall) -> Invocation.Visibility {
         guard let operators else { return .server }
         guard operators.refusal(of: credentials, call) == nil else { return .tenant }
         return operators.hasToken ? .all : .server

@@ -14,15 +14,15 @@ package struct Invocation: Sendable {
     package let call: HTTPCall
     package let namespace: Namespace
     package let parameters: PathParameters
-    package let sight: Visibility
+    package let visibility: Visibility
 
     package init(
-        call: HTTPCall, namespace: Namespace, parameters: PathParameters = PathParameters(), sight: Visibility = .tenant
+        call: HTTPCall, namespace: Namespace, parameters: PathParameters = PathParameters(), visibility: Visibility = .tenant
     ) {
         self.call = call
         self.namespace = namespace
         self.parameters = parameters
-        self.sight = sight
+        self.visibility = visibility
     }
 }
 

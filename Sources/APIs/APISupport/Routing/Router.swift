@@ -80,18 +80,18 @@ package final class Router: HTTPResponder {
             }
             return plan(operation, for: .default, parameters, start)
         }
-        let sight = operation.admitsOperators ? rules.sight(of: credentials, head) : .tenant
-        if sight == .all {
+        let visibility = operation.admitsOperators ? rules.visibility(of: credentials, head) : .tenant
+        if visibility == .all {
             guard head.headers[NamespaceHeader.name] == nil else {
                 let error = NamespaceHeader.unsupported("use the ns query parameter")
                 return .answer(refusal(.namespaceRejected(error), of: head, operation, start))
             }
-            return plan(operation, for: .default, parameters, start, sight)
+            return plan(operation, for: .default, parameters, start, visibility)
         }
         switch authenticator.authenticate(credentials) {
         case .now(let verdict):
             switch namespace(verdict, head) {
-            case .success(let namespace): return plan(operation, for: namespace, parameters, start, sight)
+            case .success(let namespace): return plan(operation, for: namespace, parameters, start, visibility)
             case .failure(let refusal): return .answer(self.refusal(refusal.fault, of: head, operation, start))
             }
         case .later(let wait), .longPoll(let wait), .cancelOnDisconnect(let wait):
@@ -101,7 +101,7 @@ package final class Router: HTTPResponder {
                     switch namespace(await wait(), call) {
                     case .success(let namespace):
                         let invocation = Invocation(
-                            call: call, namespace: namespace, parameters: parameters, sight: sight)
+                            call: call, namespace: namespace, parameters: parameters, visibility: visibility)
                         switch run(operation, invocation, start) {
                         case .now(let answer): return answer
                         case .later(let wait), .longPoll(let wait), .cancelOnDisconnect(let wait): return await wait()
@@ -116,10 +116,10 @@ package final class Router: HTTPResponder {
 
     private func plan(
         _ operation: Operation, for namespace: Namespace, _ parameters: PathParameters, _ start: RequestStart,
-        _ sight: Invocation.Visibility = .tenant
+        _ visibility: Invocation.Visibility = .tenant
     ) -> HTTPPlan {
         .read { [self] call in
-            run(operation, Invocation(call: call, namespace: namespace, parameters: parameters, sight: sight), start)
+            run(operation, Invocation(call: call, namespace: namespace, parameters: parameters, visibility: visibility), start)
         }
     }
 

@@ -28,7 +28,7 @@ struct KeysPage {
         }
         html.add(.form, .class("filter"), .action(Link(.keys)), .init(.role, "search")) { html in
             html.searchField("prefix", label: "Prefix", value: text, placeholder: "/consul/kv/")
-            if visit.sight == .all {
+            if visit.visibility == .all {
                 html.suggestingField("ns", label: "Namespace", value: visit.namespace.tenant, namespaces)
             }
             html.add(.button, text: "Browse")

@@ -100,10 +100,10 @@ struct Page: Sendable {
         html.add(.footer) { html in
             var parts: [String] = []
             if let status = server.status { parts.append("regdns \(status.text("version"))") }
-            if visit.sight == .all {
+            if visit.visibility == .all {
                 parts.append("Operator token: read-only access to all namespaces")
             }
-            if visit.sight != .all, visit.isSignedIn { parts.append("Namespace \(visit.namespace.tenant)") }
+            if visit.visibility != .all, visit.isSignedIn { parts.append("Namespace \(visit.namespace.tenant)") }
             html.text(parts.joined(separator: " · "))
         }
     }

@@ -22,7 +22,7 @@ struct ResolvePage {
     func write(into html: inout HTMLWriter) {
         html.add(.h1, text: "Resolve")
         html.add(.form, .class("filter"), .action(Link(.resolve)), .init(.role, "search")) { html in
-            if visit.sight == .all { html.hidden("ns", visit.namespace.tenant) }
+            if visit.visibility == .all { html.hidden("ns", visit.namespace.tenant) }
             html.add(.label, .class("search")) { html in
                 html.add(.span, text: "Name")
                 html.add(

@@ -24,7 +24,7 @@ struct ServicesPage {
     private static let namespace = Column("Namespace", "space", sortedBy: .namespace)
 
     /// This list without its filter and order.
-    private var address: ListAddress { ListAddress(.services, [("ns", visit.sight == .all ? visit.exact("ns") : nil)]) }
+    private var address: ListAddress { ListAddress(.services, [("ns", visit.visibility == .all ? visit.exact("ns") : nil)]) }
 
     func write(into html: inout HTMLWriter) {
         tiles(&html)
@@ -40,7 +40,7 @@ struct ServicesPage {
                 }
                 FilterForm(
                     visit: visit, address: ListAddress(.services, order.query), filter: filter, choices: list.choices,
-                    namespaces: visit.sight == .all ? namespaces : nil
+                    namespaces: visit.visibility == .all ? namespaces : nil
                 ).write(into: &html)
                 if list.services == 0 { gettingStarted(&html) } else { table(&html) }
             }
@@ -59,7 +59,7 @@ struct ServicesPage {
         let server = "\(visit.call.claimsHTTPS ? "https" : "http")://\(visit.call.authority)"
         let options = "--server \(server)" + (visit.isSignedIn ? " --token TOKEN" : "")
         html.add(.div, .class("start")) { html in
-            let isOneNamespace = visit.sight == .all && !visit.exact("ns").isEmpty
+            let isOneNamespace = visit.visibility == .all && !visit.exact("ns").isEmpty
             html.add(.h2, text: isOneNamespace ? "No services in this namespace" : "No services yet")
             let how = visit.mayWrite ? "from the command line" : "with the token of a namespace"
             html.add(.p, text: "Register an instance \(how), and it appears here:")
@@ -79,7 +79,7 @@ struct ServicesPage {
         let part = ListPart(list.wanted.count, page: visit.page)
         let filtered = address.adding(filter.query)
         var columns = [Self.name, Self.health, Self.instances, Self.tags, Self.source]
-        if visit.sight == .all { columns.append(Self.namespace) }
+        if visit.visibility == .all { columns.append(Self.namespace) }
         html.table("Services", columns, sorting: (order, filtered)) { html in
             for service in list.rows(part, order) { row(service, &html) }
         }

@@ -5,7 +5,7 @@ import RegistryStore
 /// A request for a dashboard page, with its query and the user's permissions.
 struct PageRequest: Sendable {
     let call: HTTPCall
-    let sight: Invocation.Visibility
+    let visibility: Invocation.Visibility
     private let own: Namespace
     private let query: [(name: String, value: String)]
     /// The CSRF token for the page's forms.
@@ -16,7 +16,7 @@ struct PageRequest: Sendable {
 
     init(_ invocation: Invocation, requiresTokens: Bool) throws(APIError) {
         call = invocation.call
-        sight = invocation.sight
+        visibility = invocation.visibility
         own = invocation.namespace
         guard let query = URLText.queryItems(call.query ?? "") else {
             throw APIError(.badRequest, "Invalid URL", detail: "query: \(URLText.fault)")
@@ -40,16 +40,16 @@ struct PageRequest: Sendable {
     var page: Int { Int(self["page"]).map { min(max($0, 1), 1_000_000) } ?? 1 }
 
     /// The namespace to show: the user's own, or the one that an operator selected.
-    var namespace: Namespace { sight == .all && !exact("ns").isEmpty ? Namespace(exact("ns")) : own }
+    var namespace: Namespace { visibility == .all && !exact("ns").isEmpty ? Namespace(exact("ns")) : own }
 
     /// Returns the `ns` parameter for links; nil if the user sees only one namespace.
-    func shown(_ namespace: Namespace) -> String? { sight == .all ? namespace.tenant : nil }
+    func shown(_ namespace: Namespace) -> String? { visibility == .all ? namespace.tenant : nil }
 
     /// Whether the user may change instances. The operator token can read all namespaces but write none.
-    var mayWrite: Bool { sight != .all }
+    var mayWrite: Bool { visibility != .all }
 
     /// Whether the user may see server-wide information.
-    var seesServer: Bool { sight != .tenant }
+    var seesServer: Bool { visibility != .tenant }
 
     var theme: String? { Cookies.value(Cookies.theme, in: call).flatMap { ["light", "dark"].contains($0) ? $0 : nil } }
 

@@ -83,7 +83,7 @@ package struct BackupAPI: Sendable {
     private func namespace(
         _ selected: String?, for invocation: Invocation, failing message: String
     ) throws(APIError) -> Namespace? {
-        let isOperator = isOpen || invocation.sight == .all
+        let isOperator = isOpen || invocation.visibility == .all
         // The router has already checked that the header names the client's own namespace.
         guard let selected = selected ?? invocation.call.headers[NamespaceHeader.name] else {
             return isOperator ? nil : invocation.namespace
