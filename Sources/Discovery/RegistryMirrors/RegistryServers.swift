@@ -1,7 +1,9 @@
+import Basics
 import Catalogs
 import HTTPClient
 import Logging
 import NIOHTTP1
+import Settings
 import Synchronization
 
 /// The equivalent servers of an external registry. One is used until it fails, and then the next.
@@ -43,6 +45,8 @@ final class RegistryServers: Sendable {
         func fault(_ reason: String) -> CatalogError { CatalogError("\(agent.origin) \(reason)") }
     }
 
+    private static let maxResponseBytes = 256 << 20
+
     private let servers: [Server]
     private let logger: Logger
     /// The index of the current server, which advances on each failure.
@@ -52,19 +56,20 @@ final class RegistryServers: Sendable {
     ///   - headers: Sent with every request, in addition to the credentials in `addresses`.
     ///   - maxConcurrentRequests: The maximum number of pooled connections per server.
     init(
-        _ addresses: RegistryAddresses, headers: HTTPHeaders = [:], bodyMax: Int, maxConcurrentRequests: Int,
+        _ addresses: RegistryAddresses, headers: HTTPHeaders = [:], maxConcurrentRequests: Int,
         logger: Logger
     ) {
         self.logger = logger
         servers = addresses.servers.map { server in
             var settings = HTTPAgent.Settings(
-                maxIdleConnections: maxConcurrentRequests, maxRedirects: 3, bodyMax: bodyMax)
+                maxIdleConnections: maxConcurrentRequests, maxRedirects: 3, bodyMax: Self.maxResponseBytes)
             // Pooling connections between polls saves handshakes.
             settings.idleTimeout = .seconds(60)
-            var credentials = server.credentials
+            var credentials = HTTPHeaders(server.authorization.map { [("Authorization", $0)] } ?? [])
             credentials.add(contentsOf: headers)
+            let origin = HTTPOrigin(host: server.host, port: server.port, isSecure: server.isSecure)
             return Server(
-                agent: HTTPAgent(server.origin, tls: addresses.tls?.side, settings: settings), prefix: server.prefix,
+                agent: HTTPAgent(origin, tls: addresses.tls?.side, settings: settings), prefix: server.prefix,
                 credentials: credentials)
         }
     }

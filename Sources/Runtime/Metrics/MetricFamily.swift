@@ -40,6 +40,16 @@ package struct MetricFamily: Sendable {
     package init(_ name: String, _ kind: Kind, help: String, value: Int) {
         self.init(name, kind, help: help, samples: [MetricSample(value)])
     }
+
+    /// Returns a counter without labels.
+    package static func counter(_ name: String, _ help: String, _ value: Int) -> MetricFamily {
+        MetricFamily(name, .counter, help: help, value: value)
+    }
+
+    /// Returns a gauge without labels.
+    package static func gauge(_ name: String, _ help: String, _ value: Int) -> MetricFamily {
+        MetricFamily(name, .gauge, help: help, value: value)
+    }
 }
 
 /// Returns the metrics of one server component. Called for each scrape, from any thread.

@@ -1,29 +1,35 @@
 import Basics
 import FoundationEssentials
-import HTTPClient
-import NIOHTTP1
-import TLS
+package import TLS
 
 /// The URLs, credentials and TLS configuration of the equivalent servers of an external registry or trace collector.
-struct RegistryAddresses: Sendable {
-    struct Server: Sendable {
-        let origin: HTTPOrigin
+package struct RegistryAddresses: Sendable {
+    package struct Server: Sendable {
+        /// A name, or an IP address without brackets.
+        package let host: String
+        package let port: Int
+        /// Whether connections use TLS.
+        package let isSecure: Bool
         /// The path prefix of all requests, without a trailing slash.
-        let prefix: String
-        let credentials: HTTPHeaders
+        package let prefix: String
+        /// The value of the `Authorization` header, if the URL contains credentials.
+        package let authorization: String?
+
+        /// The scheme, host and port, without credentials.
+        package var originText: String { (isSecure ? "https://" : "http://") + HostPort.text(host, port) }
     }
 
     /// The URL and TLS settings for one kind of server.
-    struct Flags: Sendable {
-        let urls: Setting<String>
-        let authority: Setting<String>
-        let certificate: Setting<String>
-        let key: Setting<String>
+    package struct Flags: Sendable {
+        package let urls: Setting<String>
+        package let authority: Setting<String>
+        package let certificate: Setting<String>
+        package let key: Setting<String>
 
         /// - Parameters:
         ///   - name: The URL setting's name, such as `catalog-eureka`, which also prefixes the other settings.
         ///   - product: The product name used in help texts.
-        init(_ name: String, product: String, variables: [DropInVariable] = [], help: String) {
+        package init(_ name: String, product: String, variables: [DropInVariable] = [], help: String) {
             urls = Setting(
                 name, "URL", .url, list: true, secret: true, canBeOff: true, variables: variables, help: help)
             authority = Setting(
@@ -35,7 +41,7 @@ struct RegistryAddresses: Sendable {
         }
 
         /// The settings that have no effect without a server URL.
-        var others: [SettingSpec] { [authority.spec, certificate.spec, key.spec] }
+        package var others: [SettingSpec] { [authority.spec, certificate.spec, key.spec] }
     }
 
     /// Returns the configured URLs.
@@ -44,17 +50,17 @@ struct RegistryAddresses: Sendable {
     }
 
     /// Returns warnings about settings that have no effect because no URL is configured.
-    static func warnings(_ flags: Flags, _ others: [SettingSpec], _ values: SettingValues) -> [String] {
+    package static func warnings(_ flags: Flags, _ others: [SettingSpec], _ values: SettingValues) -> [String] {
         guard texts(flags, values).isEmpty else { return [] }
-        return CatalogSettings.warnings(others, values, "--\(flags.urls.spec.name) is not set")
+        return values.noEffectWarnings(others, because: "--\(flags.urls.spec.name) is not set")
     }
 
-    let servers: [Server]
+    package let servers: [Server]
     /// Nil if no server uses TLS.
-    let tls: ReloadableTLS<ClientTLS>?
+    package let tls: ReloadableTLS<ClientTLS>?
 
     /// Returns nil if no server is configured.
-    init?(_ flags: Flags, _ values: SettingValues, example: String) throws(UserError) {
+    package init?(_ flags: Flags, _ values: SettingValues, example: String) throws(UserError) {
         let texts = Self.texts(flags, values)
         guard !texts.isEmpty else { return nil }
         var servers: [Server] = []
@@ -70,10 +76,11 @@ struct RegistryAddresses: Sendable {
         self.servers = servers
         let files = try CertificateFiles(
             values, authorities: flags.authority, certificate: flags.certificate, key: flags.key)
-        guard servers.contains(where: \.origin.isSecure) else {
+        guard servers.contains(where: \.isSecure) else {
             if let file = files.first {
                 throw UserError(
-                    what: "\(file.place) \(file.path)", why: "the connection to \(servers[0].origin) does not use TLS",
+                    what: "\(file.place) \(file.path)",
+                    why: "the connection to \(servers[0].originText) does not use TLS",
                     remedy: "use https:// URLs, or remove this setting")
             }
             tls = nil
@@ -85,10 +92,10 @@ struct RegistryAddresses: Sendable {
     }
 
     /// The servers' origins for display, without credentials.
-    var place: String { servers.map(\.origin.description).joined(separator: ", ") }
+    package var place: String { servers.map(\.originText).joined(separator: ", ") }
 
     /// An identifier that is equal on all nodes that list the same servers, in any order.
-    var name: String { Set(servers.map(\.origin.description)).sorted().joined(separator: ",") }
+    package var name: String { Set(servers.map(\.originText)).sorted().joined(separator: ",") }
 }
 
 extension RegistryAddresses.Server {
@@ -101,15 +108,17 @@ extension RegistryAddresses.Server {
         else { return nil }
         let port = parts.port ?? (scheme == "https" ? 443 : 80)
         guard 1...65_535 ~= port else { return nil }
-        origin = HTTPOrigin(host: host, port: port, isSecure: scheme == "https")
+        self.host = host
+        self.port = port
+        isSecure = scheme == "https"
         var path = parts.percentEncodedPath
         while path.hasSuffix("/") { path.removeLast() }
         prefix = path
         switch (parts.user, parts.password) {
         case (let user?, let password?):
-            credentials = ["Authorization": "Basic \(Base64Text.encode(Array("\(user):\(password)".utf8)))"]
-        case (let token?, nil) where !token.isEmpty: credentials = ["Authorization": "Bearer \(token)"]
-        default: credentials = [:]
+            authorization = "Basic \(Base64Text.encode(Array("\(user):\(password)".utf8)))"
+        case (let token?, nil) where !token.isEmpty: authorization = "Bearer \(token)"
+        default: authorization = nil
         }
     }
 }

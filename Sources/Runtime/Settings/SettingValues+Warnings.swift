@@ -1,0 +1,9 @@
+extension SettingValues {
+    /// Returns a "has no effect" warning, with `reason`, for each of `specs` that is set to a non-default value.
+    package func noEffectWarnings(_ specs: [SettingSpec], because reason: String) -> [String] {
+        specs.filter { spec in
+            guard let entry = entry(spec.name) else { return false }
+            return entry.origin != .byDefault && ![spec.defaultText, "off", "false"].contains(entry.text)
+        }.map { "\(place($0.name)) has no effect: \(reason)" }
+    }
+}
