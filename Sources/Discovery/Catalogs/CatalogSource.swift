@@ -139,7 +139,7 @@ package struct CatalogItem: Hashable, Sendable {
     }
 
     /// The longest DNS TTL for an instance whose health is checked at this interval. At least 1, since 0 means unset.
-    static func dnsTTL(checkedEvery interval: Duration) -> UInt32 {
+    package static func dnsTTL(checkedEvery interval: Duration) -> UInt32 {
         max(1, UInt32(clamping: interval.components.seconds))
     }
 

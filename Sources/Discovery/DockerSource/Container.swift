@@ -1,24 +1,25 @@
+import Basics
 package import JSON
 import RegistryStore
 
 /// The fields of Docker's `GET /containers/{id}/json` that determine a container's registrations.
 package struct Container: Hashable, Sendable {
     /// The host address and port at which a container port is published.
-    struct Binding: Hashable, Sendable {
-        let address: String
+    package struct Binding: Hashable, Sendable {
+        package let address: String
         /// Empty when the port is not published.
-        let port: String
+        package let port: String
 
-        static let none = Binding(address: "", port: "")
+        package static let none = Binding(address: "", port: "")
     }
 
     package let id: String
     /// The name without Docker's leading slash.
-    let name: String
-    let image: String
+    package let name: String
+    package let image: String
     /// The `NAME=VALUE` variables in their original order.
-    let environment: [String]
-    let labels: [String: String]
+    package let environment: [String]
+    package let labels: [String: String]
     /// The comma-separated tags for all containers, with the template expanded for this one.
     let commonTags: String
     /// Why the tag template failed for this container, if it did.
@@ -36,9 +37,9 @@ package struct Container: Hashable, Sendable {
 
     /// True for a paused container. False while it is restarting, since it has no ports then.
     package let isRunning: Bool
-    let isPaused: Bool
+    package let isPaused: Bool
     /// The `HEALTHCHECK` status: `healthy`, `unhealthy` or `starting`; empty without a check.
-    let health: String
+    package let health: String
     /// The interval of its `HEALTHCHECK`; nil without one.
     let healthCheckInterval: Duration?
     package let exitCode: Int64

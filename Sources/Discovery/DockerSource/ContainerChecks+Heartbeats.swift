@@ -1,22 +1,23 @@
+package import APISupport
 import HTTPServer
 import JSON
 import RegistryStore
 
 /// Receives heartbeats for the TTL checks of containers through the Consul agent API.
-extension CatalogsPart {
-    private static let start = "/v1/agent/check/"
+extension ContainerChecks {
+    private static let checkPathPrefix = "/v1/agent/check/"
 
     /// Wraps a Consul API operation so that heartbeats for container checks are handled here and never reach it.
-    func interceptingHeartbeats(_ operation: HTTPServer.Operation, at pattern: String) -> HTTPServer.Operation {
-        guard pattern.hasPrefix(Self.start), let word = pattern.split(separator: "/").dropFirst(3).first,
+    package func interceptingHeartbeats(_ operation: APISupport.Operation, at pattern: String) -> APISupport.Operation {
+        guard pattern.hasPrefix(Self.checkPathPrefix), let word = pattern.split(separator: "/").dropFirst(3).first,
             ["pass", "warn", "fail", "update"].contains(word)
         else { return operation }
         return operation.unless { invocation in
             guard invocation.namespace == .default else { return nil }
             let isHealthy = word == "update" ? Self.isHealthy(invocation.call.body) : word != "fail"
             guard let isHealthy else { return nil }
-            let isOurs = sources.contains { $0.checks?.beat(invocation.parameters[0], isHealthy: isHealthy) == true }
-            return isOurs ? HTTPResponse(status: .ok) : nil
+            let isContainerCheck = self.beat(invocation.parameters[0], isHealthy: isHealthy)
+            return isContainerCheck ? HTTPResponse(status: .ok) : nil
         }
     }
 

@@ -1,5 +1,5 @@
-import Catalogs
-import ConsulAPI
+package import Catalogs
+package import ConsulAPI
 import HTTPServer
 import Publishing
 import Synchronization
@@ -7,7 +7,7 @@ import Synchronization
 /// Runs the health checks that containers declare with variables such as `SERVICE_CHECK_HTTP`.
 ///
 /// They behave like checks registered through the Consul API: unhealthy instances are removed from DNS responses.
-final class ContainerChecks: Sendable {
+package final class ContainerChecks: Sendable {
     /// The check results for one container, as sets of instance IDs.
     struct Findings: Hashable, Sendable {
         var ill: Set<String> = []
@@ -59,7 +59,7 @@ final class ContainerChecks: Sendable {
     private let state = Mutex(State())
 
     /// - Parameter acceptsHeartbeats: Whether heartbeats can arrive through `beat`. If not, TTL checks are skipped.
-    init(
+    package init(
         acceptsHeartbeats: Bool = true, wasHealthy: @escaping @Sendable (String) -> Bool,
         ask: @escaping @Sendable (ActiveCheck) async -> CheckOutcome = { await CheckProbe().ask($0) },
         now: @escaping @Sendable () -> ContinuousClock.Instant = { .now }
@@ -76,7 +76,7 @@ final class ContainerChecks: Sendable {
     ///
     /// - Parameter predatesStartup: Whether the container was running before this process started. If so, its checks
     ///   start with the health that the registry has.
-    func take(_ items: [CatalogItem], of container: String, predatesStartup: Bool = false) {
+    package func take(_ items: [CatalogItem], of container: String, predatesStartup: Bool = false) {
         state.withLock { state in
             var found: [String: CheckState] = [:]
             for service in items.compactMap({ PublishedService($0) }) {
@@ -93,9 +93,9 @@ final class ContainerChecks: Sendable {
     }
 
     /// The number of active checks.
-    var count: Int { state.withLock { $0.all.values.reduce(0) { $0 + $1.values.count { $0.check != nil } } } }
+    package var count: Int { state.withLock { $0.all.values.reduce(0) { $0 + $1.values.count { $0.check != nil } } } }
 
-    func forget(_ container: String) { take([], of: container) }
+    package func forget(_ container: String) { take([], of: container) }
 
     private func make(_ wish: ServiceCheck, of service: PublishedService, _ predatesStartup: Bool) -> CheckState {
         let now = now()
@@ -134,7 +134,7 @@ final class ContainerChecks: Sendable {
     /// Runs the checks until the task is cancelled.
     ///
     /// - Parameter tell: Called with the ID of each container whose results have changed.
-    func run(_ tell: @escaping @Sendable (String) -> Void) async {
+    package func run(_ tell: @escaping @Sendable (String) -> Void) async {
         let (news, signal) = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
         state.withLock { $0.signal = signal }
         // Report the changes that happened while this method was not running.

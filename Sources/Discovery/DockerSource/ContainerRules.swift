@@ -1,4 +1,5 @@
 import Basics
+package import Catalogs
 package import RegistryStore
 
 /// Maps containers to registrations by Registrator's rules. Each option names the matching Registrator flag.

@@ -1,13 +1,14 @@
-import Catalogs
+package import Catalogs
 import HTTPClient
 import NIOCore
 import NIOPosix
-import RegistryStore
+package import RegistryStore
+import Settings
 import Synchronization
 
 /// A source that registers the containers of a Docker engine.
-final class DockerCatalog: CatalogSource {
-    enum Thing: Sendable {
+package final class DockerCatalog: CatalogSource {
+    package enum Thing: Sendable {
         case container(ContainerRules.Seen, complaints: [String] = [])
         /// A container that failed before this process saw it running. Its existing registry entries are retained.
         case failed(ContainerRules.Seen)
@@ -29,7 +30,7 @@ final class DockerCatalog: CatalogSource {
     }
 
     private let choice: DockerSourceConfiguration
-    private let engine: DockerContainerClient
+    private let engine: DockerClient
     private let clock: RegistryClock
     private let checks: ContainerChecks?
     /// Updates are reported while holding this lock, so that an older one cannot follow a newer one.
@@ -41,11 +42,11 @@ final class DockerCatalog: CatalogSource {
     private static let maxConcurrentRequests = 8
 
     /// - Parameter checks: Runs the containers' health checks, or nil if an external registry runs them.
-    init(_ choice: DockerSourceConfiguration, clock: RegistryClock, checks: ContainerChecks? = nil) {
+    package init(_ choice: DockerSourceConfiguration, clock: RegistryClock, checks: ContainerChecks? = nil) {
         self.choice = choice
         self.clock = clock
         self.checks = checks
-        engine = DockerContainerClient(choice.origin, tls: choice.tls?.side, tags: choice.tags)
+        engine = DockerClient(choice.origin, tls: choice.tls?.side)
         hostAddress = Mutex(choice.hostAddress)
     }
 
@@ -53,7 +54,7 @@ final class DockerCatalog: CatalogSource {
 
     private typealias Reporter = @Sendable (CatalogEvent<Thing>) -> Void
 
-    func follow(_ tell: @escaping @Sendable (CatalogEvent<Thing>) -> Void) async throws(CatalogError) {
+    package func follow(_ tell: @escaping @Sendable (CatalogEvent<Thing>) -> Void) async throws(CatalogError) {
         do {
             try await withThrowingTaskGroup { group in
                 // Start one second in the past, because the engine responds shortly before it subscribes to events.
@@ -122,13 +123,13 @@ final class DockerCatalog: CatalogSource {
 
     /// Inspects a container and updates its tracked state.
     private func inspect(at id: String) async throws(CatalogError) {
-        switch try await engine.container(id) {
+        switch try await engine.container(id, tags: choice.tags) {
         case .absent: forget(id)
         case .unreadable(let why): known.withLock { $0[id, default: TrackedObject()].trouble = why }
         case .found(let container):
             var owner: Container?
             if container.isRunning, let id = container.networkOwner,
-                case .found(let found) = try await engine.container(id)
+                case .found(let found) = try await engine.container(id, tags: choice.tags)
             {
                 owner = found
             }
@@ -180,7 +181,7 @@ final class DockerCatalog: CatalogSource {
 
     // MARK: Converting containers to instances
 
-    func read(_ thing: Thing) -> CatalogReading {
+    package func read(_ thing: Thing) -> CatalogReading {
         switch thing {
         case .container(let seen, let complaints):
             var reading = choice.containers.read(seen)

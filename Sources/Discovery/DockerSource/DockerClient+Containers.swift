@@ -1,14 +1,16 @@
-import Catalogs
+import Basics
+package import Catalogs
 import HTTPClient
 import JSON
 import NIOCore
 import NIOHTTP1
 import RegistryStore
+import Settings
 import TLS
 
-/// A client for the container and event endpoints of a Docker engine. It uses the engine's default API version.
-struct DockerContainerClient: Sendable {
-    enum Answer: Sendable {
+/// The container and event endpoints, which the Docker source uses.
+extension DockerClient {
+    package enum Inspection: Sendable {
         case found(Container)
         /// The container no longer exists.
         case absent
@@ -19,49 +21,36 @@ struct DockerContainerClient: Sendable {
     private static let events = [
         "start", "die", "pause", "unpause", "rename", "health_status", "destroy", "connect", "disconnect",
     ]
-    /// The maximum size in bytes of one event and, below, of one response.
     private static let maxEventBytes = 1 << 20
-    private static let maxResponseBytes = 64 << 20
-
-    private let origin: HTTPOrigin
-    private let agent: HTTPAgent
-    private let tags: TagTemplate
-
-    /// - Parameter tags: The template that produces each container's tags.
-    init(_ origin: HTTPOrigin, tls: ClientTLS?, tags: TagTemplate) {
-        self.origin = origin
-        self.tags = tags
-        agent = HTTPAgent(
-            origin, tls: tls, settings: HTTPAgent.Settings(maxIdleConnections: 8, bodyMax: Self.maxResponseBytes))
-    }
 
     // MARK: Containers
 
     /// Returns the IDs of all running containers, including paused ones.
-    func running() async throws(CatalogError) -> [String] { try await list("").map(\.id) }
+    package func running() async throws(CatalogError) -> [String] { try await list("").map(\.id) }
 
     /// Returns the IDs of exited and dead containers, except those that exited with status 0.
-    func ended() async throws(CatalogError) -> [String] {
+    package func ended() async throws(CatalogError) -> [String] {
         let filters = PercentEncoding.part(#"{"status":["exited","dead"]}"#)
         return try await list("?filters=\(filters)").filter { !$0.status.hasPrefix("Exited (0)") }.map(\.id)
     }
 
     private func list(_ query: String) async throws(CatalogError) -> [(id: String, status: String)] {
         let (status, json) = try await get("/containers/json" + query)
-        guard status == 200, let list = json?.arrayValue else { throw refusal(status, json, "list containers") }
+        guard status == 200, let list = json?.arrayValue else { throw requestError(status, json, "list containers") }
         return list.compactMap { one in
             one.member("Id")?.stringValue.map { ($0, one.member("Status")?.stringValue ?? "") }
         }
     }
 
-    func container(_ id: String) async throws(CatalogError) -> Answer {
+    /// Inspects a container. `tags` is the template that produces its tags.
+    package func container(_ id: String, tags: TagTemplate) async throws(CatalogError) -> Inspection {
         let (status, json) = try await get("/containers/\(PercentEncoding.part(id))/json")
         switch status {
         case 200:
             let container = json.flatMap { Container($0, tags: tags) }
-            return container.map(Answer.found) ?? .unreadable("the inspect response is incomplete")
+            return container.map(Inspection.found) ?? .unreadable("the inspect response is incomplete")
         case 404: return .absent
-        default: return .unreadable(refusal(status, json, "inspect the container").reason)
+        default: return .unreadable(requestError(status, json, "inspect the container").reason)
         }
     }
 
@@ -70,17 +59,17 @@ struct DockerContainerClient: Sendable {
             let reply = try await agent.send(HTTPRequest(.GET, target))
             return (reply.status, try? JSONValue.parse(reply.body))
         } catch {
-            throw fault(error)
+            throw connectionError(error)
         }
     }
 
     /// Converts a failed request into a source error, with a specific diagnosis if the Unix socket is unusable.
-    private func fault(_ failure: HTTPRequestError) -> CatalogError {
+    private func connectionError(_ failure: HTTPRequestError) -> CatalogError {
         let refusal = origin.socketPath.flatMap { EngineSocket($0).refusal }
         return CatalogError(refusal?.line ?? "\(failure.server) \(failure.why)")
     }
 
-    private func refusal(_ status: Int, _ json: JSONValue?, _ what: String) -> CatalogError {
+    private func requestError(_ status: Int, _ json: JSONValue?, _ what: String) -> CatalogError {
         let words = json?.member("message")?.stringValue.map { ": " + PlainText.quoted($0) } ?? ""
         let how = status == 200 ? "(not a Docker API response)" : "(status \(status))\(words)"
         return CatalogError("\(origin) failed to \(what) \(how)")
@@ -94,7 +83,7 @@ struct DockerContainerClient: Sendable {
     ///   - since: The Unix time in seconds from which past events are replayed.
     ///   - begin: Called once the stream is open. Events that occur while it runs are not lost.
     ///   - each: Called with the ID of each container that must be inspected again.
-    func events(
+    package func events(
         since: Int64, begin: () async throws -> Void, each: (String) async throws -> Void
     ) async throws {
         let names = Self.events.map { "\"\($0)\"" }.joined(separator: ",")
@@ -112,7 +101,7 @@ struct DockerContainerClient: Sendable {
                 }
             }
         } catch let failure as HTTPRequestError {
-            throw fault(failure)
+            throw connectionError(failure)
         }
         throw CatalogError("\(origin) closed the event stream")
     }

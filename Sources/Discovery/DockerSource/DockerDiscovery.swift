@@ -1,30 +1,41 @@
-import Catalogs
-import HTTPServer
+package import Catalogs
+import Metrics
 import RegistryStore
+package import Settings
 
-extension SourceFactory {
-    func docker() throws(UserError) -> CatalogsPart.Source? {
-        guard let docker = settings.docker else { return nil }
-        var rules = CatalogRules(source: "docker", node: settings.node, lease: docker.lease)
-        rules.renewal = docker.renewal
-        rules.relist = docker.relist
-        rules.check = min(rules.check, docker.renewal)
-        if docker.cleansUp {
-            rules.replaces = { [node = settings.node] in docker.containers.leftovers($0, node: node) }
+/// Discovers the containers of the Docker engine in `--catalog-docker`.
+package struct DockerDiscovery: DiscoverySource {
+    package static let settings = DockerSettings.settings
+
+    private let configuration: DockerSourceConfiguration
+
+    package init?(_ values: SettingValues, environment: SourceEnvironment) throws(UserError) {
+        guard let parsed = try DockerSourceConfiguration(values, hostName: environment.hostName) else { return nil }
+        configuration = parsed
+    }
+
+    package func makeSource(_ context: SourceContext) -> RunningSource {
+        var rules = CatalogRules(source: "docker", node: context.node, lease: configuration.lease)
+        rules.renewal = configuration.renewal
+        rules.relist = configuration.relist
+        rules.check = min(rules.check, configuration.renewal)
+        if configuration.cleansUp {
+            rules.replaces = { [node = context.node] in configuration.containers.leftovers($0, node: node) }
         }
-        let logger = logs.logger("catalogs")
-        let checks = ContainerChecks { [registry] id in
+        let checks = ContainerChecks { [registry = context.registry] id in
             registry.entry(namespace: .default, id: id)?.instance?.isAnswering ?? false
         }
-        return CatalogsPart.Source(
-            follower: follow(DockerCatalog(docker, clock: clock, checks: checks), rules), place: "\(docker.origin)",
-            checks: checks, reload: { docker.tls?.reload(logger) },
-            metrics: {
-                [
-                    MetricFamily(
-                        "regdns_catalog_checks", .gauge, help: "Container health checks run by this node.",
-                        value: checks.count)
-                ]
-            })
+        let catalog = DockerCatalog(configuration, clock: context.clock, checks: checks)
+        var source = RunningSource(follower: context.makeFollower(catalog, rules), location: "\(configuration.origin)")
+        source.reload = { [logger = context.logger] in configuration.tls?.reload(logger) }
+        source.intercept = { checks.interceptingHeartbeats($0, at: $1) }
+        source.metrics = {
+            [
+                MetricFamily(
+                    "regdns_catalog_checks", .gauge, help: "Container health checks run by this node.",
+                    value: checks.count)
+            ]
+        }
+        return source
     }
 }

@@ -1,72 +1,77 @@
+import Basics
 import Catalogs
-import HTTPClient
-import TLS
+import DNSWire
+package import HTTPClient
+package import Settings
+package import TLS
 
 /// The settings of `--catalog-docker`, which are named after Registrator's flags.
-enum DockerSettings {
-    static let engine = Setting(
+package enum DockerSettings: SettingSection {
+    package static let title = "Docker source"
+
+    package static let engine = Setting(
         "catalog-docker", "URL", .url,
         canBeOff: true,
         help: "Register the containers of this Docker engine: unix:///var/run/docker.sock or tcp://HOST:PORT.")
-    static let authority = Setting(
+    package static let authority = Setting(
         "catalog-docker-ca", "FILE", .path, help: "CA bundle for verifying the Docker engine (PEM).")
-    static let certificate = Setting(
+    package static let certificate = Setting(
         "catalog-docker-cert", "FILE", .path, help: "Client certificate for the Docker engine (PEM).")
-    static let key = Setting(
+    package static let key = Setting(
         "catalog-docker-key", "FILE", .path, help: "Private key of the Docker client certificate (PEM).")
-    static let address = Setting("catalog-docker-ip", "IP", .text, help: "IP address to register for published ports.")
-    static let isInternal = Setting(
+    package static let address = Setting(
+        "catalog-docker-ip", "IP", .text, help: "IP address to register for published ports.")
+    package static let isInternal = Setting(
         "catalog-docker-internal", "BOOL", .boolean, default: "false",
         help: "Register container addresses and exposed ports instead of published ports.")
-    static let isExplicit = Setting(
+    package static let isExplicit = Setting(
         "catalog-docker-explicit", "BOOL", .boolean, default: "false",
         help: "Register only containers that set SERVICE_NAME or SERVICE_<port>_NAME.")
-    static let addressLabel = Setting(
+    package static let addressLabel = Setting(
         "catalog-docker-use-ip-from-label", "LABEL", .text,
         help: "Container label that contains the IP address to register.")
-    static let tags = Setting(
+    package static let tags = Setting(
         "catalog-docker-tags", "TAGS", .text,
         help: "Comma-separated tags for every container; may use templates such as {{.Name}}.")
-    static let lease = Setting(
+    package static let lease = Setting(
         "catalog-docker-ttl", "SECONDS", .seconds, default: "60",
         help: "Lease of container instances: how long they remain after this node stops.")
-    static let renewal = Setting(
+    package static let renewal = Setting(
         "catalog-docker-ttl-refresh", "SECONDS", .seconds, note: "a third of the lease",
         help: "Interval between lease renewals for container instances.")
-    static let dnsTTL = CatalogSettings.dnsTTL(
+    package static let dnsTTL = CatalogSettings.dnsTTL(
         "catalog-docker-dns-ttl", help: "TTL of DNS records for containers.")
-    static let relist = Setting(
+    package static let relist = Setting(
         "catalog-docker-resync", "SECONDS", .seconds, default: "600",
         help: "Interval between full listings of containers.")
-    static let cleanup = Setting(
+    package static let cleanup = Setting(
         "catalog-docker-cleanup", "BOOL", .boolean, default: "false",
         help: "Remove instances left behind by Registrator.")
-    static let deregister = Setting(
+    package static let deregister = Setting(
         "catalog-docker-deregister", "always|on-success", .choice("always", "on-success"), default: "always",
         help: "Deregister a container whenever it exits, or only when it exits successfully.")
-    static let hostName = Setting(
+    package static let hostName = Setting(
         "catalog-docker-hostname", "NAME", .text, note: "host name", help: "Host name to use in instance IDs.")
     static let hostAddress = Setting(
         "catalog-docker-host-address", "IP", .text, note: "resolved from the host name",
         help: "IP address of the Docker host, for ports published on 0.0.0.0.")
 
-    static let all = [engine.spec] + others
-    /// The settings that have no effect without `--catalog-docker`.
-    static let others = [
-        authority.spec, certificate.spec, key.spec, address.spec, isInternal.spec, isExplicit.spec, addressLabel.spec,
+    package static let settings = [
+        engine.spec, authority.spec, certificate.spec, key.spec, address.spec, isInternal.spec, isExplicit.spec,
+        addressLabel.spec,
         tags.spec, lease.spec, renewal.spec, relist.spec, cleanup.spec, deregister.spec, hostName.spec,
         hostAddress.spec, dnsTTL.spec,
     ]
 }
 
 /// The validated settings of the Docker source: which engine to watch and how to register its containers.
-struct DockerSourceConfiguration: Sendable {
-    let origin: HTTPOrigin
+package struct DockerSourceConfiguration: Sendable {
+    package let origin: HTTPOrigin
     /// Nil if the connection does not use TLS.
-    let tls: ReloadableTLS<ClientTLS>?
-    var containers: ContainerRules
+    package let tls: ReloadableTLS<ClientTLS>?
+    package var containers: ContainerRules
     /// The template for the tags of every container.
-    let tags: TagTemplate
+    package let tags: TagTemplate
     /// The Docker host's IP address, or nil to resolve it from the host name.
     let hostAddress: String?
     /// Whether to remove instances left behind by Registrator.
@@ -79,7 +84,7 @@ struct DockerSourceConfiguration: Sendable {
     let (lease, renewal, relist): (Int64, Int64, Int64)
 
     /// Returns nil if no engine is configured.
-    init?(_ values: SettingValues, hostName: String) throws(UserError) {
+    package init?(_ values: SettingValues, hostName: String) throws(UserError) {
         guard let text = CatalogSettings.text(DockerSettings.engine, values) else { return nil }
         let files = try CertificateFiles(
             values, authorities: DockerSettings.authority, certificate: DockerSettings.certificate,
@@ -152,11 +157,5 @@ struct DockerSourceConfiguration: Sendable {
                 what: values.place(setting.spec.name), why: "must not be 0", remedy: "use 1 second or more")
         }
         return Int64(seconds) * 1000
-    }
-
-    /// Returns warnings about Docker settings that have no effect.
-    static func warnings(_ values: SettingValues) -> [String] {
-        guard CatalogSettings.text(DockerSettings.engine, values) == nil else { return [] }
-        return CatalogSettings.warnings(DockerSettings.others, values, "--catalog-docker is not set")
     }
 }

@@ -1,14 +1,15 @@
 import FoundationEssentials
 import Glibc
+package import Settings
 
 /// The Unix socket of a local Docker engine.
-struct EngineSocket {
-    let path: String
+package struct EngineSocket {
+    package let path: String
 
-    init(_ path: String) { self.path = path }
+    package init(_ path: String) { self.path = path }
 
     /// An error that explains who may open the socket. Nil if this process has access or the socket does not exist.
-    var refusal: UserError? {
+    package var refusal: UserError? {
         let files = FileManager.default
         guard !files.isReadableFile(atPath: path) || !files.isWritableFile(atPath: path),
             let facts = try? files.attributesOfItem(atPath: path),
@@ -18,7 +19,7 @@ struct EngineSocket {
         return Self.refusal(path, owner: owner, group: group, mode: mode, user: UInt64(geteuid()))
     }
 
-    static func refusal(_ path: String, owner: UInt64, group: UInt64, mode: UInt64, user: UInt64) -> UserError {
+    package static func refusal(_ path: String, owner: UInt64, group: UInt64, mode: UInt64, user: UInt64) -> UserError {
         let isForGroup = mode & 0o060 == 0o060
         let asOwner = "'docker run --user \(owner)'"
         return UserError(

@@ -10,10 +10,10 @@ package struct TagTemplate: Hashable, Sendable {
     package struct Problem: Error, Hashable, Sendable {
         package let why: String
 
-        init(_ why: String) { self.why = why }
+        package init(_ why: String) { self.why = why }
     }
 
-    indirect enum Term: Hashable, Sendable {
+    package indirect enum Term: Hashable, Sendable {
         /// A field path such as `.Config.Env`. An empty path is the whole description.
         case path([String])
         case text(String)
@@ -22,12 +22,12 @@ package struct TagTemplate: Hashable, Sendable {
     }
 
     /// A function call, or a single term.
-    struct Command: Hashable, Sendable {
-        var function: Function?
+    package struct Command: Hashable, Sendable {
+        package var function: Function?
         var terms: [Term] = []
     }
 
-    enum Part: Hashable, Sendable {
+    package enum Part: Hashable, Sendable {
         case text(String)
         case pipeline([Command])
     }
@@ -92,13 +92,13 @@ package struct TagTemplate: Hashable, Sendable {
     }
 
     /// Returns a map's value for a case-sensitive key, formatted as text.
-    static func member(_ name: String, of map: JSONValue) -> String? {
+    package static func member(_ name: String, of map: JSONValue) -> String? {
         guard case .object(let members) = map else { return nil }
         return members.last { $0.0 == name }.map { shown($0.1) }
     }
 
     /// A value as Go prints it.
-    static func shown(_ value: JSONValue) -> String {
+    package static func shown(_ value: JSONValue) -> String {
         switch value {
         case .null: ""
         case .bool(let isTrue): isTrue ? "true" : "false"

@@ -1,9 +1,11 @@
+import Basics
 import Catalogs
 import Files
 import FoundationEssentials
 import Logging
-import Persistence
 import RegistryStore
+import ServerRuntime
+import Settings
 import Synchronization
 
 /// A source that reads instances from the files in the `--catalog-files` directory. Each file covers one namespace.

@@ -1,24 +1,25 @@
+import Catalogs
 import JSON
-package import RegistryStore
+import RegistryStore
 import YAML
 
 /// A JSON or YAML file of registrations in Amalgam8's filesystem catalog format. The file name is the namespace.
-package struct CatalogFile: Hashable, Sendable {
+struct CatalogFile: Hashable, Sendable {
     /// An error in a catalog file.
-    package struct Fault: Error, Hashable, Sendable {
+    struct Fault: Error, Hashable, Sendable {
         /// The 1-based line and column; nil if the error concerns the whole file.
-        package let place: String?
-        package let reason: String
+        let place: String?
+        let reason: String
 
-        package init(place: String?, reason: String) {
+        init(place: String?, reason: String) {
             self.place = place
             self.reason = reason
         }
     }
 
     /// A field that has no effect, reported once per file.
-    package struct IgnoredField: Hashable, Sendable {
-        package enum Reason: Hashable, Sendable {
+    struct IgnoredField: Hashable, Sendable {
+        enum Reason: Hashable, Sendable {
             /// The name is not one of the fields that are valid at its position.
             case unknown(validFields: [String])
             /// A later field of the same object has the same name.
@@ -26,31 +27,31 @@ package struct CatalogFile: Hashable, Sendable {
         }
 
         /// The line and column of the first entry with this field, or of the field itself at the top level.
-        package let place: String
+        let place: String
         /// The path to the enclosing object, such as `endpoint.`; empty for an entry or the top level.
-        package let prefix: String
-        package let name: String
-        package let reason: Reason
-        package var occurrences = 1
+        let prefix: String
+        let name: String
+        let reason: Reason
+        var occurrences = 1
     }
 
-    package enum Format: Sendable {
+    enum Format: Sendable {
         case json, yaml
     }
 
     /// The tag that is added to every registration from a file.
     static let tag = "filesystem"
 
-    package let items: [CatalogItem]
+    let items: [CatalogItem]
     /// The location and reason of each skipped entry.
-    package let omissions: [Fault]
-    package let ignoredFields: [IgnoredField]
+    let omissions: [Fault]
+    let ignoredFields: [IgnoredField]
 
     // MARK: Names
 
     /// Returns the namespace and format for a file name; nil for hidden files, editor backups and other unrelated
     /// files.
-    package static func kind(ofName name: String) -> (namespace: Namespace, format: Format)? {
+    static func kind(ofName name: String) -> (namespace: Namespace, format: Format)? {
         guard !name.hasPrefix("."), let dot = name.lastIndex(of: "."), dot != name.startIndex else { return nil }
         let format: Format
         switch name[dot...].lowercased() {
@@ -66,7 +67,7 @@ package struct CatalogFile: Hashable, Sendable {
 
     // MARK: Content
 
-    package init(parsing octets: [UInt8], namespace: Namespace, format: Format) throws(Fault) {
+    init(parsing octets: [UInt8], namespace: Namespace, format: Format) throws(Fault) {
         var ignored = IgnoredFields()
         let entries = format == .json ? try Self.json(octets, &ignored) : try Self.yaml(octets, &ignored)
         // The parsers replace invalid bytes, which is harmless in a comment but corrupts a value.
@@ -155,31 +156,6 @@ package struct CatalogFile: Hashable, Sendable {
     }
 }
 
-/// Converts byte offsets to lines and columns in a single pass over the text.
-struct TextLocation {
-    private let octets: [UInt8]
-    private var offset = 0
-    private var line = 1
-    private var column = 1
-
-    init(_ octets: [UInt8]) { self.octets = octets }
-
-    var text: String { "\(line):\(column)" }
-
-    /// - Parameter next: A byte offset that is not before the previous one.
-    mutating func move(to next: Int) {
-        while offset < min(next, octets.count) {
-            if octets[offset] == UInt8(ascii: "\n") {
-                (line, column) = (line + 1, 1)
-            } else if octets[offset] & 0xC0 != 0x80 {
-                // UTF-8 continuation bytes start with the bits 10.
-                column += 1
-            }
-            offset += 1
-        }
-    }
-}
-
 /// Why an entry of a file is not registered.
 private struct Omission: Error {
     let reason: String
@@ -261,23 +237,6 @@ private struct FileEntry {
         let shown = String(decoding: value.serialized().prefix(60), as: UTF8.self)
         return Omission(reason: "\(name): expected \(expected), got \(shown)", isFault: true)
     }
-}
-
-extension JSONValue {
-    /// Whether any string or field name contains U+FFFD, which the parsers substitute for invalid UTF-8.
-    var hasReplacementCharacter: Bool {
-        switch self {
-        case .string(let text): text.unicodeScalars.contains("\u{fffd}")
-        case .array(let values): values.contains(where: \.hasReplacementCharacter)
-        case .object(let fields):
-            fields.contains { JSONValue.string($0.0).hasReplacementCharacter || $0.1.hasReplacementCharacter }
-        case .null, .bool, .number: false
-        }
-    }
-}
-
-extension YAMLLocation {
-    var text: String { "\(line):\(column)" }
 }
 
 extension YAMLValue {

@@ -1,16 +1,11 @@
+import Basics
 import Catalogs
-import DNSServer
 import RegistryStore
 
 /// Describes likely mistakes in a catalog directory that do not stop its files from loading.
 struct CatalogFileWarnings: Sendable {
     /// The namespaces that clients can reach; nil if authentication lets them reach any.
-    private let reachableNamespaces: Set<Namespace>?
-
-    init(_ settings: ServeSettings) {
-        let tenants = [settings.tenants.own] + settings.tenants.others
-        reachableNamespaces = settings.access.isOpen ? Set(tenants.map(\.namespace)) : nil
-    }
+    let reachableNamespaces: Set<Namespace>?
 
     /// Warns about a file whose name puts its instances in a namespace that nobody can query.
     func unreachableNamespace(of file: CatalogDirectory.Thing) -> String? {

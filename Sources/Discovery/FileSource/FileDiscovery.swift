@@ -1,19 +1,37 @@
 import Basics
-import Catalogs
+package import Catalogs
+package import Settings
 
-extension SourceFactory {
-    /// How long, in milliseconds, a file's instances stay in the cluster after the last node that has the file stops.
-    /// It is long because files describe static services.
-    private static let fileLease: Int64 = 24 * 3_600_000
+/// Discovers instances from the files in the `--catalog-files` directory.
+package struct FileDiscovery: DiscoverySource {
+    static let directory = Setting(
+        "catalog-files", "DIR", .path, canBeOff: true, variables: [DropInVariable("A8_FS_CATALOG")],
+        help: "Directory of catalog files (NAMESPACE.json or NAMESPACE.yaml), watched for changes.")
+    package static let settings = [directory.spec]
 
-    func files() throws(UserError) -> CatalogsPart.Source? {
-        guard let path = settings.catalogFiles else { return nil }
-        let folder = try CatalogDirectory(path, checks: CatalogFileWarnings(settings), logger: logs.logger("catalogs"))
-        var rules = CatalogRules(source: "files", node: settings.node, lease: Self.fileLease)
+    /// How long a file's instances stay in the cluster after the last node that has the file stops. It is long because
+    /// files describe static services.
+    private static let leaseMilliseconds: Int64 = 24 * 3_600_000
+
+    private let path: String
+    private let checks: CatalogFileWarnings
+
+    package init?(_ values: SettingValues, environment: SourceEnvironment) {
+        guard let path = CatalogSettings.text(Self.directory, values) else { return nil }
+        self.path = path
+        checks = CatalogFileWarnings(reachableNamespaces: environment.reachableNamespaces)
+    }
+
+    package func check() throws(UserError) -> [String] { try CatalogDirectory.check(path, checks: checks) }
+
+    package func makeSource(_ context: SourceContext) throws(UserError) -> RunningSource {
+        let directory = try CatalogDirectory(path, checks: checks, logger: context.logger)
+        var rules = CatalogRules(source: "files", node: context.node, lease: Self.leaseMilliseconds)
         // Retry quickly: checking for the directory is cheap, and an operator is waiting for it.
         rules.pauses.longest = 2_000
-        return CatalogsPart.Source(
-            follower: follow(folder, rules), place: path, reload: { folder.reload() }, warnings: { folder.nameWarnings }
-        )
+        var source = RunningSource(follower: context.makeFollower(directory, rules), location: path)
+        source.reload = { directory.reload() }
+        source.warnings = { directory.nameWarnings }
+        return source
     }
 }

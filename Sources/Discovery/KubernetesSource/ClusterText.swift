@@ -1,8 +1,8 @@
-package import JSON
+import JSON
 import RegistryStore
 
 /// A streaming parser for Kubernetes list responses. Items are parsed one at a time, so no page is buffered whole.
-package struct KubernetesListParser: Sendable {
+struct KubernetesListParser: Sendable {
     /// The JSON text outside the `items` array.
     private var frame: [UInt8] = []
     private var item: [UInt8] = []
@@ -13,19 +13,19 @@ package struct KubernetesListParser: Sendable {
     private let kind: KubernetesCache.Kind
     private let rules: KubernetesRules
     /// The objects parsed so far, from all pages.
-    package private(set) var objects: [KubernetesCache.Object] = []
+    private(set) var objects: [KubernetesCache.Object] = []
 
     /// The maximum size of one object in bytes. etcd stores at most 1.5 MB, but the JSON form may be larger.
-    package static let objectMax = 16 << 20
+    static let objectMax = 16 << 20
     private static let itemsName = Array("\"items\":".utf8)
 
-    package init(_ kind: KubernetesCache.Kind, _ rules: KubernetesRules) {
+    init(_ kind: KubernetesCache.Kind, _ rules: KubernetesRules) {
         self.kind = kind
         self.rules = rules
     }
 
     /// Parses the next chunk of a page.
-    package mutating func feed(_ piece: [UInt8]) throws(JSONError) {
+    mutating func feed(_ piece: [UInt8]) throws(JSONError) {
         var start = 0
         for place in piece.indices {
             let octet = piece[place]
@@ -86,7 +86,7 @@ package struct KubernetesListParser: Sendable {
     }
 
     /// Finishes a page. Returns the list's resource version and the `continue` token, which is empty on the last page.
-    package mutating func endPage() throws(JSONError) -> (version: String, next: String) {
+    mutating func endPage() throws(JSONError) -> (version: String, next: String) {
         let text = frame
         (frame, item, depth, isWithinText, isWithinItems) = ([], [], 0, false, false)
         let list = try KubernetesObject(parsing: text)
@@ -99,7 +99,7 @@ package struct KubernetesListParser: Sendable {
 }
 
 /// One event of a Kubernetes watch.
-package enum KubernetesWatchEvent: Sendable {
+enum KubernetesWatchEvent: Sendable {
     case changed(KubernetesCache.Object, version: String)
     case deleted(KubernetesCache.Object, version: String)
     /// Nothing has happened up to this version.
@@ -108,7 +108,7 @@ package enum KubernetesWatchEvent: Sendable {
     case forgotten
     case failure(code: Int, message: String)
 
-    package init(parsing line: [UInt8], _ kind: KubernetesCache.Kind, _ rules: KubernetesRules) throws(JSONError) {
+    init(parsing line: [UInt8], _ kind: KubernetesCache.Kind, _ rules: KubernetesRules) throws(JSONError) {
         var reader = JSONReader(line)
         var type = ""
         var object: KubernetesObject?
@@ -134,12 +134,12 @@ package enum KubernetesWatchEvent: Sendable {
 }
 
 /// Parsers for the API server's error and API group responses.
-package enum KubernetesResponse {
+enum KubernetesResponse {
     /// Returns the message of a Status response; empty if there is none.
-    package static func message(_ text: [UInt8]) -> String { (try? KubernetesObject(parsing: text))?.message ?? "" }
+    static func message(_ text: [UInt8]) -> String { (try? KubernetesObject(parsing: text))?.message ?? "" }
 
     /// Returns the versions of an API group, such as `v1` and `v1beta1`.
-    package static func versions(ofGroup text: [UInt8]) -> [String] {
+    static func versions(ofGroup text: [UInt8]) -> [String] {
         let group = try? JSONValue.parse(text)
         return group?.member("versions")?.arrayValue?.compactMap { $0.member("version")?.stringValue } ?? []
     }

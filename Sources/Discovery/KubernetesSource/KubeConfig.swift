@@ -1,45 +1,45 @@
 import YAML
 
 /// The cluster and user of a kubeconfig's current context, read as `kubectl` does.
-package struct KubeConfig: Hashable, Sendable {
-    package struct Fault: Error, Hashable, Sendable {
+struct KubeConfig: Hashable, Sendable {
+    struct Fault: Error, Hashable, Sendable {
         /// The 1-based line and column; nil if the error concerns the whole file.
-        package let place: String?
-        package let reason: String
+        let place: String?
+        let reason: String
     }
 
     /// A certificate or key, either inline or in another file.
-    package enum Part: Hashable, Sendable {
+    enum Part: Hashable, Sendable {
         case base64(String)
         /// Relative to the folder of the kubeconfig.
         case file(String)
     }
 
-    package enum Token: Hashable, Sendable {
+    enum Token: Hashable, Sendable {
         case text(String)
         case file(String)
     }
 
     /// The identity that requests act as, from the `as` fields of a user.
-    package struct Impersonation: Hashable, Sendable {
-        package let user: String
-        package let uid: String?
-        package let groups: [String]
-        package let extra: [String: [String]]
+    struct Impersonation: Hashable, Sendable {
+        let user: String
+        let uid: String?
+        let groups: [String]
+        let extra: [String: [String]]
     }
 
     /// The API server's URL.
-    package let server: String
+    let server: String
     /// The name to verify the server's certificate against; nil uses the URL's host.
-    package let serverName: String?
-    package let authorities: Part?
-    package let certificate: Part?
-    package let key: Part?
-    package let token: Token?
-    package let impersonation: Impersonation?
+    let serverName: String?
+    let authorities: Part?
+    let certificate: Part?
+    let key: Part?
+    let token: Token?
+    let impersonation: Impersonation?
 
     /// - Parameter hasOwnToken: whether the caller supplies a token, so that the user's login method does not matter.
-    package init(parsing octets: [UInt8], hasOwnToken: Bool = false) throws(Fault) {
+    init(parsing octets: [UInt8], hasOwnToken: Bool = false) throws(Fault) {
         let root: YAMLValue?
         do throws(YAMLError) {
             root = try YAMLReader.read(octets)

@@ -4,6 +4,7 @@ import Files
 import FoundationEssentials
 import HTTPClient
 import NIOHTTP1
+import Settings
 import TLS
 
 /// The API server address and service account credentials that Kubernetes provides to a pod.

@@ -1,9 +1,11 @@
+import Catalogs
+
 /// A cache of Kubernetes objects that computes each service's registrations. It does no I/O.
 ///
 /// Only the relevant parts are stored: a pod's tags and metadata, and whether a service publishes not-ready addresses.
-package struct KubernetesCache: Sendable {
+struct KubernetesCache: Sendable {
     /// A kind of Kubernetes object.
-    package enum Kind: Hashable, Sendable, CaseIterable {
+    enum Kind: Hashable, Sendable, CaseIterable {
         /// Endpoints or EndpointSlices.
         case endpoints
         case services, pods
@@ -17,7 +19,7 @@ package struct KubernetesCache: Sendable {
     }
 
     /// The parts of an object that affect registrations.
-    package struct Object: Sendable {
+    struct Object: Sendable {
         fileprivate enum Content: Sendable {
             case part(Part)
             /// A service with `publishNotReadyAddresses`.
@@ -39,14 +41,14 @@ package struct KubernetesCache: Sendable {
     /// The last reported reading of each service, by name.
     private var readings: [String: CatalogReading] = [:]
 
-    package init(_ rules: KubernetesRules) { self.rules = rules }
+    init(_ rules: KubernetesRules) { self.rules = rules }
 
     // MARK: Objects
 
     /// Replaces all objects of a kind with a full listing.
     ///
     /// - Parameter namespace: The namespace that was listed; nil for all.
-    package mutating func replace(_ kind: Kind, in namespace: String?, by objects: [Object]) {
+    mutating func replace(_ kind: Kind, in namespace: String?, by objects: [Object]) {
         func isListed(_ name: ObjectName) -> Bool { namespace == nil || name.namespace == namespace }
         switch kind {
         case .endpoints: for name in parts.keys where isListed(name) { set(name, nil) }
@@ -57,7 +59,7 @@ package struct KubernetesCache: Sendable {
     }
 
     /// Applies a change to one object. Returns the services that may be affected.
-    package mutating func take(_ kind: Kind, _ object: Object, isGone: Bool) -> Set<ObjectName> {
+    mutating func take(_ kind: Kind, _ object: Object, isGone: Bool) -> Set<ObjectName> {
         let name = object.name
         switch kind {
         case .endpoints:
@@ -106,20 +108,20 @@ package struct KubernetesCache: Sendable {
     // MARK: Services
 
     /// The services that have an Endpoints or EndpointSlice object, with or without ready addresses.
-    package var services: Set<ObjectName> { Set(partsOfServices.keys) }
+    var services: Set<ObjectName> { Set(partsOfServices.keys) }
 
     /// Whether a service is among `services`.
-    package func contains(service: ObjectName) -> Bool { partsOfServices[service] != nil }
+    func contains(service: ObjectName) -> Bool { partsOfServices[service] != nil }
 
     /// Returns the registrations of all services.
-    package mutating func readAll() -> [String: CatalogReading] {
+    mutating func readAll() -> [String: CatalogReading] {
         readings = [:]
         for service in partsOfServices.keys { readings[service.description] = read(service) }
         return readings
     }
 
     /// Returns the readings that changed since they were last reported. A nil reading means that the service is gone.
-    package mutating func readNews(_ services: Set<ObjectName>) -> [(id: String, reading: CatalogReading?)] {
+    mutating func readNews(_ services: Set<ObjectName>) -> [(id: String, reading: CatalogReading?)] {
         services.sorted().compactMap { service in
             let (id, reading) = (service.description, read(service))
             guard readings[id] != reading else { return nil }

@@ -1,9 +1,11 @@
+import Basics
 import Catalogs
 import HTTPClient
 import JSON
 import NIOCore
 import NIOHTTP1
 import RegistryStore
+import Settings
 
 /// A kind of Kubernetes object, in one namespace or in all of them, that can be listed and watched.
 struct KubernetesResource: Hashable, Sendable {

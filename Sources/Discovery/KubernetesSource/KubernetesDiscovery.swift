@@ -1,31 +1,35 @@
-import Catalogs
-import DNSServer
+package import Catalogs
+package import Settings
 
-extension SourceFactory {
-    /// How long, in milliseconds, instances stay after the last node that watches the Kubernetes cluster stops.
-    private static let clusterLease: Int64 = 600_000
+/// Discovers the services of the Kubernetes cluster in `--catalog-kubernetes`.
+package struct KubernetesDiscovery: DiscoverySource {
+    package static let settings = KubernetesSettings.all
+    package static let hasLateWarnings = true
 
-    func kubernetes() -> CatalogsPart.Source? {
-        guard let kubernetes = settings.kubernetes else { return nil }
-        var rules = CatalogRules(
-            source: "kubernetes", node: settings.node, scope: .shared(kubernetes.scope), lease: Self.clusterLease)
-        // Watches should miss nothing. An hourly list catches anything that an API server bug would hide.
-        rules.relist = 3_600_000
-        let catalog = KubernetesCatalog(kubernetes, clock: clock) { [view] service, exists in
-            view.setKubernetesService(service.name, namespace: service.namespace, exists: exists)
-        }
-        let follower = follow(catalog, rules, initialLoad: beginInitialLoad(of: kubernetes.scope))
-        return CatalogsPart.Source(follower: follower, place: kubernetes.access.description)
+    /// How long instances stay after the last node that watches the Kubernetes cluster stops.
+    private static let leaseMilliseconds: Int64 = 600_000
+
+    private let configuration: KubernetesConfiguration
+
+    package init?(_ values: SettingValues, environment: SourceEnvironment) throws(UserError) {
+        guard let parsed = try KubernetesConfiguration(values) else { return nil }
+        configuration = parsed
     }
 
-    /// Makes missing names of the default namespace SERVFAIL until some node has loaded the source.
-    private func beginInitialLoad(of source: String) -> InitialLoad {
-        let setLoaded: @Sendable (Bool) -> Void = { [view, gossip] isLoaded in
-            view.setAwaitsSource(!isLoaded)
-            gossip?.advertise(source: source, isLoaded: isLoaded)
+    package var warnings: [String] { configuration.access.warnings }
+
+    package func makeSource(_ context: SourceContext) -> RunningSource {
+        var rules = CatalogRules(
+            source: "kubernetes", node: context.node, scope: .shared(configuration.scope),
+            lease: Self.leaseMilliseconds)
+        // Watches should miss nothing. An hourly list catches anything that an API server bug would hide.
+        rules.relist = 3_600_000
+        let catalog = KubernetesCatalog(configuration, clock: context.clock) { [names = context.names] in
+            names.setSourceService($0.name, namespace: $0.namespace, exists: $1)
         }
-        setLoaded(false)
-        return InitialLoad(
-            peers: { [gossip] in gossip?.peerLoadState(of: source) ?? .unread }, onDone: { setLoaded(true) })
+        let initialLoad = context.beginInitialLoad(of: configuration.scope)
+        return RunningSource(
+            follower: context.makeFollower(catalog, rules, initialLoad: initialLoad),
+            location: configuration.access.description)
     }
 }

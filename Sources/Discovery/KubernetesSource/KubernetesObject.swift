@@ -2,18 +2,18 @@ import JSON
 import RegistryStore
 
 /// The namespace and name of a Kubernetes object.
-package struct ObjectName: Hashable, Comparable, Sendable, CustomStringConvertible {
-    package let namespace: String
-    package let name: String
+struct ObjectName: Hashable, Comparable, Sendable, CustomStringConvertible {
+    let namespace: String
+    let name: String
 
-    package init(namespace: String, name: String) {
+    init(namespace: String, name: String) {
         self.namespace = namespace
         self.name = name
     }
 
-    package var description: String { "\(namespace)/\(name)" }
+    var description: String { "\(namespace)/\(name)" }
 
-    package static func < (a: ObjectName, b: ObjectName) -> Bool {
+    static func < (a: ObjectName, b: ObjectName) -> Bool {
         a.namespace == b.namespace ? a.name < b.name : a.namespace < b.namespace
     }
 }

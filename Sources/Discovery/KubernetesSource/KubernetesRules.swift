@@ -1,11 +1,13 @@
 import Basics
+import Catalogs
 import JSON
 import RegistryStore
+import SourceAttributes
 
 /// Maps Kubernetes services to registrations. As in Amalgam8, each combination of address and port is one instance.
-package struct KubernetesRules: Sendable {
+struct KubernetesRules: Sendable {
     /// How tags are derived from a pod.
-    package enum Tags: String, CaseIterable, Sendable {
+    enum Tags: String, CaseIterable, Sendable {
         /// The version and `kubernetes`. The version comes from a label if there is one, otherwise as for `version`.
         case merged
         /// `kubernetes` and the last part of the controller's name, such as `v1` for the Deployment `web-v1`.
@@ -14,14 +16,14 @@ package struct KubernetesRules: Sendable {
         case labels
     }
 
-    package var tags: Tags
+    var tags: Tags
     /// Prefixes of the pod annotations that become metadata. Annotations without a domain, such as `team`, are always
     /// included. With `Tags.labels`, all are.
-    package var annotations: [String]
+    var annotations: [String]
     /// The DNS TTL of the instances, in seconds.
-    package var dnsTTL: UInt32
+    var dnsTTL: UInt32
 
-    package init(tags: Tags = .merged, annotations: [String] = [], dnsTTL: UInt32 = CatalogItem.defaultDNSTTL) {
+    init(tags: Tags = .merged, annotations: [String] = [], dnsTTL: UInt32 = CatalogItem.defaultDNSTTL) {
         self.dnsTTL = dnsTTL
         self.tags = tags
         self.annotations = annotations

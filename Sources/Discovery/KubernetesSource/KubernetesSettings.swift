@@ -1,6 +1,8 @@
+import Basics
 import Catalogs
 import HTTPClient
 import RegistryStore
+import Settings
 
 /// The settings of `--catalog-kubernetes`.
 enum KubernetesSettings {
@@ -25,10 +27,8 @@ enum KubernetesSettings {
     static let dnsTTL = CatalogSettings.dnsTTL(
         "catalog-kubernetes-dns-ttl", help: "TTL of DNS records for pods.")
 
-    static let all = [server.spec] + others
-    /// The settings that have no effect without `--catalog-kubernetes`.
-    static let others = [
-        token.spec, authority.spec, namespaces.spec, tags.spec, annotations.spec, dnsTTL.spec,
+    static let all = [
+        server.spec, token.spec, authority.spec, namespaces.spec, tags.spec, annotations.spec, dnsTTL.spec,
     ]
 }
 
@@ -74,14 +74,5 @@ struct KubernetesConfiguration: Sendable {
 
     private static func texts(_ setting: Setting<String>, _ values: SettingValues) -> [String] {
         values.list(setting).filter { !["off", "false", ""].contains($0) }
-    }
-
-    /// Returns warnings about Kubernetes settings that have no effect or are unsafe.
-    static func warnings(_ values: SettingValues, _ choice: KubernetesConfiguration?) -> [String] {
-        guard let choice else {
-            return CatalogSettings.warnings(
-                KubernetesSettings.others, values, "--catalog-kubernetes is not set")
-        }
-        return choice.access.warnings
     }
 }

@@ -1,32 +1,29 @@
-/// The settings of `--catalog-consul`.
-enum ConsulCatalogSettings {
+package import Catalogs
+import NIOHTTP1
+package import Settings
+
+/// Mirrors the instances of the Consul servers in `--catalog-consul`.
+package struct ConsulDiscovery: DiscoverySource {
     static let flags = RegistryAddresses.Flags(
         "catalog-consul", product: "Consul",
         help: "Mirror the services of this Consul server. Further URLs are used for failover.")
     static let token = Setting(
         "catalog-consul-token-file", "FILE", .path,
         help: "File with a Consul ACL token that can read services and nodes.")
+    package static let settings = [flags.urls.spec] + flags.others + [token.spec]
 
-    static let all: [SettingSpec] = [flags.urls.spec] + others
-    /// The settings that have no effect without a server URL.
-    static let others = flags.others + [token.spec]
-}
-
-/// The validated settings of the Consul source.
-struct ConsulCatalogConfiguration: Sendable {
-    let addresses: RegistryAddresses
+    private let addresses: RegistryAddresses
     /// The ACL token, or nil to send none.
-    let token: String?
+    private let token: String?
 
-    /// Returns nil if no Consul server is configured.
-    init?(_ values: SettingValues) throws(UserError) {
+    package init?(_ values: SettingValues, environment: SourceEnvironment) throws(UserError) {
         let example = "http://consul.example:8500"
-        guard let addresses = try RegistryAddresses(ConsulCatalogSettings.flags, values, example: example) else {
+        guard let addresses = try RegistryAddresses(Self.flags, values, example: example) else {
             return nil
         }
         self.addresses = addresses
         let remedy = "use a file that contains only the token"
-        guard let file = SecretFile(ConsulCatalogSettings.token, values, remedy: remedy) else {
+        guard let file = SecretFile(Self.token, values, remedy: remedy) else {
             token = nil
             return
         }
@@ -35,5 +32,12 @@ struct ConsulCatalogConfiguration: Sendable {
             throw file.error("contains spaces or non-ASCII characters")
         }
         token = String(decoding: octets, as: UTF8.self)
+    }
+
+    package func makeSource(_ context: SourceContext) -> RunningSource {
+        let servers = RegistryServers(
+            addresses, headers: token.map { ["X-Consul-Token": $0] } ?? [:],
+            maxConcurrentRequests: ConsulCatalog.maxConcurrentRequests, logger: context.logger)
+        return context.makeMirror(ConsulCatalog(servers, clock: context.clock), name: "consul", addresses: addresses)
     }
 }

@@ -1,19 +1,20 @@
 import Basics
-package import JSON
+import Catalogs
+import JSON
 import RegistryStore
 
 /// An instance from a remote Consul's health API, and the registration that mirrors it.
-package struct ConsulInstance: Hashable, Sendable {
+struct ConsulInstance: Hashable, Sendable {
     /// The service that was queried.
-    package let service: String
+    let service: String
     /// The node name and service ID, which are unique together.
-    package let id: String
+    let id: String
     /// Nil for an instance that the remote Consul itself mirrors from another registry. Importing it could create a
     /// loop in which it could never be removed.
-    package let item: CatalogItem?
+    let item: CatalogItem?
 
     /// Parses one element of the response to `/v1/health/service/NAME`. Returns nil if it is malformed.
-    package init?(_ value: JSONValue, service: String) {
+    init?(_ value: JSONValue, service: String) {
         guard let body = value.member("Service"), let node = value.member("Node"),
             let nodeName = node.member("Node")?.stringValue
         else { return nil }

@@ -1,17 +1,19 @@
+import Catalogs
+
 /// The instances that another registry lists, plus those that recently disappeared without a deletion event.
 ///
 /// A restarted registry is empty until its services have registered again. Missing instances are retained for that
 /// long, so that the restart does not empty this registry too. They may also have been deleted, so they must never be
 /// registered again from this list.
-package struct RetainingList<Thing: Hashable & Sendable>: Sendable {
+struct RetainingList<Thing: Hashable & Sendable>: Sendable {
     /// One instance of the list.
-    package struct Element: Hashable, Sendable {
-        package let thing: Thing
+    struct Element: Hashable, Sendable {
+        let thing: Thing
         /// Whether the other registry no longer lists it.
-        package let isMissing: Bool
+        let isMissing: Bool
 
         /// What the instance registers: `read` of it while it is listed. A missing one only retains its entries.
-        package func reading(_ read: (Thing) -> CatalogReading) -> CatalogReading {
+        func reading(_ read: (Thing) -> CatalogReading) -> CatalogReading {
             isMissing ? read(thing).retainingOnly : read(thing)
         }
     }
@@ -23,22 +25,22 @@ package struct RetainingList<Thing: Hashable & Sendable>: Sendable {
     }
 
     /// Milliseconds that missing instances are retained: Eureka's default lease, the longest in common use.
-    package static var patience: Int64 { 90_000 }
+    static var patience: Int64 { 90_000 }
 
     private var known: [String: Known] = [:]
 
-    package init() {}
+    init() {}
 
     /// All instances, including the missing ones.
-    package var all: [String: Element] {
+    var all: [String: Element] {
         known.mapValues { Element(thing: $0.thing, isMissing: $0.missingSince != nil) }
     }
 
     /// The ids of the missing instances.
-    package var missing: Set<String> { Set(known.filter { $0.value.missingSince != nil }.keys) }
+    var missing: Set<String> { Set(known.filter { $0.value.missingSince != nil }.keys) }
 
     /// The instances that the other registry currently lists.
-    package var listed: some Sequence<Thing> { known.values.lazy.filter { $0.missingSince == nil }.map(\.thing) }
+    var listed: some Sequence<Thing> { known.values.lazy.filter { $0.missingSince == nil }.map(\.thing) }
 
     /// Applies a listing.
     ///
@@ -46,7 +48,7 @@ package struct RetainingList<Thing: Hashable & Sendable>: Sendable {
     ///   - part: Selects the instances that the listing covers; nil means all.
     ///   - isDoubtful: Whether the listing may omit instances that still exist.
     /// - Returns: Whether `all` changed.
-    package mutating func take(
+    mutating func take(
         _ list: [String: Thing], part: ((Thing) -> Bool)? = nil, isDoubtful: Bool, now: Int64
     ) -> Bool {
         var isChanged = false
@@ -59,13 +61,13 @@ package struct RetainingList<Thing: Hashable & Sendable>: Sendable {
     }
 
     /// Adds or updates an instance, or removes it if `thing` is nil. Returns whether `all` changed.
-    package mutating func set(_ id: String, _ thing: Thing?) -> Bool {
+    mutating func set(_ id: String, _ thing: Thing?) -> Bool {
         defer { known[id] = thing.map { Known(thing: $0) } }
         return known[id]?.thing != thing || known[id]?.missingSince != nil
     }
 
     /// Drops instances that have been missing for too long. Returns whether there were any.
-    package mutating func drop(now: Int64) -> Bool {
+    mutating func drop(now: Int64) -> Bool {
         let over = known.filter { $0.value.missingSince.map { now - $0 >= Self.patience } ?? false }
         for id in over.keys { known[id] = nil }
         return !over.isEmpty

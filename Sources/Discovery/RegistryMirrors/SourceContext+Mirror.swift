@@ -1,38 +1,16 @@
-import Basics
 import Catalogs
-import NIOHTTP1
+import Settings
 
-/// Creates the sources that mirror external registries.
-extension SourceFactory {
-    /// How long, in milliseconds, mirrored instances stay in the cluster after the last node that mirrors them stops.
-    private static let registryLease: Int64 = 90_000
-    /// The maximum size of a response, in bytes.
-    private static let maxResponseBytes = 256 << 20
+extension SourceContext {
+    /// How long mirrored instances stay in the cluster after the last node that mirrors them stops.
+    private static let mirrorLeaseMilliseconds: Int64 = 90_000
 
-    func eureka() throws(UserError) -> CatalogsPart.Source? {
-        guard let choice = settings.eureka else { return nil }
-        let servers = RegistryServers(
-            choice.addresses, bodyMax: Self.maxResponseBytes, maxConcurrentRequests: 1, logger: logs.logger("catalogs"))
-        return mirror(
-            EurekaCatalog(servers, interval: choice.interval, clock: clock), "eureka", choice.addresses)
-    }
-
-    func consul() throws(UserError) -> CatalogsPart.Source? {
-        guard let choice = settings.consul else { return nil }
-        let servers = RegistryServers(
-            choice.addresses, headers: choice.token.map { ["X-Consul-Token": $0] } ?? [:],
-            bodyMax: Self.maxResponseBytes,
-            maxConcurrentRequests: ConsulCatalog.maxConcurrentRequests, logger: logs.logger("catalogs"))
-        return mirror(ConsulCatalog(servers, clock: clock), "consul", choice.addresses)
-    }
-
-    private func mirror(
-        _ source: some CatalogSource, _ kind: String, _ addresses: RegistryAddresses
-    ) -> CatalogsPart.Source {
+    /// Creates the source that mirrors the external registry at `addresses`. One node of a cluster writes for all.
+    func makeMirror(_ catalog: some CatalogSource, name: String, addresses: RegistryAddresses) -> RunningSource {
         let rules = CatalogRules(
-            source: kind, node: settings.node, scope: .shared(addresses.name), lease: Self.registryLease)
-        let logger = logs.logger("catalogs")
-        return CatalogsPart.Source(
-            follower: follow(source, rules), place: addresses.place, reload: { addresses.tls?.reload(logger) })
+            source: name, node: node, scope: .shared(addresses.name), lease: Self.mirrorLeaseMilliseconds)
+        var source = RunningSource(follower: makeFollower(catalog, rules), location: addresses.place)
+        source.reload = { [logger] in addresses.tls?.reload(logger) }
+        return source
     }
 }

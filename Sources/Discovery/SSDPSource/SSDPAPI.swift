@@ -1,3 +1,4 @@
+import APISupport
 import Catalogs
 import HTTPServer
 import RegistryStore

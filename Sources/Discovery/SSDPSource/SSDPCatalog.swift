@@ -1,12 +1,13 @@
-import Catalogs
+package import Catalogs
 import HTTPServer
+package import Metrics
 import NIOCore
-import RegistryStore
+package import RegistryStore
 import Synchronization
 
 /// A source that registers the devices that announce themselves by SSDP on the configured interfaces.
-final class SSDPCatalog: CatalogSource {
-    enum Thing: Sendable {
+package final class SSDPCatalog: CatalogSource {
+    package enum Thing: Sendable {
         case device(SSDPDevice)
         /// A placeholder for devices that were registered before startup and may not have announced themselves yet.
         case others
@@ -39,7 +40,7 @@ final class SSDPCatalog: CatalogSource {
     /// themselves.
     private var answerTime: Int64 { choice.search == nil ? 1_800_000 : 8_000 }
 
-    init(_ choice: SSDPConfiguration, _ list: SSDPURNList, clock: RegistryClock) {
+    package init(_ choice: SSDPConfiguration, _ list: SSDPURNList, clock: RegistryClock) {
         self.choice = choice
         self.list = list
         self.clock = clock
@@ -48,7 +49,7 @@ final class SSDPCatalog: CatalogSource {
 
     // MARK: Listening for devices
 
-    func follow(_ tell: @escaping @Sendable (CatalogEvent<Thing>) -> Void) async throws(CatalogError) {
+    package func follow(_ tell: @escaping @Sendable (CatalogEvent<Thing>) -> Void) async throws(CatalogError) {
         let (news, wake) = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
         wakes.withLock { $0 = wake }
         let fault = await withTaskGroup(of: CatalogError?.self) { group in
@@ -136,7 +137,7 @@ final class SSDPCatalog: CatalogSource {
 
     // MARK: Converting devices to instances
 
-    func read(_ thing: Thing) -> CatalogReading {
+    package func read(_ thing: Thing) -> CatalogReading {
         switch thing {
         case .device(let device): device.reading
         case .others: CatalogReading(unknown: .default)
@@ -144,7 +145,7 @@ final class SSDPCatalog: CatalogSource {
         }
     }
 
-    func metrics() -> [MetricFamily] {
+    package func metrics() -> [MetricFamily] {
         let counters = state.withLock { $0.devices.counters }
         let kinds = [
             ("unusable", counters.unusable), ("unlisted", counters.unlisted), ("left_out", counters.leftOut),

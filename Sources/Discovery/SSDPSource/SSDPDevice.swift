@@ -1,4 +1,5 @@
 import Basics
+package import Catalogs
 import JSON
 import RegistryStore
 
@@ -30,7 +31,7 @@ package struct SSDPDevice: Hashable, Sendable {
     }
 
     /// Ranks a location; lower is better. Link-local addresses rank below other valid addresses.
-    static func rank(_ location: String) -> Int {
+    package static func rank(_ location: String) -> Int {
         switch EndpointAddress(withoutZone(location)) {
         case .understood(.ipv6(let high, _), _) where high >> 54 == 0xfe80 >> 6: 1
         case .understood: 0

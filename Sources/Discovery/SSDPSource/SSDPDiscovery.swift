@@ -1,23 +1,40 @@
 import Basics
-import Catalogs
+package import Catalogs
+package import Settings
 
-extension SourceFactory {
-    /// How long, in milliseconds, a device stays in the cluster after the last node that receives its announcements
-    /// stops.
-    private static let ssdpLease: Int64 = 300_000
+/// Discovers the devices that announce themselves on the interfaces in `--catalog-ssdp`.
+package struct SSDPDiscovery: DiscoverySource {
+    package static let settings = SSDPSettings.settings
 
-    func ssdp() throws(UserError) -> CatalogsPart.Source? {
-        guard let ssdp = settings.ssdp else { return nil }
-        var rules = CatalogRules(source: SSDPDevice.source, node: settings.node, lease: Self.ssdpLease)
+    /// How long a device stays in the cluster after the last node that receives its announcements stops.
+    private static let leaseMilliseconds: Int64 = 300_000
+
+    private let configuration: SSDPConfiguration
+
+    package init?(_ values: SettingValues, environment: SourceEnvironment) throws(UserError) {
+        guard let parsed = try SSDPConfiguration(values) else { return nil }
+        configuration = parsed
+    }
+
+    package func check() throws(UserError) -> [String] {
+        _ = try SSDPURNList(file: configuration.urns, registry: nil)
+        return []
+    }
+
+    package func makeSource(_ context: SourceContext) throws(UserError) -> RunningSource {
+        var rules = CatalogRules(source: SSDPDevice.source, node: context.node, lease: Self.leaseMilliseconds)
         // Retry quickly: checking for the interface is cheap, and an operator is waiting for it.
         rules.pauses.longest = 2_000
         // Each relist starts with a search.
-        if let search = ssdp.search { rules.relist = search.wholeMilliseconds }
-        let list = try SSDPURNList(file: ssdp.urns, registry: registry)
-        let source = SSDPCatalog(ssdp, list, clock: clock)
-        return CatalogsPart.Source(
-            follower: follow(source, rules), place: ssdp.interfaces?.joined(separator: ", ") ?? "all interfaces",
-            metrics: { source.metrics() },
-            addRoutes: { SSDPAPI(list: list, registry: registry, writer: writer).addRoutes(to: &$0) })
+        if let search = configuration.search { rules.relist = search.wholeMilliseconds }
+        let list = try SSDPURNList(file: configuration.urns, registry: context.registry)
+        let catalog = SSDPCatalog(configuration, list, clock: context.clock)
+        let api = SSDPAPI(list: list, registry: context.registry, writer: context.writer)
+        var source = RunningSource(
+            follower: context.makeFollower(catalog, rules),
+            location: configuration.interfaces?.joined(separator: ", ") ?? "all interfaces")
+        source.metrics = { catalog.metrics() }
+        source.addRoutes = { api.addRoutes(to: &$0) }
+        return source
     }
 }

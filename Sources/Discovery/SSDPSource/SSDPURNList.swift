@@ -1,14 +1,15 @@
 import Catalogs
 import Files
-import RegistryStore
+package import RegistryStore
+package import Settings
 import Synchronization
 
 /// The list of accepted URNs: the one that operators set through the HTTP API, or else the one in this node's file.
 ///
 /// The operators' list is a registry entry, so it is persisted and replicated like any other.
-final class SSDPURNList: Sendable {
+package final class SSDPURNList: Sendable {
     /// The namespace and key of the operators' list.
-    static let place = (namespace: Namespace.default.with(.settings), key: Array("ssdp/urns".utf8))
+    package static let place = (namespace: Namespace.default.with(.settings), key: Array("ssdp/urns".utf8))
 
     private struct State: Sendable {
         var files = WatchedFiles()
@@ -28,7 +29,7 @@ final class SSDPURNList: Sendable {
     /// Throws if the file is not a valid list, because the source would otherwise start and silently discover nothing.
     ///
     /// - Parameter registry: The registry that holds the operators' list, or nil to use only the file.
-    init(file: String?, registry: Registry?) throws(UserError) {
+    package init(file: String?, registry: Registry?) throws(UserError) {
         let isOfRackHD = file == SSDPSettings.ofRackHD
         self.file = isOfRackHD ? nil : file
         self.registry = registry
@@ -59,7 +60,7 @@ final class SSDPURNList: Sendable {
     }
 
     /// Returns the current list and any problem with it. Reloads the file if it has changed.
-    func look() -> (names: SSDPNames, problem: String?) {
+    package func look() -> (names: SSDPNames, problem: String?) {
         if let file, state.withLock({ $0.files.haveChanged }) { readFile(file) }
         let entry = registry?.entry(namespace: Self.place.namespace, key: Self.place.key)
         return state.withLock { state in

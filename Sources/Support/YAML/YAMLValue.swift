@@ -39,6 +39,9 @@ package struct YAMLLocation: Hashable, Sendable {
         self.line = line
         self.column = column
     }
+
+    /// The location as `line:column`.
+    package var text: String { "\(line):\(column)" }
 }
 
 /// A YAML syntax error or exceeded limit.

@@ -1,5 +1,7 @@
+import DockerSource
 import JSON
 import RegistryStore
+import Settings
 
 /// An image description from `docker image inspect` or `GET /images/NAME/json`.
 struct ImageRecord: Sendable {
@@ -25,7 +27,7 @@ struct ImageRecord: Sendable {
 
     /// Returns the `REPOSITORY@DIGEST` reference for pulling the image that was pushed as `name`.
     func pushed(as name: String) throws(UserError) -> String {
-        let repository = Self.repository(of: name)
+        let repository = DockerClient.repository(of: name)
         let digest = digests.compactMap { text -> Substring? in
             guard let mark = text.lastIndex(of: "@") else { return nil }
             let isSame = Self.familiar(text[..<mark]) == Self.familiar(repository[...])
@@ -38,13 +40,6 @@ struct ImageRecord: Sendable {
                 remedy: "run 'docker push \(name)'")
         }
         return "\(repository)@\(digest)"
-    }
-
-    /// Returns `name` without its tag and digest. A colon before the last slash separates a port, not a tag.
-    static func repository(of name: String) -> String {
-        let plain = name.prefix { $0 != "@" }
-        let start = plain.lastIndex(of: "/") ?? plain.startIndex
-        return String(plain[start...].lastIndex(of: ":").map { plain[..<$0] } ?? plain)
     }
 
     /// Returns the short form of a Docker Hub repository, as engines report it.

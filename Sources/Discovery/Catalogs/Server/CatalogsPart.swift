@@ -1,37 +1,23 @@
-import Catalogs
-import HTTPAdmin
+package import APISupport
+package import HTTPAdmin
 import HTTPServer
+package import Metrics
 import RegistryStore
+package import ServerRuntime
 import ServiceLifecycle
+package import Settings
 
 /// The server component that runs all sources, which discover services that do not register themselves.
-struct CatalogsPart: Service, ServerPart {
-    /// One configured source.
-    struct Source: Sendable {
-        let follower: CatalogFollower
-        /// The source's location for display, such as a directory or a URL.
-        let place: String
-        /// Runs the health checks of the source's instances, if it has any.
-        var checks: ContainerChecks?
-        /// Called on SIGHUP.
-        var reload: @Sendable () async -> Void = {}
-        /// Configuration problems to show in the status, in addition to those the follower reports.
-        var warnings: @Sendable () -> [String] = { [] }
-        /// Metrics that are specific to this source.
-        var metrics: @Sendable () -> [MetricFamily] = { [] }
-        /// Adds the HTTP routes with which operators manage the source.
-        var addRoutes: @Sendable (inout RouteTable<HTTPServer.Operation>) -> Void = { _ in }
-    }
-
-    let sources: [Source]
+package struct CatalogsPart: Service, ServerPart {
+    private let sources: [RunningSource]
 
     /// Returns nil if no source is configured.
-    init?(_ sources: [Source]) {
-        guard !sources.isEmpty else { return nil }
-        self.sources = sources
+    package init?(_ configuration: DiscoveryConfiguration, context: SourceContext) throws(UserError) {
+        guard !configuration.sources.isEmpty else { return nil }
+        sources = try configuration.sources.map { source throws(UserError) in try source.makeSource(context) }
     }
 
-    func run() async throws {
+    package func run() async throws {
         await cancelWhenGracefulShutdown {
             await withDiscardingTaskGroup { group in
                 for source in sources { group.addTask { await source.follower.run() } }
@@ -39,28 +25,35 @@ struct CatalogsPart: Service, ServerPart {
         }
     }
 
-    func addRoutes(to routes: inout RouteTable<HTTPServer.Operation>) {
+    package func addRoutes(to routes: inout RouteTable<Operation>) {
         for source in sources { source.addRoutes(&routes) }
     }
 
-    func reload() async { for source in sources { await source.reload() } }
+    /// Returns the Consul API operation at the route `pattern`, wrapped by the sources that handle some of its requests.
+    package func intercepting(_ operation: Operation, at pattern: String) -> Operation {
+        sources.reduce(operation) { $1.intercept($0, pattern) }
+    }
+
+    package func reload() async { for source in sources { await source.reload() } }
 
     // MARK: Status and metrics
 
-    private var accounts: [(source: Source, account: CatalogStatus)] { sources.map { ($0, $0.follower.account) } }
+    private var accounts: [(source: RunningSource, account: CatalogStatus)] {
+        sources.map { ($0, $0.follower.account) }
+    }
 
-    var notReady: String? {
+    package var notReady: String? {
         let names = accounts.filter { !$0.account.isSettled }.map(\.account.source)
         return names.isEmpty ? nil : "waiting for the first listing from \(names.joined(separator: ", "))"
     }
 
-    var statusFields: [StatusField] {
+    package var statusFields: [StatusField] {
         accounts.map { _, account in
             (name: "catalog_\(account.source)", value: "\(account.state), \(account.entries) instances")
         }
     }
 
-    var degradations: [Degradation] {
+    package var degradations: [Degradation] {
         accounts.flatMap { source, account in
             let what = "catalog \(account.source)"
             let problem = account.problem.isEmpty ? [] : ["\(account.problem); keeping the last known instances"]
@@ -71,10 +64,11 @@ struct CatalogsPart: Service, ServerPart {
         }
     }
 
-    var catalogs: [OperationsAPI.Catalog] {
+    /// The status of each source, for `/api/v1/sources`.
+    package var sourceStatuses: [OperationsAPI.Catalog] {
         accounts.map { source, account in
             OperationsAPI.Catalog(
-                source: account.source, place: source.place, state: account.state, problem: account.problem,
+                source: account.source, place: source.location, state: account.state, problem: account.problem,
                 isWriter: account.isWriter, listedAt: account.listedAt, things: account.things,
                 registrations: account.registrations, entries: account.entries,
                 complaints: Self.shown(account.complaints),
@@ -89,7 +83,7 @@ struct CatalogsPart: Service, ServerPart {
         return complaints.prefix(maxShownWarnings) + (more > 0 ? ["\(more) more"] : [])
     }
 
-    func metrics() -> [MetricFamily] {
+    package func metrics() -> [MetricFamily] {
         let accounts = accounts.map(\.account)
         func family(
             _ name: String, _ kind: MetricFamily.Kind, _ help: String, _ value: (CatalogStatus) -> Int?

@@ -1,9 +1,9 @@
-import HTTPClient
+package import HTTPClient
 
 extension HTTPAgent {
     /// Whether the server responds in time. Client errors count as a response; server errors do not, because a proxy
     /// returns them when it cannot reach the server.
-    func responds(to request: HTTPRequest, within timeout: Duration) async -> Bool {
+    package func responds(to request: HTTPRequest, within timeout: Duration) async -> Bool {
         var request = request
         request.waits.whole = timeout
         guard let reply = try? await send(request) else { return false }

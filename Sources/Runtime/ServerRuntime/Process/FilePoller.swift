@@ -17,6 +17,8 @@ package final class FilePoller: Sendable {
     private let wantsAll = Atomic<Bool>(false)
     private let isStopping = Atomic<Bool>(false)
 
+    package init() {}
+
     /// Polls until graceful shutdown.
     ///
     /// - Parameter check: Checks the files. If `all` is true, it must reload every file, changed or not. It returns

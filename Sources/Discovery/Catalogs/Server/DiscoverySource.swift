@@ -1,0 +1,47 @@
+package import RegistryStore
+package import Settings
+
+/// A kind of source that `regdns serve` can be configured with, such as Docker or Kubernetes.
+///
+/// The conforming type declares the source's settings, and a value of it holds them after validation. Listing the type
+/// in the composition root adds its flags, help, warnings, `check-config` validation, status, metrics and routes to the
+/// server.
+package protocol DiscoverySource: Sendable {
+    /// The source's settings, in the order of the help. The first one enables the source. While the source is disabled,
+    /// each of the others that is set causes a "has no effect" warning.
+    static var settings: [SettingSpec] { get }
+    /// Whether the source's warnings are listed after those about the listeners. The default is false.
+    static var hasLateWarnings: Bool { get }
+
+    /// Parses and validates the settings. Returns nil if they do not enable the source.
+    init?(_ values: SettingValues, environment: SourceEnvironment) throws(UserError)
+
+    /// Warnings about the configuration, for the log, `regdns status` and `check-config`. The default is none.
+    var warnings: [String] { get }
+
+    /// Validates the files that `makeSource` would read, for `check-config`, and returns warnings about them. The
+    /// default checks nothing.
+    func check() throws(UserError) -> [String]
+
+    /// Creates the source at startup. It must not connect yet: `CatalogsPart` runs the follower later.
+    func makeSource(_ context: SourceContext) throws(UserError) -> RunningSource
+}
+
+extension DiscoverySource {
+    package static var hasLateWarnings: Bool { false }
+    package var warnings: [String] { [] }
+    package func check() throws(UserError) -> [String] { [] }
+}
+
+/// The parts of the server's configuration that sources need to interpret their own settings.
+package struct SourceEnvironment: Sendable {
+    /// The name of this machine.
+    package let hostName: String
+    /// The namespaces that clients can reach, or nil if authentication lets them reach any.
+    package let reachableNamespaces: Set<Namespace>?
+
+    package init(hostName: String, reachableNamespaces: Set<Namespace>?) {
+        self.hostName = hostName
+        self.reachableNamespaces = reachableNamespaces
+    }
+}

@@ -1,0 +1,26 @@
+package import APISupport
+import HTTPServer
+package import Metrics
+
+/// A source's follower, and the hooks through which the source extends the server. All hooks do nothing by default.
+package struct RunningSource: Sendable {
+    let follower: CatalogFollower
+    /// The source's location for display, such as a directory or a URL.
+    let location: String
+
+    /// Called on SIGHUP.
+    package var reload: @Sendable () async -> Void = {}
+    /// Returns configuration problems to show in the status, in addition to those that the follower reports.
+    package var warnings: @Sendable () -> [String] = { [] }
+    /// Returns the metrics that are specific to this source.
+    package var metrics: @Sendable () -> [MetricFamily] = { [] }
+    /// Adds the HTTP routes with which operators manage the source.
+    package var addRoutes: @Sendable (inout RouteTable<Operation>) -> Void = { _ in }
+    /// Wraps the Consul API operation at a route pattern, so that the source can handle some of its requests.
+    package var intercept: @Sendable (Operation, _ pattern: String) -> Operation = { operation, _ in operation }
+
+    package init(follower: CatalogFollower, location: String) {
+        self.follower = follower
+        self.location = location
+    }
+}
