@@ -7,6 +7,15 @@ import Testing
 struct TokenCacheTests {
     private static func hash(_ number: Int) -> TokenHash { TokenHash("token \(number)") }
 
+    @Test("A token's hash depends on every byte and on the length")
+    func hashCoversWholeToken() {
+        let zeros = (0...40).map { String(repeating: "\0", count: $0) }
+        let variants = (1...40).flatMap { count in (0..<count).map { zeros[$0] + "a" + zeros[count - $0 - 1] } }
+        let tokens = zeros + variants
+        #expect(Set(tokens.map(TokenHash.init)).count == tokens.count)
+        #expect(tokens.map(TokenHash.init) == tokens.map(TokenHash.init))
+    }
+
     @Test("A token is cached until it expires")
     func ends() {
         var memory = TokenCache<Int>()

@@ -1,18 +1,21 @@
-import AccessControl
-import HTTPAdmin
-import HTTPServer
-import Logging
-import RegistryStore
+package import APISupport
+import DNSWire
+package import HTTPServer
+package import Logging
+package import Metrics
+package import RegistryStore
+package import ServerRuntime
+package import Settings
 import Synchronization
 
 /// Authenticates requests and applies the access settings: operators, trusted proxies and rate limits.
 ///
 /// SIGHUP reloads the key, token and user files. If a file is invalid, its previous version stays in use.
-final class AccessControl: ServerPart {
+package final class AccessControl: ServerPart {
     /// The authenticator that the HTTP routers use.
-    let authenticator: any Authenticator
-    let rules: RequestRules
-    private let choice: AccessConfiguration
+    package let authenticator: any Authenticator
+    package let rules: RequestRules
+    private let configuration: AccessConfiguration
     private let tokens: TokenAuthenticator?
     let operatorToken: OperatorToken?
     let users: UserDirectory?
@@ -22,27 +25,27 @@ final class AccessControl: ServerPart {
     /// The errors from the last reload, one for each file whose previous version is still in use.
     private let problems = Mutex<[UserError]>([])
 
-    init(_ choice: AccessConfiguration, clock: RegistryClock, logger: Logger) throws(UserError) {
-        self.choice = choice
+    package init(_ configuration: AccessConfiguration, clock: RegistryClock, logger: Logger) throws(UserError) {
+        self.configuration = configuration
         self.logger = logger
-        let tokens = try choice.tokens.map { files throws(UserError) in
+        let tokens = try configuration.tokens.map { files throws(UserError) in
             TokenAuthenticator(
                 try files.read(), requirements: files.requirements, allowsPrefix: files.allowsPrefix, clock: clock,
                 logger: logger)
         }
-        let operatorToken = try choice.operatorToken.map { file throws(UserError) in
+        let operatorToken = try configuration.operatorToken.map { file throws(UserError) in
             OperatorToken(try AccessConfiguration.operatorToken(file))
         }
-        let modes = choice.modes.compactMap { mode -> (any Authenticator)? in
+        let modes = configuration.modes.compactMap { mode -> (any Authenticator)? in
             switch mode {
             case .none: OpenAuthenticator()
             case .trusted: TrustingAuthenticator()
             case .jwt: tokens
             }
         }
-        let file = try choice.users?.read()
+        let file = try configuration.users?.read()
         let users =
-            choice.isOpen
+            configuration.isOpen
             ? nil
             : UserDirectory(file ?? UserFile(), operatorToken: operatorToken) {
                 Double(clock.unixMilliseconds()) / 1_000
@@ -58,19 +61,19 @@ final class AccessControl: ServerPart {
         self.operatorToken = operatorToken
         self.users = users
 
-        let proxies = ProxyList(choice.trustedProxies)
+        let proxies = ProxyList(configuration.trustedProxies)
         self.proxies = proxies
         var rules = RequestRules(proxies: TrustedProxies { proxies.includes($0) })
-        if !choice.isOpen { rules.operators = Operators(owns: operatorToken.map { $0.isSame }) }
-        rules.requiresHTTPS = choice.requiresHTTPS
-        quota = RequestQuota(perSecond: choice.requestsPerSecond ?? 0, now: clock.monotonicMilliseconds)
+        if !configuration.isOpen { rules.operators = Operators(owns: operatorToken.map { $0.isSame }) }
+        rules.requiresHTTPS = configuration.requiresHTTPS
+        quota = RequestQuota(perSecond: configuration.requestsPerSecond, now: clock.monotonicMilliseconds)
         rules.quota = quota
         self.rules = rules
     }
 
     /// Whether credentials prove knowledge of a secret: a signed token, the operator token, or a user's password or
     /// session. Tokens of the modes `none` and `trusted` do not, because a web page can make them up.
-    func verifiesSecret(_ credentials: Credentials) -> Deferred<Bool> {
+    package func verifiesSecret(_ credentials: Credentials) -> Deferred<Bool> {
         switch credentials {
         case .none, .malformed: return .now(false)
         case .token(let token):
@@ -89,27 +92,26 @@ final class AccessControl: ServerPart {
 
     // MARK: ServerPart
 
-    func prepare(_ change: SettingChange) -> SettingChange.Step? {
-        let isOther = change.concerns(RegistrySettings.namespaceRate.spec)
-        guard change.concerns(ListenerSettings.trustedProxies.spec) || isOther else { return nil }
+    package func prepare(_ change: SettingChange) -> SettingChange.Step? {
+        let rateChanged = change.concerns(AccessSettings.namespaceRate.spec)
+        guard change.concerns(HTTPSettings.trustedProxies.spec) || rateChanged else { return nil }
         return { [quota, proxies] in
-            let choice = change.settings.access
             // Changing the limit refills all token buckets, so only do it when the setting changed.
-            if isOther { quota.use(perSecond: choice.requestsPerSecond ?? 0) }
-            proxies.use(choice.trustedProxies)
+            if rateChanged { quota.use(perSecond: change.values.value(AccessSettings.namespaceRate) ?? 0) }
+            proxies.use(AccessConfiguration.trustedProxies(change.values))
         }
     }
 
-    func reload() async {
+    package func reload() async {
         var found: [UserError] = []
-        if let files = choice.tokens, let tokens {
+        if let files = configuration.tokens, let tokens {
             do throws(UserError) {
                 tokens.use(try files.read())
             } catch {
                 found.append(error)
             }
         }
-        if let file = choice.operatorToken, let operatorToken {
+        if let file = configuration.operatorToken, let operatorToken {
             do throws(UserError) {
                 operatorToken.use(try AccessConfiguration.operatorToken(file))
             } catch {
@@ -117,7 +119,7 @@ final class AccessControl: ServerPart {
             }
         }
         do throws(UserError) {
-            users?.use(try choice.users?.read())
+            users?.use(try configuration.users?.read())
         } catch {
             users?.use(nil)
             found.append(error)
@@ -126,13 +128,13 @@ final class AccessControl: ServerPart {
         problems.withLock { $0 = found }
     }
 
-    var degradations: [Degradation] {
+    package var degradations: [Degradation] {
         problems.withLock { $0 }.map {
             Degradation(what: "access", why: "\($0.line); still using the previous version")
         }
     }
 
-    func metrics() -> [MetricFamily] {
+    package func metrics() -> [MetricFamily] {
         (tokens?.metrics() ?? []) + (users.map { AccessMetrics.users($0.counts) } ?? [])
             + (quota.isOn ? AccessMetrics.quota(quota.counts) : [])
     }

@@ -1,5 +1,5 @@
-import HTTPServer
-import AccessControl
+import APISupport
+import Metrics
 
 /// Builds the metrics for authentication and rate limiting.
 enum AccessMetrics {

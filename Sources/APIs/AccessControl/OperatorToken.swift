@@ -1,3 +1,4 @@
+import APISupport
 import Cryptography
 import HTTPServer
 import Synchronization
@@ -13,7 +14,8 @@ final class OperatorToken: Authenticator {
 
     func isSame(_ text: String) -> Bool {
         let token = token.withLock { $0 }
-        return token == SecretBytes(text.utf8)
+        // The length is not secret. Checking it first saves copying every JWT that passes through the chain.
+        return token.count == text.utf8.count && token == SecretBytes(text.utf8)
     }
 
     func authenticate(_ credentials: Credentials) -> Deferred<AuthenticationVerdict> {

@@ -1,9 +1,9 @@
-import Cryptography
+import APISupport
 import HTTPServer
 import Logging
+import Metrics
 import RegistryStore
 import Synchronization
-import AccessControl
 
 /// Implements the `jwt` authentication mode, in which a signed token names its namespace.
 final class TokenAuthenticator: Authenticator {
@@ -49,18 +49,20 @@ final class TokenAuthenticator: Authenticator {
         switch credentials {
         case .none: .now(.missing)
         case .malformed, .password: .now(.notRecognised)
-        case .token(let token):
-            .now(token.isEmpty ? .missing : check(allowsPrefix ? String(token.trimmingPrefix("jwt.")) : token))
+        case .token(let token): .now(token.isEmpty ? .missing : check(token))
         }
     }
 
     private func check(_ token: String) -> AuthenticationVerdict {
         let hash = TokenHash(token)
         let now = Double(clock.unixMilliseconds()) / 1_000
-        let (known, keys, generation) = state.withLock { state in
-            (state.memory.content(of: hash, at: now), state.keys, state.generation)
-        }
-        if let known { return .namespace(known) }
+        if let cached = state.withLock({ $0.memory.content(of: hash, at: now) }) { return .namespace(cached) }
+        return verify(allowsPrefix ? String(token.trimmingPrefix("jwt.")) : token, cachingAs: hash, at: now)
+    }
+
+    /// Verifies a token that is not in the cache, and caches it if it is valid.
+    private func verify(_ token: String, cachingAs hash: TokenHash, at now: Double) -> AuthenticationVerdict {
+        let (keys, generation) = state.withLock { ($0.keys, $0.generation) }
         do throws(TokenError) {
             // Verify the signature outside the lock, so that other requests are not blocked.
             let claims = try keys.claims(of: token, at: now, requiring: requirements)

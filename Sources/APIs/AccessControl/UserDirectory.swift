@@ -1,7 +1,6 @@
 import Cryptography
 import Dispatch
 import Synchronization
-import AccessControl
 
 /// Verifies the passwords of etcd users and manages their session tokens.
 ///
@@ -37,8 +36,6 @@ final class UserDirectory: Sendable {
 
     private let state: Mutex<State>
     private let queue = DispatchQueue(label: "passwords")
-    /// A random secret that is mixed into the hashes of cached passwords.
-    private let pepper = Base64URL.encode([UInt8].random(count: 32))
     private let operatorToken: OperatorToken?
     private let maxPendingChecks: Int
     private let now: @Sendable () -> Double
@@ -75,7 +72,7 @@ final class UserDirectory: Sendable {
     // MARK: Passwords
 
     func check(_ name: String, _ password: String) async -> Verdict {
-        let hash = TokenHash("\(pepper)\(name)\0\(password)")
+        let hash = TokenHash("\(name)\0\(password)")
         let now = now()
         let (known, user, generation, isBusy) = state.withLock { state in
             let known = state.passwords.content(of: hash, at: now)

@@ -1,9 +1,11 @@
-import EurekaAPI
-import HTTPServer
+package import Metrics
+import ServerRuntime
 
 /// Exports the metrics of the Eureka API.
-struct EurekaPart: ServerPart {
-    let api: EurekaAPI
+package struct EurekaPart: ServerPart {
+    private let api: EurekaAPI
 
-    func metrics() -> [MetricFamily] { api.metrics() }
+    package init(api: EurekaAPI) { self.api = api }
+
+    package func metrics() -> [MetricFamily] { api.metrics() }
 }

@@ -1,13 +1,16 @@
+package import APISupport
 import Basics
 import GRPC
-import HTTPAdmin
-import HTTPServer
+package import HTTPServer
 import Logging
+package import Metrics
+package import ServerRuntime
 import ServiceLifecycle
+import Settings
 import Synchronization
 
 /// The HTTP listener. It opens after the other components have started, so clients never reach a partly started server.
-final class HTTPPart: Service, ServerPart {
+package final class HTTPPart: Service, ServerPart {
     private let addresses: [ListenAddress]
     private let router: Router
     private let browserGuard: BrowserGuard
@@ -18,40 +21,40 @@ final class HTTPPart: Service, ServerPart {
     private let limits: HTTPLimits
     private let held: MemoryBudget
     private let http2: GRPCServer
-    private let listeners: ConnectionLimiter
+    private let connectionLimiter: ConnectionLimiter
     private let logger: Logger
     /// Called with the bound addresses, including the actual port numbers.
     private let whenListening: @Sendable ([String]) -> Void
     private let bound = Mutex<[String]>([])
 
-    init(
-        addresses: [ListenAddress], router: Router, browserGuard: BrowserGuard, counters: HTTPCounters,
-        hangReport: HangReport, tls: ListenerTLS?, listeners: ConnectionLimiter, logger: Logger,
+    /// - Parameter bodyBytesByPath: The paths whose request bodies may exceed the default limit, with their own limits.
+    package init(
+        _ configuration: HTTPConfiguration, context: ServerContext, router: Router, guards: ListenerGuards,
+        counters: HTTPCounters, hangReport: HangReport, bodyBytesByPath: [String: Int],
         whenListening: @escaping @Sendable ([String]) -> Void
     ) {
-        self.addresses = addresses
+        addresses = context.sockets.addresses(configuration.endpoints, .http)
         self.router = router
-        self.browserGuard = browserGuard
+        browserGuard = guards.browserGuard
         self.counters = counters
         self.hangReport = hangReport
-        self.tls = tls
+        tls = configuration.tls
         var limits = HTTPLimits()
-        limits.bodyBytesByPath[TransferAPI.importPath[...]] = TransferAPI.importBodyLimit
-        limits.bodyBytesByPath[BackupAPI.restorePath[...]] = BackupAPI.restoreBodyLimit
+        for (path, bytes) in bodyBytesByPath { limits.bodyBytesByPath[path[...]] = bytes }
         // A client that connects and sends nothing gets the same timeout as for its first request head.
         limits.undecidedTimeout = limits.headTimeout
         self.limits = limits
         held = MemoryBudget(bound: limits.heldBytes)
         http2 = GRPCServer.withoutCalls(limits, held: held)
-        self.listeners = listeners
-        self.logger = logger
+        connectionLimiter = context.connectionLimiter
+        logger = context.logs.loggerForEventLoops("http")
         self.whenListening = whenListening
     }
 
-    func run() async throws {
+    package func run() async throws {
         // With no addresses the port is disabled, but startup must still be reported as complete.
         let listener = addresses.isEmpty ? nil : try await listen()
-        listeners.finishStartup()
+        connectionLimiter.finishStartup()
         let real = zip(addresses, listener?.addresses ?? []).map {
             tls.shown(ListenAddress(host: $0.host, port: $1.port))
         }
@@ -64,17 +67,31 @@ final class HTTPPart: Service, ServerPart {
         do throws(ListenError) {
             let listener = try await HTTPListener.bind(
                 addresses, responder: router, limits: limits, counters: counters, held: held, hangReport: hangReport,
-                tls: tls?.front("--http", logger),
+                tls: tls?.hooks(flag: "--http", logger: logger),
                 http2: { [http2] in try http2.configure($0, requests: $1, farewell: $2) },
                 browserGuard: browserGuard, eventLoopGroup: ServerContext.operatorLoops)
-            for socket in listener.sockets { await listeners.manage(for: socket, "--http", usesReserve: true) }
+            for socket in listener.sockets { await connectionLimiter.manage(for: socket, "--http", usesReserve: true) }
             return listener
         } catch {
             throw .listener("--http", "\(error.address)", error.reason)
         }
     }
 
-    var statusFields: [StatusField] { [(name: "http", value: StartupLine.shown(bound.withLock { $0 }))] }
-    func metrics() -> [MetricFamily] { counters.families() + ServerMetrics.http2(http2.metrics.snapshot) }
-    func add(to line: inout StartupLine) { line.http = bound.withLock { $0 } }
+    package var statusFields: [StatusField] { [(name: "http", value: StartupLine.shown(bound.withLock { $0 }))] }
+    package func metrics() -> [MetricFamily] { counters.families() + http2Metrics(http2.metrics.snapshot) }
+    package func add(to line: inout StartupLine) { line.http = bound.withLock { $0 } }
+
+    /// Returns the HTTP/2 metrics of the HTTP port, which serves no gRPC calls.
+    private func http2Metrics(_ counters: GRPCCounters) -> [MetricFamily] {
+        [
+            MetricFamily(
+                "regdns_http2_connections_cut_total", .counter,
+                help: "HTTP/2 connections to the HTTP port that the server closed forcibly, by reason.",
+                samples: counters.forcedCloses.map { MetricSample($0.count, labels: [("reason", $0.reason)]) }),
+            MetricFamily(
+                "regdns_http2_requests_refused_total", .counter,
+                help: "HTTP/2 requests to the HTTP port rejected because of the request memory limit.",
+                value: counters.memoryOverLimit),
+        ]
+    }
 }

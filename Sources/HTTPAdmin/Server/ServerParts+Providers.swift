@@ -1,9 +1,8 @@
-import HTTPAdmin
-import ServerRuntime
+package import ServerRuntime
 
 extension ServerParts {
     /// Returns closures that supply the aggregated status to the HTTP endpoints.
-    func providers(warnings: @escaping @Sendable () -> [String]) -> OperationsAPI.Providers {
+    package func providers(warnings: @escaping @Sendable () -> [String]) -> OperationsAPI.Providers {
         var providers = OperationsAPI.Providers()
         providers.notReady = { self.notReady }
         providers.livenessFailures = { self.livenessFailures }

@@ -1,14 +1,15 @@
-import DNSServer
-import HTTPServer
+package import HTTPServer
 import Logging
-import RegistryStore
+package import Metrics
+package import RegistryStore
+package import ServerRuntime
 import ServiceLifecycle
 import Synchronization
 
 /// The checks that all HTTP listeners share: Origin, Host, and whether the node has loaded its initial state.
-struct ListenerGuards: Service, ServerPart {
-    let initialLoad: InitialLoad
-    let browserGuard: BrowserGuard
+package struct ListenerGuards: Service, ServerPart {
+    package let initialLoad: InitialLoad
+    package let browserGuard: BrowserGuard
     private let rejections: Rejections
 
     private final class Rejections: Sendable {
@@ -17,19 +18,28 @@ struct ListenerGuards: Service, ServerPart {
     }
 
     /// - Parameters:
-    ///   - view: the APIs open together with the DNS. The store or cluster must already have marked it as unfilled.
-    ///   - logger: used on event loops.
-    init(_ settings: ServeSettings, _ access: AccessControl, _ view: DNSView, clock: RegistryClock, logger: Logger) {
-        initialLoad = InitialLoad { view.isFilled }
+    ///   - advertisedHosts: Host names that this node advertises to clients. They pass the Host check.
+    ///   - domains: The DNS domains that this node serves, without the final dot. All names in them pass the Host check.
+    ///   - hasInitialState: Whether the node has loaded its state from its store or cluster, which must already have
+    ///     been started. It is called on event loops.
+    ///   - verifiesSecret: Whether credentials prove knowledge of a secret, which a web page cannot make up.
+    package init(
+        _ configuration: HTTPConfiguration, context: ServerContext, advertisedHosts: [String], domains: [String],
+        clock: RegistryClock, hasInitialState: @escaping @Sendable () -> Bool,
+        verifiesSecret: @escaping @Sendable (Credentials) -> Deferred<Bool>
+    ) {
+        initialLoad = InitialLoad(hasState: hasInitialState)
+        let logger = context.logs.loggerForEventLoops("http")
+        let ownHosts = OwnHostNames.patterns(hosts: advertisedHosts + [context.node], domains: domains)
         let rejections = Rejections()
         let warnings = WarningLimiter(now: clock.monotonicMilliseconds)
         self.rejections = rejections
         browserGuard = BrowserGuard(
-            cors: CORSPolicy(allowing: settings.corsOrigins),
-            hosts: AllowedHosts(settings.allowedHosts + OwnHostNames.patterns(settings)),
-            verify: { access.verifiesSecret($0) },
-            onRejection: { fault in
-                switch fault {
+            cors: CORSPolicy(allowing: configuration.corsOrigins),
+            hosts: AllowedHosts(configuration.allowedHosts + ownHosts),
+            verify: verifiesSecret,
+            onRejection: { rejection in
+                switch rejection {
                 case .crossOrigin(let origin):
                     rejections.crossOrigin.add(1, ordering: .relaxed)
                     warnings.warn(logger, "origin", "HTTP request rejected: \(APIError.crossOrigin(origin).detail)")
@@ -42,14 +52,14 @@ struct ListenerGuards: Service, ServerPart {
     }
 
     /// Polls the initial load, so that it latches even if no request arrives before the node leaves and rejoins.
-    func run() async throws {
+    package func run() async throws {
         await cancelWhenGracefulShutdown {
             while !initialLoad.isComplete, (try? await Task.sleep(for: .milliseconds(50))) != nil {}
         }
         try? await gracefulShutdown()
     }
 
-    func metrics() -> [MetricFamily] {
+    package func metrics() -> [MetricFamily] {
         [
             MetricFamily(
                 "regdns_http_rejected_requests_total", .counter,

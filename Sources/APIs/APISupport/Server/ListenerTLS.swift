@@ -1,13 +1,16 @@
-import HTTPAdmin
-import HTTPServer
-import Logging
+import Basics
+package import HTTPServer
+package import Logging
+package import Metrics
 import NIOCore
 import RegistryStore
+package import ServerRuntime
 import ServiceLifecycle
+import Settings
 import TLS
 
 /// The TLS configuration of the HTTP and etcd listeners, and the files that it is loaded from.
-struct ListenerTLS: Sendable {
+package struct ListenerTLS: Sendable {
     /// How long before a certificate expires the status starts to warn about it.
     private static let noticeSeconds: Int64 = 14 * 86_400
 
@@ -16,8 +19,8 @@ struct ListenerTLS: Sendable {
     /// Loads the configured files. Returns nil if TLS is not configured.
     init?(_ values: SettingValues) throws(UserError) {
         let files = try CertificateFiles(
-            values, authorities: ListenerSettings.tlsClientCA, certificate: ListenerSettings.tlsCertificate,
-            key: ListenerSettings.tlsKey)
+            values, authorities: HTTPSettings.tlsClientCA, certificate: HTTPSettings.tlsCertificate,
+            key: HTTPSettings.tlsKey)
         guard let first = files.first else { return nil }
         guard files.certificate != nil else {
             throw UserError(
@@ -35,7 +38,7 @@ struct ListenerTLS: Sendable {
     /// Returns the hooks with which a listener adds TLS to its connections.
     ///
     /// - Parameter flag: The listener's flag, for log messages.
-    func front(_ flag: String, _ logger: Logger) -> TLSHooks {
+    package func hooks(flag: String, logger: Logger) -> TLSHooks {
         let warnings = WarningLimiter(intervalMilliseconds: 60_000, now: RegistryClock.system.monotonicMilliseconds)
         return TLSHooks(
             secure: { [source] in try source.side.secure($0, position: .first) },
@@ -73,22 +76,29 @@ struct ListenerTLS: Sendable {
 }
 
 /// Reloads the listeners' TLS files when they change, and reports on the certificate's expiry.
-struct ListenerTLSPart: Service, ServerPart {
-    let tls: ListenerTLS
-    let logger: Logger
+package struct ListenerTLSPart: Service, ServerPart {
+    private let tls: ListenerTLS
+    private let logger: Logger
 
-    func run() async throws {
+    /// Returns nil if the listeners do not use TLS.
+    package init?(_ configuration: HTTPConfiguration, context: ServerContext) {
+        guard let tls = configuration.tls else { return nil }
+        self.tls = tls
+        logger = context.logs.logger("main")
+    }
+
+    package func run() async throws {
         await cancelWhenGracefulShutdown {
             while (try? await Task.sleep(for: .seconds(2))) != nil { tls.source.look(logger) }
         }
     }
 
-    func reload() async { tls.source.reload(logger) }
-    var degradations: [Degradation] { tls.degradations() }
-    func metrics() -> [MetricFamily] { tls.metrics() }
+    package func reload() async { tls.source.reload(logger) }
+    package var degradations: [Degradation] { tls.degradations() }
+    package func metrics() -> [MetricFamily] { tls.metrics() }
 }
 
 extension ListenerTLS? {
     /// Formats a listener address for clients, with `https://` if TLS is enabled.
-    func shown(_ address: ListenAddress) -> String { self == nil ? "\(address)" : "https://\(address)" }
+    package func shown(_ address: ListenAddress) -> String { self == nil ? "\(address)" : "https://\(address)" }
 }

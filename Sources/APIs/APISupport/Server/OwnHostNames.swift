@@ -1,8 +1,6 @@
-import DNSServer
-import DNSWire
 import Files
-import FoundationEssentials
 import HTTPServer
+import Settings
 
 /// The host names that belong to this server, which the Host check accepts without `--allowed-hosts`.
 enum OwnHostNames {
@@ -10,17 +8,13 @@ enum OwnHostNames {
     private static let maxHostsFileNames = 256
     private static let maxFileBytes = 16 << 20
 
-    /// Patterns for `AllowedHosts`: the machine's names, the advertised etcd hosts, and all names in regdns's domains.
-    static func patterns(_ settings: ServeSettings) -> [String] {
-        let tenants = [settings.tenants.own] + settings.tenants.others
-        let domains = tenants.flatMap(\.domains) + [settings.consulDomain].compactMap(\.self)
-        let advertised = settings.etcdAdvertise.compactMap { URLComponents(string: $0)?.bareHost }
+    /// Returns patterns for `AllowedHosts`: the machine's names, `hosts`, and all names in `domains`.
+    static func patterns(hosts: [String], domains: [String]) -> [String] {
         let machine = machineNames(
             hostName: ProcessEnvironment.hostName, hostsFile: text(of: "/etc/hosts"),
             resolvConf: text(of: "/etc/resolv.conf")
         )
-        return (machine + advertised + [settings.node]).filter { !$0.hasPrefix("*") }
-            + domains.map(\.textWithoutFinalDot).flatMap { [$0, "*." + $0] }
+        return (machine + hosts).filter { !$0.hasPrefix("*") } + domains.flatMap { [$0, "*." + $0] }
     }
 
     /// The host name, the host name in each search domain, and the hosts file's names for loopback and for this host.

@@ -1,4 +1,5 @@
 import HTTPServer
+import Settings
 
 extension ValueParser where Value == CORSPolicy.Entry {
     /// A value of `--cors`.

@@ -1,19 +1,9 @@
-import Cryptography
-
-/// The SHA-256 hash of a token, used as a cache key. It cannot be used as a credential if memory leaks, and is compared
-/// in constant time.
-package struct TokenHash: Hashable, Sendable {
-    private let digest: SecretBytes
-
-    package init(_ token: String) { digest = SecretBytes(HashFunction.sha256.digest(Array(token.utf8))) }
-}
-
 /// A cache of verified or issued tokens. It exists because checking a signature or password costs more than the rest of
 /// a request.
 ///
 /// The cache approximates LRU with two generations. Tokens move to the newer generation when they are used, and when
 /// that is full, the older generation is dropped as a whole. Expired tokens are never returned.
-package struct TokenCache<Content: Sendable>: Sendable {
+struct TokenCache<Content: Sendable>: Sendable {
     private struct CacheEntry {
         let content: Content
         /// The expiry time in seconds since 1970, or nil if the token never expires.
@@ -26,16 +16,16 @@ package struct TokenCache<Content: Sendable>: Sendable {
     private var past = TokenCacheStatistics()
 
     /// - Parameter bound: The maximum number of cached tokens.
-    package init(bound: Int = 65_536) { half = max(1, bound / 2) }
+    init(bound: Int = 65_536) { half = max(1, bound / 2) }
 
-    package var counts: TokenCacheStatistics {
+    var counts: TokenCacheStatistics {
         var counts = past
         counts.kept = newer.count + older.count
         return counts
     }
 
     /// Returns the cached content for a token, or nil if the token is unknown or has expired.
-    package mutating func content(of token: TokenHash, at now: Double) -> Content? {
+    mutating func content(of token: TokenHash, at now: Double) -> Content? {
         var found = newer[token]
         if found == nil, let note = older.removeValue(forKey: token) {
             found = note
@@ -50,7 +40,7 @@ package struct TokenCache<Content: Sendable>: Sendable {
         return found.content
     }
 
-    package mutating func keep(_ content: Content, until end: Double?, of token: TokenHash) {
+    mutating func keep(_ content: Content, until end: Double?, of token: TokenHash) {
         keep(CacheEntry(content: content, end: end), of: token)
     }
 
@@ -64,20 +54,18 @@ package struct TokenCache<Content: Sendable>: Sendable {
     }
 
     /// Removes all tokens. Call it when keys or passwords change.
-    package mutating func clear() {
+    mutating func clear() {
         newer = [:]
         older = [:]
     }
 }
 
-package struct TokenCacheStatistics: Hashable, Sendable {
-    package var kept = 0
+struct TokenCacheStatistics: Hashable, Sendable {
+    var kept = 0
     /// The number of lookups that found the token in the cache.
-    package var hits = 0
+    var hits = 0
     /// The number of lookups that did not find the token, or found it expired.
-    package var misses = 0
+    var misses = 0
     /// The number of tokens evicted because the cache was full.
-    package var dropped = 0
-
-    package init() {}
+    var dropped = 0
 }

@@ -1,5 +1,4 @@
 import Basics
-import ConsulAPI
 import GRPC
 import HTTPClient
 import NIOCore
@@ -9,13 +8,15 @@ import TLS
 
 /// Sends the HTTP, TCP and gRPC probes of Consul health checks. Only a response's status is used; its body is never
 /// stored.
-struct CheckProbe: Sendable {
-    func ask(_ question: ActiveCheck) async -> CheckOutcome {
-        switch question.kind {
+package struct CheckProbe: Sendable {
+    package init() {}
+
+    package func ask(_ check: ActiveCheck) async -> CheckOutcome {
+        switch check.kind {
         case .http(let url, let method, let headers, let body):
-            await probeHTTP(url, method, headers, body, within: question.timeout)
-        case .tcp(let host, let port): await connect(host, port, within: question.timeout)
-        case .grpc(let host, let port, let service): await probeGRPC(host, port, service, within: question.timeout)
+            await probeHTTP(url, method, headers, body, within: check.timeout)
+        case .tcp(let host, let port): await connect(host, port, within: check.timeout)
+        case .grpc(let host, let port, let service): await probeGRPC(host, port, service, within: check.timeout)
         }
     }
 

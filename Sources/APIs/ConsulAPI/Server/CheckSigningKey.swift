@@ -2,6 +2,7 @@ import Basics
 import Cryptography
 import Files
 import FoundationEssentials
+import HTTPClient
 import Logging
 import Synchronization
 

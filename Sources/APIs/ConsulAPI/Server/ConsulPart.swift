@@ -1,40 +1,56 @@
-import ConsulAPI
-import HTTPAdmin
+package import APISupport
 import HTTPServer
 import Logging
-import Memberlist
-import NIOCore
-import RegistryStore
-import Replication
+package import Metrics
+package import RegistryStore
+package import ServerRuntime
 import ServiceLifecycle
+import Settings
 
 /// The Consul API and its background work: running health checks and tracking their status.
-struct ConsulPart: Service, ServerPart {
-    let api: ConsulAPI
-    private let logger: Logger
+package struct ConsulPart: Service, ServerPart {
+    /// What the Consul API needs to know about the rest of the server.
+    package struct Configuration: Sendable {
+        let agent: ConsulAgent
+        let requiresTokens: Bool
+        let supportsConditionalWrites: Bool
+        let signsChecks: Bool
 
-    init(
-        _ registry: Registry, writer: any RegistryWriter, _ settings: ServeSettings, _ gossip: GossipService?,
-        clock: RegistryClock, logger: Logger
-    ) {
-        self.logger = logger
-        var signer: ConsulAPI.CheckSigner?
-        if case .etcd = settings.store {
-            signer =
-                CheckSigningKey(node: settings.node, environment: ProcessEnvironment.environment, logger: logger).sign
-        }
-        api = ConsulAPI(
-            registry: registry, writer: writer, agent: settings.consulAgent, dialect: Amalgam8Dialect(clock: clock),
-            requiresTokens: !settings.access.isOpen, supportsConditionalWrites: settings.gossip == nil,
-            checkSigner: signer
-        ) {
-            // A node that has left its cluster has no view, and therefore no round-trip times.
-            let trips = (try? await gossip?.node.view())?.roundTrips ?? [:]
-            return Dictionary(trips.map { (String(decoding: $0.key.octets, as: UTF8.self), $0.value) }) { min($0, $1) }
+        /// - Parameters:
+        ///   - supportsConditionalWrites: False in a gossip cluster, where two nodes could both accept such a write.
+        ///   - signsChecks: True if the store is etcd, where any client of the store could forge a check's origin.
+        package init(agent: ConsulAgent, requiresTokens: Bool, supportsConditionalWrites: Bool, signsChecks: Bool) {
+            self.agent = agent
+            self.requiresTokens = requiresTokens
+            self.supportsConditionalWrites = supportsConditionalWrites
+            self.signsChecks = signsChecks
         }
     }
 
-    func run() async throws {
+    package let api: ConsulAPI
+    private let logger: Logger
+
+    /// - Parameters:
+    ///   - dialect: The default dialect of the listener.
+    ///   - roundTrips: Returns the round-trip time to each cluster member, by node name.
+    package init(
+        _ configuration: Configuration, context: ServerContext, registry: Registry, writer: any RegistryWriter,
+        dialect: any APIDialect, roundTrips: @escaping @Sendable () async -> [String: Int64]
+    ) {
+        logger = context.logs.logger("consul")
+        var signer: ConsulAPI.CheckSigner?
+        if configuration.signsChecks {
+            signer =
+                CheckSigningKey(node: context.node, environment: ProcessEnvironment.environment, logger: logger).sign
+        }
+        api = ConsulAPI(
+            registry: registry, writer: writer, agent: configuration.agent, dialect: dialect,
+            requiresTokens: configuration.requiresTokens,
+            supportsConditionalWrites: configuration.supportsConditionalWrites, checkSigner: signer,
+            roundTrips: roundTrips)
+    }
+
+    package func run() async throws {
         await cancelWhenGracefulShutdown {
             async let checks: Void = api.runChecks(CheckProbe().ask)
             await api.follow { error in
@@ -45,7 +61,7 @@ struct ConsulPart: Service, ServerPart {
         }
     }
 
-    func metrics() -> [MetricFamily] {
+    package func metrics() -> [MetricFamily] {
         let counts = api.counts
         return [
             MetricFamily(
@@ -71,26 +87,5 @@ struct ConsulPart: Service, ServerPart {
                 help: "Consul queries whose last result is tracked to detect changes.",
                 value: counts.questions),
         ]
-    }
-}
-
-extension ServeSettings {
-    /// How this node presents itself as a Consul agent.
-    var consulAgent: ConsulAgent {
-        ConsulAgent(
-            node: node, address: ownAddress, datacenter: consulDatacenter, version: BuildInfo.version, dnsTTL: ttl)
-    }
-
-    /// The default address of services that register without one.
-    ///
-    /// This is the advertised gossip address, or else the HTTP listen address. If those are wildcards, it is the host's
-    /// first non-loopback IPv4 address.
-    private var ownAddress: String {
-        let advertised = gossip?.advertise.flatMap { SocketEndpoint.parse("\($0)") }
-        let candidates = ([advertised].compactMap { $0 } + http).map(\.host)
-        if let host = candidates.first(where: { !["0.0.0.0", "::"].contains($0) }) { return host }
-        let addresses = ((try? System.enumerateDevices()) ?? []).compactMap(\.address)
-        let own = addresses.filter { $0.protocol == .inet }.compactMap(\.ipAddress)
-        return own.first { !$0.hasPrefix("127.") } ?? "127.0.0.1"
     }
 }

@@ -1,49 +1,80 @@
-import DNSServer
-import EtcdAPI
+package import APISupport
 import HTTPServer
+import Metrics
 import NIOCore
 import NIOPosix
-import RegistryStore
+package import RegistryStore
+package import ServerRuntime
+package import Settings
+import Synchronization
 
-/// Builds the etcd API.
-extension Composition {
-    func makeEtcd(
-        _ registry: Registry, _ store: ExternalStoreService?, _ data: DataService?, mark: UInt8?,
-        gate: (any EtcdAuthenticator)?, guards: ListenerGuards
+extension EtcdPart {
+    /// Where the etcd API reads and writes its keys.
+    package struct Storage: Sendable {
+        let registry: Registry
+        let externalWriter: (any RegistryWriter)?
+        let durability: (any RegistryDurability)?
+        let externalEtcd: EtcdClientAccess?
+        let revisionMark: UInt8?
+
+        /// - Parameters:
+        ///   - externalWriter: The external store, or nil if the registry is not a mirror of one.
+        ///   - durability: The data directory, or nil if there is none.
+        ///   - externalEtcd: Nil unless the external store is etcd.
+        ///   - revisionMark: The tag that makes this node's revisions unique in its cluster. Nil without gossip.
+        package init(
+            registry: Registry, externalWriter: (any RegistryWriter)?, durability: (any RegistryDurability)?,
+            externalEtcd: EtcdClientAccess?, revisionMark: UInt8?
+        ) {
+            self.registry = registry
+            self.externalWriter = externalWriter
+            self.durability = durability
+            self.externalEtcd = externalEtcd
+            self.revisionMark = revisionMark
+        }
+    }
+
+    /// Builds the etcd API and binds its port, unless the port is off.
+    ///
+    /// - Parameter authenticator: Nil if authentication is disabled.
+    package static func start(
+        _ configuration: EtcdAPIConfiguration, context: ServerContext, storage: Storage,
+        authenticator: (any EtcdAuthenticator)?, guards: ListenerGuards, tls: ListenerTLS?, clock: RegistryClock
     ) async throws(UserError) -> EtcdPart {
-        let (parts, access) = (parts, store?.connection.etcd)
-        let own = RevisionNumbers(startUnixMilliseconds: clock.unixMilliseconds())
+        let (parts, access) = (context.parts, storage.externalEtcd)
+        let localNumbers = RevisionNumbers(startUnixMilliseconds: clock.unixMilliseconds())
         let keyspace = Keyspace(
-            registry: registry, writer: store?.store, durability: data?.keeper,
-            numbers: store == nil ? own.tagged(mark ?? 0) : .clusters, clock: clock)
+            registry: storage.registry, writer: storage.externalWriter, durability: storage.durability,
+            numbers: storage.externalWriter == nil ? localNumbers.tagged(storage.revisionMark ?? 0) : .clusters,
+            clock: clock)
         let listening = ListeningAddresses()
-        var configuration = EtcdV3Configuration()
-        configuration.isGossipEnabled = mark != nil
-        configuration.comparesLocally = settings.etcdComparesLocally
+        var v3Configuration = EtcdV3Configuration()
+        v3Configuration.isGossipEnabled = storage.revisionMark != nil
+        v3Configuration.comparesLocally = configuration.comparesLocally
         let v3 =
             access == nil
             ? EtcdV3(
-                keyspace: keyspace, configuration: configuration, advertised: settings.etcdAdvertise,
+                keyspace: keyspace, configuration: v3Configuration, advertised: configuration.advertisedURLs,
                 etcdAddresses: { listening.addresses }) : nil
         let handler = EtcdHTTPHandler(
             keyspace: keyspace, v3: v3, proxy: access?.v3, otherTenantsKeys: access?.otherTenantsKeys,
             wide: access?.wide,
-            advertised: settings.etcdAdvertise, etcdAddresses: { listening.addresses },
+            advertised: configuration.advertisedURLs, etcdAddresses: { listening.addresses },
             initialLoad: guards.initialLoad, isServing: { parts.readiness.isReady },
-            metricsPage: { MetricText.render(parts.metrics()) }, gate: gate)
+            metricsPage: { MetricText.render(parts.metrics()) }, gate: authenticator)
         let tenants = EtcdTenants(handler)
-        guard !settings.etcd.isEmpty else { return EtcdPart(tenants: tenants, server: nil, tls: nil) }
+        guard !configuration.endpoints.isEmpty else { return EtcdPart(tenants: tenants, server: nil, tls: nil) }
         do {
-            var configuration = EtcdServerConfiguration(addresses: settings.sockets.addresses(settings.etcd, .etcd))
-            configuration.tls = settings.tls?.front("--etcd", logs.loggerForEventLoops("etcd"))
-            configuration.browserGuard = guards.browserGuard
+            var listener = EtcdServerConfiguration(addresses: context.sockets.addresses(configuration.endpoints, .etcd))
+            listener.tls = tls?.hooks(flag: "--etcd", logger: context.logs.loggerForEventLoops("etcd"))
+            listener.browserGuard = guards.browserGuard
             let server = try await EtcdServer.bind(
-                configuration: configuration, handler: handler, routes: handler.routes,
-                eventLoopGroup: Self.etcdLoops)
-            let isTLS = settings.tls != nil
+                configuration: listener, handler: handler, routes: handler.routes,
+                eventLoopGroup: eventLoops)
+            let isTLS = tls != nil
             listening.set(server.addresses.map { EtcdAddress(host: $0.host, port: $0.port, isTLS: isTLS) })
-            for socket in server.sockets { await listeners.manage(for: socket, "--etcd") }
-            return EtcdPart(tenants: tenants, server: server, tls: settings.tls)
+            for socket in server.sockets { await context.connectionLimiter.manage(for: socket, "--etcd") }
+            return EtcdPart(tenants: tenants, server: server, tls: tls)
         } catch {
             throw .listener("--etcd", "\(error.address)", error.reason)
         }
@@ -53,5 +84,14 @@ extension Composition {
     ///
     /// There are few of them because writers contend for the registry's lock: two loops that write constantly spend an
     /// eighth of their time waiting for it.
-    private static let etcdLoops = MultiThreadedEventLoopGroup(numberOfThreads: max(1, System.coreCount / 4))
+    private static let eventLoops = MultiThreadedEventLoopGroup(numberOfThreads: max(1, System.coreCount / 4))
+}
+
+/// The addresses of the etcd listener, which are set once it is bound.
+private final class ListeningAddresses: Sendable {
+    private let state = Mutex<[EtcdAddress]>([])
+
+    var addresses: [EtcdAddress] { state.withLock { $0 } }
+
+    func set(_ addresses: [EtcdAddress]) { state.withLock { $0 = addresses } }
 }

@@ -1,43 +1,35 @@
-import DNSServer
-import EtcdAPI
+import APISupport
 import HTTPServer
+package import Metrics
 import NIOCore
-import ServiceLifecycle
+package import ServerRuntime
+package import ServiceLifecycle
 
 /// The server component for the etcd API. The API is also served on the HTTP port, so its own listener is optional.
-struct EtcdPart: ServerPart {
+package struct EtcdPart: ServerPart {
     /// The per-namespace handlers, including the one that serves the etcd port.
-    let tenants: EtcdTenants
+    package let tenants: EtcdTenants
     let server: EtcdServer?
     /// Nil if the port does not use TLS.
     let tls: ListenerTLS?
 
-    var service: (any Service)? { server }
+    package var service: (any Service)? { server }
 
-    var livenessSignals: [LivenessSignal] {
+    package var livenessSignals: [LivenessSignal] {
         (server?.eventLoops ?? []).enumerated().map { number, loop in
             LivenessSignal.echo("etcd, event loop \(number + 1)") { loop.execute($0) }
         }
     }
 
-    func metrics() -> [MetricFamily] {
+    package func metrics() -> [MetricFamily] {
         var counters = server?.counters ?? tenants.own.counters
         tenants.add(to: &counters)
-        return ServerMetrics.etcd(counters) + ServerMetrics.etcdTenants(tenants.counts)
+        return EtcdMetricFamilies.make(counters) + EtcdMetricFamilies.make(tenants.counts)
     }
 
-    func add(to line: inout StartupLine) { line.etcd = addresses }
+    package func add(to line: inout StartupLine) { line.etcd = addresses }
 
-    var statusFields: [StatusField] { [(name: "etcd", value: StartupLine.shown(addresses))] }
+    package var statusFields: [StatusField] { [(name: "etcd", value: StartupLine.shown(addresses))] }
 
     private var addresses: [String] { server?.addresses.map(tls.shown) ?? [] }
-}
-
-/// Mirrors all keys of an external etcd cluster for as long as v2 clients need them.
-struct WideKeyspacePart: Service, ServerPart {
-    let wide: FullKeyspace
-
-    func run() async throws {
-        await cancelWhenGracefulShutdown { await wide.run() }
-    }
 }

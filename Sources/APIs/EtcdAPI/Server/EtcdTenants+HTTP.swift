@@ -1,12 +1,12 @@
-import EtcdAPI
+package import APISupport
 import HTTPServer
+import JSON
 import RegistryStore
-import Synchronization
 
 /// Serves the etcd API on the HTTP port, next to the HTTP API. Each request sees only the keys of its namespace.
 extension EtcdTenants {
     /// - Parameter requiresTokens: Whether the request's credentials select its namespace.
-    func addRoutes(to routes: inout RouteTable<Operation>, requiresTokens: Bool) {
+    package func addRoutes(to routes: inout RouteTable<Operation>, requiresTokens: Bool) {
         let dialect = EtcdDialect(requiresTokens: requiresTokens)
         let operation = Operation("Etcd", access: .tenant, dialect: dialect) { invocation in
             // Always use a task, even for quick requests, because this port's event loops must never wait for the
@@ -30,7 +30,7 @@ private struct EtcdDialect: APIDialect {
         return password == .malformed ? Credentials.bearer(in: call.headers) : password
     }
 
-    func takes(contentType: String?) -> Bool { true }
+    func accepts(contentType: String?) -> Bool { true }
 
     func error(for fault: RequestRejection) -> APIError {
         switch fault {
@@ -43,20 +43,11 @@ private struct EtcdDialect: APIDialect {
         }
     }
 
-    func answer(to error: APIError) -> HTTPResponse {
+    func response(for error: APIError) -> HTTPResponse {
         var answer = HTTPResponse.json(error.status) { $0.member("message", error.message) }
         if let seconds = error.retryAfterSeconds { answer.headers[.retryAfter] = "\(seconds)" }
         return answer
     }
 
     func complete(_ answer: inout HTTPResponse, to call: HTTPCall) {}
-}
-
-/// The addresses of the etcd listener, which are set once it is bound.
-final class ListeningAddresses: Sendable {
-    private let state = Mutex<[EtcdAddress]>([])
-
-    var addresses: [EtcdAddress] { state.withLock { $0 } }
-
-    func set(_ addresses: [EtcdAddress]) { state.withLock { $0 = addresses } }
 }

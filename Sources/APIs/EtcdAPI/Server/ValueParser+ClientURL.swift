@@ -1,5 +1,6 @@
 import Basics
 import FoundationEssentials
+import Settings
 
 extension ValueParser where Value == String {
     /// A URL that is advertised to clients, normalised to `scheme://host:port`. The scheme defaults to `http`.
@@ -14,14 +15,5 @@ extension ValueParser where Value == String {
             !["0.0.0.0", "::"].contains(host), host.utf8.allSatisfy({ $0 < 0x7F && $0 != UInt8(ascii: "%") })
         else { return nil }
         return "\(scheme)://\(HostPort.text(host, port))"
-    }
-}
-
-extension URLComponents {
-    /// The host, without brackets around an IPv6 address. Nil if it is missing or contains invalid characters.
-    var bareHost: String? {
-        guard let host, !host.isEmpty, !host.utf8.contains(where: { $0 <= 0x20 || "\"<>\\^`{|}".utf8.contains($0) })
-        else { return nil }
-        return host.hasPrefix("[") && host.hasSuffix("]") ? String(host.dropFirst().dropLast()) : host
     }
 }

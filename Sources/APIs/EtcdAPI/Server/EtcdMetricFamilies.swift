@@ -1,11 +1,10 @@
-import EtcdAPI
 import GRPC
-import HTTPAdmin
 import HTTPServer
+import Metrics
 
 /// Converts the counters of the etcd API to Prometheus metric families.
-enum ServerMetrics {
-    static func etcd(_ counters: EtcdCounters) -> [MetricFamily] {
+enum EtcdMetricFamilies {
+    static func make(_ counters: EtcdCounters) -> [MetricFamily] {
         let samples = counters.requests.sorted { $0.key < $1.key }.flatMap { method, outcomes in
             [
                 ("served", outcomes.served), ("refused", outcomes.refused), ("not_available", outcomes.notAvailable),
@@ -56,7 +55,7 @@ enum ServerMetrics {
         ] + grpc(counters.grpc) + v3(counters.v3) + (counters.wide.map(wide) ?? [])
     }
 
-    static func etcdTenants(_ counts: EtcdTenants.Counts) -> [MetricFamily] {
+    static func make(_ counts: EtcdTenants.Counts) -> [MetricFamily] {
         [
             gauge(
                 "regdns_etcd_tenants", "Namespaces other than the default that are currently loaded for the etcd APIs.",
@@ -123,28 +122,6 @@ enum ServerMetrics {
         ]
     }
 
-    /// Returns the HTTP/2 metrics of the HTTP port, which serves no gRPC calls.
-    static func http2(_ counters: GRPCCounters) -> [MetricFamily] {
-        [
-            MetricFamily(
-                "regdns_http2_connections_cut_total", .counter,
-                help: "HTTP/2 connections to the HTTP port that the server closed forcibly, by reason.",
-                samples: cuts(counters)),
-            counter(
-                "regdns_http2_requests_refused_total",
-                "HTTP/2 requests to the HTTP port rejected because of the request memory limit.",
-                counters.memoryOverLimit),
-        ]
-    }
-
-    private static func cuts(_ counters: GRPCCounters) -> [MetricSample] {
-        [
-            ("flood", counters.connectionsFlooding), ("malformed", counters.connectionsMalformed),
-            ("idle", counters.deadlinesIdle), ("no_answer_to_ping", counters.deadlinesKeepalive),
-            ("unread", counters.deadlinesUnread),
-        ].map { MetricSample($0.1, labels: [("reason", $0.0)]) }
-    }
-
     private static func grpc(_ counters: GRPCCounters) -> [MetricFamily] {
         let calls = counters.calls.sorted { $0.key.rawValue < $1.key.rawValue }.map {
             MetricSample($0.value, labels: [("code", "\($0.key)")])
@@ -171,11 +148,11 @@ enum ServerMetrics {
             MetricFamily(
                 "regdns_grpc_connections_cut_total", .counter,
                 help: "etcd v3 gRPC connections that the server closed forcibly, by reason.",
-                samples: cuts(counters)),
+                samples: counters.forcedCloses.map { MetricSample($0.count, labels: [("reason", $0.reason)]) }),
         ]
     }
 
-    fileprivate static func counter(_ name: String, _ help: String, _ value: Int) -> MetricFamily {
+    private static func counter(_ name: String, _ help: String, _ value: Int) -> MetricFamily {
         MetricFamily(name, .counter, help: help, value: value)
     }
 
