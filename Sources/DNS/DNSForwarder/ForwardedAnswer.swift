@@ -1,5 +1,5 @@
+import DNSServer
 import DNSWire
-import RegistryStore
 
 /// A validated upstream response that can be sent to any client with the same question. Only the ID, flags, question
 /// case, TTLs and OPT record differ per client.
@@ -132,26 +132,19 @@ struct ForwardedAnswer: Sendable {
 
     /// Converts the response to the form that worker threads serve directly, or returns nil for the few that cannot be
     /// converted. TTLs count down from `since` until `end`, both in milliseconds.
-    func composed(for key: QuestionKey, since: Int64, until end: Int64) -> ComposedAnswer? {
+    func composed(for key: QuestionKey, since: Int64, until end: Int64) -> ForwardCache.Response? {
         guard rcode.rawValue < 16, let first = records.first else { return nil }
         let questionEnd = QueryParser.nameOffset + key.questionLength
         let addressRecordSizes = Set(
             addresses.map { $0 > 0 ? records[$0].end - records[$0 - 1].end : first.end - questionEnd })
         // Addresses can be rotated only if none holds the owner name that the others point to.
-        guard addressRecordSizes.count <= 1, octets.count - questionEnd <= BodyWriter.octetsMax else { return nil }
-        var answer = ComposedAnswer(type: key.type, rcode: rcode, authoritative: false)
-        answer.cachedSince = since
-        answer.validUntil = end - 1
-        answer.rotating = addresses
-        answer.answerCount = answerCount
-        answer.authorityCount = records.count - answerCount
-        answer.records = records.map { place in
-            .init(
-                ttlOffset: place.ttl - questionEnd, end: place.end - questionEnd, deadlineSlot: LeaseDeadlines.none,
-                ttl: octets.span.octets.uint32(at: place.ttl))
+        guard addressRecordSizes.count <= 1 else { return nil }
+        let offsets: [ForwardCache.Response.Record] = records.map {
+            (ttlOffset: $0.ttl - questionEnd, end: $0.end - questionEnd, ttl: octets.span.octets.uint32(at: $0.ttl))
         }
-        answer.body = Array(octets[questionEnd...])
-        return answer
+        return ForwardCache.Response(
+            type: key.type, rcode: rcode, body: octets[questionEnd...], records: offsets, answerCount: answerCount,
+            rotating: addresses, since: since, until: end)
     }
 
     /// Returns the answer records, with TTLs reduced by `age` and capped at `maxTTL`.

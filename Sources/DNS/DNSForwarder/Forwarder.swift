@@ -1,4 +1,5 @@
 package import DNSClient
+package import DNSServer
 package import DNSWire
 package import NIOCore
 package import RegistryStore
@@ -11,7 +12,7 @@ import Synchronization
 /// Sockets, waiting clients, cache size and time are all limited.
 ///
 /// Thread-safe. It uses one lock, which is never held while waiting.
-package final class Forwarder: Sendable {
+package final class Forwarder: QueryForwarder {
     private let configuration: ForwarderConfiguration
     private let group: any EventLoopGroup
     /// A millisecond clock that keeps running during system sleep, so that cached responses still expire.
@@ -20,7 +21,7 @@ package final class Forwarder: Sendable {
     private let state: Mutex<State>
     private let tap: ForwarderTap?
     /// The lock-free copy of the cache for worker threads.
-    let kept: ForwardCache
+    package let sharedCache: ForwardCache
 
     /// The maximum TTL of the records that `lookup` returns, as in SkyDNS.
     private static let maxLookupTTL: UInt32 = 60
@@ -37,8 +38,8 @@ package final class Forwarder: Sendable {
         self.group = group
         self.now = clock.monotonicMilliseconds
         self.random = random
-        kept = ForwardCache(ndots: configuration.ndots)
-        state = Mutex(State(configuration, kept))
+        sharedCache = ForwardCache(ndots: configuration.ndots)
+        state = Mutex(State(configuration, sharedCache))
         tap = ForwarderTap(configuration.taps)
     }
 
@@ -54,13 +55,15 @@ package final class Forwarder: Sendable {
     /// The current upstreams.
     package var upstreams: Upstreams { state.withLock { $0.upstreams } }
 
+    package var upstreamServers: [SocketAddress] { upstreams.servers }
+
     /// Replaces the upstreams. Cached responses remain, but queries that just failed are tried again.
     package func use(_ upstreams: Upstreams) { state.withLock { $0.use(upstreams) } }
 
     /// Applies a new `ndots` and new cache settings, except for the byte limit. Cached responses remain, up to the new
     /// capacity.
     package func use(_ configuration: ForwarderConfiguration) {
-        kept.ndots.store(configuration.ndots, ordering: .relaxed)
+        sharedCache.ndots.store(configuration.ndots, ordering: .relaxed)
         state.withLock { $0.use(configuration) }
     }
 
@@ -120,7 +123,7 @@ package final class Forwarder: Sendable {
     }
 
     /// Returns the origin of the result that needs no upstream query, or nil if there is none.
-    func origin(of request: ForwardRequest) -> ForwardOrigin? {
+    package func origin(of request: ForwardRequest) -> ForwardOrigin? {
         let time = now()
         return state.withLock { state in
             state.origin(request.key, now: time)
@@ -137,12 +140,6 @@ package final class Forwarder: Sendable {
             return .failed(.nxDomain, .blocked)
         case .siteLocal, nil: return nil
         }
-    }
-
-    /// Whether this is an address query for a name with fewer than `ndots` labels, which is probably local or mistyped.
-    /// Other types are always forwarded, because validating resolvers need them even for the root.
-    func isTooShort(_ question: Question) -> Bool {
-        kept.isTooShort(labels: question.name.labelCount, question.type)
     }
 
     private func outcome(of resolution: Resolution, for request: ForwardRequest) -> ForwardOutcome {

@@ -1,3 +1,4 @@
+package import DNSServer
 package import NIOCore
 
 /// The settings of a `Forwarder`. All limits apply per forwarder.

@@ -1,4 +1,5 @@
 import DNSClient
+import DNSServer
 import DNSWire
 import NIOCore
 
@@ -30,7 +31,7 @@ struct UpstreamExchange: Sendable {
         _ query: UpstreamQuery, at server: SocketAddress, over transport: DNSTransport, until deadline: NIODeadline
     ) async -> ExchangeOutcome {
         let note = noteUnsuitable
-        let tap = tap.map { $0.asks(query.octets, server, transport) }
+        let tap = tap.map { $0.recordQuery(query.octets, server, transport) }
         do {
             return try await DNSExchange.ask(
                 query.octets, at: server, over: transport, group: group, until: deadline

@@ -1,3 +1,4 @@
+import DNSServer
 import DNSWire
 
 /// A query as it is sent upstream, and the validation of its response.

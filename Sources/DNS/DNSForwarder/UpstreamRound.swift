@@ -1,4 +1,5 @@
 import DNSClient
+import DNSServer
 import DNSWire
 import NIOCore
 

@@ -16,7 +16,7 @@ package final class DNSServerService: Service {
     private let configuration: DNSServerConfiguration
     private let registry: Registry
     private let clock: RegistryClock
-    private let forwarder: Forwarder
+    private let forwarder: any QueryForwarder
     private let stubs: StubMatcher?
     private let logger: Logger
     private let bound: Mutex<Bound?> = Mutex(nil)
@@ -35,7 +35,7 @@ package final class DNSServerService: Service {
 
     /// Creates the service and subscribes its view to the registry.
     package init(
-        configuration: DNSServerConfiguration, registry: Registry, clock: RegistryClock, forwarder: Forwarder,
+        configuration: DNSServerConfiguration, registry: Registry, clock: RegistryClock, forwarder: any QueryForwarder,
         stubs: StubMatcher?, logger: Logger
     ) {
         self.configuration = configuration
@@ -208,7 +208,7 @@ package final class DNSServerService: Service {
     ) throws -> EngineBox {
         guard
             let engine = AnswerEngine(
-                view: view, deadlines: registry.deadlines, stubs: stubs, kept: forwarder.kept,
+                view: view, deadlines: registry.deadlines, stubs: stubs, kept: forwarder.sharedCache,
                 udpSizes: sizes ?? configuration.udpSizes, version: configuration.version)
         else {
             throw DNSServerError(

@@ -2,7 +2,7 @@ import DNSServer
 import DNSWire
 import Files
 import FoundationEssentials
-import Persistence
+import Settings
 
 /// A listing of the `--zones` directory, classified by file name.
 struct ZoneDirectory: Sendable {

@@ -1,5 +1,7 @@
 import DNSServer
 import DNSWire
+import Files
+import Settings
 
 /// A zone that has been parsed and prepared for serving.
 struct ZoneFile: Sendable {

@@ -1,15 +1,17 @@
-import DNSServer
+package import DNSServer
 import DNSWire
-import HTTPAdmin
+import Files
 import Logging
+package import ServerRuntime
 import ServiceLifecycle
+package import Settings
 import Synchronization
 
 /// Loads the zone files of `--zones` and `--zone` at startup, and reloads them when they change or on SIGHUP.
 ///
 /// An invalid file is logged and reported as a degradation until it is fixed. `ZoneSelection` decides what is served in
 /// the meantime.
-final class ZoneFiles: Service, ServerPart {
+package final class ZoneFiles: Service, ServerPart {
     /// The result of the last scan. Only one thread at a time modifies it.
     private struct State {
         var folder: ZoneDirectory?
@@ -30,17 +32,21 @@ final class ZoneFiles: Service, ServerPart {
     private let state = Mutex(State())
     private let follower = FilePoller()
 
-    init(_ places: ZoneLocations, view: DNSView, logger: Logger) {
+    /// Loads all files, so that the zones are served from the first query. Throws only if the directory cannot be read.
+    package init(_ places: ZoneLocations, context: ServerContext, view: DNSView) throws(UserError) {
         configuredLocations = Mutex(places)
         self.view = view
-        self.logger = logger
+        logger = context.logs.logger("zones")
+        try loadAll()
     }
 
     private var places: ZoneLocations { configuredLocations.withLock { $0 } }
 
-    var statusFields: [StatusField] { [(name: "zones", value: "\(state.withLock { $0.selection.zones.count })")] }
+    package var statusFields: [StatusField] {
+        [(name: "zones", value: "\(state.withLock { $0.selection.zones.count })")]
+    }
 
-    var degradations: [Degradation] { problems.map { .init(what: "zones", why: $0) } }
+    package var degradations: [Degradation] { problems.map { .init(what: "zones", why: $0) } }
 
     /// The current problems with the zone files.
     private var problems: [String] {
@@ -52,8 +58,7 @@ final class ZoneFiles: Service, ServerPart {
         return Array(all.prefix(Self.maxListedProblems)) + ["\(all.count - Self.maxListedProblems) more (see the log)"]
     }
 
-    /// Loads all files before the server starts serving. Throws only if the directory cannot be read.
-    func loadFirst() throws(UserError) {
+    private func loadAll() throws(UserError) {
         var next = State()
         let places = places
         try scanDirectory(places, &next, all: true)
@@ -64,7 +69,7 @@ final class ZoneFiles: Service, ServerPart {
     /// Validates all files without serving them. Unlike at startup, any invalid file is an error.
     ///
     /// - Returns: Warnings that do not prevent loading.
-    static func check(_ places: ZoneLocations) throws(UserError) -> [UserError] {
+    package static func check(_ places: ZoneLocations) throws(UserError) -> [UserError] {
         let folder = try places.folder.map { path throws(UserError) in try ZoneDirectory(path, places) }
         var owners: [OwnerName: ZoneSource] = [:]
         var warnings = folder?.complaints ?? []
@@ -80,9 +85,9 @@ final class ZoneFiles: Service, ServerPart {
     }
 
     /// As at startup, an unreadable directory is an error, but an invalid file is not.
-    func prepare(_ change: SettingChange) throws(UserError) -> SettingChange.Step? {
-        guard change.concerns(DNSSettings.zones.spec, DNSSettings.zone.spec) else { return nil }
-        let next = change.settings.zones
+    package func prepare(_ change: SettingChange) throws(UserError) -> SettingChange.Step? {
+        guard change.concerns(ZoneSettings.zones.spec, ZoneSettings.zone.spec) else { return nil }
+        let next = try ZoneLocations(change.values)
         if let path = next.folder { _ = try ZoneDirectory(path, next) }
         return {
             self.configuredLocations.withLock { $0 = next }
@@ -90,10 +95,10 @@ final class ZoneFiles: Service, ServerPart {
         }
     }
 
-    func run() async throws { try await follower.run { self.scan(all: $0) } }
+    package func run() async throws { try await follower.run { self.scan(all: $0) } }
 
     /// Requests a reload of all files. Unchanged zones are not rebuilt.
-    func reload() async { follower.pollNow(all: true) }
+    package func reload() async { follower.pollNow(all: true) }
 
     // MARK: Scanning on the polling thread
 

@@ -1,7 +1,8 @@
 import DNSWire
+package import Settings
 
 /// Where zone files are read from, according to `--zones` and `--zone`.
-struct ZoneLocations: Sendable {
+package struct ZoneLocations: Sendable {
     /// The directory of zone files, if there is one.
     let folder: String?
     /// The flag or variable that set `folder`, for error messages.
@@ -9,10 +10,10 @@ struct ZoneLocations: Sendable {
     /// The zones listed individually in `--zone`, whose files may have any name.
     let named: [NamedZone]
 
-    init(_ values: SettingValues) throws(UserError) {
-        folder = values.value(DNSSettings.zones)
+    package init(_ values: SettingValues) throws(UserError) {
+        folder = values.value(ZoneSettings.zones)
         folderPlace = values.place("zones")
-        named = values.list(DNSSettings.zone)
+        named = values.list(ZoneSettings.zone)
         var files: [OwnerName: String] = [:]
         for one in named {
             guard let other = files.updateValue(one.file, forKey: one.zone) else { continue }

@@ -1,5 +1,7 @@
+import Basics
 import DNSServer
 import DNSWire
+import Settings
 
 /// Decides which zones to serve, given the results of reading the zone files.
 ///

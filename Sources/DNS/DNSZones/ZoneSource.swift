@@ -1,6 +1,8 @@
+import Basics
 import DNSServer
 import DNSWire
 import Files
+import Settings
 
 /// A zone file and the zone that it is expected to contain, according to `--zone` or its file name.
 struct ZoneSource: Hashable, Sendable {

@@ -1,33 +1,35 @@
-import DNSServer
-import HTTPAdmin
-import HTTPServer
-import Logging
+package import DNSServer
+package import Metrics
 import NIOPosix
-import ServiceLifecycle
+package import ServerRuntime
+package import ServiceLifecycle
+package import Settings
 
-/// The server component that forwards queries for external names to upstream servers.
-struct ForwardingPart: ServerPart {
-    let forwarder: Forwarder
+/// The server part that forwards queries for external names to upstream servers.
+package struct ForwardingPart: ServerPart, ForwardingProvider {
+    package let initialRecursion: RecursionPolicy
+    private let forwarder: Forwarder
     /// Supplies the forwarder's upstream servers.
-    let source: UpstreamProvider
+    private let source: UpstreamProvider
     /// Whether the upstreams come from the host's resolv.conf, and were not configured for regdns.
     private let usesSystemResolvers: Bool
 
     /// The maximum number of forwarded queries in flight. Each uses its own socket.
-    static var maxOutgoingSockets: Int { ProcessLimits.shareOfOpenFiles(most: 512) }
+    package static var maxOutgoingSockets: Int { ProcessLimits.shareOfOpenFiles(most: 512) }
 
-    /// The forwarder has no upstreams until `begin` is called.
+    /// The forwarder has no upstreams until `loadUpstreams` is called.
     ///
     /// - Parameter taps: Observers of every forwarded query.
-    init(_ settings: ServeSettings, taps: [QueryTap], log: Logger) {
+    package init(_ settings: ForwardingConfiguration, context: ServerContext, taps: [QueryTap]) {
         var configuration = Self.configuration(settings)
         configuration.taps = taps
         forwarder = Forwarder(configuration: configuration, group: MultiThreadedEventLoopGroup.singleton)
-        source = UpstreamProvider(settings, forwarder: forwarder, logger: log)
-        usesSystemResolvers = settings.forward == .file(ServeSettings.resolverFile)
+        source = UpstreamProvider(settings, forwarder: forwarder, logger: context.logs.logger("forward"))
+        initialRecursion = settings.recursion
+        usesSystemResolvers = settings.target == .file(ForwardingConfiguration.resolverFile)
     }
 
-    private static func configuration(_ settings: ServeSettings) -> ForwarderConfiguration {
+    private static func configuration(_ settings: ForwardingConfiguration) -> ForwarderConfiguration {
         var configuration = ForwarderConfiguration(upstreams: [])
         configuration.ndots = settings.ndots
         configuration.cacheSize = settings.cacheSize
@@ -38,33 +40,44 @@ struct ForwardingPart: ServerPart {
         return configuration
     }
 
-    func prepare(_ change: SettingChange) throws(UserError) -> SettingChange.Step? {
+    package var queryForwarder: any QueryForwarder { forwarder }
+
+    package func recursion(
+        after change: SettingChange
+    ) throws(UserError) -> (policy: RecursionPolicy, hasChanged: Bool) {
+        let hasChanged = change.concerns(ForwardSettings.forward.spec, ForwardSettings.allowRecursion.spec)
+        return (try ForwardingConfiguration(change.values).recursion, hasChanged)
+    }
+
+    package func prepare(_ change: SettingChange) throws(UserError) -> SettingChange.Step? {
+        let next = try ForwardingConfiguration(change.values)
         var steps: [SettingChange.Step] = []
         if change.concerns(
             DNSSettings.ndots.spec, ForwardSettings.cacheSize.spec, ForwardSettings.cacheMinTTL.spec,
             ForwardSettings.cacheMaxTTL.spec, ForwardSettings.serveStale.spec)
         {
-            steps.append { [forwarder] in forwarder.use(Self.configuration(change.settings)) }
+            steps.append { [forwarder] in forwarder.use(Self.configuration(next)) }
         }
         if change.concerns(ForwardSettings.forward.spec, ForwardSettings.policy.spec) {
-            steps.append(try source.prepare(change.settings))
+            steps.append(try source.prepare(next))
         }
         return { [steps] in for step in steps { step() } }
     }
 
-    func begin() throws(UserError) {
+    /// Reads the upstream servers for the first time.
+    package func loadUpstreams() throws(UserError) {
         // An unreadable system resolv.conf may be fixed later, but an unreadable file in `--forward` is a configuration
         // error.
         if usesSystemResolvers { source.reload(acceptsEmptyFile: true) } else { try source.load() }
     }
 
-    var service: (any Service)? { source }
-    func reload() async { source.reload(acceptsEmptyFile: true) }
+    package var service: (any Service)? { source }
+    package func reload() async { source.reload(acceptsEmptyFile: true) }
 
-    var degradations: [Degradation] {
+    package var degradations: [Degradation] {
         let silent = forwarder.silentUpstreams.map { "upstream \(SocketEndpoint.text(of: $0)) is not responding" }
-        return ([source.trouble].compactMap { $0 } + silent).map { .init(what: "forwarding", why: $0) }
+        return ([source.degradation].compactMap { $0 } + silent).map { .init(what: "forwarding", why: $0) }
     }
 
-    func metrics() -> [MetricFamily] { ServerMetrics.forwarder(forwarder.counters) }
+    package func metrics() -> [MetricFamily] { forwarder.counters.metrics }
 }

@@ -1,9 +1,9 @@
-import DNSServer
 import Files
 import Logging
 import NIOCore
-import Persistence
+import ServerRuntime
 import ServiceLifecycle
+import Settings
 import Synchronization
 
 /// Supplies the forwarder's upstream servers, from `--forward` or from a resolv.conf file, excluding this server
@@ -18,10 +18,10 @@ final class UpstreamProvider: Service {
         var wasEmpty = false
         /// Why the file could not be read.
         var problem: UserError?
-        var settings: ServeSettings
+        var configuration: ForwardingConfiguration
     }
 
-    private static let pause: Duration = .seconds(2)
+    private static let pollInterval: Duration = .seconds(2)
     /// The maximum size of the file, in bytes.
     private static let maxFileBytes = 1 << 20
 
@@ -29,29 +29,29 @@ final class UpstreamProvider: Service {
     private let logger: Logger
     private let state: Mutex<State>
 
-    init(_ settings: ServeSettings, forwarder: Forwarder, logger: Logger) {
-        state = Mutex(State(settings: settings))
+    init(_ configuration: ForwardingConfiguration, forwarder: Forwarder, logger: Logger) {
+        state = Mutex(State(configuration: configuration))
         self.forwarder = forwarder
         self.logger = logger
     }
 
     func run() async throws {
         await cancelWhenGracefulShutdown {
-            while (try? await Task.sleep(for: Self.pause)) != nil { self.reload(acceptsEmptyFile: false) }
+            while (try? await Task.sleep(for: Self.pollInterval)) != nil { self.reload(acceptsEmptyFile: false) }
         }
     }
 
     /// Validates new settings and returns a step that switches to their upstream servers.
-    func prepare(_ settings: ServeSettings) throws(UserError) -> SettingChange.Step {
-        _ = try Self.named(by: settings)
+    func prepare(_ configuration: ForwardingConfiguration) throws(UserError) -> SettingChange.Step {
+        _ = try Self.readUpstreams(configuration)
         return {
-            self.state.withLock { $0.settings = settings }
+            self.state.withLock { $0.configuration = configuration }
             self.reload(acceptsEmptyFile: true)
         }
     }
 
     /// The reason why forwarding does not work as configured, or nil if it does.
-    var trouble: String? {
+    var degradation: String? {
         state.withLock { state in
             if let problem = state.problem { return "\(problem.what): \(problem.why)" }
             guard let upstreams = state.upstreams, upstreams.servers.isEmpty else { return nil }
@@ -81,12 +81,12 @@ final class UpstreamProvider: Service {
 
     /// Reads the configured upstream servers and passes them to the forwarder if they have changed.
     func load(acceptsEmptyFile: Bool = true) throws(UserError) {
-        let settings = state.withLock { $0.settings }
-        guard let (wanted, file) = try Self.named(by: settings) else { return }
+        let configuration = state.withLock { $0.configuration }
+        guard let (wanted, file) = try Self.readUpstreams(configuration) else { return }
         var upstreams = wanted
         // A listener on port 0 needs no special handling, because no configured upstream has its ephemeral port.
         upstreams.servers = Forwarder.excluding(
-            wanted.servers, listeners: settings.dns.compactMap(\.socketAddress))
+            wanted.servers, listeners: configuration.listeners.compactMap(\.socketAddress))
         let isEmpty = file?.nameservers.isEmpty ?? false
         let isNew = state.withLock { state in
             defer { state.wasEmpty = isEmpty }
@@ -95,12 +95,14 @@ final class UpstreamProvider: Service {
             forwarder.use(upstreams)
             return true
         }
-        if isNew { logUpstreams(upstreams, leftOut: wanted.servers.filter { !upstreams.servers.contains($0) }, file) }
+        if isNew { logUpstreams(upstreams, skipped: wanted.servers.filter { !upstreams.servers.contains($0) }, file) }
     }
 
     /// Reads the resolv.conf file as the server does, and returns warnings about it.
-    static func check(_ settings: ServeSettings) throws(UserError) -> [String] {
-        guard case .file(let path) = settings.forward, let file = try named(by: settings)?.1 else { return [] }
+    static func check(_ configuration: ForwardingConfiguration) throws(UserError) -> [String] {
+        guard case .file(let path) = configuration.target, let file = try readUpstreams(configuration)?.1 else {
+            return []
+        }
         var warnings = file.ignored.map { "\(path):\($0.line): line is ignored: \($0.reason)" }
         if file.nameservers.isEmpty {
             warnings.append(
@@ -110,9 +112,11 @@ final class UpstreamProvider: Service {
     }
 
     /// Returns the configured upstreams and the file that they came from, if any. Returns nil if forwarding is off.
-    private static func named(by settings: ServeSettings) throws(UserError) -> (Upstreams, ResolvConf?)? {
-        let policy = settings.forwardPolicy.flatMap(ForwardPolicy.init)
-        switch settings.forward {
+    private static func readUpstreams(_ configuration: ForwardingConfiguration) throws(UserError) -> (
+        Upstreams, ResolvConf?
+    )? {
+        let policy = configuration.policy
+        switch configuration.target {
         case .off: return nil
         case .servers(let servers):
             return (Upstreams(servers: servers.compactMap(\.socketAddress), policy: policy ?? .random), nil)
@@ -133,13 +137,13 @@ final class UpstreamProvider: Service {
         }
     }
 
-    private func logUpstreams(_ upstreams: Upstreams, leftOut: [SocketAddress], _ file: ResolvConf?) {
+    private func logUpstreams(_ upstreams: Upstreams, skipped: [SocketAddress], _ file: ResolvConf?) {
         for line in file?.ignored ?? [] {
             logger.warning(
                 "ignoring invalid line in the resolver configuration",
                 metadata: ["line": "\(line.line)", "reason": "\(line.reason)"])
         }
-        for server in leftOut {
+        for server in skipped {
             logger.warning(
                 "ignoring an upstream server that is this server itself",
                 metadata: ["server": "\(SocketEndpoint.text(of: server))"])
@@ -154,12 +158,12 @@ final class UpstreamProvider: Service {
 
     /// Returns the DNS servers used to resolve the names of cluster members: the upstreams, or the host's resolvers if
     /// forwarding is off.
-    static func resolvers(_ settings: ServeSettings) -> [SocketAddress] {
-        switch settings.forward {
+    static func resolvers(_ configuration: ForwardingConfiguration) -> [SocketAddress] {
+        switch configuration.target {
         case .servers(let servers): return servers.compactMap(\.socketAddress)
         // If the file is unreadable, the system resolver can still look up hosts.
         case .file(let path): return ResolvConf.parse((try? text(of: path)) ?? "").nameservers
-        case .off: return ResolvConf.parse((try? text(of: ServeSettings.resolverFile)) ?? "").nameservers
+        case .off: return ResolvConf.parse((try? text(of: ForwardingConfiguration.resolverFile)) ?? "").nameservers
         }
     }
 }

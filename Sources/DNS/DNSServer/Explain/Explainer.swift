@@ -15,12 +15,12 @@ final class Explainer: Sendable {
     private let registry: Registry
     private let engine: Mutex<EngineBox>
     private let deferred: DeferredAnswers
-    private let forwarder: Forwarder
+    private let forwarder: any QueryForwarder
     private let stubs: StubMatcher?
     private let clock: RegistryClock
 
     init(
-        view: DNSView, registry: Registry, engine: EngineBox, deferred: DeferredAnswers, forwarder: Forwarder,
+        view: DNSView, registry: Registry, engine: EngineBox, deferred: DeferredAnswers, forwarder: any QueryForwarder,
         stubs: StubMatcher?, clock: RegistryClock
     ) {
         self.view = view
@@ -147,7 +147,7 @@ final class Explainer: Sendable {
             if case .kept(let server?, _, _) = after {
                 notes.note(.forward, "The query was forwarded to \(Self.text([server])).")
             } else {
-                notes.note(.forward, "The query was forwarded to \(Self.text(forwarder.upstreams.servers)).")
+                notes.note(.forward, "The query was forwarded to \(Self.text(forwarder.upstreamServers)).")
             }
         }
     }

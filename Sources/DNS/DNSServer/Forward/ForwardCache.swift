@@ -1,5 +1,5 @@
 import DNSWire
-import Synchronization
+package import Synchronization
 
 /// A lock-free copy of the forwarder's cache, from which worker threads answer external names on the hot path.
 ///
@@ -9,7 +9,7 @@ import Synchronization
 /// inside an epoch. A node's `number` field is its "recently used" flag. It is an aligned, zero-initialized word that
 /// is only accessed atomically.
 @safe
-final class ForwardCache: Sendable {
+package final class ForwardCache: Sendable {
     /// The state protected by the lock.
     private struct State {
         var retired = RetiredBlocks()
@@ -19,12 +19,12 @@ final class ForwardCache: Sendable {
     let table = NameTable(seed: .random(in: .min ... .max))
     let epochs = Epochs()
     /// Address queries for names with fewer labels than this are not forwarded.
-    let ndots: Atomic<Int>
+    package let ndots: Atomic<Int>
     private let state = Mutex(State())
     private let clientChanges = Atomic<UInt64>(0)
     private let answered = Atomic<Int>(0)
 
-    init(ndots: Int) { self.ndots = Atomic(ndots) }
+    package init(ndots: Int) { self.ndots = Atomic(ndots) }
 
     deinit { table.freeNames() }
 
@@ -43,16 +43,16 @@ final class ForwardCache: Sendable {
     var clientsCount: UInt64 { clientChanges.load(ordering: .acquiring) }
 
     /// The number of queries that worker threads answered from this cache.
-    var answeredCount: Int { answered.load(ordering: .relaxed) }
+    package var answeredCount: Int { answered.load(ordering: .relaxed) }
 
     /// Makes a response available to workers until it is removed or expires.
-    func publish(_ answer: ComposedAnswer, for key: QuestionKey) {
-        let block = AnswerBlock.make(answer)
+    package func publish(_ response: Response, for key: QuestionKey) {
+        let block = AnswerBlock.make(response.composed)
         state.withLock { state in _ = table.publish(block, at: key.name, &state.retired, epochs) }
     }
 
     /// Removes a published response.
-    func remove(_ key: QuestionKey) {
+    package func remove(_ key: QuestionKey) {
         state.withLock { state in
             guard let node = table.find(key.name) else { return }
             node.dropAnswer(key.type, &state.retired, epochs)
@@ -61,7 +61,7 @@ final class ForwardCache: Sendable {
     }
 
     /// Whether a worker has served this name since the last call.
-    func wasUsed(_ key: QuestionKey) -> Bool {
+    package func wasUsed(_ key: QuestionKey) -> Bool {
         state.withLock { _ in
             guard let node = table.find(key.name) else { return false }
             return unsafe Self.mark(of: node).pointee.exchange(0, ordering: .relaxed) != 0

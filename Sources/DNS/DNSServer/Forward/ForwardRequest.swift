@@ -1,6 +1,6 @@
 package import DNSClient
 package import DNSWire
-import NIOCore
+package import NIOCore
 
 /// A client's query to be forwarded, and the constraints on its response.
 package struct ForwardRequest: Sendable {
@@ -20,11 +20,11 @@ package struct ForwardRequest: Sendable {
     /// Whether addresses are rotated (round robin).
     package var rotatesAddresses = false
     /// The raw question section, which is echoed in the response.
-    let questionBytes: [UInt8]
+    package let questionBytes: [UInt8]
     /// The key for caching and coalescing.
-    let key: QuestionKey
+    package let key: QuestionKey
     /// Set if the name is a special-use name that restricts forwarding.
-    let specialName: SpecialName?
+    package let specialName: SpecialName?
 
     /// Creates a request from a query parsed from `message`. Returns nil if the query should not be answered.
     package init?(parsed: ParsedQuery, message: RawSpan, transport: DNSTransport, limit: Int) {
@@ -52,7 +52,7 @@ package struct ForwardRequest: Sendable {
     }
 
     /// Creates an internal request for resolving an alias or a target.
-    init(lookup name: DomainName, type: RRType) {
+    package init(lookup name: DomainName, type: RRType) {
         let question = Question(name: name, type: type)
         let number = type.rawValue
         self.init(
@@ -89,7 +89,7 @@ package enum ForwardOutcome: Hashable, Sendable {
 }
 
 /// The origin of a response for an external name that needs no upstream query.
-enum ForwardOrigin: Sendable {
+package enum ForwardOrigin: Sendable {
     /// The name is never forwarded. `isShort` is true if that is because it has too few labels.
     case name(isShort: Bool)
     /// The response has been in the cache for `seconds`.

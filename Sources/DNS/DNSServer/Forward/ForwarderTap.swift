@@ -1,15 +1,16 @@
-import DNSClient
-import NIOCore
+import Basics
+package import DNSClient
+package import NIOCore
 import RegistryStore
 import Synchronization
 
 /// Passes upstream queries and their responses to the query taps.
-final class ForwarderTap: Sendable {
+package final class ForwarderTap: Sendable {
     /// Locked because upstream queries run concurrently. The hot path never takes this lock.
     private let rings: Mutex<[TapRing]>
 
     /// Returns nil if there are no taps.
-    init?(_ taps: [QueryTap]) {
+    package init?(_ taps: [QueryTap]) {
         guard !taps.isEmpty else { return nil }
         rings = Mutex(taps.map { $0.makeRing() })
     }
@@ -17,7 +18,7 @@ final class ForwarderTap: Sendable {
     /// Records that a query is being sent.
     ///
     /// - Returns: A closure to call with the response, or with an empty array if there is none.
-    func asks(
+    package func recordQuery(
         _ query: [UInt8], _ server: SocketAddress, _ transport: DNSTransport
     ) -> @Sendable (_ answer: [UInt8]) -> Void {
         let queryTime = SystemTime.unixNanoseconds()

@@ -1,8 +1,8 @@
-import DNSWire
-import NIOCore
+package import DNSWire
+package import NIOCore
 
 /// A special-use name or reverse name that must not be forwarded to arbitrary servers.
-enum SpecialName: Sendable {
+package enum SpecialName: Sendable {
     /// The name does not exist in the DNS and gets NXDOMAIN.
     case missing
     /// The name gets NODATA without being forwarded.
@@ -66,7 +66,7 @@ extension IPNetwork {
 
 extension SocketAddress {
     /// Whether the address is loopback, private or link-local.
-    var isPrivateUse: Bool {
+    package var isPrivateUse: Bool {
         let address = ClientAddress(self)
         return IPNetwork.privateUse.contains { $0.contains(address) }
     }

@@ -1,45 +1,121 @@
-import DNSServer
-import HTTPAdmin
-import HTTPServer
+import Basics
+import DNSWire
+package import Metrics
+import NIOCore
+package import RegistryStore
+package import ServerRuntime
 import ServiceLifecycle
+package import Settings
+import Synchronization
 
-/// Runs the DNS server, whose sockets are already bound. At startup, queries wait briefly in the socket buffers for the
-/// external store to load.
-struct DNSPart: Service, ServerPart {
-    let server: DNSServerService
-    /// The bound addresses, with the actual port numbers.
-    let addresses: [String]
-    /// Nil if there is no external store.
-    let store: ExternalStoreService?
+/// The server part that runs the DNS server.
+package final class DNSPart: Service, ServerPart {
+    private struct State {
+        /// The bound addresses, with the actual port numbers.
+        var addresses: [String] = []
+        var waitBeforeServing: @Sendable () async -> Void = {}
+    }
 
-    func run() async throws {
-        await cancelWhenGracefulShutdown { await store?.waitBrieflyUntilReady() }
+    package let server: DNSServerService
+    private let listen: [SocketEndpoint]
+    private let forwarding: any ForwardingProvider
+    private let connectionLimiter: ConnectionLimiter
+    private let state = Mutex(State())
+
+    /// Creates the server and its view. Call `bind` before `run`.
+    ///
+    /// - Parameters:
+    ///   - taps: The observers of every query, such as the query log.
+    ///   - configureView: Adds what other features contribute to the view, such as a name scheme.
+    package init(
+        _ configuration: DNSConfiguration, context: ServerContext, registry: Registry, clock: RegistryClock,
+        forwarding: any ForwardingProvider, taps: [QueryTap], configureView: (inout ViewConfiguration) -> Void
+    ) {
+        let recursion = forwarding.initialRecursion
+        var view = configuration.viewConfiguration(forwards: recursion.isAvailable)
+        configureView(&view)
+        var options = DNSServerConfiguration(
+            listen: configuration.listen.compactMap(\.socketAddress),
+            threads: configuration.threads ?? System.coreCount, view: view, allowRecursion: recursion.clients,
+            version: BuildInfo.versionText)
+        options.open = context.sockets.dnsSockets
+        options.xdp = configuration.xdp
+        options.udpSizes = UDPSizes(
+            others: configuration.udpSize, near: configuration.udpSizeLocal, nearNetworks: IPNetwork.privateUse)
+        options.taps = taps
+        server = DNSServerService(
+            configuration: options, registry: registry, clock: clock, forwarder: forwarding.queryForwarder,
+            stubs: configuration.stubZones ? StubMatcher(view, layout: registry.layout) : nil,
+            logger: context.logs.loggerForEventLoops("dns"))
+        listen = configuration.listen
+        self.forwarding = forwarding
+        connectionLimiter = context.connectionLimiter
+    }
+
+    package var view: DNSView { server.view }
+
+    /// Opens the server's sockets.
+    package func bind() async throws(UserError) {
+        do {
+            let addresses = try await server.bind().map(SocketEndpoint.text(of:))
+            for listener in server.listeners { await connectionLimiter.manage(for: listener, "--dns") }
+            state.withLock { $0.addresses = addresses }
+        } catch let error as DNSServerError where error.flag == "--dns-xdp" {
+            throw UserError(
+                what: "\(error.flag) \(error.value)", why: error.reason,
+                remedy: "AF_XDP requires an interface with no other XDP program, the capabilities CAP_NET_ADMIN, "
+                    + "CAP_NET_RAW and CAP_BPF, and 4 MiB of locked memory (ulimit -l) per queue")
+        } catch let error as DNSServerError {
+            throw .listener(error.flag, error.value, error.reason)
+        } catch {
+            throw .listener("--dns", listen.map(\.description).joined(separator: ","), "\(error)")
+        }
+    }
+
+    /// Makes `run` call `wait` before it serves, for example until an external store has loaded. Meanwhile, queries wait
+    /// in the socket buffers.
+    package func delayServing(until wait: @escaping @Sendable () async -> Void) {
+        state.withLock { $0.waitBeforeServing = wait }
+    }
+
+    package func run() async throws {
+        let wait = state.withLock { $0.waitBeforeServing }
+        await cancelWhenGracefulShutdown { await wait() }
         try await server.run()
     }
 
     /// The view is filled slightly after the store or replication reports ready. Clients query as soon as the node is
     /// ready, so readiness must wait for the view too.
-    var notReady: String? { server.view.isFilled ? nil : "dns: waiting for the registry to load" }
-    var livenessFailures: [String] { server.lostSockets.filter(\.isAll).map { "DNS over UDP: \($0)" } }
-    var livenessSignals: [LivenessSignal] { server.livenessSignals }
-    var statusFields: [StatusField] {
+    package var notReady: String? { server.view.isFilled ? nil : "dns: waiting for the registry to load" }
+    package var livenessFailures: [String] { server.lostSockets.filter(\.isAll).map { "DNS over UDP: \($0)" } }
+    package var livenessSignals: [LivenessSignal] { server.livenessSignals }
+    package var statusFields: [StatusField] {
         server.lostSockets.prefix(1).map { (name: "dns", value: "\($0)") }
             + (server.interfaces.map { [(name: "dns_xdp", value: $0)] } ?? [])
     }
-    var degradations: [Degradation] { server.lostSockets.map { .init(what: "dns", why: "\($0)") } }
-    func prepare(_ change: SettingChange) -> SettingChange.Step? {
-        guard
-            change.concerns(
-                DNSSettings.ttl.spec, DNSSettings.minTTL.spec, DNSSettings.priority.spec,
-                DNSSettings.hostmaster.spec, DNSSettings.ndots.spec, DNSSettings.roundRobin.spec,
-                ForwardSettings.forward.spec, ForwardSettings.allowRecursion.spec,
-                RegistrySettings.namespaceClients.spec)
-        else { return nil }
-        return { [server] in
-            server.use(ViewConfiguration(change.settings), allowRecursion: change.settings.recursionClients)
-        }
+    package var degradations: [Degradation] { server.lostSockets.map { .init(what: "dns", why: "\($0)") } }
+
+    package func prepare(_ change: SettingChange) throws(UserError) -> SettingChange.Step? {
+        let changesResponses = change.concerns(
+            DNSSettings.ttl.spec, DNSSettings.minTTL.spec, DNSSettings.priority.spec, DNSSettings.hostmaster.spec,
+            DNSSettings.ndots.spec, DNSSettings.roundRobin.spec, DNSSettings.namespaceClients.spec)
+        let (recursion, changesRecursion) = try forwarding.recursion(after: change)
+        guard changesResponses || changesRecursion else { return nil }
+        let view = try DNSConfiguration(change.values).viewConfiguration(forwards: recursion.isAvailable)
+        return { [server] in server.use(view, allowRecursion: recursion.clients) }
     }
 
-    func metrics() -> [MetricFamily] { ServerMetrics.dns(server) }
-    func add(to line: inout StartupLine) { line.dns = addresses }
+    package func metrics() -> [MetricFamily] { DNSMetrics.families(of: server) }
+    package func add(to line: inout StartupLine) { line.dns = state.withLock { $0.addresses } }
+}
+
+extension InheritedSockets {
+    /// The inherited DNS sockets.
+    fileprivate var dnsSockets: [OpenSocket] {
+        (byUse[.dns] ?? []).compactMap { socket in
+            socket.endpoint.socketAddress.map {
+                OpenSocket(descriptor: socket.descriptor, address: $0, isStream: socket.isStream)
+            }
+        }
+    }
 }

@@ -1,4 +1,3 @@
-import DNSServer
 import Metrics
 
 enum LatencyMetrics {

@@ -1,29 +1,40 @@
-import DNSServer
-import Dashboard
+import ServerRuntime
 import ServiceLifecycle
 import Synchronization
 
 /// Tracks the DNS query rate and latency over a sliding ten-second window, with a few minutes of history.
-final class QueryRate: Service, ServerPart {
+package final class QueryRate: Service, ServerPart {
+    /// The traffic in one window.
+    package struct Traffic: Sendable {
+        package let queriesPerSecond: Double
+        /// The latency percentiles in milliseconds, or nil if there were no queries.
+        package let medianLatency: Double?
+        package let p99Latency: Double?
+    }
+
     /// The length of the window, in seconds.
     private static let window = 10
-    /// The seconds between chart points. `memory` is the number of seconds of history.
+    /// The seconds between the points of `history`.
     private static let step = 2
-    private static let memory = TrafficSample.shown * step
 
     private struct Sample: Sendable {
         /// The total since startup.
-        var questions: UInt64
+        var queries: UInt64
         var answers: [UInt64]
     }
 
     private let dns: DNSServerService
+    private let historySeconds: Int
     /// One sample per second, oldest first.
     private let samples = Mutex<[Sample]>([])
 
-    init(_ dns: DNSServerService) { self.dns = dns }
+    /// - Parameter historyPoints: The maximum number of points in `history`.
+    package init(_ dns: DNSServerService, historyPoints: Int) {
+        self.dns = dns
+        historySeconds = historyPoints * Self.step
+    }
 
-    func run() async throws {
+    package func run() async throws {
         await cancelWhenGracefulShutdown {
             while (try? await Task.sleep(for: .seconds(1))) != nil { self.sample() }
         }
@@ -32,41 +43,41 @@ final class QueryRate: Service, ServerPart {
     private func sample() {
         let total = dns.totals.values.first { $0.name == "queries" }?.value ?? 0
         // Exclude forwarded queries, whose latency reflects the upstreams more than this node.
-        let sample = Sample(questions: total, answers: dns.latency.own.answers)
+        let sample = Sample(queries: total, answers: dns.latency.own.answers)
         samples.withLock { samples in
             samples.append(sample)
-            if samples.count > Self.memory + Self.window { samples.removeFirst() }
+            if samples.count > historySeconds + Self.window { samples.removeFirst() }
         }
     }
 
-    var statistics: [(name: String, value: Double)] {
+    package var statistics: [(name: String, value: Double)] {
         let now = samples.withLock { samples in Self.traffic(samples, at: samples.count - 1) }
         return [
-            (name: "queries_per_second", value: now.questions),
-            (name: "dns_latency_median_ms", value: now.median ?? .nan),
-            (name: "dns_latency_p99_ms", value: now.slowest ?? .nan),
+            (name: "queries_per_second", value: now.queriesPerSecond),
+            (name: "dns_latency_median_ms", value: now.medianLatency ?? .nan),
+            (name: "dns_latency_p99_ms", value: now.p99Latency ?? .nan),
         ]
     }
 
     /// The last few minutes of traffic, for the dashboard's charts.
-    var history: [TrafficSample] {
+    package var history: [Traffic] {
         let samples = samples.withLock { $0 }
-        let first = max(0, samples.count - Self.memory)
+        let first = max(0, samples.count - historySeconds)
         // Count back from the newest sample, so that it is always the last point.
         return (first..<samples.count).filter { (samples.count - 1 - $0) % Self.step == 0 }.map {
             Self.traffic(samples, at: $0)
         }
     }
 
-    private static func traffic(_ samples: [Sample], at index: Int) -> TrafficSample {
+    private static func traffic(_ samples: [Sample], at index: Int) -> Traffic {
         let start = max(0, index - window)
-        guard index > start else { return TrafficSample(questions: 0, median: nil, slowest: nil) }
+        guard index > start else { return Traffic(queriesPerSecond: 0, medianLatency: nil, p99Latency: nil) }
         let (first, last) = (samples[start], samples[index])
         let answers = zip(last.answers, first.answers).map { $0 &- $1 }
-        return TrafficSample(
-            questions: Double(last.questions &- first.questions) / Double(index - start),
-            median: LatencyCounts.milliseconds(of: 0.5, among: answers),
-            slowest: LatencyCounts.milliseconds(of: 0.99, among: answers))
+        return Traffic(
+            queriesPerSecond: Double(last.queries &- first.queries) / Double(index - start),
+            medianLatency: LatencyCounts.milliseconds(of: 0.5, among: answers),
+            p99Latency: LatencyCounts.milliseconds(of: 0.99, among: answers))
     }
 }
 

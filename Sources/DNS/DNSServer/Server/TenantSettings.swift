@@ -1,14 +1,18 @@
-import DNSServer
+import Basics
 import DNSWire
 import RegistryStore
+import Settings
 
 /// The namespaces served over DNS, with their domains and allowed clients, from `--domain`, `--namespace-domain` and
 /// `--namespace-clients`.
-struct TenantSettings: Sendable {
+package struct TenantSettings: Sendable {
     /// The default namespace.
-    private(set) var own: Tenant
+    package private(set) var own: Tenant
     /// The other namespaces, in the configured order.
-    private(set) var others: [Tenant] = []
+    package private(set) var others: [Tenant] = []
+
+    /// All namespaces, starting with the default one.
+    package var all: [Tenant] { [own] + others }
 
     init(_ values: SettingValues) throws(UserError) {
         let place = values.place(DNSSettings.domain.spec.name)
@@ -20,12 +24,12 @@ struct TenantSettings: Sendable {
         }
         own = Tenant(.default, domain: first)
         for domain in domains { Self.add(domain, to: &own) }
-        for given in values.list(RegistrySettings.namespaceDomain) { try add(given, values) }
-        for given in values.list(RegistrySettings.namespaceClients) { try add(given, values) }
+        for given in values.list(DNSSettings.namespaceDomain) { try add(given, values) }
+        for given in values.list(DNSSettings.namespaceClients) { try add(given, values) }
     }
 
     private static func domain(_ text: String, _ place: String) throws(UserError) -> OwnerName {
-        let domain = try ServeSettings.name(text, place)
+        let domain = try SettingValues.domainName(text, location: place)
         guard !domain.isRoot else {
             throw UserError(
                 what: place, why: "the DNS root cannot be used as a domain", remedy: "use a name such as skydns.local")
@@ -38,7 +42,7 @@ struct TenantSettings: Sendable {
         guard let text = values.value(DNSSettings.consulDomain), text != "off" else { return nil }
         let place = values.place(DNSSettings.consulDomain.spec.name)
         let domain = try Self.domain(text, place)
-        guard let owner = ([own] + others).first(where: { $0.domains.contains(domain) }) else { return domain }
+        guard let owner = all.first(where: { $0.domains.contains(domain) }) else { return domain }
         throw UserError(
             what: place, why: "\(domain) is already a domain of the namespace \(owner.namespace)",
             remedy: "use a separate domain, such as consul")
@@ -49,7 +53,7 @@ struct TenantSettings: Sendable {
     }
 
     private mutating func add(_ given: NamespaceDomain, _ values: SettingValues) throws(UserError) {
-        let place = values.place(RegistrySettings.namespaceDomain.spec.name)
+        let place = values.place(DNSSettings.namespaceDomain.spec.name)
         let domain = try Self.domain(given.domain, place)
         let namespace = given.namespace
         do throws(RegistryError) {
@@ -66,7 +70,7 @@ struct TenantSettings: Sendable {
                 why: "\(domain) is assigned to the default namespace, which takes its domains from --domain",
                 remedy: "use --domain \(domain.textWithoutFinalDot)")
         }
-        if let owner = ([own] + others).first(where: { $0.namespace != namespace && $0.domains.contains(domain) }) {
+        if let owner = all.first(where: { $0.namespace != namespace && $0.domains.contains(domain) }) {
             throw UserError(
                 what: place, why: "\(domain) is assigned to both of the namespaces \(owner.namespace) and \(namespace)",
                 remedy: "give each namespace its own domain")
@@ -85,31 +89,22 @@ struct TenantSettings: Sendable {
             others[number].clients.append(given.network)
         } else {
             throw UserError(
-                what: values.place(RegistrySettings.namespaceClients.spec.name),
+                what: values.place(DNSSettings.namespaceClients.spec.name),
                 why: "the namespace \(PlainText.quoted(given.namespace.tenant)) has no DNS domain",
                 remedy: "add --namespace-domain \(given.namespace)=NAME")
         }
     }
 }
 
-extension ServeSettings {
-    /// The key layout: the path prefix, and the domains that belong to each namespace.
-    var layout: KeyLayout {
-        KeyLayout(
-            prefix: pathPrefix, domain: domain,
-            tenants: ([tenants.own] + tenants.others).map { ($0.namespace, $0.domains) })
-    }
-}
-
 /// One value of `--namespace-domain`.
-struct NamespaceDomain: Sendable {
+package struct NamespaceDomain: Sendable {
     let namespace: Namespace
     /// The domain as written, not yet validated.
     let domain: String
 }
 
 /// One value of `--namespace-clients`.
-struct NamespaceClients: Sendable {
+package struct NamespaceClients: Sendable {
     let namespace: Namespace
     let network: IPNetwork
 }
@@ -126,10 +121,8 @@ extension ValueParser where Value == NamespaceClients {
     static let namespaceClients = ValueParser(
         noun: "a namespace and a network", example: "NS=CIDR such as team=10.0.0.0/8"
     ) { text in
-        guard let (namespace, network) = parts(text), let network = IPNetwork.parse(network),
-            let clients = IPNetwork(octets: network.octets, prefixLength: network.prefixLength)
-        else { return nil }
-        return NamespaceClients(namespace: Namespace(namespace), network: clients)
+        guard let (namespace, network) = parts(text), let network = IPNetwork.parse(network) else { return nil }
+        return NamespaceClients(namespace: Namespace(namespace), network: network)
     }
 }
 

@@ -1,3 +1,4 @@
+import Basics
 import DNSClient
 import DNSWire
 import Logging
@@ -50,7 +51,7 @@ final class DeferredAnswers: Sendable {
     private let view: DNSView
     private let engine: Mutex<EngineBox>
     let slowQueries: SlowQueryQueue
-    private let forwarder: Forwarder
+    private let forwarder: any QueryForwarder
     private let stubs: StubMatcher?
     private let clock: RegistryClock
     private let udpSizes: UDPSizes
@@ -63,7 +64,8 @@ final class DeferredAnswers: Sendable {
     private let continuation: AsyncStream<DeferredQuery>.Continuation
 
     init(
-        view: DNSView, engine: EngineBox, slowQueries: SlowQueryQueue, forwarder: Forwarder, stubs: StubMatcher?,
+        view: DNSView, engine: EngineBox, slowQueries: SlowQueryQueue, forwarder: any QueryForwarder,
+        stubs: StubMatcher?,
         allowed: [IPNetwork], clock: RegistryClock, udpSizes: UDPSizes
     ) {
         self.view = view
@@ -72,7 +74,7 @@ final class DeferredAnswers: Sendable {
         self.slowQueries = slowQueries
         self.forwarder = forwarder
         self.stubs = stubs
-        forwarder.kept.clients = allowed
+        forwarder.sharedCache.clients = allowed
         self.clock = clock
         self.udpSizes = udpSizes
         (stream, continuation) = AsyncStream.makeStream(bufferingPolicy: .bufferingOldest(Self.maxInFlight))
@@ -115,10 +117,10 @@ final class DeferredAnswers: Sendable {
     }
 
     /// Sets the client networks that are allowed recursion.
-    func allow(_ networks: [IPNetwork]) { forwarder.kept.clients = networks }
+    func allow(_ networks: [IPNetwork]) { forwarder.sharedCache.clients = networks }
 
     /// The client networks that are allowed recursion.
-    var allowed: [IPNetwork] { forwarder.kept.clients }
+    var allowed: [IPNetwork] { forwarder.sharedCache.clients }
 
     /// Processes queries until `stop` is called.
     func run() async {

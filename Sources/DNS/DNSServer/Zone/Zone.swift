@@ -55,7 +55,7 @@ package struct Zone: Sendable {
     package var soa: SOA
     /// All other records, owners in the order of their first appearance.
     package var rrsets: [RRset]
-    /// Problems that don't prevent serving the zone, up to `ZoneFileParser.maxWarnings`.
+    /// Problems that don't prevent serving the zone, up to a limit that the parser sets.
     package var warnings: [ZoneFileProblem]
 
     package init(origin: OwnerName, soa: SOA, rrsets: [RRset], warnings: [ZoneFileProblem] = []) {
@@ -78,6 +78,14 @@ package struct ZoneFileProblem: Error, Hashable, Sendable, CustomStringConvertib
     package var value: String
     /// A description of what is valid there.
     package var expected: String
+
+    package init(file: String, line: Int, field: String, value: String, expected: String) {
+        self.file = file
+        self.line = line
+        self.field = field
+        self.value = value
+        self.expected = expected
+    }
 
     /// `zones/example.zone:12: <field>: "<value>": expected <…>`
     package var description: String { "\(file):\(line): \(field): \"\(value)\": expected \(expected)" }

@@ -1,3 +1,4 @@
+import DNSServer
 import DNSWire
 
 /// Accumulates a zone file's RRsets by owner, with their source locations.

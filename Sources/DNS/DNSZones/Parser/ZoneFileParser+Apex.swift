@@ -1,3 +1,4 @@
+import DNSServer
 package import DNSWire
 
 extension ZoneFileParser {

@@ -1,3 +1,4 @@
+import DNSServer
 import DNSWire
 
 extension ZoneFileParser {

@@ -1,3 +1,4 @@
+package import DNSServer
 package import DNSWire
 
 /// A BIND-compatible parser for zone files in master format (RFC 1035 §5, RFC 2308 §4, RFC 3597 §5).

@@ -1,4 +1,5 @@
 import Basics
+import Settings
 
 /// The destination of `--dnstap` messages.
 enum DnstapDestination: Hashable, Sendable, CustomStringConvertible {

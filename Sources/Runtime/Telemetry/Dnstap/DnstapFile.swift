@@ -1,5 +1,6 @@
 import DNSServer
 import Dispatch
+import Settings
 import Synchronization
 import SystemPackage
 

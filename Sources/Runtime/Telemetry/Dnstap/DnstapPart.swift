@@ -1,20 +1,21 @@
 import Basics
-import DNSServer
-import HTTPAdmin
-import HTTPServer
+package import DNSServer
 import Logging
+package import Metrics
+package import ServerRuntime
 import ServiceLifecycle
+package import Settings
 import Synchronization
 
 /// Sends every DNS query to a dnstap collector or file (`--dnstap`).
 ///
 /// While the collector is unreachable or slow, queries wait in the ring buffers of `QueryTap` and are dropped once
 /// those are full.
-final class DnstapPart: Service, ServerPart {
+package final class DnstapPart: Service, ServerPart {
     /// The interval between batches, which is short enough that a flood does not fill the ring buffers.
     private static let pause: Duration = .milliseconds(20)
 
-    let tap = QueryTap(.all, of: .messages)
+    package let tap = QueryTap(.all, of: .messages)
     private let place: DnstapDestination
     /// Nil if the destination is a collector.
     private let file: DnstapFile?
@@ -27,19 +28,19 @@ final class DnstapPart: Service, ServerPart {
     private let problem = Mutex<String?>("is not connected yet")
 
     /// Returns nil if dnstap is disabled. Throws if the file cannot be written.
-    init?(_ place: DnstapDestination, node: String, logger: Logger) throws(UserError) {
+    package init?(_ configuration: TelemetryConfiguration, context: ServerContext) throws(UserError) {
+        place = configuration.dnstap
         switch place {
         case .off: return nil
         case .file(let path): file = try DnstapFile(path)
         case .socket, .network: file = nil
         }
-        self.place = place
-        self.logger = logger
-        frames = DnstapFrames(identity: node, version: "regdns \(BuildInfo.version)")
+        logger = context.logs.logger("dnstap")
+        frames = DnstapFrames(identity: context.node, version: "regdns \(BuildInfo.version)")
         if file != nil { problem.withLock { $0 = nil } }
     }
 
-    func run() async throws {
+    package func run() async throws {
         if let file { await write(to: file) } else { await streamToCollector() }
     }
 
@@ -143,11 +144,11 @@ final class DnstapPart: Service, ServerPart {
 
     // MARK: Status and metrics
 
-    var degradations: [Degradation] {
+    package var degradations: [Degradation] {
         problem.withLock { $0 }.map { [.init(what: "dnstap", why: "\(place) \($0)")] } ?? []
     }
 
-    func metrics() -> [MetricFamily] {
+    package func metrics() -> [MetricFamily] {
         [
             MetricFamily(
                 "regdns_dnstap_connected", .gauge,

@@ -1,21 +1,23 @@
-import DNSServer
+package import DNSServer
 import DNSWire
 import Dispatch
 import FoundationEssentials
 import Logging
+package import Metrics
+package import ServerRuntime
 import ServiceLifecycle
+package import Settings
 import Synchronization
-import SystemPackage
 
 /// Writes the query log (`--query-log`) in batches, a few times a second.
 ///
 /// Writes run on a dispatch queue because they may block. Meanwhile, queries wait in the bounded buffers of `QueryTap`.
-final class QueryLogWriter: Service {
+package final class QueryLogWriter: Service, ServerPart {
     private static let pause: Duration = .milliseconds(250)
     /// How many times shutdown polls for a pending write, at intervals of 25 ms.
     private static let roundsAtEnd = 20
 
-    let tap: QueryTap
+    package let tap: QueryTap
     private let logs: LogFactory
     /// The log file, or nil to write to standard error.
     private let file: Mutex<RotatingFile?>
@@ -31,16 +33,16 @@ final class QueryLogWriter: Service {
     private let hasFailed = Atomic<Bool>(false)
 
     /// Throws if the file cannot be written.
-    init(_ settings: ServeSettings, logs: LogFactory) throws(UserError) {
-        tap = QueryTap(settings.queryLog)
-        self.logs = logs
+    package init(_ configuration: TelemetryConfiguration, context: ServerContext) throws(UserError) {
+        tap = QueryTap(configuration.queryLog)
+        logs = context.logs
         logger = logs.logger("queries")
-        file = Mutex(try Self.open(settings))
+        file = Mutex(try Self.open(configuration))
     }
 
     /// Returns the log file, or nil if the query log is disabled or goes to standard error.
-    private static func open(_ settings: ServeSettings) throws(UserError) -> RotatingFile? {
-        guard settings.queryLog != nil, let path = settings.queryLogFile else { return nil }
+    private static func open(_ configuration: TelemetryConfiguration) throws(UserError) -> RotatingFile? {
+        guard configuration.queryLog != nil, let path = configuration.queryLogFile else { return nil }
         let file = RotatingFile(path: path)
         do {
             try file.append([])
@@ -58,16 +60,30 @@ final class QueryLogWriter: Service {
     }
 
     /// Switches to the new query log settings for subsequent queries.
-    func prepare(_ change: SettingChange) throws(UserError) -> SettingChange.Step? {
-        guard change.concerns(OperationSettings.queryLog.spec, OperationSettings.queryLogFile.spec) else { return nil }
-        let next = try Self.open(change.settings)
+    package func prepare(_ change: SettingChange) throws(UserError) -> SettingChange.Step? {
+        guard change.concerns(TelemetrySettings.queryLog.spec, TelemetrySettings.queryLogFile.spec) else { return nil }
+        let configuration = TelemetryConfiguration(change.values)
+        let next = try Self.open(configuration)
         return {
             self.file.withLock { $0 = next }
-            self.tap.use(change.settings.queryLog)
+            self.tap.use(configuration.queryLog)
         }
     }
 
-    func run() async throws {
+    package func metrics() -> [MetricFamily] {
+        guard tap.isOn || counts.written > 0 else { return [] }
+        return [
+            .counter(
+                "regdns_dns_query_log_written_total", "DNS queries written to the query log.",
+                counts.written),
+            .counter(
+                "regdns_dns_query_log_left_out_total",
+                "DNS queries dropped from the query log because the buffer was full or the write failed.",
+                counts.leftOut),
+        ]
+    }
+
+    package func run() async throws {
         await cancelWhenGracefulShutdown {
             while (try? await Task.sleep(for: Self.pause)) != nil { self.write() }
         }
@@ -140,49 +156,5 @@ final class QueryLogWriter: Service {
         return LogLine.bytes(
             format, time: Date(timeIntervalSince1970: Double(entry.time) / 1000), level: .info, module: "queries",
             message: "query", metadata: fields.map { (key: $0.0, value: $0.1) })
-    }
-}
-
-/// An append-only file that is rotated to `<path>.1` when it is full, so that at most twice the size limit is used.
-struct RotatingFile: Sendable {
-    let path: String
-    var octetsMax: Int64 = 64 << 20
-
-    /// Appends `bytes`. The file is opened for each call, so other programs may move or delete it.
-    func append(_ bytes: [UInt8]) throws {
-        var file = try open()
-        defer { try? file.close() }
-        // Pipes and other special files cannot seek, and never count as full.
-        let size = (try? file.seek(offset: 0, from: .end)) ?? 0
-        if size > 0, size + Int64(bytes.count) > octetsMax, !isSystemPath {
-            try file.close()
-            try makeRoom()
-            file = try open()
-        }
-        _ = try file.writeAll(bytes)
-    }
-
-    /// Rotates the file to `<path>.1`, unless it is empty.
-    func makeRoom() throws {
-        guard !isSystemPath, FileManager.default.fileExists(atPath: path) else { return }
-        let file = try open()
-        let size = (try? file.seek(offset: 0, from: .end)) ?? 0
-        try file.close()
-        guard size > 0 else { return }
-        let previous = path + ".1"
-        if FileManager.default.fileExists(atPath: previous) { try FileManager.default.removeItem(atPath: previous) }
-        try FileManager.default.moveItem(atPath: path, toPath: previous)
-    }
-
-    /// Whether the path is a system alias such as `/dev/stdout`, which must never be renamed.
-    private var isSystemPath: Bool { path.hasPrefix("/dev/") || path.hasPrefix("/proc/") }
-
-    func open() throws -> FileDescriptor {
-        if !FileManager.default.fileExists(atPath: path) {
-            guard
-                FileManager.default.createFile(atPath: path, contents: nil, attributes: [.posixPermissions: 0o640])
-            else { throw CocoaError(.fileWriteUnknown) }
-        }
-        return try FileDescriptor.open(FilePath(path), .writeOnly, options: .closeOnExec)
     }
 }

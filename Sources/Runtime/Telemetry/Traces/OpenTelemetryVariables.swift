@@ -1,5 +1,6 @@
 import Basics
 import NIOHTTP1
+import Settings
 
 /// The standard `OTEL_*` variables, as the OpenTelemetry SDK environment variable specification defines them.
 ///

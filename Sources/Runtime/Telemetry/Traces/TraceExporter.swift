@@ -1,18 +1,20 @@
 import Basics
-import HTTPAdmin
 import HTTPClient
-import HTTPServer
+package import HTTPServer
 import JSON
 import Logging
+package import Metrics
 import NIOHTTP1
 import RegistryStore
+package import ServerRuntime
 import ServiceLifecycle
+import Settings
 import Synchronization
 
 /// Exports traces of HTTP requests to a collector (`--traces`) in batches, using OTLP/HTTP with JSON encoding.
 ///
 /// Requests never wait for the collector. Traces are dropped while the queue is full.
-final class TraceExporter: Service, ServerPart, RequestTracer {
+package final class TraceExporter: Service, ServerPart, RequestTracer {
     /// The maximum number of queued requests. `maxBatchSize` limits the number in one export.
     static let maxQueuedRequests = 8192
     private static let maxBatchSize = 512
@@ -39,14 +41,15 @@ final class TraceExporter: Service, ServerPart, RequestTracer {
     /// The reason why exporting is currently failing.
     private let problem = Mutex<String?>(nil)
 
-    init(_ choice: TraceConfiguration, node: String, logger: Logger) {
+    package init(_ choice: TraceConfiguration, context: ServerContext) {
         self.choice = choice
-        self.logger = logger
-        spans = TraceSpans(service: choice.service, node: node)
+        logger = context.logs.logger("traces")
+        spans = TraceSpans(service: choice.service, node: context.node)
         agents = choice.addresses.servers.map { server in
             (
                 HTTPAgent(
-                    server.origin, tls: choice.addresses.tls?.side,
+                    HTTPOrigin(host: server.host, port: server.port, isSecure: server.isSecure),
+                    tls: choice.addresses.tls?.side,
                     settings: .init(maxIdleConnections: 1, bodyMax: 1 << 20)),
                 server
             )
@@ -55,7 +58,7 @@ final class TraceExporter: Service, ServerPart, RequestTracer {
 
     // MARK: Requests
 
-    func begin(_ head: HTTPCall) -> RequestTrace {
+    package func begin(_ head: HTTPCall) -> RequestTrace {
         var random = SystemRandomNumberGenerator()
         let span = UInt64.random(in: 1 ... .max, using: &random)
         if let parent = head.headers[.traceParent].flatMap(TraceParent.init) {
@@ -73,7 +76,7 @@ final class TraceExporter: Service, ServerPart, RequestTracer {
         Double(UInt64(truncatingIfNeeded: trace) >> 11) / Double(UInt64(1) << 53) < choice.sample
     }
 
-    func end(_ request: TracedRequest) {
+    package func end(_ request: TracedRequest) {
         let ended = TraceSpans.Request(request, end: SystemTime.unixNanoseconds())
         let isKept = waiting.withLock { waiting in
             guard waiting.count < Self.maxQueuedRequests else { return false }
@@ -85,7 +88,7 @@ final class TraceExporter: Service, ServerPart, RequestTracer {
 
     // MARK: Exporting
 
-    func run() async throws {
+    package func run() async throws {
         var pauses = RetryBackoff(first: 1_000, longest: 30_000)
         var random = SystemRandomNumberGenerator()
         while !Task.isShuttingDownGracefully, !Task.isCancelled {
@@ -101,7 +104,7 @@ final class TraceExporter: Service, ServerPart, RequestTracer {
         _ = await exportAll()
     }
 
-    func reload() async { choice.addresses.tls?.reload(logger) }
+    package func reload() async { choice.addresses.tls?.reload(logger) }
 
     /// Exports everything in the queue. Returns false if the collector is temporarily unavailable.
     private func exportAll() async -> Bool {
@@ -131,7 +134,7 @@ final class TraceExporter: Service, ServerPart, RequestTracer {
         var request = HTTPRequest(
             .POST, server.prefix + choice.path, headers: .init(headers.map { ($0.key, $0.value) }),
             body: spans.document(batch).serialized())
-        request.credentials = server.credentials
+        if let value = server.authorization { request.credentials = ["Authorization": value] }
         for (name, value) in choice.headers { request.credentials.replaceOrAdd(name: name, value: value) }
         request.waits.whole = Self.exportTimeout
         do {
@@ -160,11 +163,11 @@ final class TraceExporter: Service, ServerPart, RequestTracer {
 
     // MARK: Status and metrics
 
-    var degradations: [Degradation] {
+    package var degradations: [Degradation] {
         problem.withLock { $0 }.map { [.init(what: "traces", why: $0)] } ?? []
     }
 
-    func metrics() -> [MetricFamily] {
+    package func metrics() -> [MetricFamily] {
         [
             MetricFamily(
                 "regdns_traces_exported_total", .counter,

@@ -1,7 +1,8 @@
 import NIOHTTP1
+package import Settings
 
 /// The settings of `--traces`.
-enum TraceSettings {
+package enum TraceSettings {
     static let flags = RegistryAddresses.Flags(
         "traces", product: "OTLP", variables: OpenTelemetryVariables.collector,
         help: "OTLP/HTTP collector that receives traces of HTTP requests, such as http://127.0.0.1:4318.")
@@ -13,11 +14,11 @@ enum TraceSettings {
         variables: OpenTelemetryVariables.ratio,
         help: "Sampling ratio for root spans, from 0 to 1. Requests with a traceparent header follow their parent.")
 
-    static let all = [flags.urls.spec] + flags.others + [service.spec, sample.spec]
+    package static let all = [flags.urls.spec] + flags.others + [service.spec, sample.spec]
 }
 
 /// The validated settings for exporting traces of HTTP requests.
-struct TraceConfiguration: Sendable {
+package struct TraceConfiguration: Sendable {
     let addresses: RegistryAddresses
     let service: String
     /// The sampling ratio, from 0 to 1.
@@ -30,7 +31,7 @@ struct TraceConfiguration: Sendable {
     let headers: HTTPHeaders
 
     /// Nil when tracing is off. Problems with `OTEL_*` variables are added to `warnings` instead of thrown.
-    init?(_ values: SettingValues, warnings: inout [String]) throws(UserError) {
+    package init?(_ values: SettingValues, warnings: inout [String]) throws(UserError) {
         let variables = OpenTelemetryVariables(values.environment)
         let urls = TraceSettings.flags.urls.spec
         if values.entry(urls.name) == nil, let warning = variables.unsupportedTransport { warnings.append(warning) }
@@ -82,7 +83,7 @@ struct TraceConfiguration: Sendable {
         }
     }
 
-    static func warnings(_ values: SettingValues) -> [String] {
+    package static func warnings(_ values: SettingValues) -> [String] {
         // Do not warn about `OTEL_*` variables, which are often set for other programs.
         let others = (TraceSettings.flags.others + [TraceSettings.service.spec, TraceSettings.sample.spec])
             .filter { !values.isFromDropInVariable($0) }

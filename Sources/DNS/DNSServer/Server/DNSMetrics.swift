@@ -1,0 +1,66 @@
+import Metrics
+
+/// Converts the counters of the DNS server to metric families.
+enum DNSMetrics {
+    static func families(of dns: DNSServerService) -> [MetricFamily] {
+        let values = dns.totals.values
+        func sum(_ name: String) -> Int { Int(clamping: values.first { $0.name == name }?.value ?? 0) }
+        let answers = ["answered", "nodata", "nxdomain", "refused", "formerr", "servfail", "other", "dropped"]
+        var families: [MetricFamily] = [
+            .counter(
+                "regdns_dns_queries_total", "DNS queries received over UDP and TCP, including malformed ones.",
+                sum("queries")),
+            MetricFamily(
+                "regdns_dns_responses_total", .counter,
+                help: "DNS queries that this node resolved itself, by outcome: answered (with records), nodata (the "
+                    + "name has no records of that type), an error code, or dropped (no response).",
+                samples: answers.map { MetricSample(sum($0), labels: [("outcome", $0)]) }),
+            LatencyMetrics.latency(dns.latency),
+            .counter(
+                "regdns_dns_truncated_total",
+                "DNS responses sent with the TC (truncated) flag.",
+                sum("truncated")),
+            .counter(
+                "regdns_dns_preserved_total",
+                "DNS responses that contain only expired instances retained by --preservation.",
+                sum("preserved")),
+            .counter(
+                "regdns_dns_composed_total",
+                "DNS responses built on demand because the name had changed or its response is not cached.",
+                sum("composed")),
+            .counter(
+                "regdns_dns_unsent_total", "DNS responses that the kernel failed to send over UDP.", sum("unsent")),
+            .gauge(
+                "regdns_dns_names", "DNS names that exist because of registrations.", dns.view.counts.names),
+            .gauge(
+                "regdns_dns_retired_blocks",
+                "Replaced DNS responses whose memory is not yet freed because a thread may be reading them.",
+                dns.view.counts.retired),
+            .gauge(
+                "regdns_dns_known_members",
+                "Instances of large services that are cached to speed up building the next DNS response.",
+                dns.view.counts.known),
+            .gauge(
+                "regdns_dns_retained_names",
+                "Names of services and Kubernetes namespaces that stay reserved after their last instance is gone.",
+                dns.view.retainedNames.count),
+            .counter(
+                "regdns_dns_retained_name_evictions_total",
+                "Reserved names that were released in less than an hour because their namespace had too many.",
+                dns.view.retainedNames.evictions),
+            .gauge(
+                "regdns_dns_answer_bytes",
+                "Memory used by cached DNS responses for local names, in bytes.",
+                dns.view.answerMemory.octets),
+            .counter(
+                "regdns_dns_answer_evictions_total",
+                "Cached DNS responses for local names evicted because of the memory limit.",
+                dns.view.answerMemory.dropped),
+        ]
+        for (name, help, value) in dns.transportCounts {
+            let kind: MetricFamily.Kind = name.hasSuffix("_total") ? .counter : .gauge
+            families.append(MetricFamily("regdns_dns_\(name)", kind, help: help, value: Int(clamping: value)))
+        }
+        return families
+    }
+}
