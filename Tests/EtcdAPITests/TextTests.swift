@@ -1,3 +1,4 @@
+import JSON
 import RegdnsTestKit
 import Testing
 
@@ -18,8 +19,8 @@ struct TextTests {
         ([], "\"\""),
     ])
     func jsonStrings(_ bytes: [UInt8], _ expected: String) {
-        var json = GoJSON()
-        json.string(bytes)
+        var json = JSONWriter(controlEscapes: .numeric)
+        json.string(bytes: bytes)
         #expect(String(decoding: json.bytes, as: UTF8.self) == expected)
     }
 

@@ -1,4 +1,6 @@
+import APISupport
 package import HTTPServer
+import JSON
 import RegistryStore
 
 /// Lets the handler serve a whole listener.
@@ -68,11 +70,8 @@ extension EtcdHTTPHandler: HTTPResponder {
 
     /// An error in etcd's `{"message":…}` format, without CORS headers.
     private static func rejection(_ error: APIError) -> EtcdResponse {
-        var json = GoJSON()
-        json.raw("{\"message\":")
-        json.string("\(error.message): \(error.detail)")
-        json.raw("}")
-        return EtcdResponse(status: error.status.code, contentType: .json, body: json.bytes, hasCORSHeaders: false)
+        let body = JSONWriter.etcdObject { $0.member("message", "\(error.message): \(error.detail)") }
+        return EtcdResponse(status: error.status.code, contentType: .json, body: body, hasCORSHeaders: false)
     }
 
     private static func refusal(_ code: V2Error.Code, _ cause: String) -> EtcdResponse {

@@ -19,32 +19,33 @@ package enum SkyDNSMessage {
     /// Encodes a registration so that it round-trips through `decode`. SkyDNS's own fields come first, in SkyDNS's
     /// order, and defaults are omitted.
     package static func encode(_ registration: Registration) -> [UInt8] {
-        var object = JSONObjectWriter()
-        object.text("host", registration.host.canonical.text)
-        object.number("port", registration.port)
-        object.number("priority", registration.priority)
-        object.number("weight", registration.weight)
-        object.text("text", registration.text)
-        if registration.mail { object.raw("mail", Array("true".utf8)) }
-        object.number("ttl", Int(registration.ttl))
-        object.number("targetstrip", registration.targetStrip)
-        object.text("group", registration.group)
-        if let instance = registration.instance {
-            object.string("service", instance.service)
-            object.text("id", instance.id)
-            if !instance.tags.isEmpty {
-                object.raw("tags", JSONValue.array(instance.tags.map { .string($0) }).serialized())
-            }
-            object.string("status", instance.status)
-            object.string("type", instance.endpointType)
-            if !ByteOrder.same(instance.endpoint, defaultEndpoint(registration.host, registration.port)) {
-                object.string("endpoint", instance.endpoint)
-            }
-            if let metadata = instance.metadata { object.raw("metadata", metadata) }
-            if let extra = instance.extra { object.raw("extra", extra) }
-            object.string("origin", instance.origin)
+        var json = JSONWriter()
+        json.object { writeFields(of: registration, into: &$0) }
+        return json.bytes
+    }
+
+    private static func writeFields(of registration: Registration, into json: inout JSONWriter) {
+        json.member("host", unlessEmpty: registration.host.canonical.text)
+        json.member("port", unlessZero: registration.port)
+        json.member("priority", unlessZero: registration.priority)
+        json.member("weight", unlessZero: registration.weight)
+        json.member("text", unlessEmpty: registration.text)
+        if registration.mail { json.member("mail", json: true) }
+        json.member("ttl", unlessZero: Int(registration.ttl))
+        json.member("targetstrip", unlessZero: registration.targetStrip)
+        json.member("group", unlessEmpty: registration.group)
+        guard let instance = registration.instance else { return }
+        json.member("service", instance.service)
+        json.member("id", unlessEmpty: instance.id)
+        if !instance.tags.isEmpty { json.member("tags", instance.tags) }
+        json.member("status", instance.status)
+        json.member("type", instance.endpointType)
+        if !ByteOrder.same(instance.endpoint, defaultEndpoint(registration.host, registration.port)) {
+            json.member("endpoint", instance.endpoint)
         }
-        return object.finish()
+        json.member("metadata", verbatim: instance.metadata)
+        json.member("extra", verbatim: instance.extra)
+        json.member("origin", instance.origin)
     }
 
     /// Encodes an alias value, which makes SkyDNS and CoreDNS serve the registration under an additional key. Its
@@ -52,13 +53,12 @@ package enum SkyDNSMessage {
     package static func encodeAlias(of key: [UInt8], _ registration: Registration) -> [UInt8] {
         var plain = registration
         plain.instance = nil
-        var value = encode(plain)
-        var writer = JSONWriter()
-        writer.raw(value.count > 2 ? ",\"alias_of\":" : "\"alias_of\":")
-        writer.string(String(decoding: key, as: UTF8.self))
-        writer.raw("}")
-        value.removeLast()
-        return value + writer.bytes
+        var json = JSONWriter()
+        json.object { json in
+            writeFields(of: plain, into: &json)
+            json.member("alias_of", String(decoding: key, as: UTF8.self))
+        }
+        return json.bytes
     }
 
     /// Returns the primary key that an alias value refers to, or nil if the value is not an alias.
@@ -196,40 +196,19 @@ private struct InstanceFields {
     }
 }
 
-/// Writes one flat JSON object.
-private struct JSONObjectWriter {
-    private var writer = JSONWriter()
-    private var isEmpty = true
-
-    private mutating func name(_ name: String) {
-        writer.raw(isEmpty ? "{" : ",")
-        isEmpty = false
-        writer.string(name)
-        writer.raw(":")
+/// Fields that are omitted when they have their default value, like Go's `omitempty`.
+extension JSONWriter {
+    fileprivate mutating func member(_ name: String, unlessEmpty value: String) {
+        if !value.isEmpty { member(name, value) }
     }
 
-    /// Writes a string field, unless it is empty.
-    mutating func text(_ name: String, _ value: String) {
-        if !value.isEmpty { string(name, value) }
+    fileprivate mutating func member(_ name: String, unlessZero value: Int) {
+        if value != 0 { member(name, Int64(value)) }
     }
 
-    mutating func string(_ name: String, _ value: String) {
+    fileprivate mutating func member(_ name: String, verbatim json: [UInt8]?) {
+        guard let json else { return }
         self.name(name)
-        writer.string(value)
-    }
-
-    /// Writes a number field, unless it is 0.
-    mutating func number(_ name: String, _ value: Int) {
-        if value != 0 { raw(name, Array(String(value).utf8)) }
-    }
-
-    mutating func raw(_ name: String, _ json: [UInt8]) {
-        self.name(name)
-        writer.raw(json)
-    }
-
-    consuming func finish() -> [UInt8] {
-        writer.raw(isEmpty ? "{}" : "}")
-        return writer.bytes
+        verbatim(json)
     }
 }

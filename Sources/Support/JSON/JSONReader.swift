@@ -287,29 +287,29 @@ package struct JSONReader {
     private mutating func copyValue(depth: Int, into text: inout JSONWriter) throws(JSONError) {
         switch peek() {
         case UInt8(ascii: "{"):
-            text.raw("{")
+            text.append("{")
             var isFirst = true
             try readMembers(depth: depth) { (_, place, reader) throws(JSONError) in
-                if !isFirst { text.raw(",") }
+                if !isFirst { text.append(",") }
                 isFirst = false
-                for byte in reader.bytes[place] { text.inString(byte) }
-                text.raw(":")
+                for byte in reader.bytes[place] { text.appendHTMLSafe(byte) }
+                text.append(":")
                 try reader.copyValue(depth: depth + 1, into: &text)
             }
-            text.raw("}")
+            text.append("}")
         case UInt8(ascii: "["):
-            text.raw("[")
+            text.append("[")
             var isFirst = true
             try readElements(depth: depth) { (reader) throws(JSONError) in
-                if !isFirst { text.raw(",") }
+                if !isFirst { text.append(",") }
                 isFirst = false
                 try reader.copyValue(depth: depth + 1, into: &text)
             }
-            text.raw("]")
+            text.append("]")
         default:
             let start = offset
             _ = try readValue(depth: depth)
-            for byte in bytes[start..<offset] { text.inString(byte) }
+            for byte in bytes[start..<offset] { text.appendHTMLSafe(byte) }
         }
     }
 }

@@ -1,80 +1,154 @@
-import Basics
-
-/// Writes JSON as Go's `encoding/json` does: without whitespace, and with `<`, `>`, `&`, U+2028 and U+2029 escaped.
+/// A streaming JSON writer whose output matches Go's `encoding/json`: no whitespace, and `<`, `>`, `&`, U+2028 and
+/// U+2029 escaped.
+///
+/// It builds no tree, so it suits long lists. The caller is responsible for the structure; commas are inserted
+/// automatically.
 package struct JSONWriter {
-    package private(set) var bytes: [UInt8] = []
+    /// How backspace and form feed are escaped, which differs between Go versions.
+    package enum ControlEscapes: Sendable {
+        /// `\b` and `\f`, as in current Go.
+        case short
+        /// `\u0008` and `\u000c`, as in the Go version that etcd's responses are compared with.
+        case numeric
+    }
 
-    package init() {}
+    package internal(set) var bytes: [UInt8] = []
+    let controlEscapes: ControlEscapes
+    /// Whether the next value or name needs a comma before it.
+    private var needsComma = false
+
+    package init(controlEscapes: ControlEscapes = .short) { self.controlEscapes = controlEscapes }
+
+    /// The number of bytes written so far.
+    package var count: Int { bytes.count }
+
+    package mutating func reserveCapacity(_ byteCount: Int) { bytes.reserveCapacity(byteCount) }
+
+    // MARK: Structure
+
+    package mutating func beginObject() { open(UInt8(ascii: "{")) }
+    package mutating func endObject() { close(UInt8(ascii: "}")) }
+    package mutating func beginArray() { open(UInt8(ascii: "[")) }
+    package mutating func endArray() { close(UInt8(ascii: "]")) }
+
+    /// Writes an object whose fields the closure writes.
+    package mutating func object(_ fields: (inout JSONWriter) -> Void) {
+        beginObject()
+        fields(&self)
+        endObject()
+    }
+
+    /// Writes a field name. The value must be written next.
+    package mutating func name(_ name: String) {
+        separate()
+        appendQuoted(name)
+        bytes.append(UInt8(ascii: ":"))
+        needsComma = false
+    }
+
+    /// Writes a newline after a complete document, as Go's `Encoder` does.
+    package mutating func endLine() {
+        bytes.append(UInt8(ascii: "\n"))
+        needsComma = false
+    }
+
+    // MARK: Values
+
+    package mutating func string(_ value: String) {
+        separate()
+        appendQuoted(value)
+    }
+
+    /// Writes arbitrary bytes as a string. Each byte of invalid UTF-8 becomes `\ufffd`.
+    package mutating func string(bytes value: [UInt8]) {
+        separate()
+        appendQuoted(bytes: value)
+    }
+
+    package mutating func integer(_ value: Int64) { literal(String(value)) }
+
+    package mutating func bool(_ value: Bool) { literal(value ? "true" : "false") }
+
+    package mutating func null() { literal("null") }
+
+    /// Writes a number. NaN and infinity are written as `null`, because JSON cannot represent them.
+    package mutating func number(_ value: Double) {
+        if let whole = Int64(exactly: value) { return integer(whole) }
+        literal(value.isFinite ? String(value) : "null")
+    }
 
     package mutating func write(_ value: JSONValue) {
         switch value {
-        case .null: raw("null")
-        case .bool(let value): raw(value ? "true" : "false")
-        case .number(let text): raw(text)
+        case .null: null()
+        case .bool(let value): bool(value)
+        case .number(let text): literal(text)
         case .string(let text): string(text)
         case .array(let elements):
-            bytes.append(UInt8(ascii: "["))
-            for (index, element) in elements.enumerated() {
-                if index > 0 { bytes.append(UInt8(ascii: ",")) }
-                write(element)
-            }
-            bytes.append(UInt8(ascii: "]"))
+            beginArray()
+            for element in elements { write(element) }
+            endArray()
         case .object(let members):
-            bytes.append(UInt8(ascii: "{"))
-            for (index, member) in members.enumerated() {
-                if index > 0 { bytes.append(UInt8(ascii: ",")) }
-                string(member.0)
-                bytes.append(UInt8(ascii: ":"))
-                write(member.1)
-            }
-            bytes.append(UInt8(ascii: "}"))
+            beginObject()
+            for (name, value) in members { member(name, json: value) }
+            endObject()
         }
     }
 
-    /// Appends text that is already valid JSON.
-    package mutating func raw(_ text: String) { bytes.append(contentsOf: text.utf8) }
-    /// Appends bytes that are already valid JSON.
-    package mutating func raw(_ text: [UInt8]) { bytes.append(contentsOf: text) }
-
-    /// Appends a quoted, escaped string.
-    package mutating func string(_ text: String) {
-        bytes.append(UInt8(ascii: "\""))
-        for byte in text.utf8 {
-            switch byte {
-            case UInt8(ascii: "\""), UInt8(ascii: "\\"):
-                bytes.append(UInt8(ascii: "\\"))
-                bytes.append(byte)
-            case 0x08: raw("\\b")
-            case 0x09: raw("\\t")
-            case 0x0a: raw("\\n")
-            case 0x0c: raw("\\f")
-            case 0x0d: raw("\\r")
-            case 0..<0x20: escape(byte)
-            default: inString(byte)
-            }
-        }
-        bytes.append(UInt8(ascii: "\""))
+    /// Writes already encoded JSON. Invalid UTF-8, which values from etcd clients may contain, is replaced with U+FFFD.
+    package mutating func raw(_ value: [UInt8]) {
+        if UTF8Text.firstInvalidOffset(in: value) == nil { return verbatim(value) }
+        literal(String(decoding: value, as: UTF8.self))
     }
 
-    /// Appends a string byte that JSON does not require to be escaped, escaping it if HTML or JavaScript does.
-    mutating func inString(_ byte: UInt8) {
-        switch byte {
-        case UInt8(ascii: "<"), UInt8(ascii: ">"), UInt8(ascii: "&"): escape(byte)
-        case 0xa8 where endsWithLineMark, 0xa9 where endsWithLineMark:
-            // U+2028 and U+2029 are line terminators in JavaScript. Their first two bytes have already been written.
-            bytes.removeLast(2)
-            raw(byte == 0xa8 ? "\\u2028" : "\\u2029")
-        default: bytes.append(byte)
-        }
+    /// Writes already encoded JSON without changing any byte. Use it for values that are stored.
+    package mutating func verbatim(_ value: [UInt8]) {
+        separate()
+        bytes.append(contentsOf: value)
     }
 
-    private var endsWithLineMark: Bool {
-        bytes.count >= 2 && bytes[bytes.count - 2] == 0xe2 && bytes[bytes.count - 1] == 0x80
+    // MARK: Fields
+
+    package mutating func member(_ name: String, _ value: String) {
+        self.name(name)
+        string(value)
     }
 
-    private mutating func escape(_ byte: UInt8) {
-        raw("\\u00")
-        bytes.append(HexText.lowerDigit(byte >> 4))
-        bytes.append(HexText.lowerDigit(byte & 15))
+    package mutating func member(_ name: String, _ value: Int64) {
+        self.name(name)
+        integer(value)
+    }
+
+    /// Writes a field whose value is an array of strings.
+    package mutating func member(_ name: String, _ values: [String]) {
+        self.name(name)
+        beginArray()
+        for value in values { string(value) }
+        endArray()
+    }
+
+    package mutating func member(_ name: String, json value: JSONValue) {
+        self.name(name)
+        write(value)
+    }
+
+    private mutating func literal(_ text: String) {
+        separate()
+        append(text)
+    }
+
+    private mutating func separate() {
+        if needsComma { bytes.append(UInt8(ascii: ",")) }
+        needsComma = true
+    }
+
+    private mutating func open(_ bracket: UInt8) {
+        separate()
+        bytes.append(bracket)
+        needsComma = false
+    }
+
+    private mutating func close(_ bracket: UInt8) {
+        bytes.append(bracket)
+        needsComma = true
     }
 }

@@ -1,3 +1,5 @@
+import Basics
+import JSON
 import RegistryStore
 
 extension KeyspaceEvent {
@@ -14,77 +16,55 @@ extension KeyspaceEvent {
 
     /// The result is incomplete if it is longer than `limit`.
     private func encoded(withNodes: Bool, limit: Int) -> [UInt8] {
-        var json = GoJSON()
-        json.raw("{\"action\":\"\(action.rawValue)\"")
-        if withNodes {
-            json.raw(",\"node\":")
+        JSONWriter.etcdObject(endsWithNewline: true) { json in
+            json.member("action", action.rawValue)
+            guard withNodes else { return }
+            json.name("node")
             json.node(node, limit: limit)
             if let previous {
-                json.raw(",\"prevNode\":")
+                json.name("prevNode")
                 // An external cluster can expire a key before this node's clock reaches the deadline.
-                json.node(previous, isOver: action == .expire, limit: limit)
+                json.node(previous, isExpired: action == .expire, limit: limit)
             }
         }
-        json.raw("}\n")
-        return json.bytes
     }
 }
 
-extension GoJSON {
-    fileprivate mutating func node(_ node: KeyspaceNode, isOver: Bool = false, limit: Int) {
-        var separator = "{"
-        func member(_ name: String) -> String {
-            defer { separator = "," }
-            return "\(separator)\"\(name)\":"
-        }
+extension JSONWriter {
+    fileprivate mutating func node(_ node: KeyspaceNode, isExpired: Bool = false, limit: Int) {
+        beginObject()
         if !node.key.isEmpty {
-            raw(member("key"))
-            string(node.key)
+            name("key")
+            string(bytes: node.key)
         }
         var children: [KeyspaceNode] = []
         switch node.kind {
         case .file(let value):
-            raw(member("value"))
-            string(value)
+            name("value")
+            string(bytes: value)
         case .directory(let nodes):
-            raw(member("dir"))
-            raw("true")
+            member("dir", json: true)
             children = nodes ?? []
         case .removed(let wasDirectory):
-            if wasDirectory {
-                raw(member("dir"))
-                raw("true")
-            }
+            if wasDirectory { member("dir", json: true) }
         }
         if let life = node.life {
-            raw(member("expiration"))
-            raw("\"\(CivilTime(unixMilliseconds: life.expiration).rfc3339)\"")
-            if life.secondsLeft != 0, !isOver {
-                raw(member("ttl"))
-                number(life.secondsLeft)
-            }
+            member("expiration", CivilTime(unixMilliseconds: life.expiration).rfc3339)
+            if life.secondsLeft != 0, !isExpired { member("ttl", life.secondsLeft) }
         }
         if !children.isEmpty {
-            raw(member("nodes"))
-            var comma = "["
+            name("nodes")
+            beginArray()
             for child in children {
-                guard bytes.count <= limit else { return }
+                guard count <= limit else { return }
                 // Growing a large buffer copies it and doubles the peak. Reserved pages cost nothing until written.
-                if bytes.count > limit / 16 { reserve(limit + limit / 16) }
-                raw(comma)
+                if count > limit / 16 { reserveCapacity(limit + limit / 16) }
                 self.node(child, limit: limit)
-                comma = ","
             }
-            raw("]")
+            endArray()
         }
-        if node.modifiedIndex != 0 {
-            raw(member("modifiedIndex"))
-            number(node.modifiedIndex)
-        }
-        if node.createdIndex != 0 {
-            raw(member("createdIndex"))
-            number(node.createdIndex)
-        }
-        raw("}")
+        if node.modifiedIndex != 0 { member("modifiedIndex", node.modifiedIndex) }
+        if node.createdIndex != 0 { member("createdIndex", node.createdIndex) }
+        endObject()
     }
 }

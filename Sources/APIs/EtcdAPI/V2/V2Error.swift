@@ -1,3 +1,5 @@
+import JSON
+
 /// A v2 API error response, with the same fields as etcd's `v2error`.
 struct V2Error: Error, Equatable {
     /// The etcd 3.4 error codes that this API uses. Codes from 600 on are specific to regdns.
@@ -98,18 +100,14 @@ struct V2Error: Error, Equatable {
 
     /// The JSON body, with a trailing newline as in etcd.
     var json: [UInt8] {
-        var json = GoJSON()
-        json.raw("{\"errorCode\":")
-        json.number(Int64(code.rawValue))
-        json.raw(",\"message\":")
-        json.string(message)
-        if !cause.isEmpty {
-            json.raw(",\"cause\":")
-            json.string(cause)
+        JSONWriter.etcdObject(endsWithNewline: true) { json in
+            json.member("errorCode", Int64(code.rawValue))
+            json.member("message", message)
+            if !cause.isEmpty {
+                json.name("cause")
+                json.string(bytes: cause)
+            }
+            json.member("index", index)
         }
-        json.raw(",\"index\":")
-        json.number(index)
-        json.raw("}\n")
-        return json.bytes
     }
 }

@@ -1,4 +1,6 @@
+import Basics
 import HTTPServer
+import JSON
 import RegistryStore
 
 /// Serves `/v2/machines`, `/v2/members`, `/v2/stats` and `/v2/auth`, presenting this node as a single-member cluster.
@@ -55,18 +57,15 @@ struct V2NodeEndpoints: Sendable {
             return json(
                 403, Self.message("regdns: the etcd API cannot change cluster membership; use --join"))
         }
-        var member = GoJSON()
-        member.raw("{\"id\":\"\(memberID)\",\"name\":")
-        member.string(keyspace.registry.node)
-        member.raw(",\"peerURLs\":[],\"clientURLs\":[")
-        for (place, url) in urls.reachable(from: arrival).enumerated() {
-            if place > 0 { member.raw(",") }
-            member.string(url)
+        let member = JSONWriter.etcdObject { json in
+            json.member("id", memberID)
+            json.member("name", keyspace.registry.node)
+            json.member("peerURLs", [])
+            json.member("clientURLs", urls.reachable(from: arrival))
         }
-        member.raw("]}")
         switch name {
-        case "": return json(200, Array("{\"members\":[".utf8) + member.bytes + Array("]}\n".utf8))
-        case "leader": return json(200, member.bytes + [0x0A])
+        case "": return json(200, Array("{\"members\":[".utf8) + member + Array("]}\n".utf8))
+        case "leader": return json(200, member + [0x0A])
         default: return json(404, Self.message("Not found"))
         }
     }
@@ -79,7 +78,7 @@ struct V2NodeEndpoints: Sendable {
     }
 
     private func selfStats(_ counts: EtcdCounters) -> String {
-        var name = GoJSON()
+        var name = JSONWriter(controlEscapes: .numeric)
         name.string(keyspace.registry.node)
         let started = CivilTime(unixMilliseconds: start.unix).rfc3339
         let up = keyspace.clock.monotonicMilliseconds() &- start.monotonic
@@ -142,11 +141,7 @@ struct V2NodeEndpoints: Sendable {
     }
 
     private static func message(_ text: String) -> [UInt8] {
-        var json = GoJSON()
-        json.raw("{\"message\":")
-        json.string(text)
-        json.raw("}")
-        return json.bytes
+        JSONWriter.etcdObject { $0.member("message", text) }
     }
 }
 

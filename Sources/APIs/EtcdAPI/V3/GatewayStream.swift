@@ -1,6 +1,7 @@
 import EtcdMessages
 import GRPC
 import HTTPServer
+import JSON
 import NIOCore
 import NIOPosix
 import Synchronization
@@ -96,13 +97,15 @@ extension GatewayJSON {
     /// trailing newline.
     static func streamError(_ status: GRPCStatus) -> [UInt8] {
         let http = HTTPStatus(status.gatewayStatus)
-        var json = GoJSON()
-        json.raw("{\"error\":{\"grpc_code\":\(status.code.rawValue),\"http_code\":\(http.code),\"message\":")
-        json.string(status.message)
-        json.raw(",\"http_status\":")
-        json.string(http.reason)
-        json.raw("}}")
-        return json.bytes
+        return JSONWriter.etcdObject { json in
+            json.name("error")
+            json.object { json in
+                json.member("grpc_code", Int64(status.code.rawValue))
+                json.member("http_code", Int64(http.code))
+                json.member("message", status.message)
+                json.member("http_status", http.reason)
+            }
+        }
     }
 }
 

@@ -1,6 +1,7 @@
 import EtcdMessages
 import GRPC
 import HTTPServer
+import JSON
 import NIOCore
 import NIOPosix
 import SwiftProtobuf
@@ -236,13 +237,11 @@ enum GatewayJSON {
     static func result(_ message: [UInt8]) -> [UInt8] { Array("{\"result\":".utf8) + message + Array("}\n".utf8) }
 
     static func error(_ status: GRPCStatus) -> [UInt8] {
-        var json = GoJSON()
-        json.raw("{\"error\":")
-        json.string(status.message)
-        json.raw(",\"message\":")
-        json.string(status.message)
-        json.raw(",\"code\":\(status.code.rawValue)}")
-        return json.bytes
+        JSONWriter.etcdObject { json in
+            json.member("error", status.message)
+            json.member("message", status.message)
+            json.member("code", Int64(status.code.rawValue))
+        }
     }
 }
 

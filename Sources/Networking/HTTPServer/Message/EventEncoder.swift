@@ -1,3 +1,5 @@
+package import JSON
+
 /// Encodes server-sent events (WHATWG HTML, section 9.2).
 package enum EventEncoder {
     package static let headers: HTTPFields = [
@@ -5,11 +7,9 @@ package enum EventEncoder {
     ]
 
     /// Encodes an event whose data is a JSON object.
-    package static func event(_ name: String, id: Int64?, members: (inout JSONOutput) -> Void) -> [UInt8] {
-        var json = JSONOutput()
-        json.beginObject()
-        members(&json)
-        json.endObject()
+    package static func event(_ name: String, id: Int64?, members: (inout JSONWriter) -> Void) -> [UInt8] {
+        var json = JSONWriter()
+        json.object(members)
         var text = Array("event: \(name)\n".utf8)
         if let id { text += Array("id: \(id)\n".utf8) }
         return text + Array("data: ".utf8) + json.bytes + Array("\n\n".utf8)

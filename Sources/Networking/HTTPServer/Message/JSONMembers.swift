@@ -1,6 +1,5 @@
 import Basics
 package import JSON
-import RegistryStore
 
 /// The fields of a JSON object, decoded as Go's encoding/json decodes a struct: names are case-insensitive, the last
 /// duplicate wins, null leaves a field unset, unknown fields are ignored, and types must match exactly.
@@ -32,7 +31,7 @@ package struct JSONMembers: Sendable {
         } catch {
             throw failure.with(detail: "body \(error)")
         }
-        if let offset = UTF8Text.fault(in: body) { throw failure.with(detail: notUTF8(at: offset)) }
+        if let offset = UTF8Text.firstInvalidOffset(in: body) { throw failure.with(detail: notUTF8(at: offset)) }
     }
 
     /// Returns the error detail that names the first invalid byte. JSON must be UTF-8 (RFC 8259 section 8.1).

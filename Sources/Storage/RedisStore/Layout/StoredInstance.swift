@@ -99,12 +99,8 @@ extension StoredInstance {
     func encoded(registeredAt: Int64, address: Address) -> [UInt8] {
         guard let instance = registration.instance else { return [] }
         var json = JSONWriter()
-        func member(_ name: String, _ value: JSONValue) {
-            json.raw(json.bytes.isEmpty ? "{" : ",")
-            json.string(name)
-            json.raw(":")
-            json.write(value)
-        }
+        func member(_ name: String, _ value: JSONValue) { json.member(name, json: value) }
+        json.beginObject()
         member("ID", .string(instance.id))
         member("ServiceName", .string(instance.service))
         member("Endpoint", .object([("Type", .string(instance.endpointType)), ("Value", .string(instance.endpoint))]))
@@ -115,7 +111,7 @@ extension StoredInstance {
         member("TTL", .number("\(leaseMilliseconds.multipliedReportingOverflow(by: 1_000_000).partialValue)"))
         member("Tags", instance.tags.isEmpty ? .null : .array(instance.tags.map { .string($0) }))
         member("Extension", Extension(registration, instance, address).json)
-        json.raw("}")
+        json.endObject()
         return json.bytes
     }
 
