@@ -1,24 +1,42 @@
 import JSON
+package import RegistryStore
 
-/// Qualifiers are the labels between the service and the domain in an instance's additional DNS names.
+/// The names of the fields that sources set in `InstanceAttributes.extra`. They are stored and replicated, so they
+/// must not change.
+private enum ExtraField {
+    static let namespace = "kubernetes_namespace"
+    /// Eureka's name for the field, because a mirrored Eureka instance stores its own fields in `extra`.
+    static let leaseSeconds = "durationInSecs"
+}
+
 extension InstanceAttributes {
-    private static let namespaceMember = "kubernetes_namespace"
-
     /// Returns the `extra` JSON for an instance discovered in a Kubernetes namespace.
     package static func extra(kubernetesNamespace name: String) -> [UInt8] {
-        JSONValue.object([(namespaceMember, .string(name))]).serialized()
+        JSONValue.object([(ExtraField.namespace, .string(name))]).serialized()
     }
 
     /// The Kubernetes namespace in which a source discovered the instance, or nil for all other instances.
     package var kubernetesNamespace: String? {
         // Fast path: this runs for every change, and most instances have no such data.
         guard let extra, CatalogOrigin.mayBe(origin) else { return nil }
-        return (try? JSONValue.parse(extra))?.member(Self.namespaceMember)?.stringValue
+        return field(ExtraField.namespace, in: extra)?.stringValue
     }
 
-    /// The tags (as in `web.v1.skydns.local`) and the Kubernetes namespace (as in `web.shop.skydns.local`).
+    /// The labels between the service and the domain in the instance's additional DNS names: the tags (as in
+    /// `web.v1.skydns.local`) and the Kubernetes namespace (as in `web.shop.skydns.local`).
     package var qualifiers: [String] {
         guard let namespace = kubernetesNamespace, !namespace.isEmpty, !tags.contains(namespace) else { return tags }
         return tags + [namespace]
     }
 }
+
+extension Entry {
+    /// The instance's lease duration in the registry that it is mirrored from, or nil if that is unknown.
+    package var mirroredLeaseSeconds: Int64? {
+        guard isFromCatalog, let extra = instance?.extra else { return nil }
+        return field(ExtraField.leaseSeconds, in: extra)?.int64Value
+    }
+}
+
+/// Returns nil for malformed JSON too: `extra` is opaque to the store, so it may contain anything.
+private func field(_ name: String, in extra: [UInt8]) -> JSONValue? { (try? JSONValue.parse(extra))?.member(name) }

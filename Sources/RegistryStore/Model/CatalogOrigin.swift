@@ -1,5 +1,4 @@
 import Basics
-import JSON
 
 /// The provenance of an entry from a discovery source: the source, and the *witnesses* that see the instance there.
 /// Stored in `InstanceAttributes.origin` as, for example, `files@node1,node2`.
@@ -31,7 +30,7 @@ package struct CatalogOrigin: Hashable, Sendable {
     }
 
     /// A cheap pre-check that runs on every write. If it returns false, the origin is not a source's.
-    static func mayBe(_ origin: String) -> Bool { origin.utf8.contains(mark) }
+    package static func mayBe(_ origin: String) -> Bool { origin.utf8.contains(mark) }
 
     package var text: String { Self.text(source, witnesses) }
 
@@ -50,14 +49,6 @@ package struct CatalogOrigin: Hashable, Sendable {
 extension Entry {
     /// Nil where `isFromCatalog` is false.
     package var catalogOrigin: CatalogOrigin? { isFromCatalog ? instance.flatMap { CatalogOrigin($0.origin) } : nil }
-}
-
-extension Entry {
-    /// The instance's lease duration in the registry that it is mirrored from, or nil if that is unknown.
-    package var leaseSecondsElsewhere: Int64? {
-        guard isFromCatalog, let extra = instance?.extra, let value = try? JSONValue.parse(extra) else { return nil }
-        return value.member("durationInSecs")?.int64Value
-    }
 }
 
 extension InstanceAttributes {
