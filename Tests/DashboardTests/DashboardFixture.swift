@@ -1,5 +1,7 @@
+import APISupport
 import DNSWire
 import Dashboard
+import EurekaAPI
 import HTTPAdmin
 import HTTPServer
 import JSON
@@ -28,8 +30,11 @@ struct DashboardFixture {
         ).addRoutes(to: &routes)
         OperationsAPI(registry: registry, build: .init(version: "1"), providers: providers).addRoutes(to: &routes)
         ClusterAPI(control: NoCluster(), counters: counters).addRoutes(to: &routes)
+        let eureka = EurekaAPI(registry: registry, writer: registry, leases: LeasePolicy(), dialect: Amalgam8Dialect())
+        eureka.addRoutes(to: &routes)
         DashboardAPI(
-            registry: registry, api: InternalDispatcher(routes), dialect: DashboardDialect(requiresTokens: hasTenants),
+            registry: registry, api: InternalDispatcher(routes), statusEditors: [eureka],
+            dialect: DashboardDialect(requiresTokens: hasTenants),
             serviceNames: { name, _ in ["\(name).skydns.local"] }
         ).addRoutes(to: &routes)
         router = Router(
@@ -82,7 +87,7 @@ struct DashboardFixture {
     ) async throws -> String {
         var headers: HTTPFields = [.contentType: "application/json"]
         if let token { headers[.authorization] = "Bearer \(token)" }
-        var json = JSONOutput()
+        var json = JSONWriter()
         json.string(service)
         let body =
             #"{"service_name":\#(String(decoding: json.bytes, as: UTF8.self)),"endpoint":{"type":"tcp","value":"#

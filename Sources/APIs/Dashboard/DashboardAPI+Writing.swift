@@ -1,3 +1,4 @@
+import APISupport
 import HTTPServer
 import JSON
 import RegistryStore
@@ -13,7 +14,7 @@ extension DashboardAPI {
 
     func instance(_ visit: PageRequest) async throws(APIError) -> HTTPResponse {
         let id = visit.exact("id")
-        let instance = try await ShownInstance(id, in: visit.namespace, registry, api)
+        let instance = try await ShownInstance(id, in: visit.namespace, dashboard: self)
         return await page(visit, id, .services).answer { html in
             if let instance {
                 InstancePage(visit: visit, instance: instance).write(into: &html)
@@ -42,7 +43,7 @@ extension DashboardAPI {
         let form = try PostedForm(visit.call)
         do throws(APIError) {
             let body = try RegisterPage.body(of: form)
-            let answer = try await api.ask(.post, "/api/v1/instances", in: visit.namespace, body: body)
+            let answer = try await api.send(.post, "/api/v1/instances", in: visit.namespace, body: body)
             let id = (try? JSONValue.parse(answer.bytes))?.text("id")
             return .see(Link(.instance, ["id": id, "done": "registered"]).text)
         } catch {
@@ -53,7 +54,7 @@ extension DashboardAPI {
     /// Returns the instance to change. Throws if it does not exist or the user may not write.
     private func changed(_ id: String, _ visit: PageRequest) async throws(APIError) -> ShownInstance {
         try checkWriting(visit)
-        guard let instance = try await ShownInstance(id, in: visit.namespace, registry, api) else {
+        guard let instance = try await ShownInstance(id, in: visit.namespace, dashboard: self) else {
             throw APIError(.gone, "Instance not found", detail: "It may have expired or been deregistered.")
         }
         return instance

@@ -1,3 +1,4 @@
+package import APISupport
 package import HTTPServer
 import JSON
 package import RegistryStore
@@ -12,6 +13,7 @@ package struct DashboardAPI: Sendable {
 
     let registry: Registry
     let api: InternalDispatcher
+    let statusEditors: [any InstanceStatusEditor]
     private let dialect: DashboardDialect
     private let serviceNames: @Sendable (String, Namespace) -> [String]
     private let times: RevisionTimes
@@ -20,18 +22,21 @@ package struct DashboardAPI: Sendable {
 
     /// - Parameters:
     ///   - api: Calls the HTTP API in process.
+    ///   - statusEditors: The compatible APIs whose instances can have their status changed.
     ///   - serviceNames: Returns the DNS names that resolve to all instances of a service.
     ///   - times: Maps revisions to times.
     ///   - traffic: Returns recent DNS traffic samples, newest last.
     ///   - externalKeys: With the etcd store, returns the copy of the cluster's keys outside the SkyDNS prefix.
     package init(
-        registry: Registry, api: InternalDispatcher, dialect: DashboardDialect,
+        registry: Registry, api: InternalDispatcher, statusEditors: [any InstanceStatusEditor],
+        dialect: DashboardDialect,
         serviceNames: @escaping @Sendable (String, Namespace) -> [String] = { _, _ in [] },
         times: RevisionTimes = RevisionTimes(), traffic: @escaping @Sendable () -> [TrafficSample] = { [] },
         externalKeys: @escaping @Sendable () async throws(APIError) -> Registry? = { nil }
     ) {
         self.registry = registry
         self.api = api
+        self.statusEditors = statusEditors
         self.dialect = dialect
         self.serviceNames = serviceNames
         self.times = times
@@ -145,7 +150,7 @@ package struct DashboardAPI: Sendable {
         let part = ListPart(list.matching.count, page: visit.page)
         var instances: [ShownInstance] = []
         for id in list.ids(part, order) {
-            if let instance = try await ShownInstance(id, in: visit.namespace, registry, api) {
+            if let instance = try await ShownInstance(id, in: visit.namespace, dashboard: self) {
                 instances.append(instance)
             }
         }
@@ -170,7 +175,7 @@ package struct DashboardAPI: Sendable {
         let query = visit.call.query.map { "?" + $0 } ?? ""
         var headers: HTTPFields = [:]
         headers[.lastEventID] = visit.call.headers[.lastEventID]
-        return try await api.ask(.get, "/api/v1/events" + query, in: visit.namespace, headers: headers)
+        return try await api.send(.get, "/api/v1/events" + query, in: visit.namespace, headers: headers)
     }
 
     // MARK: The server

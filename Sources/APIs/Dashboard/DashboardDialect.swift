@@ -1,3 +1,4 @@
+package import APISupport
 package import HTTPServer
 
 /// The dashboard's HTTP conventions: errors are HTML pages, and the token is in a cookie.
@@ -14,11 +15,11 @@ package struct DashboardDialect: APIDialect {
         return .token(token)
     }
 
-    package func takes(contentType: String?) -> Bool {
+    package func accepts(contentType: String?) -> Bool {
         contentType?.lowercased().hasPrefix("application/x-www-form-urlencoded") == true
     }
 
-    package func answer(to error: APIError) -> HTTPResponse {
+    package func response(for error: APIError) -> HTTPResponse {
         var html = HTMLWriter(isDocument: true)
         if error.status == .unauthorized {
             SignInPage(problem: error.message).write(into: &html)

@@ -1,3 +1,4 @@
+package import APISupport
 package import HTTPServer
 package import Metrics
 package import RegistryStore
@@ -5,10 +6,12 @@ package import RegistryStore
 /// The Eureka API on top of the store, in two dialects: Netflix's server (`/eureka`, `/eureka/v2`) and Amalgam8's
 /// registry (`/api/eureka/{token}/v2`).
 package struct EurekaAPI: Sendable {
+    private static let notReady = "The registry is not ready"
+
     private let registry: Registry
     private let changes: InstanceChanges
     private let lists: EurekaLists
-    private let dialect: any APIDialect
+    private let baseDialect: any APIDialect
 
     /// - Parameters:
     ///   - writer: Applies writes: the registry, or the external store that it mirrors.
@@ -18,7 +21,7 @@ package struct EurekaAPI: Sendable {
         clock: RegistryClock = .system
     ) {
         self.registry = registry
-        self.dialect = dialect
+        self.baseDialect = dialect
         changes = InstanceChanges(registry: registry, writer: writer, leases: leases)
         lists = EurekaLists(registry: registry, clock: clock)
     }
@@ -30,7 +33,7 @@ package struct EurekaAPI: Sendable {
     private struct Mount {
         let prefix: String
         let dialect: Dialect
-        let dialect: any APIDialect
+        let httpDialect: any APIDialect
         /// The number of path parameters in the prefix.
         var skipped = 0
     }
@@ -38,17 +41,17 @@ package struct EurekaAPI: Sendable {
     private typealias Handler = @Sendable (EurekaRequest) async throws(APIError) -> HTTPResponse
 
     package func addRoutes(to routes: inout RouteTable<Operation>) {
-        let netflix = NetflixDialect(base: dialect)
+        let netflix = NetflixDialect(base: baseDialect)
         let mounts = [
-            Mount(prefix: "/eureka", dialect: .netflix, dialect: netflix),
-            Mount(prefix: "/eureka/v2", dialect: .netflix, dialect: netflix),
+            Mount(prefix: "/eureka", dialect: .netflix, httpDialect: netflix),
+            Mount(prefix: "/eureka/v2", dialect: .netflix, httpDialect: netflix),
             Mount(
                 prefix: "/api/eureka/{token}/v2", dialect: .amalgam8,
-                dialect: TokenPathDialect(base: dialect, hasToken: true), skipped: 1),
+                httpDialect: TokenPathDialect(base: baseDialect, hasToken: true), skipped: 1),
             // An empty token segment means no token.
             Mount(
                 prefix: "/api/eureka//v2", dialect: .amalgam8,
-                dialect: TokenPathDialect(base: dialect, hasToken: false)),
+                httpDialect: TokenPathDialect(base: baseDialect, hasToken: false)),
         ]
         for mount in mounts {
             addCommonRoutes(mount, to: &routes)
@@ -61,11 +64,11 @@ package struct EurekaAPI: Sendable {
         isList: Bool = false, to routes: inout RouteTable<Operation>, _ handle: @escaping Handler
     ) {
         let (dialect, skipped) = (mount.dialect, mount.skipped)
-        let operation = Operation("Eureka\(name)", access: .tenant, dialect: mount.dialect) { invocation in
+        let operation = Operation("Eureka\(name)", access: .tenant, dialect: mount.httpDialect) { invocation in
             let request = EurekaRequest(invocation, dialect, skipping: skipped)
             return .later {
                 do throws(APIError) {
-                    try changes.writer.checkContent(failing: "The registry is not ready")
+                    try changes.writer.checkContent(failing: Self.notReady)
                     return .success(try await handle(request))
                 } catch {
                     return .failure(error)
@@ -154,5 +157,21 @@ package struct EurekaAPI: Sendable {
             if let view = EurekaView(entry), view.instanceID.isExactly(id) { return lists.instance(request, view) }
         }
         throw InstanceChanges.unknown(.notFound)
+    }
+}
+
+extension EurekaAPI: InstanceStatusEditor {
+    package var instanceOrigin: String { EurekaInstance.origin }
+
+    package var selectableStatuses: [String] { EurekaInstance.statuses.filter { $0 != "UNKNOWN" } }
+
+    /// Sets a status override, as `PUT /eureka/apps/{app}/{id}/status` does.
+    package func setStatus(
+        _ status: String, service: String, id: String, in namespace: Namespace
+    ) async throws(APIError) {
+        try changes.writer.checkContent(failing: Self.notReady)
+        let call = HTTPCall(method: .put, target: "/?value=\(URLText.encodePathSegment(status))")
+        let invocation = Invocation(call: call, namespace: namespace, parameters: PathParameters([service, id]))
+        try await changes.setStatus(EurekaRequest(invocation, .netflix, skipping: 0))
     }
 }

@@ -56,7 +56,7 @@ struct RegisterPage {
 
     /// Converts the form to a request body for the HTTP API, which does the remaining validation.
     static func body(of form: PostedForm) throws(APIError) -> [UInt8] {
-        var json = JSONOutput()
+        var json = JSONWriter()
         json.beginObject()
         json.member("service_name", form["service"])
         json.name("endpoint")
@@ -80,7 +80,7 @@ struct RegisterPage {
         }
         if !form["metadata"].isEmpty {
             do throws(JSONError) {
-                json.member("metadata", try JSONValue.parse(Array(form["metadata"].utf8)))
+                json.member("metadata", json: try JSONValue.parse(Array(form["metadata"].utf8)))
             } catch {
                 throw refused.with(detail: "metadata: expected JSON, such as {\"team\":\"x\"}; \(error)")
             }

@@ -1,3 +1,4 @@
+import APISupport
 import HTTPServer
 import JSON
 import RegistryStore
@@ -24,7 +25,9 @@ struct ServicesPage {
     private static let namespace = Column("Namespace", "space", sortedBy: .namespace)
 
     /// This list without its filter and order.
-    private var address: ListAddress { ListAddress(.services, [("ns", visit.visibility == .all ? visit.exact("ns") : nil)]) }
+    private var address: ListAddress {
+        ListAddress(.services, [("ns", visit.visibility == .all ? visit.exact("ns") : nil)])
+    }
 
     func write(into html: inout HTMLWriter) {
         tiles(&html)

@@ -1,3 +1,4 @@
+import APISupport
 import HTTPServer
 import JSON
 import RegistryStore
@@ -25,14 +26,16 @@ struct ShownInstance: Sendable {
     /// The lease's owner node, or the nodes that see the instance at its source. Empty if no node is specific to it.
     let nodes: String
     private let document: JSONValue
+    /// Changes the status if the instance was registered through a compatible API that supports it.
+    private let statusEditor: (any InstanceStatusEditor)?
 
     private static let fields =
         "service_name,ttl,status,metadata,last_heartbeat,tags,dns,dns_reason,dns_names,key,"
         + "priority,weight,text,ttl_answer"
 
     /// Returns nil if the instance does not exist.
-    init?(_ id: String, in namespace: Namespace, _ registry: Registry, _ api: InternalDispatcher) async throws(APIError)
-    {
+    init?(_ id: String, in namespace: Namespace, dashboard: DashboardAPI) async throws(APIError) {
+        let (registry, api) = (dashboard.registry, dashboard.api)
         let target = "/api/v1/instances/\(URLText.encodePathSegment(id))?fields=\(Self.fields)"
         do throws(APIError) {
             document = try await api.document(target, in: namespace)
@@ -42,6 +45,7 @@ struct ShownInstance: Sendable {
         }
         guard let entry = registry.entry(namespace: namespace, id: id) else { return nil }
         self.entry = entry
+        statusEditor = dashboard.statusEditors.first { $0.instanceOrigin == entry.sourceName }
         let info = entry.isFromCatalog ? nil : registry.leaseInfo(of: entry)
         lease = Lease(info)
         nodes = entry.catalogOrigin?.witnesses.joined(separator: ", ") ?? info?.ownerNode ?? ""
@@ -74,11 +78,9 @@ struct ShownInstance: Sendable {
 
     /// The statuses that the dashboard can set; empty if something else controls the status.
     var statuses: [String] {
-        switch entry.sourceName {
-        case "api" where !entry.isFromCatalog: ["UP", "STARTING", "OUT_OF_SERVICE"]
-        case "eureka" where !entry.isFromCatalog: ["UP", "DOWN", "STARTING", "OUT_OF_SERVICE"]
-        default: []
-        }
+        if entry.isFromCatalog { return [] }
+        return entry.sourceName == "api"
+            ? ["UP", "STARTING", "OUT_OF_SERVICE"] : statusEditor?.selectableStatuses ?? []
     }
 
     /// A hint that says where to make changes that the dashboard cannot make; nil if there are none.
@@ -98,27 +100,23 @@ struct ShownInstance: Sendable {
     /// Sets the status through the API that registered the instance.
     func change(to status: String, _ api: InternalDispatcher) async throws(APIError) {
         let namespace = entry.namespace
-        if entry.sourceName == "eureka" {
-            let (app, id) = (URLText.encodePathSegment(service), URLText.encodePathSegment(id))
-            _ = try await api.ask(.put, "/eureka/apps/\(app)/\(id)/status?value=\(status)", in: namespace)
-            return
-        }
-        var json = JSONOutput()
+        if let statusEditor { return try await statusEditor.setStatus(status, service: service, id: id, in: namespace) }
+        var json = JSONWriter()
         json.beginObject()
         for name in ["service_name", "endpoint", "ttl", "metadata", "tags"] {
-            if let value = document.member(name) { json.member(name, value) }
+            if let value = document.member(name) { json.member(name, json: value) }
         }
-        for (name, value) in additions { json.member(name, value) }
+        for (name, value) in additions { json.member(name, json: value) }
         if entry.lease == nil { json.member("lease", "never") }
         json.member("status", status)
         json.endObject()
         let target = "/api/v1/instances/\(URLText.encodePathSegment(id))"
-        _ = try await api.ask(.put, target, in: namespace, body: json.bytes)
+        _ = try await api.send(.put, target, in: namespace, body: json.bytes)
     }
 
     func deregister(_ api: InternalDispatcher) async throws(APIError) {
         let target = "/api/v1/instances/\(URLText.encodePathSegment(id))"
-        _ = try await api.ask(.delete, target, in: entry.namespace)
+        _ = try await api.send(.delete, target, in: entry.namespace)
     }
 }
 
@@ -127,7 +125,7 @@ extension InternalDispatcher {
     func document(
         _ target: String, in namespace: Namespace = .default, from origin: HTTPCall.Origin = HTTPCall.Origin()
     ) async throws(APIError) -> JSONValue {
-        let answer = try await ask(.get, target, in: namespace, from: origin)
+        let answer = try await send(.get, target, in: namespace, from: origin)
         do throws(JSONError) {
             return try JSONValue.parse(answer.bytes)
         } catch {
@@ -147,12 +145,5 @@ extension JSONValue {
 
     func number(_ name: String) -> Double? {
         if case .number(let text)? = member(name) { Double(text) } else { nil }
-    }
-}
-
-extension JSONOutput {
-    mutating func member(_ name: String, _ value: JSONValue) {
-        self.name(name)
-        raw(value.serialized())
     }
 }

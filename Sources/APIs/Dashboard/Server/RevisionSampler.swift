@@ -1,13 +1,15 @@
-import Dashboard
-import RegistryStore
+package import RegistryStore
+import ServerRuntime
 import ServiceLifecycle
 
 /// Samples the registry's revision once a second, so that the dashboard can show when entries changed.
-struct RevisionSampler: Service, ServerPart {
-    let registry: Registry
-    let times = RevisionTimes()
+package struct RevisionSampler: Service, ServerPart {
+    package let times = RevisionTimes()
+    private let registry: Registry
 
-    func run() async throws {
+    package init(registry: Registry) { self.registry = registry }
+
+    package func run() async throws {
         await cancelWhenGracefulShutdown {
             repeat { times.note(registry.revision) } while (try? await Task.sleep(for: .seconds(1))) != nil
         }

@@ -1,3 +1,4 @@
+import APISupport
 import HTTPServer
 
 /// The dashboard's cookies, which are scoped to `/ui/`.
