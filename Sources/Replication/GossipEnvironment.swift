@@ -1,3 +1,4 @@
+import Basics
 package import Logging
 package import Memberlist
 package import NIOCore

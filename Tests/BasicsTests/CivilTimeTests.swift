@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-@testable import RegistryStore
+@testable import Basics
 
 /// Formatting and parsing of the dates in API responses.
 struct CivilTimeTests {

@@ -4,6 +4,7 @@ import RegistryStore
 import Synchronization
 import Testing
 
+@testable import APISupport
 @testable import ConsulAPI
 @testable import HTTPServer
 

@@ -3,6 +3,7 @@ import RegdnsTestKit
 import RegistryStore
 import Testing
 
+@testable import APISupport
 @testable import ConsulAPI
 @testable import HTTPServer
 

@@ -6,6 +6,7 @@ import RegdnsTestKit
 import RegistryStore
 import Testing
 
+@testable import APISupport
 @testable import ConsulAPI
 @testable import HTTPServer
 
@@ -27,7 +28,7 @@ struct ConsulFixture {
             layout: KeyLayout(prefix: "skydns", domain: try OwnerName("skydns.local")), node: "n1", origin: origin,
             limits: limits, clock: clock.registryClock)
         self.registry = registry
-        var routes = RouteTable<HTTPServer.Operation>()
+        var routes = RouteTable<APISupport.Operation>()
         Amalgam8API(
             registry: registry, writer: registry, leases: LeasePolicy(),
             feed: EventFeed(registry: registry, counters: counters)

@@ -2,6 +2,7 @@ import JSON
 import RegistryStore
 import Testing
 
+@testable import APISupport
 @testable import ConsulAPI
 @testable import HTTPServer
 

@@ -1,4 +1,5 @@
 import DNSWire
+import SourceAttributes
 import Testing
 
 @testable import DNSServer

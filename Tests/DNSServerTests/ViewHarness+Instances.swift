@@ -1,5 +1,6 @@
 import DNSWire
 import RegistryStore
+import SourceAttributes
 
 @testable import DNSServer
 

@@ -1,3 +1,4 @@
+import APISupport
 import EtcdMessages
 import FoundationEssentials
 import GRPC

@@ -6,6 +6,7 @@ import RegdnsTestKit
 import RegistryStore
 import Testing
 
+@testable import APISupport
 @testable import EurekaAPI
 @testable import HTTPServer
 
@@ -25,7 +26,7 @@ struct EurekaFixture {
         registry = Registry(
             layout: KeyLayout(prefix: "skydns", domain: try OwnerName("skydns.local")), node: "n1", origin: 1,
             limits: limits, clock: clock.registryClock)
-        var routes = RouteTable<HTTPServer.Operation>()
+        var routes = RouteTable<APISupport.Operation>()
         Amalgam8API(
             registry: registry, writer: registry, leases: LeasePolicy(),
             feed: EventFeed(registry: registry, counters: counters)

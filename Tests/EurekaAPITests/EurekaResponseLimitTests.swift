@@ -1,5 +1,6 @@
 import Testing
 
+@testable import APISupport
 @testable import HTTPServer
 
 @Suite("The response limit of the Eureka API")

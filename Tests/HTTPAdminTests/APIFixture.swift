@@ -5,6 +5,7 @@ import RegdnsTestKit
 import RegistryStore
 import Testing
 
+@testable import APISupport
 @testable import HTTPAdmin
 @testable import HTTPServer
 

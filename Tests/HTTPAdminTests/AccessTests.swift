@@ -2,6 +2,7 @@ import RegdnsTestKit
 import RegistryStore
 import Testing
 
+@testable import APISupport
 @testable import HTTPAdmin
 @testable import HTTPServer
 

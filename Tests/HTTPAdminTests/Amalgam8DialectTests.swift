@@ -4,6 +4,7 @@ import RegdnsTestKit
 import RegistryStore
 import Testing
 
+@testable import APISupport
 @testable import HTTPAdmin
 @testable import HTTPServer
 
@@ -12,7 +13,7 @@ enum TestRouter {
     static let clock = RegistryClock(monotonicMilliseconds: { 5_000 }, unixMilliseconds: { 1_700_000_000_000 })
 
     static func make(counters: HTTPCounters = HTTPCounters()) -> Router {
-        var routes = RouteTable<HTTPServer.Operation>()
+        var routes = RouteTable<APISupport.Operation>()
         routes.add(.get, "/open", Operation("Open", access: .open) { _ in HTTPResponse(status: .ok) })
         routes.add(
             .post, "/echo/{x}",
@@ -23,7 +24,7 @@ enum TestRouter {
     }
 
     static func make(
-        _ routes: RouteTable<HTTPServer.Operation>, counters: HTTPCounters, clock: RegistryClock,
+        _ routes: RouteTable<APISupport.Operation>, counters: HTTPCounters, clock: RegistryClock,
         authenticator: any Authenticator = OpenAuthenticator(), rules: RequestRules = RequestRules()
     ) -> Router {
         Router(

@@ -2,6 +2,7 @@ import RegdnsTestKit
 import RegistryStore
 import Testing
 
+@testable import APISupport
 @testable import HTTPAdmin
 @testable import HTTPServer
 
@@ -198,7 +199,7 @@ struct RegistrationTests {
         (.futureRevision(current: 3), 400), (.unavailable(reason: "r", retryAfterSeconds: 2), 503),
     ])
     func refusalsOfTheStore(error: RegistryError, status: Int) {
-        let answer = Amalgam8Dialect().answer(to: APIError(error, failing: "No"))
+        let answer = Amalgam8Dialect().response(for: APIError(error, failing: "No"))
         #expect(answer.status.code == status)
         #expect(answer.error == "No")
     }

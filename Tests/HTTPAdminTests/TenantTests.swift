@@ -1,6 +1,7 @@
 import RegistryStore
 import Testing
 
+@testable import APISupport
 @testable import HTTPAdmin
 @testable import HTTPServer
 

@@ -1,6 +1,7 @@
 import Synchronization
 import Testing
 
+@testable import APISupport
 @testable import HTTPServer
 
 /// The concurrency limit for large lists.

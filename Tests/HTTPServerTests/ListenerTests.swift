@@ -6,6 +6,7 @@ import ServiceLifecycle
 import Synchronization
 import Testing
 
+@testable import APISupport
 @testable import HTTPServer
 
 /// Tests the listener over real sockets on ephemeral ports.
@@ -17,7 +18,7 @@ struct ListenerTests {
 
     /// Runs a server while `body` runs, then shuts it down gracefully.
     private func withServer(
-        limits: HTTPLimits = HTTPLimits(), add: (inout RouteTable<HTTPServer.Operation>) -> Void = { _ in },
+        limits: HTTPLimits = HTTPLimits(), add: (inout RouteTable<APISupport.Operation>) -> Void = { _ in },
         hangReport: HangReport = HangReport(), on loops: any EventLoopGroup = MultiThreadedEventLoopGroup.singleton,
         _ body: (Running) async throws -> Void
     ) async throws {

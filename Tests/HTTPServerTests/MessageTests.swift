@@ -1,5 +1,7 @@
+import JSON
 import Testing
 
+@testable import APISupport
 @testable import HTTPServer
 
 struct RouteTableTests {
@@ -137,7 +139,7 @@ struct TextTests {
 
 struct JSONOutputTests {
     @Test func commasAndEscapes() {
-        var json = JSONOutput()
+        var json = JSONWriter()
         json.beginObject()
         json.member("a", "<\"\n>")
         json.member("b", ["x", "y"])

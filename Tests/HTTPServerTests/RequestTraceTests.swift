@@ -3,6 +3,7 @@ import RegistryStore
 import Synchronization
 import Testing
 
+@testable import APISupport
 @testable import HTTPServer
 
 /// Request tracing.

@@ -2,6 +2,7 @@ import RegdnsTestKit
 import RegistryStore
 import Testing
 
+@testable import APISupport
 @testable import HTTPServer
 
 struct RouterTests {
@@ -44,9 +45,9 @@ struct RouterTests {
         func credentials(of call: HTTPCall, _ parameters: PathParameters) -> Credentials {
             parameters[0].isEmpty ? .none : .token(parameters[0])
         }
-        func takes(contentType: String?) -> Bool { contentType == "text/plain" }
+        func accepts(contentType: String?) -> Bool { contentType == "text/plain" }
         func error(for fault: RequestRejection) -> APIError { APIError(.forbidden, "\(fault)", detail: "") }
-        func answer(to error: APIError) -> HTTPResponse {
+        func response(for error: APIError) -> HTTPResponse {
             HTTPResponse(status: error.status, body: .bytes(Array(error.message.utf8)))
         }
         func complete(_ answer: inout HTTPResponse, to call: HTTPCall) { answer.headers[.server] = "door" }

@@ -1,13 +1,14 @@
 import Logging
 
+@testable import APISupport
 @testable import HTTPServer
 
 /// A router with a few routes and a minimal dialect.
 enum TestRouter {
     static func make(
-        counters: HTTPCounters = HTTPCounters(), add: (inout RouteTable<HTTPServer.Operation>) -> Void = { _ in }
+        counters: HTTPCounters = HTTPCounters(), add: (inout RouteTable<APISupport.Operation>) -> Void = { _ in }
     ) -> Router {
-        var routes = RouteTable<HTTPServer.Operation>()
+        var routes = RouteTable<APISupport.Operation>()
         routes.add(.get, "/open", Operation("Open", access: .open) { _ in HTTPResponse(status: .ok) })
         routes.add(.get, "/long", Operation("Long", access: .open) { _ in long })
         routes.add(
@@ -29,11 +30,11 @@ enum TestRouter {
 struct TestDialect: APIDialect {
     func credentials(of call: HTTPCall, _ parameters: PathParameters) -> Credentials { .bearer(in: call.headers) }
 
-    func takes(contentType: String?) -> Bool { HeaderText.isJSON(contentType: contentType) }
+    func accepts(contentType: String?) -> Bool { HeaderText.isJSON(contentType: contentType) }
 
     func error(for fault: RequestRejection) -> APIError { APIError(Self.status(of: fault), "\(fault)", detail: "") }
 
-    func answer(to error: APIError) -> HTTPResponse {
+    func response(for error: APIError) -> HTTPResponse {
         HTTPResponse(status: error.status, body: .bytes(Array(error.message.utf8)))
     }
 

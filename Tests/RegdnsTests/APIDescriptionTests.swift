@@ -1,3 +1,4 @@
+import APISupport
 import DNSWire
 import HTTPAdmin
 import HTTPServer
@@ -10,7 +11,7 @@ import Testing
 
 @Suite("OpenAPI description")
 struct APIDescriptionTests {
-    private let table: RouteTable<HTTPServer.Operation>
+    private let table: RouteTable<APISupport.Operation>
     private let router: Router
 
     init() throws {

@@ -1,3 +1,4 @@
+import APISupport
 import HTTPAdmin
 import HTTPServer
 import JSON

@@ -1,3 +1,4 @@
+import APISupport
 import ConsulAPI
 import DNSWire
 import Dashboard
@@ -180,7 +181,7 @@ struct TenantRoutesTests {
     private struct TenantFixture {
         let registry: Registry
         let router: Router
-        let routes: [(method: RequestMethod?, pattern: String, target: HTTPServer.Operation)]
+        let routes: [(method: RequestMethod?, pattern: String, target: APISupport.Operation)]
         let id: String
         /// The revision before the other tenant's first write.
         let start: Int64

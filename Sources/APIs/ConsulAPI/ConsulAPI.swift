@@ -1,4 +1,5 @@
-package import HTTPServer
+package import APISupport
+import HTTPServer
 import JSON
 package import RegistryStore
 

@@ -1,3 +1,4 @@
+import APISupport
 import HTTPServer
 import RegistryStore
 
@@ -16,7 +17,7 @@ struct ConsulDialect: APIDialect {
         return items.last { $0.name == "token" && !$0.value.isEmpty }.map { .token($0.value) } ?? .none
     }
 
-    func takes(contentType: String?) -> Bool { true }
+    func accepts(contentType: String?) -> Bool { true }
 
     func error(for fault: RequestRejection) -> APIError {
         switch fault {
@@ -28,8 +29,8 @@ struct ConsulDialect: APIDialect {
         }
     }
 
-    func answer(to error: APIError) -> HTTPResponse {
-        var answer = base.answer(to: error)
+    func response(for error: APIError) -> HTTPResponse {
+        var answer = base.response(for: error)
         answer.headers[.contentType] = "text/plain; charset=utf-8"
         let text = error.detail.isEmpty ? error.message : "\(error.message): \(error.detail)"
         answer.body = .bytes(Array(text.utf8))

@@ -1,3 +1,4 @@
+package import APISupport
 package import GRPC
 package import HTTPServer
 package import RegistryStore

@@ -1,3 +1,4 @@
+import APISupport
 import HTTPServer
 
 /// The HTTP conventions of Amalgam8's Eureka routes. They match its other routes, except that the token may be in the
@@ -12,9 +13,9 @@ struct TokenPathDialect: APIDialect {
         return .token(parameters[0])
     }
 
-    func takes(contentType: String?) -> Bool { base.takes(contentType: contentType) }
+    func accepts(contentType: String?) -> Bool { base.accepts(contentType: contentType) }
     func error(for fault: RequestRejection) -> APIError { base.error(for: fault) }
-    func answer(to error: APIError) -> HTTPResponse { base.answer(to: error) }
+    func response(for error: APIError) -> HTTPResponse { base.response(for: error) }
     func complete(_ answer: inout HTTPResponse, to call: HTTPCall) { base.complete(&answer, to: call) }
 }
 
@@ -28,7 +29,7 @@ struct NetflixDialect: APIDialect {
         return basic == .malformed ? base.credentials(of: call, parameters) : basic
     }
 
-    func takes(contentType: String?) -> Bool {
+    func accepts(contentType: String?) -> Bool {
         // Parameters do not count: any web page may post `text/plain;x=json` without a preflight.
         let type = (contentType ?? "").prefix { $0 != ";" }.lowercased()
         return type.contains("json") || type.contains("xml")
@@ -43,8 +44,8 @@ struct NetflixDialect: APIDialect {
 
     /// Responds with one line of text, but with no body for 404: Spring's client would parse it as an instance, fail,
     /// and never register again.
-    func answer(to error: APIError) -> HTTPResponse {
-        var answer = base.answer(to: error)
+    func response(for error: APIError) -> HTTPResponse {
+        var answer = base.response(for: error)
         answer.headers[.contentType] = "text/plain; charset=utf-8"
         answer.body = .bytes(error.status == .notFound ? [] : Array("\(error.message): \(error.detail)\n".utf8))
         return answer

@@ -1,3 +1,4 @@
+import APISupport
 import HTTPServer
 import JSON
 import RegistryStore
@@ -12,7 +13,7 @@ struct InstanceChanges: Sendable {
     private static let maxAttempts = 8
 
     static func unknown(_ status: HTTPStatus) -> APIError {
-        APIError(status, "Instance not found", detail: APIError.nobody)
+        APIError(status, "Instance not found", detail: APIError.unknownInstanceDetail)
     }
 
     /// Returns the dialect's error for a missing or expired instance.
@@ -22,7 +23,9 @@ struct InstanceChanges: Sendable {
 
     /// Throws for an instance from a source. As in Amalgam8's registry, clients cannot change those.
     private static func checkIsNotFromSource(_ view: EurekaView, _ refusal: APIError) throws(APIError) {
-        if let origin = view.entry.catalogOrigin { throw refusal.with(detail: APIError.kept(by: origin)) }
+        if let origin = view.entry.catalogOrigin {
+            throw refusal.with(detail: APIError.managedInstanceDetail(origin: origin))
+        }
     }
 
     // MARK: Finding

@@ -1,4 +1,6 @@
-package import HTTPServer
+package import APISupport
+import HTTPServer
+import JSON
 package import RegistryStore
 
 /// The HTTP API: Amalgam8's registry API v1 with regdns extensions.
@@ -90,13 +92,15 @@ package struct Amalgam8API: Sendable {
         }
         let failure = "Failed to update instance"
         guard let entry = try await find(id, in: invocation.namespace, failing: failure) else {
-            throw APIError(.gone, failure, detail: APIError.nobody)
+            throw APIError(.gone, failure, detail: APIError.unknownInstanceDetail)
         }
         guard entry.storedValue == nil else {
             throw APIError(
                 .conflict, failure, detail: "this instance was written through the etcd API; update its key there")
         }
-        if let origin = entry.catalogOrigin { throw APIError(.conflict, failure, detail: APIError.kept(by: origin)) }
+        if let origin = entry.catalogOrigin {
+            throw APIError(.conflict, failure, detail: APIError.managedInstanceDetail(origin: origin))
+        }
         let lease = leases.milliseconds(for: body.lease)
         let key = registry.layout.primaryKey(service: body.service, id: id)
         var intents = [Intent]()
@@ -113,10 +117,12 @@ package struct Amalgam8API: Sendable {
     private func deregister(_ invocation: Invocation) async throws(APIError) -> HTTPResponse {
         let failure = "Failed to deregister instance"
         guard let entry = try await find(invocation.parameters[0], in: invocation.namespace, failing: failure) else {
-            throw APIError(.gone, failure, detail: APIError.nobody)
+            throw APIError(.gone, failure, detail: APIError.unknownInstanceDetail)
         }
         // As in Amalgam8, instances discovered from a source are read-only.
-        if let origin = entry.catalogOrigin { throw APIError(.gone, failure, detail: APIError.kept(by: origin)) }
+        if let origin = entry.catalogOrigin {
+            throw APIError(.gone, failure, detail: APIError.managedInstanceDetail(origin: origin))
+        }
         let intent = Intent.delete(namespace: invocation.namespace, key: entry.key, preconditions: [.exists])
         try await apply([intent], failing: failure)
         return HTTPResponse(status: .ok)
@@ -188,7 +194,7 @@ package struct Amalgam8API: Sendable {
                 registry.instances(namespace: namespace, service: filter.service)
             }
         return try await LargeListLimiter.shared.write(of: entries.count) { () async throws(APIError) in
-            var json = JSONOutput()
+            var json = JSONWriter()
             json.beginObject()
             json.name("instances")
             try await write(entries, filter.fields, into: &json) { filter.matches($0) }
@@ -202,15 +208,15 @@ package struct Amalgam8API: Sendable {
         let failure = "Instance not found"
         guard let entry = try await find(invocation.parameters[0], in: invocation.namespace, failing: failure),
             let instance = InstanceView(entry, in: registry, names: names)
-        else { throw APIError(.notFound, failure, detail: APIError.nobody) }
-        var json = JSONOutput()
+        else { throw APIError(.notFound, failure, detail: APIError.unknownInstanceDetail) }
+        var json = JSONWriter()
         instance.write(filter.fields, into: &json)
         return .json(.ok, json)
     }
 
     private func listServices(_ invocation: Invocation) async throws(APIError) -> HTTPResponse {
         try writer.checkContent(failing: "Failed to list services")
-        var json = JSONOutput()
+        var json = JSONWriter()
         json.beginObject()
         json.name("services")
         json.beginArray()
@@ -251,7 +257,7 @@ package struct Amalgam8API: Sendable {
                 .notFound, "Failed to enumerate service names", detail: "service \"\(name)\" has no instances")
         }
         return try await LargeListLimiter.shared.write(of: entries.count) { () async throws(APIError) in
-            var json = JSONOutput()
+            var json = JSONWriter()
             json.beginObject()
             json.member("service_name", name)
             json.name("instances")
@@ -277,7 +283,7 @@ package struct Amalgam8API: Sendable {
     }
 
     private func write(
-        _ entries: [Entry], _ fields: InstanceFields, into json: inout JSONOutput,
+        _ entries: [Entry], _ fields: InstanceFields, into json: inout JSONWriter,
         where isWanted: (InstanceView) -> Bool
     ) async throws(APIError) {
         json.beginArray()

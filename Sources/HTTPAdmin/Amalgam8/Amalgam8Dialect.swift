@@ -1,4 +1,6 @@
+package import APISupport
 package import HTTPServer
+import JSON
 package import RegistryStore
 
 /// The dialect of the HTTP API. Error messages match Amalgam8's, because its clients compare them. The specific reason
@@ -12,9 +14,9 @@ package struct Amalgam8Dialect: APIDialect {
         .bearer(in: call.headers)
     }
 
-    package func takes(contentType: String?) -> Bool { HeaderText.isJSON(contentType: contentType) }
+    package func accepts(contentType: String?) -> Bool { HeaderText.isJSON(contentType: contentType) }
 
-    package func answer(to error: APIError) -> HTTPResponse {
+    package func response(for error: APIError) -> HTTPResponse {
         var answer = HTTPResponse.json(error.status) { json in
             json.member("Error", error.message)
             json.member("detail", error.detail)

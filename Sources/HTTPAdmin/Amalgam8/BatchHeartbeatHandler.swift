@@ -1,4 +1,6 @@
+import APISupport
 import HTTPServer
+import JSON
 import RegistryStore
 
 /// `POST /api/v1/heartbeats`: renews many instances in one request.

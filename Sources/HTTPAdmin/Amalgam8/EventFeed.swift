@@ -1,4 +1,6 @@
+import APISupport
 package import HTTPServer
+import JSON
 package import RegistryStore
 
 /// `GET /api/v1/events`: the change feed as server-sent events.

@@ -1,5 +1,9 @@
+import APISupport
+import Basics
 import HTTPServer
+import JSON
 import RegistryStore
+import SourceAttributes
 
 /// An entry as the HTTP API presents it, regardless of which API wrote it.
 struct InstanceView {
@@ -28,7 +32,7 @@ struct InstanceView {
         status = registration.instance.map(\.status) ?? "UP"
         // Discovered instances have no heartbeats unless they mirror another registry. Their local lease is an
         // implementation detail and is not shown.
-        externalLeaseSeconds = entry.leaseSecondsElsewhere
+        externalLeaseSeconds = entry.mirroredLeaseSeconds
         isStatic = entry.lease == nil || entry.isFromCatalog && externalLeaseSeconds == nil
         lease = isStatic ? nil : registry.leaseInfo(of: entry)
     }
@@ -37,7 +41,7 @@ struct InstanceView {
     var isForeign: Bool { entry.storedValue != nil }
 
     /// Appends the instance as a JSON object with the chosen fields.
-    func write(_ fields: InstanceFields, into json: inout JSONOutput) {
+    func write(_ fields: InstanceFields, into json: inout JSONWriter) {
         json.beginObject()
         json.member("id", id)
         if fields.wants(.serviceName) { json.member("service_name", service) }
@@ -60,7 +64,7 @@ struct InstanceView {
         json.endObject()
     }
 
-    private func writeExtensions(_ fields: InstanceFields, into json: inout JSONOutput) {
+    private func writeExtensions(_ fields: InstanceFields, into json: inout JSONWriter) {
         if fields.wants(.priority), registration.priority != 0 { json.member("priority", Int64(registration.priority)) }
         if fields.wants(.weight), registration.weight != 0 { json.member("weight", Int64(registration.weight)) }
         if fields.wants(.text), !registration.text.isEmpty { json.member("text", registration.text) }
@@ -76,7 +80,7 @@ struct InstanceView {
     }
 
     /// Appends the `dns`, `dns_reason` and `dns_names` fields.
-    private func writeDNS(_ fields: InstanceFields, into json: inout JSONOutput) {
+    private func writeDNS(_ fields: InstanceFields, into json: inout JSONWriter) {
         guard fields.wants(.dns) || fields.wants(.dnsReason) || fields.wants(.dnsNames) else { return }
         if fields.chosen == nil, isAsExpected { return }
         let hasDomain = names?.hasDomain(entry.namespace) ?? true
@@ -96,7 +100,7 @@ struct InstanceView {
     }
 
     /// Appends the DNS fields to a registration response, unless the instance resolves as expected.
-    func writeUnexpectedDNS(into json: inout JSONOutput) {
+    func writeUnexpectedDNS(into json: inout JSONWriter) {
         guard !isAsExpected else { return }
         writeDNS(InstanceFields(chosen: [.dns, .dnsNames]), into: &json)
     }

@@ -1,3 +1,4 @@
+import APISupport
 import Basics
 import HTTPServer
 import JSON

@@ -1,5 +1,7 @@
+package import APISupport
 import Basics
 package import HTTPServer
+import JSON
 import RegistryStore
 
 /// `/api/v1/cluster/…`: cluster membership, replication state and administration.

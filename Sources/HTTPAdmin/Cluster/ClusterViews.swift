@@ -1,11 +1,13 @@
+import Basics
 import FoundationEssentials
 import HTTPServer
+import JSON
 import RegistryStore
 
 // JSON encoding for the cluster API's responses.
 
 extension ClusterMember {
-    func write(into json: inout JSONOutput) {
+    func write(into json: inout JSONWriter) {
         json.member("name", name)
         json.member("address", address)
         json.member("state", state.rawValue)
@@ -28,7 +30,7 @@ extension ClusterMember {
 }
 
 extension ClusterSync {
-    func write(into json: inout JSONOutput) {
+    func write(into json: inout JSONWriter) {
         json.member("phase", phase)
         json.member("origin", Hex.text(origin))
         json.member("context_hash", Hex.text(contextHash))
@@ -67,7 +69,7 @@ extension ClusterSync {
 }
 
 extension ClusterVerification {
-    func write(into json: inout JSONOutput) {
+    func write(into json: inout JSONWriter) {
         json.name("equal")
         json.bool(members.allSatisfy { $0.verdict == .equal })
         json.member("context_hash", Hex.text(contextHash))

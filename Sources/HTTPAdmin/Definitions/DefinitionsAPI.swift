@@ -1,4 +1,6 @@
-package import HTTPServer
+package import APISupport
+import HTTPServer
+import JSON
 package import RegistryStore
 
 /// `/api/v1/definitions`: service definitions, which describe a service independently of its instances. Each is a JSON
@@ -114,7 +116,7 @@ package struct DefinitionsAPI: Sendable {
         let (namespace, key) = Self.place(of: after ?? "", for: invocation)
         let found = registry.range(
             namespace: namespace, lower: after == nil ? [] : key + [0], upper: nil, limit: Self.maxListCount)
-        var json = JSONOutput()
+        var json = JSONWriter()
         json.beginObject()
         json.name("definitions")
         json.beginObject()

@@ -1,4 +1,5 @@
-package import HTTPServer
+package import APISupport
+import HTTPServer
 import RegistryStore
 
 /// Serves the OpenAPI document at `/openapi.json`, without authentication.

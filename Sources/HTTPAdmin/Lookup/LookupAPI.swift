@@ -1,3 +1,4 @@
+package import APISupport
 package import HTTPServer
 package import JSON
 package import RegistryStore

@@ -1,3 +1,4 @@
+import APISupport
 package import HTTPServer
 package import Metrics
 

@@ -1,4 +1,6 @@
+import Basics
 import HTTPServer
+import JSON
 import RegistryStore
 
 extension OperationsAPI {
@@ -40,7 +42,7 @@ extension OperationsAPI {
             self.counters = counters
         }
 
-        fileprivate func write(into json: inout JSONOutput) {
+        fileprivate func write(into json: inout JSONWriter) {
             json.beginObject()
             json.member("source", source)
             json.member("place", place)

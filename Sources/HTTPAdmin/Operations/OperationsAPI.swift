@@ -1,4 +1,6 @@
+package import APISupport
 package import HTTPServer
+import JSON
 package import Metrics
 package import RegistryStore
 package import ServerRuntime

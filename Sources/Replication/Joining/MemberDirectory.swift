@@ -1,3 +1,4 @@
+import Basics
 import FoundationEssentials
 package import Memberlist
 import RegistryStore

@@ -1,5 +1,3 @@
-import DNSWire
-
 /// A point in time as UTC date components, for formatting timestamps in API responses.
 package struct CivilTime: Equatable, Sendable {
     package let year: Int

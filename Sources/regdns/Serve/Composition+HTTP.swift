@@ -1,3 +1,4 @@
+import APISupport
 import Basics
 import ConsulAPI
 import DNSServer
@@ -24,14 +25,14 @@ extension Composition {
             registry: registry, build: .init(version: BuildInfo.version, compiler: BuildInfo.compiler),
             providers: parts.providers { activeSettings.warnings }, clock: clock)
         let control = gossip.map { GossipControl(service: $0, data: $0.replicationPart) } as (any ClusterControl)?
-        var routes = RouteTable<HTTPServer.Operation>()
+        var routes = RouteTable<APISupport.Operation>()
         makeAmalgam8(registry, writer, dns.view, counters).addRoutes(to: &routes)
         DefinitionsAPI(registry: registry, writer: writer).addRoutes(to: &routes)
         let eureka = EurekaAPI(
             registry: registry, writer: writer, leases: leases, dialect: Amalgam8Dialect(clock: clock), clock: clock)
         parts.add(EurekaPart(api: eureka))
         eureka.addRoutes(to: &routes)
-        var consulRoutes = RouteTable<HTTPServer.Operation>()
+        var consulRoutes = RouteTable<APISupport.Operation>()
         consul.api.addRoutes(to: &consulRoutes)
         for (method, pattern, operation) in consulRoutes.routes {
             routes.add(method, pattern, catalogs?.interceptingHeartbeats(operation, at: pattern) ?? operation)
@@ -75,7 +76,7 @@ extension Composition {
     /// - Parameter routes: The API routes, which the dashboard calls in-process.
     private func makeDashboard(
         _ registry: Registry, _ view: DNSView, _ rate: QueryRate, _ revisions: RevisionSampler,
-        _ wide: FullKeyspace?, over routes: RouteTable<HTTPServer.Operation>
+        _ wide: FullKeyspace?, over routes: RouteTable<APISupport.Operation>
     ) -> DashboardAPI {
         let answering = ServedNames(view)
         return DashboardAPI(

@@ -1,3 +1,4 @@
+import APISupport
 import DNSServer
 import HTTPServer
 import Logging

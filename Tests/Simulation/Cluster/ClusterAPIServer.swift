@@ -1,3 +1,4 @@
+import APISupport
 import ConsulAPI
 import EtcdAPI
 import EurekaAPI
@@ -16,7 +17,7 @@ struct ClusterAPIServer {
         let counters = HTTPCounters()
         let dialect = Amalgam8Dialect(clock: clock)
         let leases = LeasePolicy(minMilliseconds: 1_000, maxMilliseconds: 3_600_000)
-        var routes = RouteTable<HTTPServer.Operation>()
+        var routes = RouteTable<APISupport.Operation>()
         Amalgam8API(
             registry: registry, writer: registry, leases: leases,
             feed: EventFeed(registry: registry, counters: counters)

@@ -1,3 +1,4 @@
+package import HTTPServer
 package import RegistryStore
 
 /// The result of authenticating a request.

@@ -1,3 +1,4 @@
+package import HTTPServer
 import RegistryStore
 
 /// The `X-Regdns-Namespace` request header. An operator selects a namespace with it. A tenant may only repeat its own.

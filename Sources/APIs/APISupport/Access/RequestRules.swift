@@ -1,3 +1,5 @@
+package import HTTPServer
+
 /// The router's checks besides authentication. A rule that is not set is skipped.
 package struct RequestRules: Sendable {
     /// Who counts as an operator. Nil on a single-tenant server.
@@ -49,25 +51,6 @@ extension HTTPCall {
     /// is safe for links in the response: a client that lies affects only itself.
     package var claimsHTTPS: Bool {
         origin.isTLS || headers[.forwardedProto] == "https" || headers[.secureMark] == "https"
-    }
-}
-
-/// Helpers for peer addresses in text form.
-package enum PeerText {
-    /// Converts an IPv4-mapped IPv6 address, as dual-stack listeners report it, to plain IPv4.
-    package static func plain(_ peer: String) -> Substring {
-        let mark = "::ffff:"
-        return peer.hasPrefix(mark) && peer.contains(".") ? peer.dropFirst(mark.count) : peer[...]
-    }
-
-    package static func isLoopback(_ peer: String) -> Bool { peer == "::1" || plain(peer).hasPrefix("127.") }
-
-    /// Returns whether a request comes from this machine. Requests forwarded by a local proxy do not count.
-    ///
-    /// - Parameter field: Looks up a request header by its lowercase name.
-    package static func isLocalRequest(_ peer: String?, field: (_ name: String) -> String?) -> Bool {
-        let isForwarded = ["x-forwarded-for", "x-forwarded-proto", "forwarded", "via"].contains { field($0) != nil }
-        return !isForwarded && (peer.map(isLoopback) ?? false)
     }
 }
 

@@ -1,11 +1,13 @@
+package import HTTPServer
 package import RegistryStore
 
 extension APIError {
     /// The error detail for an unknown instance ID.
-    package static let nobody = "id: no such instance; it has expired, was deregistered, or never existed"
+    package static let unknownInstanceDetail =
+        "id: no such instance; it has expired, was deregistered, or never existed"
 
     /// Returns the error detail for an attempt to change an instance that a discovery source manages.
-    package static func kept(by origin: CatalogOrigin) -> String {
+    package static func managedInstanceDetail(origin: CatalogOrigin) -> String {
         "this instance is managed by the source \(origin.source); change it there"
     }
 
@@ -15,13 +17,13 @@ extension APIError {
     package init(_ error: RegistryError, failing message: String) {
         switch error {
         case .notFound:
-            self.init(.gone, message, detail: Self.nobody)
+            self.init(.gone, message, detail: Self.unknownInstanceDetail)
         case .unknownLease(let lease):
             self.init(.gone, message, detail: "lease \(lease.rawValue) does not exist")
         case .leaseExists(let lease):
             self.init(.conflict, message, detail: "lease \(lease.rawValue) already exists")
         case .preconditionFailed(_, .exists, _):
-            self.init(.gone, message, detail: Self.nobody)
+            self.init(.gone, message, detail: Self.unknownInstanceDetail)
         case .preconditionFailed:
             self.init(.conflict, message, detail: "the entry was modified concurrently; read it again and retry")
         case .limitExceeded(let limit, let value, let bound):

@@ -1,3 +1,4 @@
+package import HTTPServer
 package import RegistryStore
 
 /// Checks that the HTTP APIs make before reporting that something does not exist, because the registry may be a lagging

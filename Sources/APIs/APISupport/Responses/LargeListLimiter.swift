@@ -1,4 +1,5 @@
 import Basics
+package import HTTPServer
 import NIOCore
 
 /// Limits how many large lists are built concurrently across all APIs: half the number of cores, and at most four.

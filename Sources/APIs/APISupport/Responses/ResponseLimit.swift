@@ -1,3 +1,5 @@
+package import HTTPServer
+
 /// The size limit of one response body. Code that writes a list checks it after each item, so a response that could
 /// never be sent is not built to the end.
 package enum ResponseLimit {

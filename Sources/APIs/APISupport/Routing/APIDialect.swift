@@ -1,3 +1,5 @@
+package import HTTPServer
+
 /// The conventions of one API: where its clients put credentials, which content types it accepts, and how it encodes
 /// errors. Compatible APIs match the server that they emulate.
 package protocol APIDialect: Sendable {
@@ -5,11 +7,11 @@ package protocol APIDialect: Sendable {
     func credentials(of call: HTTPCall, _ parameters: PathParameters) -> Credentials
 
     /// Returns whether the API accepts a body with this content type.
-    func takes(contentType: String?) -> Bool
+    func accepts(contentType: String?) -> Bool
 
     func error(for fault: RequestRejection) -> APIError
 
-    func answer(to error: APIError) -> HTTPResponse
+    func response(for error: APIError) -> HTTPResponse
 
     /// Adds the headers and encoding that all of the API's responses share.
     func complete(_ answer: inout HTTPResponse, to call: HTTPCall)

@@ -22,10 +22,3 @@ package final class InitialLoad: Sendable {
         return true
     }
 }
-
-extension APIError {
-    /// The error for `RequestRejection.notReady`.
-    package static let notReady = APIError(
-        .serviceUnavailable, "The registry is not ready",
-        detail: "this node has not loaded its initial state yet; retry or use another node", retryAfterSeconds: 1)
-}

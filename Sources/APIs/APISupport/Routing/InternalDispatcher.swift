@@ -1,3 +1,4 @@
+package import HTTPServer
 package import RegistryStore
 
 /// Calls operations in-process, for an API that builds on other APIs' responses. The caller is responsible for
@@ -11,7 +12,7 @@ package struct InternalDispatcher: Sendable {
     /// Returns the operation's response, without the headers that the dialect and the listener add.
     ///
     /// - Parameter origin: The connection of the outer request, for operations that depend on it.
-    package func ask(
+    package func send(
         _ method: RequestMethod, _ target: String, in namespace: Namespace, headers: HTTPFields = [:],
         body: [UInt8] = [], from origin: HTTPCall.Origin = HTTPCall.Origin()
     ) async throws(APIError) -> HTTPResponse {

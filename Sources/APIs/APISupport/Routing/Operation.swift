@@ -1,3 +1,4 @@
+package import HTTPServer
 package import RegistryStore
 
 /// A routed and authenticated request.
@@ -17,7 +18,8 @@ package struct Invocation: Sendable {
     package let visibility: Visibility
 
     package init(
-        call: HTTPCall, namespace: Namespace, parameters: PathParameters = PathParameters(), visibility: Visibility = .tenant
+        call: HTTPCall, namespace: Namespace, parameters: PathParameters = PathParameters(),
+        visibility: Visibility = .tenant
     ) {
         self.call = call
         self.namespace = namespace
@@ -131,15 +133,15 @@ package final class Operation: Sendable {
 
     /// Creates an operation with an asynchronous handler.
     ///
-    /// - Parameter atOnce: A synchronous fast path that avoids starting a task. If it returns nil, `handle` runs.
+    /// - Parameter fastPath: A synchronous fast path that avoids starting a task. If it returns nil, `handle` runs.
     package convenience init(
         _ name: String, access: Access, dialect: (any APIDialect)? = nil,
-        atOnce: @escaping @Sendable (Invocation) throws(APIError) -> HTTPResponse? = { _ in nil },
+        fastPath: @escaping @Sendable (Invocation) throws(APIError) -> HTTPResponse? = { _ in nil },
         handle: @escaping @Sendable (Invocation) async throws(APIError) -> HTTPResponse
     ) {
         self.init(name, access: access, dialect: dialect) { invocation in
             do throws(APIError) {
-                if let answer = try atOnce(invocation) { return .now(.success(answer)) }
+                if let answer = try fastPath(invocation) { return .now(.success(answer)) }
             } catch {
                 return .now(.failure(error))
             }

@@ -1,3 +1,5 @@
+package import HTTPServer
+
 /// Values of the `{…}` segments of a matched path, decoded, in the order of the pattern.
 package struct PathParameters: Sendable {
     private let values: [String]

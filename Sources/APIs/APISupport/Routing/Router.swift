@@ -1,3 +1,4 @@
+package import HTTPServer
 package import Logging
 import NIOCore
 import RegistryStore
@@ -69,7 +70,7 @@ package final class Router: HTTPResponder {
             return plan(operation, for: .default, parameters, start)
         }
         let dialect = operation.dialect ?? dialect
-        if case .known = head.bodyLength, !dialect.takes(contentType: head.headers[.contentType]) {
+        if case .known = head.bodyLength, !dialect.accepts(contentType: head.headers[.contentType]) {
             return .answer(refusal(.contentType, of: head, operation, start))
         }
         let credentials = dialect.credentials(of: head, parameters)
@@ -119,7 +120,9 @@ package final class Router: HTTPResponder {
         _ visibility: Invocation.Visibility = .tenant
     ) -> HTTPPlan {
         .read { [self] call in
-            run(operation, Invocation(call: call, namespace: namespace, parameters: parameters, visibility: visibility), start)
+            run(
+                operation, Invocation(call: call, namespace: namespace, parameters: parameters, visibility: visibility),
+                start)
         }
     }
 
@@ -182,7 +185,7 @@ package final class Router: HTTPResponder {
         var answer: HTTPResponse
         switch outcome {
         case .success(let success): answer = success
-        case .failure(let error): answer = dialect.answer(to: error)
+        case .failure(let error): answer = dialect.response(for: error)
         }
         dialect.complete(&answer, to: call)
         // Lets a client distinguish this server from an older one that ignores the header.
@@ -205,7 +208,7 @@ package final class Router: HTTPResponder {
         _ own: (any APIDialect)? = nil
     ) -> HTTPResponse {
         let dialect = own ?? dialect
-        var answer = dialect.answer(to: dialect.error(for: fault))
+        var answer = dialect.response(for: dialect.error(for: fault))
         dialect.complete(&answer, to: call)
         note(name, answer, call, start)
         return answer
@@ -257,11 +260,4 @@ package final class Router: HTTPResponder {
                 namespace: namespace.map { "\($0)" }, status: Int(answer.status.code),
                 error: answer.headers[.errorDetail], duration: Duration(elapsed)))
     }
-}
-
-extension HeaderName {
-    /// The request's ID, for finding it in the log.
-    package static let requestID = HeaderName("Request_id")
-    /// The specific reason for an error, for clients that log only headers.
-    package static let errorDetail = HeaderName("Error-Detail")
 }

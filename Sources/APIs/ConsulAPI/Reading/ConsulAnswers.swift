@@ -1,3 +1,4 @@
+import APISupport
 import HTTPServer
 import JSON
 import RegistryStore
@@ -11,7 +12,7 @@ extension HTTPResponse {
 
     /// An array, sorted as `?near=` requires.
     static func consul(list: some Sequence<JSONValue>, _ request: ConsulRequest) throws(APIError) -> HTTPResponse {
-        var json = JSONOutput()
+        var json = JSONWriter()
         if request.distances == nil {
             try json.write(list: list)
         } else {
@@ -24,7 +25,7 @@ extension HTTPResponse {
     static func consul(
         fields: some Sequence<(String, JSONValue)>, _ request: ConsulRequest
     ) throws(APIError) -> HTTPResponse {
-        var json = JSONOutput()
+        var json = JSONWriter()
         try json.write(fields: fields)
         return try consul(text: json.bytes, request)
     }
@@ -42,7 +43,7 @@ extension HTTPResponse {
     }
 }
 
-extension JSONOutput {
+extension JSONWriter {
     mutating func write(list: some Sequence<JSONValue>) throws(APIError) {
         beginArray()
         for value in list {

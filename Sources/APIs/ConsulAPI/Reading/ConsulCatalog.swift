@@ -84,9 +84,9 @@ struct ConsulCatalog: Sendable {
     }
 
     private func answer(
-        _ node: JSONValue, _ request: ConsulRequest, services: (inout JSONOutput) throws(APIError) -> Void
+        _ node: JSONValue, _ request: ConsulRequest, services: (inout JSONWriter) throws(APIError) -> Void
     ) throws(APIError) -> HTTPResponse {
-        var json = JSONOutput()
+        var json = JSONWriter()
         json.beginObject()
         json.name("Node")
         json.raw(node.serialized())

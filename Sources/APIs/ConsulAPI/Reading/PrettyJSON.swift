@@ -1,3 +1,4 @@
+import APISupport
 import HTTPServer
 
 /// JSON with one field or element per line, indented by four spaces as in Consul.

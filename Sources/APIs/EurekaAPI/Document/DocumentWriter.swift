@@ -8,7 +8,7 @@ struct DocumentWriter {
     static let xmlType = "application/xml; charset=utf-8"
 
     private let isXML: Bool
-    private var json = JSONOutput()
+    private var json = JSONWriter()
     private var xml = XMLWriter()
 
     init(isXML: Bool) {

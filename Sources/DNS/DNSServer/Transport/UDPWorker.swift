@@ -1,3 +1,4 @@
+import Basics
 import CDatagram
 import Glibc
 import Logging

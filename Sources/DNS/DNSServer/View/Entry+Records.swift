@@ -1,4 +1,5 @@
 import RegistryStore
+import SourceAttributes
 
 extension Change {
     /// Whether the change leaves the entry's DNS records the same, apart from its lease. Examples are an identical put,

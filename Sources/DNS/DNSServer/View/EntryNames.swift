@@ -1,5 +1,6 @@
 import DNSWire
 import RegistryStore
+import SourceAttributes
 
 /// Computes an entry's names in the tree. `ViewTree` adds the derived names that clients query.
 struct EntryNames {

@@ -1,5 +1,6 @@
 import DNSWire
 import RegistryStore
+import SourceAttributes
 
 /// Why an entry is at a name of the tree.
 enum NameRole {

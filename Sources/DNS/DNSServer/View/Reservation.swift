@@ -1,5 +1,6 @@
 import DNSWire
 import RegistryStore
+import SourceAttributes
 
 /// A name of the tree that belongs to a service or to a Kubernetes namespace, so that a tag cannot take it over.
 struct Reservation: Hashable, Sendable {

@@ -1,4 +1,4 @@
-import RegistryStore
+import Basics
 
 /// Caches the `Date` header for one second, because formatting it costs half as much as a small response.
 struct HTTPDateField {
@@ -8,7 +8,7 @@ struct HTTPDateField {
     /// The current header value.
     var value: String {
         mutating get {
-            let now = RegistryClock.system.unixMilliseconds()
+            let now = SystemTime.unixMilliseconds()
             if now / 1000 != second {
                 second = now / 1000
                 text = CivilTime(unixMilliseconds: now).httpDate

@@ -26,3 +26,10 @@ package struct APIError: Error, Sendable {
 
     package func with(detail: String) -> APIError { APIError(status, message, detail: detail) }
 }
+
+extension APIError {
+    /// The error for `RequestRejection.notReady`.
+    package static let notReady = APIError(
+        .serviceUnavailable, "The registry is not ready",
+        detail: "this node has not loaded its initial state yet; retry or use another node", retryAfterSeconds: 1)
+}

@@ -1,5 +1,4 @@
 import Basics
-import RegistryStore
 
 /// The credentials that a request presents.
 package enum Credentials: Hashable, Sendable {
@@ -18,7 +17,7 @@ package enum Credentials: Hashable, Sendable {
     private static let bearerScheme = "bearer"
 
     /// The `Authorization` header in any supported form: Basic, Bearer, or the bare token that etcd's gateway accepts.
-    static func authorization(in headers: HTTPFields) -> Credentials {
+    package static func authorization(in headers: HTTPFields) -> Credentials {
         for credentials in [basic(in: headers), bearer(in: headers)] where credentials != .malformed {
             return credentials
         }

@@ -2,7 +2,7 @@ import NIOCore
 
 /// An HTTP header name. It is written as spelled here and looked up case-insensitively.
 package struct HeaderName: Hashable, Sendable {
-    let text: String
+    package let text: String
 
     package init(_ text: String) { self.text = text }
 }
@@ -169,4 +169,11 @@ enum HeaderBytes {
         let letter = lower(byte) &- 0x61
         return letter < 6 ? Int(letter) + 10 : nil
     }
+}
+
+extension HeaderName {
+    /// The request's ID, for finding it in the log.
+    package static let requestID = HeaderName("Request_id")
+    /// The specific reason for an error, for clients that log only headers.
+    package static let errorDetail = HeaderName("Error-Detail")
 }

@@ -1,5 +1,4 @@
 import Basics
-import NIOCore
 import Synchronization
 
 /// A request's span in a distributed trace (W3C Trace Context), and the waits recorded within it.
@@ -98,6 +97,20 @@ package struct TracedRequest: Sendable {
     /// The error detail, if the response has one.
     package let error: String?
     package let duration: Duration
+
+    package init(
+        trace: RequestTrace, operation: String, method: String, client: String?, namespace: String?, status: Int,
+        error: String?, duration: Duration
+    ) {
+        self.trace = trace
+        self.operation = operation
+        self.method = method
+        self.client = client
+        self.namespace = namespace
+        self.status = status
+        self.error = error
+        self.duration = duration
+    }
 }
 
 /// Creates and exports a span for each request.
@@ -106,23 +119,6 @@ package protocol RequestTracer: Sendable {
     func begin(_ head: HTTPCall) -> RequestTrace
     /// Ends the span of a sampled request. Must not block.
     func end(_ request: TracedRequest)
-}
-
-/// A request's start time, and its trace if tracing is on.
-struct RequestStart: Sendable {
-    let time = NIODeadline.now()
-    let trace: RequestTrace?
-
-    /// Runs `body` with the trace as a task-local value, so that its log lines and waits are attributed to the trace.
-    func inside<Result>(_ body: () -> Result) -> Result {
-        guard let trace else { return body() }
-        return RequestTrace.$current.withValue(trace, operation: body)
-    }
-
-    func inside<Result: Sendable>(_ body: @Sendable () async -> Result) async -> Result {
-        guard let trace else { return await body() }
-        return await RequestTrace.$current.withValue(trace) { await body() }
-    }
 }
 
 extension HeaderName {

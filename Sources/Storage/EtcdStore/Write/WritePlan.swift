@@ -1,6 +1,7 @@
 import EtcdMessages
 import FoundationEssentials
 import RegistryStore
+import SourceAttributes
 
 /// Translates a batch of intents into one etcd transaction and the leases that it needs. It performs no I/O.
 struct WritePlan {

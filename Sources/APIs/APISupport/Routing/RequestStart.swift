@@ -1,0 +1,19 @@
+import HTTPServer
+import NIOCore
+
+/// A request's start time, and its trace if tracing is on.
+struct RequestStart: Sendable {
+    let time = NIODeadline.now()
+    let trace: RequestTrace?
+
+    /// Runs `body` with the trace as a task-local value, so that its log lines and waits are attributed to the trace.
+    func inside<Result>(_ body: () -> Result) -> Result {
+        guard let trace else { return body() }
+        return RequestTrace.$current.withValue(trace, operation: body)
+    }
+
+    func inside<Result: Sendable>(_ body: @Sendable () async -> Result) async -> Result {
+        guard let trace else { return await body() }
+        return await RequestTrace.$current.withValue(trace) { await body() }
+    }
+}
