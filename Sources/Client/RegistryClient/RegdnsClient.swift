@@ -43,7 +43,7 @@ public struct RegdnsClient: Sendable {
     public init(servers: [String], token: String? = nil, settings: Settings = Settings()) throws(RegdnsError) {
         var addresses: [ServerAddress] = []
         for text in servers { addresses.append(try ServerAddress(text)) }
-        if addresses.isEmpty { addresses.append(try ServerAddress(ServerAddress.usual)) }
+        if addresses.isEmpty { addresses.append(try ServerAddress(ServerAddress.defaultURL)) }
         if let token, !ServerLink.isToken(token) {
             throw RegdnsError(.badSettings, servers: [], why: "the token must be a single line of ASCII text")
         }

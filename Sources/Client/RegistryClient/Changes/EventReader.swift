@@ -113,7 +113,7 @@ package final class EventReader {
         let count = client.servers.count
         if !hasBegun, failures >= count { throw error }
         if count > 1 {
-            client.servers.moveOn(from: link)
+            client.servers.failOver(from: link)
             client.report(
                 RegdnsNotice(lastID == nil ? .failedOver : .missedChanges, failure: error, server: client.server))
             lastID = nil

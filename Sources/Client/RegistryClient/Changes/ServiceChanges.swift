@@ -17,8 +17,8 @@ extension [ServiceInstance] {
         switch change {
         case .all(let instances): self = instances
         case .present(let instance):
-            if let place = firstIndex(where: { $0.id == instance.id }) {
-                self[place] = instance
+            if let index = firstIndex(where: { $0.id == instance.id }) {
+                self[index] = instance
             } else {
                 append(instance)
             }

@@ -68,16 +68,16 @@ extension JSONValue {
     fileprivate mutating func set(_ path: some Collection<String>, to value: JSONValue?) {
         guard let name = path.first else { return }
         var members: [(String, JSONValue)] = []
-        if case .object(let own) = self { members = own }
-        let place = members.lastIndex { $0.0 == name }
+        if case .object(let existing) = self { members = existing }
+        let index = members.lastIndex { $0.0 == name }
         var inner = value
         if path.count > 1 {
-            var object = place.map { members[$0].1 } ?? [:]
+            var object = index.map { members[$0].1 } ?? [:]
             object.set(path.dropFirst(), to: value)
             inner = object
         }
-        if let place, let inner {
-            members[place].1 = inner
+        if let index, let inner {
+            members[index].1 = inner
         } else if let inner {
             members.append((name, inner))
         } else {

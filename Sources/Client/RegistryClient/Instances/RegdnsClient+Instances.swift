@@ -165,8 +165,8 @@ extension RegdnsClient {
         return try Self.grant(reply, link)
     }
 
-    /// Changes the status of any instance. For an instance held by a ``ManagedRegistration``, set the status there so that
-    /// it survives re-registration.
+    /// Changes the status of any instance. For an instance held by a ``ManagedRegistration``, set the status there so
+    /// that it survives re-registration.
     ///
     /// - Throws: `gone` if the instance does not exist.
     public func setStatus(_ status: InstanceStatus, of id: String) async throws(RegdnsError) {

@@ -5,7 +5,7 @@ import Synchronization
 /// fails over between servers, and retries while none is reachable.
 final class LeaseRenewer: Sendable {
     private struct State {
-        var wanted: NewInstance
+        var desired: NewInstance
         var lease: Duration?
         /// When the last successful request was sent, which is the earliest time the current lease can have started.
         var renewed: Duration
@@ -14,7 +14,7 @@ final class LeaseRenewer: Sendable {
         /// Whether the last heartbeat failed. Until one succeeds, this instance is not batched, so that during an
         /// outage each retry does not carry every other ID.
         var isUnbatched = false
-        var isOver = false
+        var isStopped = false
     }
 
     /// The result of the first registration.
@@ -23,21 +23,21 @@ final class LeaseRenewer: Sendable {
     private let client: RegdnsClient
     private let state: Mutex<State>
     /// Serializes registration requests, so that an older one never overwrites a newer one.
-    private let turn = AsyncSemaphore(1)
+    private let registrationLock = AsyncSemaphore(1)
 
     /// The assumed lease of a permanent instance, whose heartbeats only detect that it was lost.
-    private static let watch: Duration = .seconds(30)
+    private static let permanentLease: Duration = .seconds(30)
 
-    private init(_ client: RegdnsClient, _ wanted: NewInstance, _ made: RegistrationResult) {
+    private init(_ client: RegdnsClient, _ desired: NewInstance, _ result: RegistrationResult) {
         self.client = client
-        grant = made.grant
-        var wanted = wanted
-        wanted.id = grant.id
-        if let lease = made.requestedLease { wanted.lease = .time(lease) }
-        state = Mutex(State(wanted: wanted, lease: grant.lease, renewed: made.sent))
+        grant = result.grant
+        var desired = desired
+        desired.id = grant.id
+        if let lease = result.requestedLease { desired.lease = .time(lease) }
+        state = Mutex(State(desired: desired, lease: grant.lease, renewed: result.sent))
     }
 
-    var wanted: NewInstance { state.withLock { $0.wanted } }
+    var desired: NewInstance { state.withLock { $0.desired } }
     var lease: Duration? { state.withLock { $0.lease } }
 
     // MARK: Registering
@@ -50,61 +50,62 @@ final class LeaseRenewer: Sendable {
     }
 
     /// Registers the instance.
-    static func make(_ wanted: NewInstance, _ client: RegdnsClient) async throws(RegdnsError) -> LeaseRenewer {
-        LeaseRenewer(client, wanted, try await register(wanted, client))
+    static func make(_ desired: NewInstance, _ client: RegdnsClient) async throws(RegdnsError) -> LeaseRenewer {
+        LeaseRenewer(client, desired, try await register(desired, client))
     }
 
     /// Registers an instance. If its lease is shorter than the round trip, registers it again with a lease of four
     /// round trips.
-    private static func register(_ wanted: NewInstance, _ client: RegdnsClient) async throws(RegdnsError)
+    private static func register(_ desired: NewInstance, _ client: RegdnsClient) async throws(RegdnsError)
         -> RegistrationResult
     {
         let sent = client.time.now()
-        let grant = try await client.registerOnce(wanted)
-        let way = client.time.now() - sent
-        guard let lease = grant.lease, way >= lease else { return RegistrationResult(grant: grant, sent: sent) }
+        let grant = try await client.registerOnce(desired)
+        let roundTrip = client.time.now() - sent
+        guard let lease = grant.lease, roundTrip >= lease else { return RegistrationResult(grant: grant, sent: sent) }
         client.report(RegdnsNotice(.shortLease, id: grant.id, server: client.server))
-        var longer = wanted
+        var longer = desired
         longer.id = grant.id
-        longer.lease = .time(way * 4)
+        longer.lease = .time(roundTrip * 4)
         let again = client.time.now()
-        return RegistrationResult(grant: try await client.registerOnce(longer), sent: again, requestedLease: way * 4)
+        return RegistrationResult(
+            grant: try await client.registerOnce(longer), sent: again, requestedLease: roundTrip * 4)
     }
 
-    private func registerAgain(_ wanted: NewInstance) async throws(RegdnsError) {
-        let made = try await Self.register(wanted, client)
+    private func registerAgain(_ desired: NewInstance) async throws(RegdnsError) {
+        let result = try await Self.register(desired, client)
         state.withLock { state in
-            state.wanted = wanted
-            if let lease = made.requestedLease { state.wanted.lease = .time(lease) }
-            (state.lease, state.renewed) = (made.grant.lease, made.sent)
+            state.desired = desired
+            if let lease = result.requestedLease { state.desired.lease = .time(lease) }
+            (state.lease, state.renewed) = (result.grant.lease, result.sent)
         }
     }
 
     /// Updates the registration. The change also applies to later re-registrations.
     func change(_ change: @Sendable (inout NewInstance) -> Void) async throws(RegdnsError) {
-        try await turn.take { () async throws(RegdnsError) in
-            var wanted = self.wanted
-            let service = wanted.service
-            change(&wanted)
-            (wanted.id, wanted.service) = (id, service)
-            guard !state.withLock({ $0.isOver }) else {
+        try await registrationLock.take { () async throws(RegdnsError) in
+            var desired = self.desired
+            let service = desired.service
+            change(&desired)
+            (desired.id, desired.service) = (id, service)
+            guard !state.withLock({ $0.isStopped }) else {
                 throw RegdnsError(.gone, servers: [], why: "\(id) was deregistered")
             }
-            try await registerAgain(wanted)
+            try await registerAgain(desired)
         }
     }
 
     /// Stops the renewals. No re-registration happens after this returns.
-    func end() async { await turn.take { state.withLock { $0.isOver = true } } }
+    func end() async { await registrationLock.take { state.withLock { $0.isStopped = true } } }
 
     // MARK: Heartbeats
 
     /// Sends heartbeats until the task is cancelled.
-    func hold() async {
+    func sendHeartbeats() async {
         client.batcher.join(self)
         defer { client.batcher.leave(self) }
         var failures = 0
-        while await client.time.sleep(pause(after: failures)), !state.withLock({ $0.isOver }) {
+        while await client.time.sleep(pause(after: failures)), !state.withLock({ $0.isStopped }) {
             do throws(RegdnsError) {
                 try await client.renewals.take { () async throws(RegdnsError) in try await renew() }
                 if failures > 0 { client.report(RegdnsNotice(.recovered, id: id, server: client.server)) }
@@ -123,14 +124,14 @@ final class LeaseRenewer: Sendable {
     /// started together. Retries back off up to the same interval, so that a recovering server is not overwhelmed.
     private func pause(after failures: Int) -> Duration {
         let (lease, renewed, isHeartbeatInFlight) = state.withLock {
-            ($0.lease ?? Self.watch, $0.renewed, $0.isHeartbeatInFlight)
+            ($0.lease ?? Self.permanentLease, $0.renewed, $0.isHeartbeatInFlight)
         }
         let third = lease / 3 * Double.random(in: 0.75...1)
         // Another instance's batch includes this one and may fail, so check again soon.
         if isHeartbeatInFlight { return third / 8 }
         guard failures == 0 else {
-            let soon = Duration.milliseconds(250) * (1 << min(failures, 10))
-            return min(third, soon * Double.random(in: 0.5...1))
+            let backoff = Duration.milliseconds(250) * (1 << min(failures, 10))
+            return min(third, backoff * Double.random(in: 0.5...1))
         }
         return max(.zero, renewed + third - client.time.now())
     }
@@ -140,8 +141,8 @@ final class LeaseRenewer: Sendable {
     /// - Parameter asPartOfBatch: Whether it joins another instance's request, which allows it to be sent earlier.
     func begin(at now: Duration, asPartOfBatch: Bool) -> Bool {
         state.withLock { state in
-            let age = (state.lease ?? Self.watch) / (asPartOfBatch ? 8 : 5)
-            guard !state.isHeartbeatInFlight, !state.isOver, !(asPartOfBatch && state.isUnbatched),
+            let age = (state.lease ?? Self.permanentLease) / (asPartOfBatch ? 8 : 5)
+            guard !state.isHeartbeatInFlight, !state.isStopped, !(asPartOfBatch && state.isUnbatched),
                 now - state.renewed >= age
             else {
                 return false
@@ -167,8 +168,8 @@ final class LeaseRenewer: Sendable {
         let gone: [String]
         do throws(RegdnsError) {
             // Leave enough time to try every server before the shortest lease expires.
-            let time = heartbeatGroup.map { $0.lease ?? Self.watch }.min() ?? Self.watch
-            gone = try await client.renew(heartbeatGroup.map(\.id), client.servers.answering(within: time / 3))
+            let time = heartbeatGroup.map { $0.lease ?? Self.permanentLease }.min() ?? Self.permanentLease
+            gone = try await client.renew(heartbeatGroup.map(\.id), client.servers.withTotalTimeout(time / 3))
         } catch {
             for renewer in heartbeatGroup { renewer.end(nil) }
             throw error
@@ -184,10 +185,10 @@ final class LeaseRenewer: Sendable {
     /// Re-registers the instance after the server has lost it.
     private func restore() async throws(RegdnsError) {
         defer { state.withLock { $0.isHeartbeatInFlight = false } }
-        try await turn.take { () async throws(RegdnsError) in
-            guard !state.withLock({ $0.isOver }) else { return }
+        try await registrationLock.take { () async throws(RegdnsError) in
+            guard !state.withLock({ $0.isStopped }) else { return }
             client.report(RegdnsNotice(.registeredAgain, id: id, server: client.server))
-            try await registerAgain(wanted)
+            try await registerAgain(desired)
         }
     }
 

@@ -6,15 +6,15 @@
 public final class ManagedRegistration: Sendable {
     private let client: RegdnsClient
     private let renewer: LeaseRenewer
-    private let holding: Task<Void, Never>
+    private let heartbeatTask: Task<Void, Never>
 
     init(_ renewer: LeaseRenewer, _ client: RegdnsClient) {
         self.client = client
         self.renewer = renewer
-        holding = Task { await renewer.hold() }
+        heartbeatTask = Task { await renewer.sendHeartbeats() }
     }
 
-    deinit { holding.cancel() }
+    deinit { heartbeatTask.cancel() }
 
     /// The instance's id.
     public var id: String { renewer.id }
@@ -23,7 +23,7 @@ public final class ManagedRegistration: Sendable {
     /// The result of the first registration.
     package var grant: RegdnsClient.Grant { renewer.grant }
     /// The instance as currently registered.
-    public var instance: NewInstance { renewer.wanted }
+    public var instance: NewInstance { renewer.desired }
 
     /// Changes the status. The new status also applies to later re-registrations.
     public func setStatus(_ status: InstanceStatus) async throws(RegdnsError) {
@@ -40,12 +40,12 @@ public final class ManagedRegistration: Sendable {
     /// Stops the heartbeats and deregisters the instance. It runs even if the calling task is cancelled, and takes at
     /// most ten seconds.
     public func deregister() async throws(RegdnsError) {
-        let (client, renewer, holding) = (client, renewer, holding)
+        let (client, renewer, heartbeatTask) = (client, renewer, heartbeatTask)
         let ended = Task { () async -> Result<Void, RegdnsError> in
             await renewer.end()
-            holding.cancel()
+            heartbeatTask.cancel()
             do throws(RegdnsError) {
-                try await client.answering(within: ServerLinks.failoverTimeout * 2).deregister(renewer.id)
+                try await client.withTotalTimeout(ServerLinks.failoverTimeout * 2).deregister(renewer.id)
                 return .success(())
             } catch {
                 return .failure(error)
@@ -57,9 +57,9 @@ public final class ManagedRegistration: Sendable {
 
 extension RegdnsClient {
     /// Returns a copy of the client whose timeouts allow trying every server within `time`.
-    func answering(within time: Duration) -> RegdnsClient {
+    func withTotalTimeout(_ time: Duration) -> RegdnsClient {
         var client = self
-        client.servers = servers.answering(within: time)
+        client.servers = servers.withTotalTimeout(time)
         return client
     }
 
@@ -68,17 +68,19 @@ extension RegdnsClient {
     /// - Throws: Without retrying, if no server is reachable or one rejects the registration. Use
     ///   ``keepRegistered(_:)`` to wait for a server.
     public func register(_ instance: NewInstance) async throws(RegdnsError) -> ManagedRegistration {
-        let outcome = Outcome<Result<ManagedRegistration, RegdnsError>>()
+        let outcome = CancellablePromise<Result<ManagedRegistration, RegdnsError>>()
         Task {
             let result = await attempt(instance)
             // If the caller was cancelled, undo a registration that succeeded anyway.
-            if !outcome.end(result), case .success(let registration) = result { await registration.endQuietly() }
+            if !outcome.fulfill(result), case .success(let registration) = result {
+                await registration.deregisterReportingFailure()
+            }
         }
-        guard let result = await outcome.value() else { throw Self.unwanted }
+        guard let result = await outcome.value() else { throw Self.cancellationError }
         return try result.get()
     }
 
-    private static let unwanted = RegdnsError(
+    private static let cancellationError = RegdnsError(
         .cancelled, servers: [], why: "the wait for the registration was cancelled")
 
     private func attempt(_ instance: NewInstance) async -> Result<ManagedRegistration, RegdnsError> {
@@ -92,11 +94,11 @@ extension RegdnsClient {
     /// Registers an instance. If the task is cancelled meanwhile, deregisters it before returning, because the process
     /// may be about to exit.
     private func registerForScope(_ instance: NewInstance) async throws(RegdnsError) -> ManagedRegistration {
-        let client = answering(within: ServerLinks.failoverTimeout * 2)
+        let client = withTotalTimeout(ServerLinks.failoverTimeout * 2)
         let registration = try await Task { await client.attempt(instance) }.value.get()
         guard Task.isCancelled else { return registration }
-        await registration.endQuietly()
-        throw Self.unwanted
+        await registration.deregisterReportingFailure()
+        throw Self.cancellationError
     }
 
     /// Keeps an instance registered while `body` runs. It is deregistered when `body` returns or throws, even if the
@@ -107,10 +109,10 @@ extension RegdnsClient {
         let registration = try await registerForScope(instance)
         do {
             let result = try await body(registration)
-            await registration.endQuietly()
+            await registration.deregisterReportingFailure()
             return result
         } catch {
-            await registration.endQuietly()
+            await registration.deregisterReportingFailure()
             throw error
         }
     }
@@ -124,8 +126,8 @@ extension RegdnsClient {
         while !Task.isCancelled {
             do throws(RegdnsError) {
                 let registration = try await registerForScope(instance)
-                _ = await Outcome<Void>().value()
-                return await registration.endQuietly()
+                _ = await CancellablePromise<Void>().value()
+                return await registration.deregisterReportingFailure()
             } catch {
                 if error.code == .cancelled { return }
                 guard error.code == .unreachable else { throw error }
@@ -139,7 +141,7 @@ extension RegdnsClient {
 
 extension ManagedRegistration {
     /// Deregisters the instance, and reports a failure as a notice instead of throwing.
-    func endQuietly() async {
+    func deregisterReportingFailure() async {
         do throws(RegdnsError) {
             try await deregister()
         } catch {

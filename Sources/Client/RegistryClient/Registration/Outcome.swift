@@ -1,26 +1,26 @@
 import Synchronization
 
 /// A one-shot result of an unstructured task. The waiter can be cancelled while the task keeps running.
-final class Outcome<Value: Sendable>: Sendable {
+final class CancellablePromise<Value: Sendable>: Sendable {
     private enum State {
-        case open
+        case pending
         case awaited(CheckedContinuation<Value?, Never>)
         case done(Value)
         /// The waiter was cancelled.
-        case left
+        case cancelled
     }
 
-    private let state = Mutex(State.open)
+    private let state = Mutex(State.pending)
 
     /// Delivers the value. Returns false if the waiter was cancelled.
-    func end(_ value: Value) -> Bool {
+    func fulfill(_ value: Value) -> Bool {
         let (waiter, isWanted) = state.withLock { state -> (CheckedContinuation<Value?, Never>?, Bool) in
             switch state {
             case .awaited(let waiter):
                 state = .done(value)
                 return (waiter, true)
-            case .left: return (nil, false)
-            case .open, .done:
+            case .cancelled: return (nil, false)
+            case .pending, .done:
                 state = .done(value)
                 return (nil, true)
             }
@@ -33,25 +33,25 @@ final class Outcome<Value: Sendable>: Sendable {
     nonisolated(nonsending) func value() async -> Value? {
         await withTaskCancellationHandler {
             await withCheckedContinuation { continuation in
-                let answer = state.withLock { state -> Value?? in
+                let ready = state.withLock { state -> Value?? in
                     switch state {
                     case .done(let value): return value
-                    case .left: return .some(nil)
-                    case .open, .awaited:
+                    case .cancelled: return .some(nil)
+                    case .pending, .awaited:
                         if Task.isCancelled {
-                            state = .left
+                            state = .cancelled
                             return .some(nil)
                         }
                         state = .awaited(continuation)
                         return nil
                     }
                 }
-                if let answer { continuation.resume(returning: answer) }
+                if let ready { continuation.resume(returning: ready) }
             }
         } onCancel: {
             let waiter = state.withLock { state -> CheckedContinuation<Value?, Never>? in
                 guard case .awaited(let waiter) = state else { return nil }
-                state = .left
+                state = .cancelled
                 return waiter
             }
             waiter?.resume(returning: nil)

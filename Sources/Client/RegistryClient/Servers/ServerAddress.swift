@@ -8,7 +8,7 @@ package struct ServerAddress: Hashable, Sendable, CustomStringConvertible {
     package let prefix: String
 
     /// The default server URL.
-    package static let usual = "http://127.0.0.1:8080"
+    package static let defaultURL = "http://127.0.0.1:8080"
 
     /// Parses `http://HOST[:PORT][/PATH]` or its `https` form. The scheme defaults to `http`.
     package init(_ text: String) throws(RegdnsError) {

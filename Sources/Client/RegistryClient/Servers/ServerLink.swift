@@ -14,7 +14,7 @@ package struct ServerLink: Sendable {
     private let token: String?
     private let name: String
     private let agent: HTTPAgent
-    private let turns: AsyncSemaphore
+    private let connectionSlots: AsyncSemaphore
 
     /// - Parameters:
     ///   - token: The bearer token, if any.
@@ -34,7 +34,7 @@ package struct ServerLink: Sendable {
         self.deadline = deadline
         agent = HTTPAgent(
             address.origin, tls: tls, settings: HTTPAgent.Settings(maxIdleConnections: max(0, connections)))
-        turns = AsyncSemaphore(connections > 0 ? connections : .max)
+        connectionSlots = AsyncSemaphore(connections > 0 ? connections : .max)
     }
 
     /// Returns whether the text can be sent as a bearer token.
@@ -62,10 +62,10 @@ package struct ServerLink: Sendable {
         var request = request(method, path, body: body, type: type)
         request.isRepeatable = true
         request.waits = HTTPTimeouts(answer: nil, silence: nil, whole: deadline)
-        let asked = request
-        let reply: HTTPReply = try await turns.take { () async throws(RegdnsError) in
+        let finalRequest = request
+        let reply: HTTPReply = try await connectionSlots.take { () async throws(RegdnsError) in
             do throws(HTTPRequestError) {
-                return try await agent.send(asked)
+                return try await agent.send(finalRequest)
             } catch {
                 throw failure(error)
             }
@@ -147,10 +147,10 @@ package struct ServerLink: Sendable {
                 .refused, "requires HTTPS, but the request used plain HTTP", status: 400, tlsCause: .peerRequiresTLS)
         }
         let json = try? JSONValue.parse(reply.body)
-        let words = json?.member("Error")?.stringValue ?? Self.line(reply) ?? "status \(reply.status)"
+        let message = json?.member("Error")?.stringValue ?? Self.line(reply) ?? "status \(reply.status)"
         // Older servers send the reason only in the header.
         let reason = json?.member("detail")?.stringValue ?? reply.headers.first(name: "Error-Detail")
-        let detail = reason.map { $0 == words ? "" : " (\($0))" } ?? ""
+        let detail = reason.map { $0 == message ? "" : " (\($0))" } ?? ""
         let code: RegdnsError.Code =
             switch reply.status {
             case 401: .unauthorized
@@ -158,7 +158,7 @@ package struct ServerLink: Sendable {
             case 503: .unreachable
             default: .refused
             }
-        throw failure(code, words + detail, status: reply.status)
+        throw failure(code, message + detail, status: reply.status)
     }
 
     /// Returns the body of a one-line plain text response, such as a TLS port's reply to plain HTTP.

@@ -10,9 +10,9 @@ package struct ServerLinks: Sendable {
     package private(set) var links: [ServerLink]
     private let report: @Sendable (RegdnsNotice) -> Void
     /// The index of the preferred server, shared between copies.
-    private let first = Place()
+    private let first = PreferredServer()
 
-    private final class Place: Sendable {
+    private final class PreferredServer: Sendable {
         let index = Mutex(0)
     }
 
@@ -31,7 +31,7 @@ package struct ServerLinks: Sendable {
 
     /// Returns a copy that divides `time` between the servers, with at least two seconds each, so that all can be
     /// tried.
-    func answering(within time: Duration) -> ServerLinks {
+    func withTotalTimeout(_ time: Duration) -> ServerLinks {
         var servers = self
         let share = max(.seconds(2), time / count)
         for index in links.indices { servers.links[index].deadline = min(links[index].deadline, share) }
@@ -39,7 +39,7 @@ package struct ServerLinks: Sendable {
     }
 
     /// Switches from a failed server to the next, unless another task already has.
-    func moveOn(from link: ServerLink) {
+    func failOver(from link: ServerLink) {
         first.index.withLock { if links[$0].address == link.address { $0 = ($0 + 1) % links.count } }
     }
 
@@ -61,7 +61,7 @@ package struct ServerLinks: Sendable {
                 let reply = try await link.send(method, path, json: body)
                 // On a 503 the server is hung, stopping or cut off from its store, so try the next one.
                 guard reply.status == 503 else {
-                    settle(index, after: failures)
+                    prefer(index, after: failures)
                     return (reply, link)
                 }
                 refusal = refusal ?? (reply, index)
@@ -78,7 +78,7 @@ package struct ServerLinks: Sendable {
         throw joined(failures)
     }
 
-    private func settle(_ index: Int, after failures: [RegdnsError]) {
+    private func prefer(_ index: Int, after failures: [RegdnsError]) {
         first.index.withLock { $0 = index }
         for failure in failures {
             report(RegdnsNotice(.failedOver, failure: failure, server: links[index].address.description))
