@@ -1,3 +1,4 @@
+import APISupport
 import ConsulAPI
 import DNSWire
 import Dashboard
@@ -12,9 +13,9 @@ import RegistryStore
 
 /// Builds a route table with every API on the HTTP port.
 enum AllRoutes {
-    static func table(_ registry: Registry, _ clock: RegistryClock) throws -> RouteTable<HTTPServer.Operation> {
+    static func table(_ registry: Registry, _ clock: RegistryClock) throws -> RouteTable<APISupport.Operation> {
         let counters = HTTPCounters()
-        var table = RouteTable<HTTPServer.Operation>()
+        var table = RouteTable<APISupport.Operation>()
         Amalgam8API(
             registry: registry, writer: registry, leases: LeasePolicy(),
             feed: EventFeed(registry: registry, counters: counters)
@@ -37,13 +38,15 @@ enum AllRoutes {
             dialect: Amalgam8Dialect(clock: clock), requiresTokens: true)
         consul.addRoutes(to: &table)
         let transfer = TransferAPI(
-            registry: registry, writer: registry, wide: nil, consul: consul, leases: LeasePolicy(), clock: clock)
+            registry: registry, writer: registry, fullKeyspace: nil, consul: consul, leases: LeasePolicy(), clock: clock
+        )
         transfer.addRoutes(to: &table)
         BackupAPI(transfer: transfer, isOpen: false).addRoutes(to: &table)
         SSDPAPI(list: try SSDPURNList(file: nil, registry: registry), registry: registry, writer: registry)
             .addRoutes(to: &table)
         DashboardAPI(
-            registry: registry, api: InternalDispatcher(table), dialect: DashboardDialect(requiresTokens: true)
+            registry: registry, api: InternalDispatcher(table), statusEditors: [],
+            dialect: DashboardDialect(requiresTokens: true)
         )
         .addRoutes(to: &table)
         EtcdTenants(EtcdHTTPHandler(keyspace: Keyspace(registry: registry, clock: clock)))

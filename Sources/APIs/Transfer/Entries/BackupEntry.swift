@@ -5,7 +5,7 @@ package struct BackupEntry: Sendable {
     package let id: EntryID
     package let entry: TransferEntry
 
-    package init(line: [UInt8]) throws(TransferEntry.Fault) {
+    package init(line: [UInt8]) throws(TransferEntry.ParseError) {
         let entry = try TransferEntry(line: line)
         let (field, names) = entry.identity
         guard entry.lease == .never, let kind = EntryID.Kind(rawValue: field), let name = names.first else {

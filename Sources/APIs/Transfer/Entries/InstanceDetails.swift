@@ -18,7 +18,7 @@ package struct InstanceDetails: Sendable, Equatable {
 
     package init() {}
 
-    package init(_ json: JSONValue) throws(TransferEntry.Fault) {
+    package init(_ json: JSONValue) throws(TransferEntry.ParseError) {
         guard let origin = json.member("origin")?.stringValue, !origin.isEmpty,
             !origin.utf8.contains(UInt8(ascii: "@")),
             origin != SkyDNSMessage.etcdOrigin
@@ -40,7 +40,7 @@ package struct InstanceDetails: Sendable, Equatable {
         }
     }
 
-    private static func compact(_ text: [UInt8]?, _ field: String) throws(TransferEntry.Fault) -> [UInt8]? {
+    private static func compact(_ text: [UInt8]?, _ field: String) throws(TransferEntry.ParseError) -> [UInt8]? {
         guard let text else { return nil }
         guard let compact = try? JSONText.compact(text) else { throw .expected("JSON in \"details\".\"\(field)\"") }
         return compact

@@ -4,34 +4,34 @@ import RegistryStore
 
 extension TransferEntry {
     /// A line that is not a valid entry.
-    package struct Fault: Error {
+    package struct ParseError: Error {
         /// The reason, worded to follow the file name and line number in a message.
         package let why: String
 
-        package static func expected(_ what: String) -> Fault { Fault(why: "expected \(what)") }
+        package static func expected(_ what: String) -> ParseError { ParseError(why: "expected \(what)") }
     }
 
-    package init(line: [UInt8]) throws(Fault) {
+    package init(line: [UInt8]) throws(ParseError) {
         guard String(validating: line, as: UTF8.self) != nil else {
-            throw Fault(why: "is not valid UTF-8; save the file as UTF-8")
+            throw ParseError(why: "is not valid UTF-8; save the file as UTF-8")
         }
         let json: JSONValue
         do throws(JSONError) {
             json = try JSONValue.parse(line)
         } catch {
-            throw Fault(why: "is not valid JSON at column \(error.offset + 1): expected \(error.expected)")
+            throw ParseError(why: "is not valid JSON at column \(error.offset + 1): expected \(error.expected)")
         }
         try self.init(json)
     }
 
-    package init(_ json: JSONValue) throws(Fault) {
+    package init(_ json: JSONValue) throws(ParseError) {
         if let instance = json.member("instance") {
-            let details = try json.member("details").map { value throws(Fault) in try InstanceDetails(value) }
+            let details = try json.member("details").map { value throws(ParseError) in try InstanceDetails(value) }
             let id = instance.member("instance_id")
             guard id == nil || id?.stringValue != nil else { throw .expected("a string in \"instance_id\"") }
             let ttl = instance.member("ttl")
             guard ttl == nil || ttl?.uint32Value != nil else { throw .expected("whole seconds in \"ttl\"") }
-            var lease = ttl?.int64Value.map { Lease.seconds($0) } ?? .usual
+            var lease = ttl?.int64Value.map { Lease.seconds($0) } ?? .serverDefault
             switch instance.member("lease") {
             case nil, .null?, .string("")?, .number("0")?: break
             case .string("never")?: lease = .never
@@ -61,7 +61,7 @@ extension TransferEntry {
         }
     }
 
-    private static func definition(_ json: JSONValue) throws(Fault) -> Kind {
+    private static func definition(_ json: JSONValue) throws(ParseError) -> Kind {
         guard let service = json.member("definition")?.stringValue, !service.isEmpty else {
             throw .expected("the name of a service in \"definition\"")
         }
@@ -73,7 +73,7 @@ extension TransferEntry {
         return .definition(service: service, text: text ?? value.serialized())
     }
 
-    private static func key(_ key: [UInt8], _ json: JSONValue) throws(Fault) -> Key {
+    private static func key(_ key: [UInt8], _ json: JSONValue) throws(ParseError) -> Key {
         guard !key.isEmpty else { throw .expected("a non-empty string in \"key\"") }
         guard let value = try json.bytes("value") else { throw .expected("a string in \"value\" or \"value_base64\"") }
         var key = Key(key: key, value: value)
@@ -92,7 +92,7 @@ extension TransferEntry {
         return key
     }
 
-    private static func lease(_ json: JSONValue) throws(Fault) -> Lease {
+    private static func lease(_ json: JSONValue) throws(ParseError) -> Lease {
         guard let ttl = json.member("ttl") else { return .never }
         guard let seconds = ttl.int64Value, (1...Int64.max / 1_000).contains(seconds) else {
             throw .expected("whole seconds in \"ttl\"")
@@ -101,7 +101,7 @@ extension TransferEntry {
     }
 
     /// - Parameter instance: The instance in the format that the HTTP API accepts or lists.
-    package init(instance: JSONValue, id: String?, details: InstanceDetails?, lease: Lease) throws(Fault) {
+    package init(instance: JSONValue, id: String?, details: InstanceDetails?, lease: Lease) throws(ParseError) {
         guard let service = instance.member("service_name")?.stringValue, !service.isEmpty else {
             throw .expected("the name of a service in \"instance\".\"service_name\"")
         }
@@ -117,9 +117,9 @@ extension TransferEntry {
         var fields = [("service_name", .string(service)), ("instance_id", .string(id)), ("endpoint", endpoint)]
         // Only the HTTP API normalizes the status.
         fields.append(("status", .string(details == nil ? status.uppercased() : status)))
-        for (name, usual) in Self.optionalFields {
+        for (name, defaultValue) in Self.optionalFields {
             // The server rejects a value of the wrong type.
-            if let value = instance.member(name), value != usual { fields.append((name, value)) }
+            if let value = instance.member(name), value != defaultValue { fields.append((name, value)) }
         }
         self.init(kind: .instance(fields, details: details), lease: lease)
     }
@@ -139,7 +139,7 @@ extension JSONValue {
     }
 
     /// Decodes the field `name` or its Base64 variant. Returns nil if the object has neither.
-    package func bytes(_ name: String) throws(TransferEntry.Fault) -> [UInt8]? {
+    package func bytes(_ name: String) throws(TransferEntry.ParseError) -> [UInt8]? {
         switch (member(name), member(name + "_base64")) {
         case (nil, nil): return nil
         case (.string(let text)?, nil): return Array(text.utf8)

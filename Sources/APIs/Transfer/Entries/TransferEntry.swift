@@ -18,9 +18,9 @@ package struct TransferEntry: Sendable {
         case seconds(Int64)
         case never
         /// The server's default.
-        case usual
+        case serverDefault
 
-        package var isEnding: Bool { self != .never }
+        package var expires: Bool { self != .never }
 
         /// Creates a lease of `seconds`, or `never` if it is nil.
         package init(seconds: Int64?) { self = seconds.map { .seconds($0) } ?? .never }
@@ -149,16 +149,16 @@ package struct TransferEntry: Sendable {
 
     /// The hashes for comparing entries. A lease's length and ID are excluded, because the server may assign different
     /// ones.
-    package var trace: Fingerprint {
+    package var fingerprint: Fingerprint {
         var plain = self
-        plain.replaceLease(with: lease.isEnding ? .usual : .never)
+        plain.replaceLease(with: lease.expires ? .serverDefault : .never)
         var content = Hasher()
-        content.combine(lease.isEnding)
+        content.combine(lease.expires)
         content.combine(plain.line)
         return Fingerprint(identity: Self.hash(identity.kind, identity.names), content: content.finalize())
     }
 
-    /// Returns the identity hash of an instance, as in `trace`.
+    /// Returns the identity hash of an instance, as in `fingerprint`.
     package static func identity(service: String, id: String) -> Int {
         hash("instance", [Array(service.utf8), Array(id.utf8)])
     }

@@ -36,10 +36,10 @@ package struct BackupAPI: Sendable {
         let query = try Self.query(of: invocation, allowing: ["ns"], failing: Self.backupFailure)
         let only = try namespace(query["ns"], for: invocation, failing: Self.backupFailure)
         try transfer.writer.checkContent(failing: Self.backupFailure)
-        var outside: Registry?
-        if only == nil || only == .default { outside = try await transfer.wide?.store().registry }
+        var outsideKeyspace: Registry?
+        if only == nil || only == .default { outsideKeyspace = try await transfer.fullKeyspace?.store().registry }
         let snapshot = BackupSnapshot(
-            transfer.registry, outside: outside, consul: transfer.consul, clock: transfer.clock)
+            transfer.registry, outsideKeyspace: outsideKeyspace, consul: transfer.consul, clock: transfer.clock)
         let header = BackupHeader(
             created: CivilTime(unixMilliseconds: transfer.clock.unixMilliseconds() / 1_000 * 1_000).rfc3339,
             node: transfer.registry.node, hasAllNamespaces: only == nil)

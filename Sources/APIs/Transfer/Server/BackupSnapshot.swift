@@ -10,14 +10,14 @@ struct BackupSnapshot: Sendable {
     private let clock: RegistryClock
     private let snapshot: RegistrySnapshot
     /// The keys of an etcd store outside the path prefix; nil for other stores.
-    private let outside: RegistrySnapshot?
+    private let outsideKeyspace: RegistrySnapshot?
 
-    init(_ registry: Registry, outside: Registry?, consul: ConsulAPI, clock: RegistryClock) {
+    init(_ registry: Registry, outsideKeyspace: Registry?, consul: ConsulAPI, clock: RegistryClock) {
         self.registry = registry
         self.consul = consul
         self.clock = clock
         snapshot = registry.snapshot()
-        self.outside = outside?.snapshot()
+        self.outsideKeyspace = outsideKeyspace?.snapshot()
     }
 
     /// The default namespace and every namespace that has entries.
@@ -28,16 +28,17 @@ struct BackupSnapshot: Sendable {
 
     func forEachEntry(in tenant: Namespace, _ body: (TransferEntry) async throws -> Void) async throws {
         let export = NamespaceExport(
-            registry: registry, outside: nil, consul: consul, namespace: tenant, includesSources: false, clock: clock)
-        let outside = tenant == .default ? self.outside : nil
-        let directories = (outside ?? snapshot).entries(in: tenant.with(.directories)).compactMap {
+            registry: registry, outsideKeyspace: nil, consul: consul, namespace: tenant, includesSources: false,
+            clock: clock)
+        let outsideKeyspace = tenant == .default ? self.outsideKeyspace : nil
+        let directories = (outsideKeyspace ?? snapshot).entries(in: tenant.with(.directories)).compactMap {
             ExplicitDirectory($0)
         }
         let hasExpiringDirectory = directories.contains { $0.expires }
         func expires(_ path: [UInt8]) -> Bool {
             hasExpiringDirectory
                 && ExplicitDirectory.expires(path) {
-                    (outside ?? snapshot).entry(namespace: tenant.with(.directories), key: $0)
+                    (outsideKeyspace ?? snapshot).entry(namespace: tenant.with(.directories), key: $0)
                 }
         }
         func permanent(_ namespace: Namespace, in snapshot: RegistrySnapshot) -> [Entry] {
@@ -62,7 +63,7 @@ struct BackupSnapshot: Sendable {
                 try await body(key(entry))
             }
         }
-        for entry in outside.map({ permanent(tenant, in: $0) }) ?? []
+        for entry in outsideKeyspace.map({ permanent(tenant, in: $0) }) ?? []
         where !entry.key.starts(with: registry.layout.prefixBytes) && !ConsulAPI.isKV(entry.key) {
             try await body(key(entry))
         }

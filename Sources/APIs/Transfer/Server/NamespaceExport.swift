@@ -4,6 +4,7 @@ import HTTPAdmin
 import HTTPServer
 import JSON
 import RegistryStore
+import SourceAttributes
 
 /// Converts everything in one namespace to export entries.
 ///
@@ -12,7 +13,7 @@ import RegistryStore
 struct NamespaceExport {
     let registry: Registry
     /// The etcd store's keys outside the SkyDNS prefix, or nil for other stores.
-    let outside: Registry?
+    let outsideKeyspace: Registry?
     let consul: ConsulAPI
     let namespace: Namespace
     /// Whether to include the instances that sources discovered.
@@ -22,31 +23,32 @@ struct NamespaceExport {
     /// How long to wait for an external store to report the length of a lease.
     private static let leaseTimeout: Duration = .seconds(45)
 
-    func run(_ take: (TransferEntry) async throws -> Void) async throws {
+    func run(_ emit: (TransferEntry) async throws -> Void) async throws {
         // Read all lists first, so that a slow client still gets the entries as of one point in time.
         let definitions = Self.entries(registry, namespace.with(.definitions))
         let consulEntries = Self.entries(registry, namespace.with(.consul))
         let registrations = Self.entries(registry, namespace)
-        let outsideKeys = outside.map { Self.entries($0, namespace) } ?? []
-        let directories = Keyspace.explicitDirectories(in: outside ?? registry, of: namespace)
+        let outsideKeys = outsideKeyspace.map { Self.entries($0, namespace) } ?? []
+        let directories = Keyspace.explicitDirectories(in: outsideKeyspace ?? registry, of: namespace)
 
-        for entry in definitions.compactMap(definition) { try await take(entry) }
+        for entry in definitions.compactMap(definition) { try await emit(entry) }
         for node in consulEntries.compactMap(consul.exportedNode) {
-            try await take(TransferEntry(kind: .consulNode(node)))
+            try await emit(TransferEntry(kind: .consulNode(node)))
         }
         for session in consulEntries.compactMap(consul.exportedSession) {
-            try await take(TransferEntry(kind: .consulSession(session)))
+            try await emit(TransferEntry(kind: .consulSession(session)))
         }
         // When entries share an instance ID, the last one written owns it, so export the others first.
-        try await instancesAndKeys(registrations.filter(\.hasLostItsID), take)
-        try await instancesAndKeys(registrations.filter { !$0.hasLostItsID }, take)
-        if let outside {
-            try await keys(outsideKeys.filter { !$0.key.starts(with: registry.layout.prefixBytes) }, in: outside, take)
+        try await instancesAndKeys(registrations.filter(\.hasLostItsID), emit)
+        try await instancesAndKeys(registrations.filter { !$0.hasLostItsID }, emit)
+        if let outsideKeyspace {
+            try await keys(
+                outsideKeys.filter { !$0.key.starts(with: registry.layout.prefixBytes) }, in: outsideKeyspace, emit)
         }
-        try await keys(consulEntries.filter { ConsulAPI.isKV($0.key) }, in: registry, take)
+        try await keys(consulEntries.filter { ConsulAPI.isKV($0.key) }, in: registry, emit)
         for (path, expiry) in directories {
             let seconds = expiry.map { Self.seconds($0 &- clock.unixMilliseconds()) }
-            try await take(TransferEntry(kind: .directory(path), lease: .init(seconds: seconds)))
+            try await emit(TransferEntry(kind: .directory(path), lease: .init(seconds: seconds)))
         }
     }
 
@@ -58,11 +60,11 @@ struct NamespaceExport {
         return TransferEntry(kind: .definition(service: KeyLayout.decode(entry.key), text: text))
     }
 
-    private func instancesAndKeys(_ entries: [Entry], _ take: (TransferEntry) async throws -> Void) async throws {
+    private func instancesAndKeys(_ entries: [Entry], _ emit: (TransferEntry) async throws -> Void) async throws {
         for entry in entries where entry.storedValue == nil && (includesSources || !entry.isFromCatalog) {
-            if let instance = try await instance(entry) { try await take(instance) }
+            if let instance = try await instance(entry) { try await emit(instance) }
         }
-        try await keys(entries.filter { $0.storedValue != nil && !isAlias($0) }, in: registry, take)
+        try await keys(entries.filter { $0.storedValue != nil && !isAlias($0) }, in: registry, emit)
     }
 
     private static func entries(_ registry: Registry, _ namespace: Namespace) -> [Entry] {
@@ -77,7 +79,7 @@ struct NamespaceExport {
     // MARK: Keys
 
     private func keys(
-        _ entries: [Entry], in registry: Registry, _ take: (TransferEntry) async throws -> Void
+        _ entries: [Entry], in registry: Registry, _ emit: (TransferEntry) async throws -> Void
     ) async throws {
         let granted = Set(registry.leases(in: namespace))
         for entry in entries {
@@ -87,7 +89,7 @@ struct NamespaceExport {
             if let id = lease?.id, granted.contains(id) { key.leaseID = id.rawValue }
             key.consul = consul.exportedAttributes(ofKV: entry.key, in: namespace)
             let seconds = lease.map { Self.seconds($0.lengthMilliseconds) }
-            try await take(TransferEntry(kind: .key(key), lease: .init(seconds: seconds)))
+            try await emit(TransferEntry(kind: .key(key), lease: .init(seconds: seconds)))
         }
     }
 
@@ -98,7 +100,7 @@ struct NamespaceExport {
         guard let registration = entry.registration, let instance = registration.instance else { return nil }
         var details = InstanceDetails()
         // An imported instance does not belong to the source that discovered it.
-        var seconds = entry.leaseSecondsElsewhere
+        var seconds = entry.mirroredLeaseSeconds
         if !entry.isFromCatalog {
             let lease = try await Self.lease(of: entry, in: registry)
             guard lease != nil || !Self.hasExpired(entry, in: registry) else { return nil }

@@ -50,7 +50,7 @@ struct NamespaceRestorer: Sendable {
             switch operation {
             case .delete(let id): self = .delete(id)
             case .put(let line):
-                do throws(TransferEntry.Fault) {
+                do throws(TransferEntry.ParseError) {
                     let parsed = try BackupEntry(line: line)
                     self = .put(parsed, claimedID: parsed.entry.claimedID)
                 } catch {
@@ -144,11 +144,11 @@ struct NamespaceRestorer: Sendable {
             service = try transfer.consul.restoredService(saved, isLocalClient: isLocalClient, in: tenant)
         }
         let value = PutValue.registration(service?.registration ?? saved)
-        var intents = [ownLocation(tenant).put(key, value, over: current)]
+        var intents = [mainLocation(tenant).put(key, value, over: current)]
         if current == nil, let holder, holder.derivedIdentity == nil {
             // The instance has moved to another service. Redis treats both as one key and allows one condition.
             intents = [
-                ownLocation(tenant).delete(holder), .put(namespace: tenant, key: key, value: value, lease: .permanent),
+                mainLocation(tenant).delete(holder), .put(namespace: tenant, key: key, value: value, lease: .permanent),
             ]
         }
         return .write(intents + (service?.checkIntents ?? []), warning: service?.warning)
@@ -176,12 +176,12 @@ struct NamespaceRestorer: Sendable {
         let name = String(decoding: id.name, as: UTF8.self)
         switch id.kind {
         case .definition:
-            let location = ownLocation(tenant.with(.definitions))
+            let location = mainLocation(tenant.with(.definitions))
             return try await commit(to: location.writer) {
                 planDelete(location.entry(KeyLayout.definitionKey(of: name)), at: location)
             }
         case .instance:
-            let location = ownLocation(tenant)
+            let location = mainLocation(tenant)
             let instanceID = String(decoding: id.instance, as: UTF8.self)
             let key = registry.layout.primaryKey(service: name, id: instanceID)
             return try await commit(to: location.writer) {
@@ -259,14 +259,14 @@ struct NamespaceRestorer: Sendable {
         }
     }
 
-    private func ownLocation(_ namespace: Namespace) -> Location {
+    private func mainLocation(_ namespace: Namespace) -> Location {
         Location(registry: registry, writer: transfer.writer, namespace: namespace)
     }
 
     private func location(ofKey key: [UInt8]) async throws(APIError) -> Location {
         guard ConsulAPI.isKV(key) else { return try await location(of: key, in: tenant) }
         try requireKeyStore()
-        return ownLocation(transfer.consul.kvNamespace(of: tenant))
+        return mainLocation(transfer.consul.kvNamespace(of: tenant))
     }
 
     private func location(ofDirectory path: [UInt8]) async throws(APIError) -> Location {
@@ -276,12 +276,12 @@ struct NamespaceRestorer: Sendable {
     private func location(of path: [UInt8], in namespace: Namespace) async throws(APIError) -> Location {
         try requireKeyStore()
         guard registry.isMirror, tenant == .default, !path.starts(with: registry.layout.prefixBytes) else {
-            return ownLocation(namespace)
+            return mainLocation(namespace)
         }
-        guard let wide = transfer.wide, path.first == UInt8(ascii: "/") else {
+        guard let fullKeyspace = transfer.fullKeyspace, path.first == UInt8(ascii: "/") else {
             throw Self.rejected.with(detail: "this server cannot write to that part of its etcd cluster")
         }
-        let store = try await wide.store()
+        let store = try await fullKeyspace.store()
         return Location(registry: store.registry, writer: store.writer, namespace: namespace)
     }
 

@@ -21,18 +21,19 @@ package struct TransferAPI: Sendable {
     let registry: Registry
     let writer: any RegistryWriter
     /// The etcd store's keys outside the SkyDNS prefix, or nil for other stores.
-    let wide: FullKeyspace?
+    let fullKeyspace: FullKeyspace?
     let consul: ConsulAPI
     let leases: LeasePolicy
     let clock: RegistryClock
 
     package init(
-        registry: Registry, writer: any RegistryWriter, wide: FullKeyspace?, consul: ConsulAPI, leases: LeasePolicy,
+        registry: Registry, writer: any RegistryWriter, fullKeyspace: FullKeyspace?, consul: ConsulAPI,
+        leases: LeasePolicy,
         clock: RegistryClock
     ) {
         self.registry = registry
         self.writer = writer
-        self.wide = wide
+        self.fullKeyspace = fullKeyspace
         self.consul = consul
         self.leases = leases
         self.clock = clock
@@ -62,7 +63,7 @@ package struct TransferAPI: Sendable {
         try writer.checkContent(failing: "Failed to export")
         let namespace = invocation.namespace
         let export = NamespaceExport(
-            registry: registry, outside: namespace == .default ? try await wide?.store().registry : nil,
+            registry: registry, outsideKeyspace: namespace == .default ? try await fullKeyspace?.store().registry : nil,
             consul: consul, namespace: namespace, includesSources: query == "sources=true", clock: clock)
         return HTTPResponse(
             status: .ok, headers: [.contentType: "application/x-ndjson"],
@@ -82,7 +83,7 @@ package struct TransferAPI: Sendable {
 
     private func write(_ invocation: Invocation) async throws(APIError) {
         let entry: TransferEntry
-        do throws(TransferEntry.Fault) {
+        do throws(TransferEntry.ParseError) {
             entry = try TransferEntry(line: invocation.call.body)
         } catch {
             throw Self.failure.with(detail: "body: \(error.why)")
@@ -112,20 +113,20 @@ package struct TransferAPI: Sendable {
     ) async throws(APIError) {
         let registration = try Self.registration(of: entry, details)
         guard let instance = registration.instance else { throw Self.failure }
-        let isOfConsul = instance.origin == ConsulAPI.origin
+        let isConsulService = instance.origin == ConsulAPI.origin
         let length: Int64? =
             switch entry.lease {
             case .never: nil
             // DeregisterCriticalServiceAfter is not subject to --lease-min and --lease-max.
-            case .seconds(let seconds) where isOfConsul && seconds > 0: seconds * 1_000
+            case .seconds(let seconds) where isConsulService && seconds > 0: seconds * 1_000
             case .seconds(let seconds): leases.milliseconds(requestedSeconds: UInt32(clamping: seconds))
-            case .usual: leases.milliseconds(requestedSeconds: 0)
+            case .serverDefault: leases.milliseconds(requestedSeconds: 0)
             }
         let isSuspended = details?.isSuspended ?? instance.suspendsLease
         let lease: LeaseRequest =
             length.map { isSuspended ? .suspended(milliseconds: $0) : .own(milliseconds: $0) } ?? .permanent
         let (call, namespace) = (invocation.call, invocation.namespace)
-        if isOfConsul {
+        if isConsulService {
             let isLocalRequest = PeerText.isLocalRequest(call.origin.peer) { call.headers[HeaderName($0)] }
             return try await consul.importService(
                 registration, lease: lease, isLocalRequest: isLocalRequest, in: namespace)
@@ -153,8 +154,8 @@ package struct TransferAPI: Sendable {
         }
         guard key.consul == nil else { throw Self.failure.with(detail: "consul: expected a key below /consul/kv/") }
         var writer = writer
-        if let wide, namespace == .default, !key.key.starts(with: registry.layout.prefixBytes) {
-            writer = try await wide.store().writer
+        if let fullKeyspace, namespace == .default, !key.key.starts(with: registry.layout.prefixBytes) {
+            writer = try await fullKeyspace.store().writer
         }
         try await Self.apply(.put(namespace: namespace, key: key.key, value: .bytes(key.value), lease: request), writer)
     }
