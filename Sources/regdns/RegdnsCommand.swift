@@ -1,5 +1,10 @@
 import ArgumentParser
+import Basics
+import CLI
 import Glibc
+import LegacyCLI
+import ServerRuntime
+import Settings
 
 /// The root command.
 struct RegdnsCommand: AsyncParsableCommand {
@@ -17,25 +22,8 @@ struct RegdnsCommand: AsyncParsableCommand {
             """,
             examples: "regdns serve", "regdns add web 10.0.0.5:8080 --lease never", "regdns lookup web.skydns.local"),
         version: BuildInfo.versionText,
-        groupedSubcommands: [
-            CommandGroup(name: "Server", subcommands: [ServeCommand.self, CheckConfigCommand.self]),
-            CommandGroup(
-                name: "Service",
-                subcommands: [
-                    AddCommand.self, GetCommand.self, ListCommand.self, DeleteCommand.self, WatchCommand.self,
-                    LookupCommand.self,
-                ]),
-            CommandGroup(
-                name: "Definition",
-                subcommands: [DefineCommand.self, DescribeCommand.self, DefinitionsCommand.self, UndefineCommand.self]),
-            CommandGroup(
-                name: "Monitoring",
-                subcommands: [StatusCommand.self, ReadyCommand.self, TopCommand.self, MembersCommand.self]),
-            CommandGroup(
-                name: "Data",
-                subcommands: [BackupCommand.self, RestoreCommand.self, ExportCommand.self, ImportCommand.self]),
-            CommandGroup(name: "Security", subcommands: [KeygenCommand.self, TokenCommand.self, KeysCommand.self]),
-        ])
+        groupedSubcommands: [CommandGroup(name: "Server", subcommands: [ServeCommand.self, CheckConfigCommand.self])]
+            + ClientCommands.groups(ready: ReadyCommand.self, token: TokenCommand.self))
 }
 
 /// The entry point.
@@ -44,10 +32,13 @@ enum Main {
     static func main() async {
         do throws(UserError) {
             let arguments = try arguments(CommandLine.arguments)
-            if let (program, own) = ReplacedProgram.called(by: CommandLine.arguments) {
-                exit(try await program.run(own))
+            guard let (program, programArguments) = ReplacedProgram.called(by: CommandLine.arguments) else {
+                exit(await run(arguments))
             }
-            exit(await run(arguments))
+            switch try await program.run(programArguments, table: .server) {
+            case .exit(let status): exit(status.rawValue)
+            case .runRegdns(let translated): exit(await run(translated))
+            }
         } catch {
             StandardStreams.printError(error.description)
             exit(error.status.rawValue)
@@ -92,25 +83,25 @@ enum Main {
             StandardStreams.print(SettingsHelp.summary(for: arguments) ?? text)
             return ExitStatus.done.rawValue
         }
-        let verb = arguments.first { !$0.hasPrefix("-") } ?? ""
-        let verbs = RegdnsCommand.configuration.allSubcommandNames
-        if !verb.isEmpty, !verbs.contains(verb), verb == arguments.first {
-            let nearest = EditDistance.suggestionText(verb, among: verbs)
+        let subcommand = arguments.first { !$0.hasPrefix("-") } ?? ""
+        let names = RegdnsCommand.configuration.allSubcommandNames
+        if !subcommand.isEmpty, !names.contains(subcommand), subcommand == arguments.first {
+            let nearest = EditDistance.suggestionText(subcommand, among: names)
             let failure = UserError(
-                what: "command line", why: "\(PlainText.quoted(verb)) is not a regdns command",
+                what: "command line", why: "\(PlainText.quoted(subcommand)) is not a regdns command",
                 remedy: nearest + "see 'regdns --help'")
             StandardStreams.printError(failure.description)
             return ExitStatus.usage.rawValue
         }
-        let (path, below) = RegdnsCommand.path(arguments)
+        let (path, children) = RegdnsCommand.path(arguments)
         let help = "'\((["regdns"] + path + ["--help"]).joined(separator: " "))'"
         var why = RegdnsCommand.message(for: error).split(separator: "\n").first.map(String.init) ?? "cannot be parsed"
         var remedy = "see \(help)"
         if let mark = why.firstRange(of: ". Did you mean ") {
             remedy = "did you mean \(why[mark.upperBound...]) see \(help)"
             why = String(why[..<mark.lowerBound])
-        } else if let next = arguments.dropFirst(path.count).first, arguments.starts(with: path), !below.isEmpty {
-            remedy = EditDistance.suggestionText(next, among: below) + remedy
+        } else if let next = arguments.dropFirst(path.count).first, arguments.starts(with: path), !children.isEmpty {
+            remedy = EditDistance.suggestionText(next, among: children) + remedy
         }
         if why.hasSuffix(".") { why.removeLast() }
         let failure = UserError(what: "command line", why: why, remedy: remedy)
@@ -121,14 +112,14 @@ enum Main {
 
 extension ParsableCommand {
     /// Returns the subcommand names that `arguments` starts with, and the subcommands that could follow.
-    fileprivate static func path(_ arguments: [String]) -> (verbs: [String], below: [String]) {
-        var (verbs, next): ([String], [any ParsableCommand.Type]) = ([], configuration.allSubcommands)
+    fileprivate static func path(_ arguments: [String]) -> (names: [String], children: [String]) {
+        var (names, next): ([String], [any ParsableCommand.Type]) = ([], configuration.allSubcommands)
         for argument in arguments {
             guard let command = next.first(where: { $0._commandName == argument }) else { break }
-            verbs.append(argument)
+            names.append(argument)
             next = command.configuration.allSubcommands
         }
-        return (verbs, next.map { $0._commandName })
+        return (names, next.map { $0._commandName })
     }
 }
 
@@ -142,6 +133,3 @@ extension CommandConfiguration {
         allSubcommands.map { $0._commandName } + ["help"]
     }
 }
-
-/// Lets a subcommand that has already reported its errors exit with a status and no further message.
-extension ExitStatus: Error {}

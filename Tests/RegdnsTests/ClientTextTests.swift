@@ -38,8 +38,8 @@ struct ClientTextTests {
             ("2001:db8::1", "1.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.8.b.d.0.1.0.0.2.ip6.arpa."),
         ])
     func reverseNames(text: String, expected: String) {
-        #expect(ReverseName.of(text) == expected)
-        #expect(ReverseName.of("web.skydns.local") == nil)
+        #expect(ReverseLookupName.of(text) == expected)
+        #expect(ReverseLookupName.of("web.skydns.local") == nil)
     }
 
     @Test("Tables align columns and escape newlines in values")

@@ -19,7 +19,7 @@ struct OperatorMessageTests {
     ) -> [String] {
         RegistrationNotes(
             service: "web", id: "one", endpoint: endpoint, names: names, dnsReason: dnsReason, hasText: text,
-            isOutOfService: out, isKept: kept,
+            isOutOfService: out, sendsHeartbeats: kept,
             requestedSeconds: asked, leaseSeconds: lease
         ).lines(now: Self.now)
     }

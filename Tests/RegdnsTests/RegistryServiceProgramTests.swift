@@ -14,45 +14,45 @@ struct RegistryServiceProgramTests {
     /// Builds an expected result.
     ///
     /// - Parameters:
-    ///   - typed: The overriding variables, in addition to the cleared `P2P_BOOTSTRAPS`.
+    ///   - overrides: The overriding variables, in addition to the cleared `P2P_BOOTSTRAPS`.
     ///   - defaults: The default variables, in addition to the metrics address.
-    private static func wish(
-        _ typed: [String: String] = [:], _ defaults: [String: String] = ["REGDNS_GOSSIP": "0.0.0.0:7946"],
+    private static func parsed(
+        _ overrides: [String: String] = [:], _ defaults: [String: String] = ["REGDNS_GOSSIP": "0.0.0.0:7946"],
         warning: String? = nil
     ) -> ParsedArguments {
         ParsedArguments(
-            typed: typed.merging(["P2P_BOOTSTRAPS": ""]) { $1 },
+            overrides: overrides.merging(["P2P_BOOTSTRAPS": ""]) { $1 },
             defaults: defaults.merging(["REGDNS_METRICS": "0.0.0.0:9102"]) { $1 }, warning: warning)
     }
 
     @Test(
         "Flags map to server settings",
         arguments: [
-            (["-bootstrap", "/ip4/10.0.0.1/tcp/7946"], wish(["REGDNS_JOIN": "10.0.0.1:7946"])),
+            (["-bootstrap", "/ip4/10.0.0.1/tcp/7946"], parsed(["REGDNS_JOIN": "10.0.0.1:7946"])),
             (
                 ["--bootstrap=/ip6/fd00::1/tcp/1/p2p/QmPeer", "-bootstrap", "/dns4/node.example/tcp/2", "-psk", "a b"],
-                wish(["REGDNS_JOIN": "[fd00::1]:1,node.example:2", "P2P_PSK": "a b"])
+                parsed(["REGDNS_JOIN": "[fd00::1]:1,node.example:2", "P2P_PSK": "a b"])
             ),
             (
                 ["-new-etcd-cluster"],
-                wish([:], ["REGDNS_GOSSIP": "0.0.0.0:7946", "REGDNS_JOIN_TIMEOUT": "0s"])
+                parsed([:], ["REGDNS_GOSSIP": "0.0.0.0:7946", "REGDNS_JOIN_TIMEOUT": "0s"])
             ),
-            (["-local", "-bootstrap", "/ip4/10.0.0.1/tcp/7946"], wish([:], [:])),
-            (["-local", "-etcd-ip", "10.0.0.9"], wish(["REGDNS_ETCD": "10.0.0.9:2379"], [:])),
-            (["-local", "-etcd-client-port=4001"], wish(["REGDNS_ETCD": "127.0.0.1:4001"], [:])),
-            (["-local", "-etcd-ip", "::1"], wish(["REGDNS_ETCD": "[::1]:2379"], [:])),
-            (["-local", "-prom-listen-addr", ":9000"], wish(["REGDNS_METRICS": "0.0.0.0:9000"], [:])),
-            (["-local", "-prom-listen-addr", "localhost:9"], wish(["REGDNS_METRICS": "127.0.0.1:9"], [:])),
+            (["-local", "-bootstrap", "/ip4/10.0.0.1/tcp/7946"], parsed([:], [:])),
+            (["-local", "-etcd-ip", "10.0.0.9"], parsed(["REGDNS_ETCD": "10.0.0.9:2379"], [:])),
+            (["-local", "-etcd-client-port=4001"], parsed(["REGDNS_ETCD": "127.0.0.1:4001"], [:])),
+            (["-local", "-etcd-ip", "::1"], parsed(["REGDNS_ETCD": "[::1]:2379"], [:])),
+            (["-local", "-prom-listen-addr", ":9000"], parsed(["REGDNS_METRICS": "0.0.0.0:9000"], [:])),
+            (["-local", "-prom-listen-addr", "localhost:9"], parsed(["REGDNS_METRICS": "127.0.0.1:9"], [:])),
             (
                 ["-local", "-keyfile", "~/.key", "-ephemeral"],
-                wish(
+                parsed(
                     [:], [:],
                     warning: "-keyfile, -ephemeral have no effect: regdns needs neither a libp2p identity "
                         + "nor a separate etcd")
             ),
         ] as [([String], RegistryServiceProgram.ParsedArguments)])
-    func reading(_ arguments: [String], _ wish: RegistryServiceProgram.ParsedArguments) throws {
-        #expect(try RegistryServiceProgram.read(arguments) == wish)
+    func reading(_ arguments: [String], _ parsed: RegistryServiceProgram.ParsedArguments) throws {
+        #expect(try RegistryServiceProgram.read(arguments) == parsed)
     }
 
     @Test(
@@ -76,10 +76,11 @@ struct RegistryServiceProgramTests {
 
     @Test("The server accepts the generated variables")
     func variables() throws {
-        let wish = try RegistryServiceProgram.read([
+        let parsed = try RegistryServiceProgram.read([
             "-new-etcd-cluster", "-bootstrap", "/ip4/10.0.0.1/tcp/7946", "-psk", "sesame", "-etcd-client-port", "1",
         ])
-        let values = try SettingValues(.server, flags: [:], environment: wish.defaults.merging(wish.typed) { $1 })
+        let values = try SettingValues(
+            .server, flags: [:], environment: parsed.defaults.merging(parsed.overrides) { $1 })
         let settings = try ServeSettings(values, hostName: "host")
         #expect(settings.gossip?.keys.passphrase == "sesame")
         #expect(settings.gossip?.seeds == [try Seed("10.0.0.1:7946")])

@@ -32,7 +32,8 @@ struct ServiceImageTests {
     private func image(_ text: String, _ proxy: ServiceImage.Proxy? = nil, folder: String = ".") throws -> ServiceImage
     {
         ServiceImage(
-            config: try config(text), name: "team/web:1", service: "web:1", folder: folder, proxy: proxy, tell: { _ in }
+            config: try config(text), name: "team/web:1", service: "web:1", folder: folder, proxy: proxy,
+            onStep: { _ in }
         )
     }
 
@@ -40,7 +41,7 @@ struct ServiceImageTests {
     func reading() throws {
         let config = try config(Self.whole)
         #expect([config.softRTT, config.hardRTT, config.cpu, config.memory] == [400, 800, 2, 64])
-        #expect(config.copies.map(\.place) == ["conf.json:7", "conf.json:8"])
+        #expect(config.copies.map(\.location) == ["conf.json:7", "conf.json:8"])
         let definition = config.definition(ServiceImage.Hashes(content: "c", docker: "d"))
         #expect(
             ServiceInfo(definition).description
@@ -183,7 +184,7 @@ struct ServiceImageTests {
             ("host:5000/team/web:1.0", "host:5000/team/web"), ("host:5000/web:1@sha256:00", "host:5000/web"),
         ])
     func repository(_ name: String, _ repository: String) {
-        #expect(ImageRecord.repository(of: name) == repository)
+        #expect(DockerClient.repository(of: name) == repository)
     }
 
     @Test(

@@ -28,7 +28,7 @@ struct TextTableTests {
     private static let table = TextTable(
         columns: [
             .init(title: "NAME", cut: .middle), .init(title: "N", isNumber: true), .init(title: "ADDRESS"),
-            .init(title: "KIND", usual: "tcp"), .init(title: "NOTE", cut: .end, order: 1),
+            .init(title: "KIND", defaultValue: "tcp"), .init(title: "NOTE", cut: .end, dropPriority: 1),
         ],
         rows: [
             ["a-name-that-is-rather-long", "7", "10.0.0.1:80", "tcp", "a note that says more than fits"],

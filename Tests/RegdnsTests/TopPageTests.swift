@@ -26,7 +26,7 @@ struct TopPageTests {
         model.list(
             (0..<120).map { (service: "service-\($0 % 40)", id: "\($0)", isUp: $0 % 40 != 7) })
         for number in 0..<30 {
-            model.take(
+            model.apply(
                 number % 2 == 0 ? "registered" : "expired",
                 try Self.object(
                     #"{"id":"x\#(number / 2)","service_name":"busy","endpoint":{"type":"tcp","value":"10.0.0.2:1"}}"#))

@@ -1,3 +1,5 @@
+import Settings
+
 /// Builds the text that `--help` prints below a command's one-line summary.
 enum CommandHelp {
     /// The description followed by a list of example command lines.

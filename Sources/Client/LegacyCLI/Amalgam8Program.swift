@@ -11,28 +11,28 @@ enum Amalgam8Program {
     private typealias Flag = GoFlags.Flag
 
     private static let flags = [
-        Flag(name: "log_level", meaning: "--log-level"),
-        Flag(name: "log_format", meaning: "--log-format"),
-        Flag(name: "auth_mode", meaning: "--auth", isList: true),
-        Flag(name: "jwt_secret", meaning: "the secret in --jwt-secret-file"),
-        Flag(name: "require_https", meaning: "--require-https", isSwitch: true),
-        Flag(name: "api_port", meaning: "--http 0.0.0.0:PORT (default: 8080)"),
-        Flag(name: "replication", meaning: "--gossip 0.0.0.0:6100 and --join-dir", isSwitch: true),
-        Flag(name: "replication_port", meaning: "the port of --gossip"),
-        Flag(name: "sync_timeout", meaning: "--join-timeout"),
-        Flag(name: "cluster_dir", meaning: "--join-dir"),
-        Flag(name: "cluster_size", meaning: "--cluster-size"),
-        Flag(name: "default_ttl", meaning: "--lease-default"),
-        Flag(name: "min_ttl", meaning: "--lease-min"),
-        Flag(name: "max_ttl", meaning: "--lease-max"),
-        Flag(name: "namespace_capacity", meaning: "--namespace-capacity"),
-        Flag(name: "store", meaning: "--store"),
-        Flag(name: "store_address", meaning: "--store-address"),
-        Flag(name: "store_password", meaning: "the password in --store-password-file"),
-        Flag(name: "k8s_url", meaning: "--catalog-kubernetes"),
-        Flag(name: "k8s_token", meaning: "the token in --catalog-kubernetes-token-file"),
-        Flag(name: "eureka_url", meaning: "--catalog-eureka", isList: true),
-        Flag(name: "fs_catalog", meaning: "--catalog-files"),
+        Flag(name: "log_level", summary: "--log-level"),
+        Flag(name: "log_format", summary: "--log-format"),
+        Flag(name: "auth_mode", summary: "--auth", isList: true),
+        Flag(name: "jwt_secret", summary: "the secret in --jwt-secret-file"),
+        Flag(name: "require_https", summary: "--require-https", isSwitch: true),
+        Flag(name: "api_port", summary: "--http 0.0.0.0:PORT (default: 8080)"),
+        Flag(name: "replication", summary: "--gossip 0.0.0.0:6100 and --join-dir", isSwitch: true),
+        Flag(name: "replication_port", summary: "the port of --gossip"),
+        Flag(name: "sync_timeout", summary: "--join-timeout"),
+        Flag(name: "cluster_dir", summary: "--join-dir"),
+        Flag(name: "cluster_size", summary: "--cluster-size"),
+        Flag(name: "default_ttl", summary: "--lease-default"),
+        Flag(name: "min_ttl", summary: "--lease-min"),
+        Flag(name: "max_ttl", summary: "--lease-max"),
+        Flag(name: "namespace_capacity", summary: "--namespace-capacity"),
+        Flag(name: "store", summary: "--store"),
+        Flag(name: "store_address", summary: "--store-address"),
+        Flag(name: "store_password", summary: "the password in --store-password-file"),
+        Flag(name: "k8s_url", summary: "--catalog-kubernetes"),
+        Flag(name: "k8s_token", summary: "the token in --catalog-kubernetes-token-file"),
+        Flag(name: "eureka_url", summary: "--catalog-eureka", isList: true),
+        Flag(name: "fs_catalog", summary: "--catalog-files"),
     ]
 
     /// Returns whether `word` is a flag unique to this program. No other emulated program has `_` in flag names.
@@ -47,7 +47,7 @@ enum Amalgam8Program {
         case help, version
     }
 
-    private static let version = ["version", "v"].map { Flag(name: $0, meaning: "", isSwitch: true) }
+    private static let version = ["version", "v"].map { Flag(name: $0, summary: "", isSwitch: true) }
 
     /// Parses the command line.
     static func read(_ arguments: some Collection<String>) throws(UserError) -> ParsedArguments {

@@ -6,7 +6,7 @@ struct GoFlags {
     struct Flag: Sendable {
         let name: String
         /// The description shown in the program's help.
-        let meaning: String
+        let summary: String
         /// Whether the flag is a Boolean that needs no value.
         var isSwitch = false
         /// Whether repeated values accumulate. Otherwise the last value wins.
@@ -81,7 +81,7 @@ struct GoFlags {
         flags.map { flag in
             let name = "  \(dashes)\(flag.name)"
             return name + String(repeating: " ", count: max(1, 26 - name.utf8.count))
-                + CommandHelp.wrap(flag.meaning, indent: 26)
+                + CommandHelp.wrap(flag.summary, indent: 26)
         }.joined(separator: "\n")
     }
 }

@@ -14,23 +14,23 @@ struct RegistratorProgram {
     private typealias Flag = GoFlags.Flag
 
     private static let flags = [
-        Flag(name: "ip", meaning: "IP address to register for published ports"),
-        Flag(name: "internal", meaning: "Register container ports instead of published ports", isSwitch: true),
-        Flag(name: "explicit", meaning: "Register only containers that set SERVICE_NAME", isSwitch: true),
-        Flag(name: "useIpFromLabel", meaning: "Container label that holds the address to register"),
-        Flag(name: "tags", meaning: "Tags for all services. Can use templates such as {{.Name}}"),
-        Flag(name: "ttl", meaning: "Seconds until a registration expires without a refresh (default: 0, never)"),
-        Flag(name: "ttl-refresh", meaning: "Seconds between refreshes"),
-        Flag(name: "resync", meaning: "Seconds between full resynchronizations (default: 0, never)"),
-        Flag(name: "cleanup", meaning: "Remove registrations of containers that no longer exist", isSwitch: true),
-        Flag(name: "deregister", meaning: "'always' (default), or 'on-success' to keep failed containers registered"),
+        Flag(name: "ip", summary: "IP address to register for published ports"),
+        Flag(name: "internal", summary: "Register container ports instead of published ports", isSwitch: true),
+        Flag(name: "explicit", summary: "Register only containers that set SERVICE_NAME", isSwitch: true),
+        Flag(name: "useIpFromLabel", summary: "Container label that holds the address to register"),
+        Flag(name: "tags", summary: "Tags for all services. Can use templates such as {{.Name}}"),
+        Flag(name: "ttl", summary: "Seconds until a registration expires without a refresh (default: 0, never)"),
+        Flag(name: "ttl-refresh", summary: "Seconds between refreshes"),
+        Flag(name: "resync", summary: "Seconds between full resynchronizations (default: 0, never)"),
+        Flag(name: "cleanup", summary: "Remove registrations of containers that no longer exist", isSwitch: true),
+        Flag(name: "deregister", summary: "'always' (default), or 'on-success' to keep failed containers registered"),
         Flag(
             name: "retry-attempts",
-            meaning: "Connection retries at startup (default: -1, unlimited)"),
-        Flag(name: "retry-interval", meaning: "Milliseconds between retries (default: 2000)"),
+            summary: "Connection retries at startup (default: -1, unlimited)"),
+        Flag(name: "retry-interval", summary: "Milliseconds between retries (default: 2000)"),
     ]
 
-    private static let version = Flag(name: "version", meaning: "", isSwitch: true)
+    private static let version = Flag(name: "version", summary: "", isSwitch: true)
 
     /// Maps Registrator's flags to the equivalent settings of `regdns serve`.
     private static let settings: [(flag: String, setting: SettingSpec)] = [
@@ -59,24 +59,26 @@ struct RegistratorProgram {
     /// Returns whether `word` is one of Registrator's flags.
     static func hasFlag(_ word: String) -> Bool { GoFlags.isOne(of: flags, word) }
 
-    static func run(_ arguments: some Collection<String>) async throws(UserError) -> ExitStatus {
+    static func run(_ arguments: some Collection<String>, table: SettingTable) async throws(UserError) -> ExitStatus {
         let line = try GoFlags(arguments, of: name, flags: flags + [version])
         if line.isHelpRequested || line.text(version.name) != nil {
             StandardStreams.print(line.isHelpRequested ? help : BuildInfo.versionText)
             return .done
         }
-        let program = try RegistratorProgram(line, environment: ProcessEnvironment.environment)
+        let program = try RegistratorProgram(line, environment: ProcessEnvironment.environment, table: table)
         try await program.run()
         return .done
     }
 
-    static func read(_ arguments: [String], environment: [String: String] = [:]) throws(UserError) -> Self {
-        try Self(GoFlags(arguments, of: name, flags: flags), environment: environment)
+    static func read(_ arguments: [String], environment: [String: String] = [:], table: SettingTable) throws(UserError)
+        -> Self
+    {
+        try Self(GoFlags(arguments, of: name, flags: flags), environment: environment, table: table)
     }
 
     // MARK: Command line
 
-    private init(_ line: GoFlags, environment: [String: String]) throws(UserError) {
+    private init(_ line: GoFlags, environment: [String: String], table: SettingTable) throws(UserError) {
         self.environment = environment
         guard let registry = line.rest.first, line.rest.count == 1 else {
             let why =
@@ -103,17 +105,17 @@ struct RegistratorProgram {
         let attempts = try Self.number("retry-attempts", line, from: -1) ?? -1
         self.attempts = attempts < 0 ? nil : attempts
         interval = .milliseconds(try Self.number("retry-interval", line, from: 1) ?? 2_000)
-        docker = try Self.docker(line, ttl: ttl, environment)
+        docker = try Self.docker(line, ttl: ttl, environment: environment, table: table)
         if ttl > 0 { (rules.lease, rules.renewal) = (ttl, .seconds(refresh)) }
         if resync > 0 { rules.resync = .seconds(resync) }
         if try line.isOn("cleanup") { rules.leftovers = { [docker] in docker.containers.leftovers($0) } }
     }
 
-    private static func number(_ name: String, _ line: GoFlags, from least: Int = 0) throws(UserError) -> Int? {
+    private static func number(_ name: String, _ line: GoFlags, from minimum: Int = 0) throws(UserError) -> Int? {
         guard let text = line.text(name) else { return nil }
-        guard let number = Int(text), (least...Int(Int32.max)).contains(number) else {
+        guard let number = Int(text), (minimum...Int(Int32.max)).contains(number) else {
             throw UserError(
-                what: "-\(name)", why: "\(PlainText.quoted(text)) is not an integer of at least \(least)",
+                what: "-\(name)", why: "\(PlainText.quoted(text)) is not an integer of at least \(minimum)",
                 remedy: "use a value such as 30")
         }
         return number
@@ -121,22 +123,23 @@ struct RegistratorProgram {
 
     /// Builds the Docker source's configuration with the server's settings parser.
     private static func docker(
-        _ line: GoFlags, ttl: Int, _ environment: [String: String]
+        _ line: GoFlags, ttl: Int, environment: [String: String], table: SettingTable
     ) throws(UserError) -> DockerSourceConfiguration {
         var given = engine(environment)
         for (flag, setting) in settings { given[setting.name] = line.text(flag).map { [$0] } }
         // The lease also determines how long a failed container stays registered.
         if ttl > 0 { given[DockerSettings.lease.spec.name] = ["\(ttl)"] }
         do throws(UserError) {
-            let own = environment.filter { $0.key.hasPrefix("REGDNS_CATALOG_DOCKER_") }
-            let values = try SettingValues(.server, flags: given, environment: own)
-            guard var choice = try DockerSourceConfiguration(values, hostName: ProcessEnvironment.hostName) else {
+            let variables = environment.filter { $0.key.hasPrefix("REGDNS_CATALOG_DOCKER_") }
+            let values = try SettingValues(table, flags: given, environment: variables)
+            guard var configuration = try DockerSourceConfiguration(values, hostName: ProcessEnvironment.hostName)
+            else {
                 throw UserError(
                     what: "DOCKER_HOST", why: "does not select an engine",
                     remedy: "use an address such as unix:///var/run/docker.sock")
             }
-            choice.containers.flagStart = "-"
-            return choice
+            configuration.containers.flagStart = "-"
+            return configuration
         } catch {
             throw error.naming(settings.map { ($0.setting, "-" + $0.flag) } + places)
         }
@@ -146,8 +149,8 @@ struct RegistratorProgram {
     private static func engine(_ environment: [String: String]) -> [String: [String]] {
         func variable(_ name: String) -> String? { environment[name].flatMap { $0.isEmpty ? nil : $0 } }
         let inContainer = "/tmp/docker.sock"
-        let usual = FileManager.default.fileExists(atPath: inContainer) ? inContainer : "/var/run/docker.sock"
-        var given = [DockerSettings.engine.spec.name: [variable("DOCKER_HOST") ?? "unix://" + usual]]
+        let socket = FileManager.default.fileExists(atPath: inContainer) ? inContainer : "/var/run/docker.sock"
+        var given = [DockerSettings.engine.spec.name: [variable("DOCKER_HOST") ?? "unix://" + socket]]
         if variable("DOCKER_TLS_VERIFY") != nil {
             let folder = variable("DOCKER_CERT_PATH") ?? (variable("HOME") ?? "") + "/.docker"
             given[DockerSettings.authority.spec.name] = [folder + "/ca.pem"]
@@ -241,9 +244,9 @@ struct RegistratorProgram {
 extension UserError {
     /// Returns this error with the names of regdns settings replaced by the emulated program's flags and variables.
     fileprivate func naming(_ places: [(setting: SettingSpec, place: String)]) -> UserError {
-        func own(_ text: String) -> String {
-            places.reduce(text) { text, one in text.replacing("--\(one.setting.name)", with: one.place) }
+        func translated(_ text: String) -> String {
+            places.reduce(text) { text, pair in text.replacing("--\(pair.setting.name)", with: pair.place) }
         }
-        return UserError(status, what: own(what), why: own(why), remedy: own(remedy))
+        return UserError(status, what: translated(what), why: translated(why), remedy: translated(remedy))
     }
 }

@@ -16,12 +16,12 @@ struct RegistryProgram {
     private typealias Flag = GoFlags.Flag
 
     private static let flags = [
-        Flag(name: "address", meaning: "HOST:PORT of the Consul agent (default: 127.0.0.1:8500)"),
-        Flag(name: "datacenter", meaning: "Consul datacenter (default: dc1)"),
+        Flag(name: "address", summary: "HOST:PORT of the Consul agent (default: 127.0.0.1:8500)"),
+        Flag(name: "datacenter", summary: "Consul datacenter (default: dc1)"),
     ]
 
-    private static let (usualHost, usualPort) = ("127.0.0.1", 8_500)
-    private static var defaultAddress: String { "\(usualHost):\(usualPort)" }
+    private static let (defaultHost, defaultPort) = ("127.0.0.1", 8_500)
+    private static var defaultAddress: String { "\(defaultHost):\(defaultPort)" }
 
     /// The parsed command line.
     struct ParsedArguments: Hashable {
@@ -35,13 +35,15 @@ struct RegistryProgram {
     /// - Parameter program: The path that the program was invoked by.
     /// - Returns: The `regdns` arguments to run if this process must serve the Consul API itself, or nil if it has
     ///   finished.
-    static func run(_ arguments: some Collection<String>, as program: String) async throws(UserError) -> [String]? {
+    static func run(_ arguments: some Collection<String>, as program: String, table: SettingTable)
+        async throws(UserError) -> [String]?
+    {
         let line = try GoFlags(arguments, of: name, flags: flags)
         guard !line.isHelpRequested else {
             StandardStreams.print(help)
             return nil
         }
-        let wish = try read(line)
+        let parsed = try read(line)
         let variables = ProcessEnvironment.environment
         let given = variables[SSDPSettings.urns.spec.environmentName].flatMap { $0.isEmpty ? nil : $0 }
         let urns = given ?? file(beside: program, variables) ?? SSDPSettings.ofRackHD
@@ -49,19 +51,20 @@ struct RegistryProgram {
             SSDPSettings.interfaces.spec.environmentName: "all", SSDPSettings.urns.spec.environmentName: urns,
         ]
         ProcessEnvironment.addVariables(defaults, overriding: false)
-        if let address = wish.address {
-            try await write(to: address, wish.datacenter)
+        if let address = parsed.address {
+            try await write(to: address, datacenter: parsed.datacenter, table: table)
             return nil
         }
         guard await isDefaultConsulListening() else {
             StandardStreams.print(
                 "registry: nothing listens on \(defaultAddress), so regdns serves the Consul API there")
             ProcessEnvironment.addVariables(
-                ["REGDNS_HTTP": defaultAddress, "REGDNS_CONSUL_DATACENTER": wish.datacenter, "REGDNS_ETCD": "off"],
+                ["REGDNS_HTTP": defaultAddress, "REGDNS_CONSUL_DATACENTER": parsed.datacenter, "REGDNS_ETCD": "off"],
                 overriding: false)
             return ["serve"]
         }
-        try await write(to: HTTPOrigin(host: usualHost, port: usualPort), wish.datacenter)
+        try await write(
+            to: HTTPOrigin(host: defaultHost, port: defaultPort), datacenter: parsed.datacenter, table: table)
         return nil
     }
 
@@ -75,28 +78,29 @@ struct RegistryProgram {
                 what: "command line", why: "\(PlainText.quoted(word)) is not a flag of \(name)",
                 remedy: "see '\(name) --help'")
         }
-        var wish = ParsedArguments()
+        var parsed = ParsedArguments()
         if let text = line.text("address") {
             guard !text.isEmpty, !text.contains("/"), let address = try? TargetAddress("consul://" + text) else {
                 throw UserError(
                     what: "-address", why: "\(PlainText.quoted(text)) is not a valid Consul address",
                     remedy: "use HOST:PORT, such as \(defaultAddress)")
             }
-            wish.address = address.origin
+            parsed.address = address.origin
         }
-        wish.datacenter = line.text("datacenter") ?? wish.datacenter
-        return wish
+        parsed.datacenter = line.text("datacenter") ?? parsed.datacenter
+        return parsed
     }
 
     // MARK: Finding registry.json
 
     /// Returns the directories to search for `registry.json`, in the same order as the original.
     static func folders(beside program: String, _ variables: [String: String]) -> [String] {
-        let own = program.lastIndex(of: "/").map { program[..<$0].isEmpty ? "/" : String(program[..<$0]) } ?? "."
+        let programFolder =
+            program.lastIndex(of: "/").map { program[..<$0].isEmpty ? "/" : String(program[..<$0]) } ?? "."
         func folder(_ variable: String, _ rest: String = "") -> [String] {
             variables[variable].flatMap { $0.isEmpty ? nil : $0 + rest }.map { [$0] } ?? []
         }
-        return ["/etc/infranm.d", own] + folder("GOPATH", "/bin") + folder("HOME")
+        return ["/etc/infranm.d", programFolder] + folder("GOPATH", "/bin") + folder("HOME")
     }
 
     private static func file(beside program: String, _ variables: [String: String]) -> String? {
@@ -109,21 +113,21 @@ struct RegistryProgram {
     /// Returns whether the default Consul address accepts connections.
     private static func isDefaultConsulListening() async -> Bool {
         let connection = ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton).connectTimeout(.seconds(2))
-            .connect(host: usualHost, port: usualPort)
+            .connect(host: defaultHost, port: defaultPort)
         guard let channel = try? await connection.get() else { return false }
         channel.close(promise: nil)
         return true
     }
 
-    private static func write(to origin: HTTPOrigin, _ datacenter: String) async throws(UserError) {
+    private static func write(to origin: HTTPOrigin, datacenter: String, table: SettingTable) async throws(UserError) {
         ProcessLimits.ignoreBrokenPipes()
         let logs = LogFactory(format: .text, level: .info)
         logs.bootstrap()
         let logger = logs.logger(name)
-        let own = ProcessEnvironment.environment.filter {
+        let variables = ProcessEnvironment.environment.filter {
             $0.key.hasPrefix(SSDPSettings.interfaces.spec.environmentName)
         }
-        guard let ssdp = try SSDPConfiguration(SettingValues(.server, flags: [:], environment: own)) else {
+        guard let ssdp = try SSDPConfiguration(SettingValues(table, flags: [:], environment: variables)) else {
             throw UserError(
                 what: SSDPSettings.interfaces.spec.environmentName, why: "selects no interface",
                 remedy: "set it to an interface such as eth0, or unset it")

@@ -4,7 +4,7 @@ import Publishing
 ///
 /// Two programs are also recognised by their arguments alone, because their container images are run that way: `regdns
 /// consul://10.0.0.5:8500` is Registrator, and `regdns --api_port 9000` is Amalgam8's registry.
-enum ReplacedProgram: String, CaseIterable {
+package enum ReplacedProgram: String, CaseIterable {
     /// Amalgam8's registry.
     case a8registry
     /// The client and the server of PhysarumSM's service registry.
@@ -15,9 +15,17 @@ enum ReplacedProgram: String, CaseIterable {
     /// The registry of RackHD's neighborhood-manager.
     case registry
 
+    /// What the process does after `run`.
+    package enum Outcome {
+        /// The program has finished.
+        case exit(ExitStatus)
+        /// The program continues as `regdns` with these arguments.
+        case runRegdns(arguments: [String])
+    }
+
     /// Returns the emulated program that a command line invokes and its arguments, or nil if there is none.
-    static func called(by line: [String]) -> (program: Self, arguments: ArraySlice<String>)? {
-        if let own = line.first?.split(separator: "/").last, let program = Self(rawValue: String(own)) {
+    package static func called(by line: [String]) -> (program: Self, arguments: ArraySlice<String>)? {
+        if let name = line.first?.split(separator: "/").last, let program = Self(rawValue: String(name)) {
             return (program, line.dropFirst())
         }
         let words = line.dropFirst()
@@ -38,23 +46,26 @@ enum ReplacedProgram: String, CaseIterable {
         return first.hasPrefix("-") && words.contains(where: Amalgam8Program.hasOwnFlag) ? .a8registry : nil
     }
 
-    /// Runs the program and returns its exit status.
-    func run(_ arguments: ArraySlice<String>) async throws(UserError) -> Int32 {
-        let own: [String]
+    /// Runs the program, or translates its command line if regdns has an equivalent command.
+    ///
+    /// - Parameter table: All settings of `regdns serve`, which programs that run a source are configured with.
+    package func run(_ arguments: ArraySlice<String>, table: SettingTable) async throws(UserError) -> Outcome {
+        let translated: [String]
         switch self {
-        case .a8registry, .registryService: own = try settings(arguments) ?? []
+        case .a8registry, .registryService: translated = try settings(arguments) ?? []
         case .registry:
-            own = try await RegistryProgram.run(arguments, as: CommandLine.arguments.first ?? "") ?? []
-        case .registrator: return try await RegistratorProgram.run(arguments).rawValue
-        case .registryCLI: return try await RegistryCLIProgram.run(arguments).rawValue
+            let path = CommandLine.arguments.first ?? ""
+            translated = try await RegistryProgram.run(arguments, as: path, table: table) ?? []
+        case .registrator: return .exit(try await RegistratorProgram.run(arguments, table: table))
+        case .registryCLI: return .exit(try await RegistryCLIProgram.run(arguments))
         }
-        return own.isEmpty ? ExitStatus.done.rawValue : await Main.run(own)
+        return translated.isEmpty ? .exit(.done) : .runRegdns(arguments: translated)
     }
 
     /// Returns the equivalent `regdns` arguments and adds the program's variables to `ProcessEnvironment`.
     ///
     /// Returns nil for a program that does not always run a server.
-    func settings(_ arguments: ArraySlice<String>) throws(UserError) -> [String]? {
+    package func settings(_ arguments: ArraySlice<String>) throws(UserError) -> [String]? {
         switch self {
         case .a8registry: try Amalgam8Program.arguments(arguments)
         case .registryService: try RegistryServiceProgram.arguments(arguments)

@@ -2,6 +2,8 @@ import Backup
 import Basics
 import HTTPClient
 import NIOHTTP1
+import Settings
+import Transfer
 
 /// Calls the backup and restore routes of one server.
 struct BackupClient: Sendable {

@@ -1,4 +1,7 @@
 import Backup
+import Files
+import Settings
+import Transfer
 
 /// A backup that has been read completely and verified. It is held in memory, so the file cannot change afterwards.
 struct BackupFile {
@@ -27,7 +30,7 @@ struct BackupFile {
         }
         var plans = summary.namespaces.map { RestorePlan(namespace: $0, prunes: prunes) }
         for entry in entries {
-            do throws(TransferEntry.Fault) {
+            do throws(TransferEntry.ParseError) {
                 let id = try BackupEntry(line: entry.line).id
                 guard plans[entry.namespace].add(id, line: entry.line) else { throw .expected("each entry only once") }
             } catch {

@@ -1,6 +1,8 @@
 import Backup
+import Basics
 import JSON
 import RegistryStore
+import ServerRuntime
 
 /// The output of `regdns restore`.
 struct RestoreReport {

@@ -1,5 +1,8 @@
 import Backup
 import Glibc
+import ServerRuntime
+import Settings
+import Transfer
 
 /// Carries out the plans of a restore against one server, and shows the progress on standard error.
 struct RestoreRun {
@@ -34,7 +37,7 @@ struct RestoreRun {
     }
 
     private static func id(of line: [UInt8]) throws(UserError) -> EntryID {
-        do throws(TransferEntry.Fault) {
+        do throws(TransferEntry.ParseError) {
             return try BackupEntry(line: line).id
         } catch {
             throw UserError(

@@ -1,6 +1,8 @@
 import DNSWire
+import HTTPClient
 import JSON
 import NIOHTTP1
+import Settings
 
 extension APIClient {
     /// Returns the server's DNS response to `question`, with an explanation of how it was built.

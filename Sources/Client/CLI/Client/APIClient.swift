@@ -2,9 +2,10 @@ import HTTPClient
 import JSON
 import NIOHTTP1
 import RegistryClient
+import Settings
 
 /// An instance as returned by the HTTP API.
-struct InstanceRecord: Sendable {
+struct ListedInstance: Sendable {
     let id: String
     let service: String
     let endpointType: String
@@ -48,12 +49,12 @@ struct InstanceRecord: Sendable {
 struct APIClient: Sendable {
     let http: ServerPool
 
-    /// Runs `call` with the underlying `RegdnsClient` and converts its error to a `UserError`.
-    func ask<Result>(
-        _ call: (RegdnsClient) async throws(RegdnsError) -> Result
+    /// Runs `body` with the underlying `RegdnsClient` and converts its error to a `UserError`.
+    func call<Result>(
+        _ body: (RegdnsClient) async throws(RegdnsError) -> Result
     ) async throws(UserError) -> Result {
         do throws(RegdnsError) {
-            return try await call(http.client)
+            return try await body(http.client)
         } catch {
             throw UserError(error)
         }
@@ -62,10 +63,10 @@ struct APIClient: Sendable {
     /// Returns the instances that match the filters. Without `status`, instances of every status are included.
     func instances(
         service: String? = nil, tags: [String] = [], status: String? = nil
-    ) async throws(UserError) -> [InstanceRecord] {
+    ) async throws(UserError) -> [ListedInstance] {
         let status = status.map { InstanceStatus(rawValue: $0) }
-        return try await ask { client throws(RegdnsError) in
-            try await client.instances(of: service, tags: tags, exactly: status).map(InstanceRecord.init)
+        return try await call { client throws(RegdnsError) in
+            try await client.instances(of: service, tags: tags, exactly: status).map(ListedInstance.init)
         }
     }
 
@@ -79,7 +80,7 @@ struct APIClient: Sendable {
 
     /// Deregisters an instance. Returns false if it was not registered.
     func deregister(_ id: String) async throws(UserError) -> Bool {
-        try await ask { client throws(RegdnsError) in try await client.deregister(id) }
+        try await call { client throws(RegdnsError) in try await client.deregister(id) }
     }
 
     /// Returns the server's status document.
@@ -114,22 +115,22 @@ struct APIClient: Sendable {
 
     /// Creates or replaces the definition of a service. Returns true if it was created.
     func define(_ service: String, _ text: [UInt8]) async throws(UserError) -> Bool {
-        try await ask { client throws(RegdnsError) in try await client.define(service, text: text) }
+        try await call { client throws(RegdnsError) in try await client.define(service, text: text) }
     }
 
     /// Returns the original text of a service's definition, or nil if there is none.
     func definition(of service: String) async throws(UserError) -> [UInt8]? {
-        try await ask { client throws(RegdnsError) in try await client.definitionText(of: service) }
+        try await call { client throws(RegdnsError) in try await client.definitionText(of: service) }
     }
 
     /// Deletes a definition. Returns false if there was none.
     func undefine(_ service: String) async throws(UserError) -> Bool {
-        try await ask { client throws(RegdnsError) in try await client.undefine(service) }
+        try await call { client throws(RegdnsError) in try await client.undefine(service) }
     }
 
     /// All definitions, in the server's order.
     func definitions() async throws(UserError) -> [(service: String, definition: JSONValue)] {
-        try await ask { client throws(RegdnsError) in
+        try await call { client throws(RegdnsError) in
             try await client.definitions().map { ($0.service, $0.definition.json) }
         }
     }

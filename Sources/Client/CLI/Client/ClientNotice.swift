@@ -1,12 +1,14 @@
 import RegistryClient
+import ServerRuntime
+import Settings
 import TLS
 
 extension UserError {
     /// Converts a client library error and adds advice on how to fix it.
     init(_ error: RegdnsError) {
-        let isAnswer = error.status != nil
+        let hasResponse = error.status != nil
         let remedy = error.tlsCause.map(Self.remedy(for:)) ?? Self.remedy(status: error.status, servers: error.servers)
-        self.init(isAnswer ? .refused : .unreachable, what: error.subject, why: error.why, remedy: remedy)
+        self.init(hasResponse ? .refused : .unreachable, what: error.subject, why: error.why, remedy: remedy)
     }
 
     private static func remedy(for cause: TLSFailureCause) -> String {
@@ -43,25 +45,25 @@ extension UserError {
 
 /// Reports the client library's automatic actions, such as failover and re-registration, on standard error.
 enum ClientNotice {
-    static func tell(_ notice: RegdnsNotice) {
+    static func report(_ notice: RegdnsNotice) {
         if let line = line(notice) { StandardStreams.printError(line) }
     }
 
     private static func line(_ notice: RegdnsNotice) -> String? {
         let failure = notice.failure.map { UserError($0) }
-        func instead(_ remedy: String) -> String? {
+        func withRemedy(_ remedy: String) -> String? {
             failure.map { UserError($0.status, what: $0.what, why: $0.why, remedy: remedy).description }
         }
         switch notice.kind {
-        case .failedOver: return instead("failing over to \(notice.server)")
+        case .failedOver: return withRemedy("failing over to \(notice.server)")
         case .missedChanges:
-            return instead("failing over to \(notice.server); changes may be missing, so run 'regdns list'")
+            return withRemedy("failing over to \(notice.server); changes may be missing, so run 'regdns list'")
         case .waiting: return failure.map { "\($0) (retrying)" }
         case .recovered:
             return notice.id.map { "regdns: \($0): the server is reachable again and the instance is registered" }
         case .registeredAgain:
             return notice.id.map { "regdns: \($0): the registration was lost; registering again" }
-        case .deregistrationFailed: return instead("the instance is removed when its lease expires")
+        case .deregistrationFailed: return withRemedy("the instance is removed when its lease expires")
         default: return "regdns: \(notice)"
         }
     }

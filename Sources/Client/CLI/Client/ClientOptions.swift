@@ -1,6 +1,9 @@
 import ArgumentParser
+import Basics
 import HTTPClient
 import RegistryClient
+import ServerRuntime
+import Settings
 
 /// The options that all client commands share.
 struct ClientOptions: ParsableArguments {

@@ -3,6 +3,7 @@ import JSON
 import Memberlist
 import RegistryStore
 import Replication
+import Settings
 
 /// Replaces the gossip key of a whole cluster.
 ///
@@ -17,7 +18,7 @@ struct KeyRotation: Sendable {
     }
 
     /// The result of a completed rotation.
-    struct End: Sendable {
+    struct Summary: Sendable {
         let members: [String]
         /// Warnings from members that would lose the change on restart, with advice.
         let warnings: [String]
@@ -37,12 +38,12 @@ struct KeyRotation: Sendable {
     let new: GossipKey
     let old: [GossipKey]
     private let entry: APIClient
-    private let tell: @Sendable (String) -> Void
+    private let onStep: @Sendable (String) -> Void
     /// Called with a progress message before each step on each member.
-    var watch: @Sendable (String) -> Void = { _ in }
+    var onProgress: @Sendable (String) -> Void = { _ in }
     /// How long to retry a step that a member refuses. Members learn each other's keys by gossip, which takes a few
     /// seconds.
-    var patience: Duration = .seconds(20)
+    var retryTimeout: Duration = .seconds(20)
 
     /// Creates a rotation.
     ///
@@ -50,9 +51,9 @@ struct KeyRotation: Sendable {
     ///   - new: The keys in the new key file. There must be exactly one.
     ///   - entry: The servers from `--server`. Members among them are contacted at these URLs, and the first that
     ///     responds supplies the member list.
-    ///   - tell: Called with a message after each completed step.
+    ///   - onStep: Called with a message after each completed step.
     init(
-        new: [GossipKey], old: [GossipKey], entry: APIClient, tell: @escaping @Sendable (String) -> Void
+        new: [GossipKey], old: [GossipKey], entry: APIClient, onStep: @escaping @Sendable (String) -> Void
     ) throws(UserError) {
         guard let key = new.first, new.count == 1 else {
             throw UserError(
@@ -67,10 +68,10 @@ struct KeyRotation: Sendable {
                 remedy: "pass a copy of the old key file, because each node rewrites its own")
         }
         self.entry = entry
-        self.tell = tell
+        self.onStep = onStep
     }
 
-    func run() async throws(UserError) -> End {
+    func run() async throws(UserError) -> Summary {
         let nodes = try await nodes()
         for node in nodes {
             do throws(UserError) {
@@ -78,24 +79,24 @@ struct KeyRotation: Sendable {
             } catch {
                 throw UserError(
                     error.status, what: name(node), why: "\(error.why), so no keys were changed",
-                    remedy: error.status == .unreachable ? Self.reachable : error.remedy)
+                    remedy: error.status == .unreachable ? Self.unreachableRemedy : error.remedy)
             }
         }
         var warnings: [String] = []
         for step in Step.allCases {
             warnings = []
-            for (place, node) in nodes.enumerated() {
-                watch("\(step.rawValue) on \(node.name) (member \(place + 1) of \(nodes.count))")
+            for (index, node) in nodes.enumerated() {
+                onProgress("\(step.rawValue) on \(node.name) (member \(index + 1) of \(nodes.count))")
                 do throws(UserError) {
-                    let keys = try await take(step, at: node)
+                    let keys = try await perform(step, at: node)
                     if let text = keys.member("warning")?.stringValue { warnings.append("\(node.name): \(text)") }
                 } catch {
-                    throw stopped(error, step, nodes, at: place)
+                    throw interruptionError(error, step, nodes, at: index)
                 }
             }
-            tell("\(done(step)) on \(Self.list(nodes))")
+            onStep("\(done(step)) on \(Self.list(nodes))")
         }
-        return End(members: nodes.map(\.name), warnings: warnings)
+        return Summary(members: nodes.map(\.name), warnings: warnings)
     }
 
     // MARK: One member
@@ -103,8 +104,8 @@ struct KeyRotation: Sendable {
     /// Performs `step` on `node` unless it is already done.
     ///
     /// - Returns: The member's keys after the step.
-    private func take(_ step: Step, at node: Node) async throws(UserError) -> JSONValue {
-        let deadline = ContinuousClock.now + patience
+    private func perform(_ step: Step, at node: Node) async throws(UserError) -> JSONValue {
+        let deadline = ContinuousClock.now + retryTimeout
         var refusal = UserError(
             .refused, what: node.name, why: "did not confirm the change", remedy: "check the node's log")
         var keys = try await node.api.clusterKeys()
@@ -163,12 +164,12 @@ struct KeyRotation: Sendable {
         let deadline = ContinuousClock.now + Self.advertiseTimeout
         while true {
             let members = try await members()
-            guard let silent = members.first(where: { $0.api == nil }) else {
+            guard let unadvertised = members.first(where: { $0.api == nil }) else {
                 return members.compactMap { name, api in api.map { Node(name: name, api: $0) } }
             }
             guard ContinuousClock.now < deadline, (try? await Task.sleep(for: Self.pause)) != nil else {
                 throw UserError(
-                    .refused, what: "member \(silent.name)",
+                    .refused, what: "member \(unadvertised.name)",
                     why: "has no HTTP listener, so no keys were changed",
                     remedy: "start it with --http, then run the same command again")
             }
@@ -185,8 +186,8 @@ struct KeyRotation: Sendable {
             do throws(UserError) {
                 let seen = try await api.members()
                 if members.isEmpty { members = seen }
-                let own = seen.first { $0.member("self")?.boolValue == true }
-                if let name = own?.member("name")?.stringValue { named[name] = api }
+                let local = seen.first { $0.member("self")?.boolValue == true }
+                if let name = local?.member("name")?.stringValue { named[name] = api }
             } catch {
                 failure = failure ?? error
             }
@@ -232,7 +233,7 @@ struct KeyRotation: Sendable {
 
     // MARK: Messages
 
-    private static let reachable =
+    private static let unreachableRemedy =
         "make its --http port reachable from this machine, or add its URL to --server, then run the same command again"
 
     private func name(_ node: Node) -> String { "\(node.name) at \(node.api.http.server)" }
@@ -248,18 +249,18 @@ struct KeyRotation: Sendable {
     }
 
     /// Adds to `error` which members have completed `step` and which have not.
-    private func stopped(_ error: UserError, _ step: Step, _ nodes: [Node], at place: Int) -> UserError {
+    private func interruptionError(_ error: UserError, _ step: Step, _ nodes: [Node], at index: Int) -> UserError {
         let before =
             switch step {
             case .install: ""
             case .use: "the new key is installed on all members, and "
             case .remove: "the new key is in use on all members, and "
             }
-        let (ready, late) = (Self.list(nodes[..<place]), Self.list(nodes[place...]))
-        let places = ready.isEmpty ? "on no member yet" : "on \(ready) but not on \(late)"
+        let (ready, late) = (Self.list(nodes[..<index]), Self.list(nodes[index...]))
+        let progress = ready.isEmpty ? "on no member yet" : "on \(ready) but not on \(late)"
         return UserError(
-            error.status, what: name(nodes[place]), why: "\(error.why): \(before)\(done(step)) \(places)",
+            error.status, what: name(nodes[index]), why: "\(error.why): \(before)\(done(step)) \(progress)",
             remedy: error.status == .unreachable
-                ? Self.reachable : "fix the problem, then run the same command again to resume")
+                ? Self.unreachableRemedy : "fix the problem, then run the same command again to resume")
     }
 }

@@ -1,8 +1,9 @@
 import DNSClient
 import DNSWire
+import Settings
 
 /// Sends the DNS query of `regdns lookup` and converts failures to `UserError`.
-struct Lookup: Sendable {
+struct DNSLookup: Sendable {
     let server: SocketEndpoint
 
     /// Sends a query and returns the complete response.
@@ -23,7 +24,7 @@ struct Lookup: Sendable {
 }
 
 /// Builds reverse DNS names (RFC 1035 section 3.5, RFC 3596 section 2.5).
-enum ReverseName {
+enum ReverseLookupName {
     /// Returns the name that holds the PTR records of an address, or nil if `text` is not an IP address.
     static func of(_ text: String) -> String? {
         if let address = IPAddressText.ipv4(text.utf8) {

@@ -1,3 +1,4 @@
+import Basics
 import DNSWire
 
 /// The error thrown when a name and type do not form a valid DNS question.
@@ -13,7 +14,7 @@ extension Question {
     ///
     /// An IP address is converted to its reverse name. The default type is PTR for an address and A otherwise.
     init(_ name: String, type: String?) throws(QuestionParseError) {
-        let reverse = ReverseName.of(name)
+        let reverse = ReverseLookupName.of(name)
         let typeName = type ?? (reverse == nil ? "A" : "PTR")
         guard let type = RRType(name: typeName) else {
             throw QuestionParseError(

@@ -1,6 +1,8 @@
+import Basics
 import HTTPClient
 import NIOHTTP1
 import RegistryClient
+import Settings
 import TLS
 
 /// A client for one server. It opens a connection for each request and converts failures to `UserError`.
@@ -50,7 +52,7 @@ struct ServerPool: Sendable {
         self.first = first
         clients = [first] + others
         var settings = RegdnsClient.Settings()
-        settings.report = { ClientNotice.tell($0) }
+        settings.onNotice = { ClientNotice.report($0) }
         client = RegdnsClient(first.link, others: others.map(\.link), settings: settings)
     }
 

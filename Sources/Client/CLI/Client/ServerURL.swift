@@ -1,11 +1,13 @@
+import Basics
 import HTTPClient
 import RegistryClient
+import Settings
 
 /// The base URL of a server's HTTP listener, as given in `--server`.
 struct ServerURL: Hashable, Sendable, CustomStringConvertible {
     let address: ServerAddress
 
-    static let defaultText = ServerAddress.usual
+    static let defaultText = ServerAddress.defaultURL
 
     /// Parses `http://HOST[:PORT][/PATH]` or its `https` equivalent. The default scheme is `http`.
     init(_ text: String) throws(UserError) {

@@ -2,6 +2,8 @@ import ArgumentParser
 import Basics
 import JSON
 import RegistryClient
+import ServerRuntime
+import Settings
 
 /// `regdns add`: registers an instance and, with `--keep`, sends heartbeats until it is interrupted.
 struct AddCommand: AsyncParsableCommand {
@@ -60,32 +62,32 @@ struct AddCommand: AsyncParsableCommand {
         let instance = try instance()
         let api = try client.api()
         guard keep else {
-            return report(try await api.ask { client throws(RegdnsError) in try await client.registerOnce(instance) })
+            return report(try await api.call { client throws(RegdnsError) in try await client.registerOnce(instance) })
         }
-        let registration = try await api.ask { client throws(RegdnsError) in try await client.register(instance) }
+        let registration = try await api.call { client throws(RegdnsError) in try await client.register(instance) }
         report(registration.grant)
         try await Interruption.run { try await Task.sleep(for: .seconds(1 << 30)) }
-        try await api.ask { _ throws(RegdnsError) in try await registration.deregister() }
+        try await api.call { _ throws(RegdnsError) in try await registration.deregister() }
     }
 
-    private func report(_ made: RegdnsClient.Grant) {
-        let leaseSeconds = made.lease?.components.seconds
+    private func report(_ grant: RegdnsClient.Grant) {
+        let leaseSeconds = grant.lease?.components.seconds
         if client.output == .json {
             let lease = leaseSeconds.map { [("ttl", JSONValue.number(String($0)))] } ?? []
-            StandardStreams.print(JSONValue.object([("id", .string(made.id))] + lease).line)
+            StandardStreams.print(JSONValue.object([("id", .string(grant.id))] + lease).line)
         } else {
-            StandardStreams.print(made.id)
+            StandardStreams.print(grant.id)
         }
-        for line in notes(made).lines() { StandardStreams.printError(line) }
+        for line in notes(grant).lines() { StandardStreams.printError(line) }
     }
 
-    private func notes(_ made: RegdnsClient.Grant) -> RegistrationNotes {
+    private func notes(_ grant: RegdnsClient.Grant) -> RegistrationNotes {
         RegistrationNotes(
-            service: service, id: made.id, endpoint: endpoint, names: made.names, dnsReason: made.dnsReason,
+            service: service, id: grant.id, endpoint: endpoint, names: grant.names, dnsReason: grant.dnsReason,
             hasText: text?.isEmpty == false,
-            isOutOfService: status?.uppercased() == "OUT_OF_SERVICE", isKept: keep,
+            isOutOfService: status?.uppercased() == "OUT_OF_SERVICE", sendsHeartbeats: keep,
             requestedSeconds: lease.flatMap(DurationText.parse)?.components.seconds,
-            leaseSeconds: made.lease?.components.seconds, namespace: client.namespace)
+            leaseSeconds: grant.lease?.components.seconds, namespace: client.namespace)
     }
 
     /// Builds the instance to register from the command line.

@@ -1,7 +1,10 @@
 import ArgumentParser
 import Backup
+import Basics
 import JSON
 import RegistryStore
+import ServerRuntime
+import Settings
 import Synchronization
 
 /// `regdns backup`: saves a snapshot of the permanent entries.

@@ -1,9 +1,12 @@
 import ArgumentParser
+import Basics
 import Files
 import Glibc
 import HTTPServer
 import JSON
 import RegistryStore
+import ServerRuntime
+import Settings
 
 /// `regdns define`: stores the definition of a service.
 struct DefineCommand: AsyncParsableCommand {
@@ -205,17 +208,17 @@ enum DefinitionSource: Equatable {
     }
 
     private static func readStandardInput() throws(UserError) -> [UInt8] {
-        var octets: [UInt8] = []
-        while case let octet = getchar(), octet >= 0 {
-            guard octets.count < maxBytes else {
+        var bytes: [UInt8] = []
+        while case let byte = getchar(), byte >= 0 {
+            guard bytes.count < maxBytes else {
                 throw UserError(
                     what: "standard input", why: "is too large (the limit is \(maxBytes) bytes)",
                     remedy: "shorten the definition")
             }
-            octets.append(UInt8(truncatingIfNeeded: octet))
+            bytes.append(UInt8(truncatingIfNeeded: byte))
         }
         do throws(TextFile.ReadError) {
-            return try TextDecoder.decode(octets)
+            return try TextDecoder.decode(bytes)
         } catch {
             throw UserError(what: "standard input", why: error.why, remedy: "send the definition as UTF-8 text")
         }

@@ -1,6 +1,9 @@
 import ArgumentParser
+import Basics
 import JSON
 import RegistryStore
+import ServerRuntime
+import Transfer
 
 /// `regdns export`: writes the entries of one namespace as JSON Lines.
 struct ExportCommand: AsyncParsableCommand {

@@ -1,9 +1,13 @@
 import ArgumentParser
 import Backup
 import Basics
+import Files
 import JSON
 import Persistence
 import RegistryStore
+import ServerRuntime
+import Settings
+import Transfer
 
 /// `regdns import`: loads a file written by `regdns export` into a server.
 struct ImportCommand: AsyncParsableCommand {
@@ -25,7 +29,7 @@ struct ImportCommand: AsyncParsableCommand {
         help: ArgumentHelp("File to read (default: standard input).", valueName: "FILE"), completion: .file())
     var file: String?
 
-    @Flag(name: .customLong("dry-run"), help: "Show what would change, without changing anything.") var isDry = false
+    @Flag(name: .customLong("dry-run"), help: "Show what would change, without changing anything.") var isDryRun = false
 
     @Option(
         help: ArgumentHelp(
@@ -36,7 +40,7 @@ struct ImportCommand: AsyncParsableCommand {
     @OptionGroup(title: "Server") var client: ClientOptions
 
     private var isStandardInput: Bool { file == nil || file == "-" }
-    private var place: String { isStandardInput ? "standard input" : file ?? "" }
+    private var inputName: String { isStandardInput ? "standard input" : file ?? "" }
 
     func run() async throws {
         let lease = try wantedLease()
@@ -50,27 +54,27 @@ struct ImportCommand: AsyncParsableCommand {
         // This request selects the first reachable server, and the whole import writes to that server.
         _ = try await api.definitions()
         let server = PinnedServer(api, connections: RegistryImport.maxConcurrentRequests)
-        var present: [Int: Int] = [:]
+        var existing: [Int: Int] = [:]
         let hasTransferAPI = try await RegistryDump(api, server, includesSources: true).run { entry in
-            let trace = entry.trace
-            present[trace.identity] = trace.content
-            progress.show("reading the server: \(present.count) entries")
+            let fingerprint = entry.fingerprint
+            existing[fingerprint.identity] = fingerprint.content
+            progress.show("reading the server: \(existing.count) entries")
         }
-        let isDry = isDry
+        let isDryRun = isDryRun
         let upload = EntryUpload(server: server, hasTransferAPI: hasTransferAPI)
-        var work = RegistryImport(upload: upload, lease: lease, isDry: isDry) { outcome, entry in
-            guard isDry, format == .table, outcome != .unchanged else { return }
+        var work = RegistryImport(upload: upload, lease: lease, isDryRun: isDryRun) { outcome, entry in
+            guard isDryRun, format == .table, outcome != .unchanged else { return }
             progress.clear()
             StandardStreams.print(PlainText.oneLine("\(outcome.rawValue) \(entry.name)"))
         }
-        work.present = present
-        let size = isStandardInput ? 0 : FileStatus(place)?.octets ?? 0
+        work.existing = existing
+        let size = isStandardInput ? 0 : FileStatus(inputName)?.octets ?? 0
         var failure: (any Error)?
         do {
             var count = 0
-            try await work.run(&lines) { octets in
+            try await work.run(&lines) { bytesRead in
                 count += 1
-                let share = size > 0 ? ", \(min(100, octets * 100 / size))%" : ""
+                let share = size > 0 ? ", \(min(100, bytesRead * 100 / size))%" : ""
                 progress.show(always: count == 1, "importing: line \(count)\(share)")
             }
         } catch {
@@ -87,7 +91,7 @@ struct ImportCommand: AsyncParsableCommand {
     private func open() throws(UserError) -> StreamFile {
         if isStandardInput { return .standardInput }
         do throws(StreamFile.Failure) {
-            return try StreamFile.reading(place)
+            return try StreamFile.reading(inputName)
         } catch {
             throw unreadable(error)
         }
@@ -95,7 +99,7 @@ struct ImportCommand: AsyncParsableCommand {
 
     private func unreadable(_ failure: StreamFile.Failure) -> UserError {
         UserError(
-            what: place, why: "cannot be read: \(failure.why)", remedy: "check the path and permissions")
+            what: inputName, why: "cannot be read: \(failure.why)", remedy: "check the path and permissions")
     }
 
     private func readHeader(_ lines: inout LineReader) async throws(UserError) {
@@ -106,13 +110,13 @@ struct ImportCommand: AsyncParsableCommand {
             throw unreadable(error)
         }
         if let text = line?.text, text.starts(with: [0xFF, 0xFE]) || text.starts(with: [0xFE, 0xFF]) {
-            throw UserError(what: place, why: "is encoded as UTF-16", remedy: "save it as UTF-8")
+            throw UserError(what: inputName, why: "is encoded as UTF-16", remedy: "save it as UTF-8")
         }
-        let location = "\(place):\(line?.number ?? 1)"
+        let location = "\(inputName):\(line?.number ?? 1)"
         let header = line?.text.flatMap { try? JSONValue.parse($0) }
         guard header?.member("format")?.stringValue != BackupHeader.format else {
             throw UserError(
-                what: place, why: "is a backup, not an export file", remedy: "load it with 'regdns restore'")
+                what: inputName, why: "is a backup, not an export file", remedy: "load it with 'regdns restore'")
         }
         guard header?.member("format")?.stringValue == TransferEntry.Header.format else {
             throw UserError(
@@ -159,7 +163,7 @@ struct ImportCommand: AsyncParsableCommand {
         case .table:
             let counts = RegistryImport.Outcome.allCases.filter { count($0) > 0 }.map { "\(count($0)) \($0.rawValue)" }
             let what = counts.isEmpty ? "no entries" : counts.joined(separator: ", ")
-            StandardStreams.print(isDry ? "dry run: \(what)" : what)
+            StandardStreams.print(isDryRun ? "dry run: \(what)" : what)
         case .json:
             let counts = RegistryImport.Outcome.allCases.map { ($0.rawValue, JSONValue.integer(count($0))) }
             let refusals = summary.refusals.map { refusal in
@@ -168,15 +172,15 @@ struct ImportCommand: AsyncParsableCommand {
                         + [("why", .string(refusal.why))])
             }
             StandardStreams.print(
-                JSONValue.object([("dry_run", .bool(isDry))] + counts + [("refusals", .array(refusals))]).line)
+                JSONValue.object([("dry_run", .bool(isDryRun))] + counts + [("refusals", .array(refusals))]).line)
         }
         for refusal in summary.refusals {
             let name = refusal.name.map { "\($0): " } ?? ""
-            StandardStreams.printError(PlainText.oneLine("regdns: \(place):\(refusal.line): \(name)\(refusal.why)"))
+            StandardStreams.printError(PlainText.oneLine("regdns: \(inputName):\(refusal.line): \(name)\(refusal.why)"))
         }
         let more = count(.refused) - summary.refusals.count
-        if more > 0 { StandardStreams.printError("regdns: \(place): \(more) more lines were refused") }
-        if summary.leases > 0, !isDry {
+        if more > 0 { StandardStreams.printError("regdns: \(inputName): \(more) more lines were refused") }
+        if summary.leases > 0, !isDryRun {
             StandardStreams.printError(
                 "regdns: imported entries with a lease: \(summary.leases); they expire unless their services renew "
                     + "them, or you import them with '--lease never'")

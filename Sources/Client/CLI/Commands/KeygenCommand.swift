@@ -1,7 +1,9 @@
+import AccessControl
 import ArgumentParser
 import Basics
 import Cryptography
-import AccessControl
+import ServerRuntime
+import Settings
 
 /// `regdns keygen`: generates a secret and prints it or writes it to a new file.
 struct KeygenCommand: ParsableCommand {
@@ -82,8 +84,8 @@ struct KeygenCommand: ParsableCommand {
         }
         let password: String
         if let passwordFile {
-            let octets = try SecretFile(place: "--password-file", path: passwordFile).read()
-            guard let text = String(validating: octets, as: UTF8.self) else {
+            let bytes = try SecretFile(place: "--password-file", path: passwordFile).read()
+            guard let text = String(validating: bytes, as: UTF8.self) else {
                 throw UserError(
                     what: "--password-file \(passwordFile)", why: "is not valid UTF-8",
                     remedy: "save the password as UTF-8")
@@ -101,10 +103,10 @@ struct KeygenCommand: ParsableCommand {
 
 /// Generates random secrets as text.
 enum Secret {
-    private static let octets = 32
+    private static let byteCount = 32
 
-    static func base64() -> String { Base64Text.encode([UInt8].random(count: octets)) }
+    static func base64() -> String { Base64Text.encode([UInt8].random(count: byteCount)) }
 
     /// Returns a secret that needs no escaping in a URL or a header.
-    static func urlSafe() -> String { Base64URL.encode([UInt8].random(count: octets)) }
+    static func urlSafe() -> String { Base64URL.encode([UInt8].random(count: byteCount)) }
 }

@@ -1,8 +1,12 @@
 import ArgumentParser
+import Basics
+import ClusterNode
 import JSON
 import Memberlist
 import RegistryStore
 import Replication
+import ServerRuntime
+import Settings
 
 /// `regdns keys`: manages the gossip keys of a cluster.
 struct KeysCommand: AsyncParsableCommand {
@@ -48,11 +52,11 @@ struct KeysCommand: AsyncParsableCommand {
             var rotation = try KeyRotation(
                 new: Self.keys("--new", new), old: Self.keys("--old", old),
                 entry: try client.nodeAPI(command: "keys rotate"),
-                tell: { line in
+                onStep: { line in
                     progress.clear()
                     if format == .table { StandardStreams.print(PlainText.oneLine(line)) }
                 })
-            rotation.watch = { progress.show(always: true, $0) }
+            rotation.onProgress = { progress.show(always: true, $0) }
             let end = try await rotation.run()
             progress.clear()
             for warning in end.warnings { StandardStreams.printError("regdns: \(PlainText.oneLine(warning))") }

@@ -1,6 +1,7 @@
 import ArgumentParser
 import JSON
 import RegistryStore
+import ServerRuntime
 
 /// `regdns members`: lists the members of a server's cluster.
 struct MembersCommand: AsyncParsableCommand {
@@ -31,8 +32,9 @@ enum MemberReport {
         TextTable(
             columns: [
                 .init(title: "NAME", cut: .middle), .init(title: "ADDRESS"), .init(title: "STATE"),
-                .init(title: "RTT", isNumber: true, order: 2), .init(title: "VERSION", cut: .end, order: 3),
-                .init(title: "READY", order: 1),
+                .init(title: "RTT", isNumber: true, dropPriority: 2),
+                .init(title: "VERSION", cut: .end, dropPriority: 3),
+                .init(title: "READY", dropPriority: 1),
             ],
             rows: members.map { member in
                 func text(_ field: String) -> String {

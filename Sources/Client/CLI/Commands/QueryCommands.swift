@@ -1,6 +1,9 @@
 import ArgumentParser
+import Basics
 import JSON
 import RegistryStore
+import ServerRuntime
+import Settings
 
 /// `regdns get`: shows the instances of a service.
 struct GetCommand: AsyncParsableCommand {
@@ -111,11 +114,11 @@ struct DeleteCommand: AsyncParsableCommand {
                 what: PlainText.quoted(target), why: "is not a service or instance", remedy: "use SERVICE or SERVICE/ID"
             )
         }
-        var doomed = try await api.instances(service: service)
-        let ids = doomed.map(\.id)
-        if parts.count == 2 { doomed.removeAll { $0.id != parts[1] } }
+        var matches = try await api.instances(service: service)
+        let ids = matches.map(\.id)
+        if parts.count == 2 { matches.removeAll { $0.id != parts[1] } }
         var deleted: [String] = []
-        for instance in doomed where try await api.deregister(instance.id) { deleted.append(instance.id) }
+        for instance in matches where try await api.deregister(instance.id) { deleted.append(instance.id) }
         switch client.format {
         case .table: for id in deleted { StandardStreams.print(PlainText.oneLine("deleted \(service)/\(id)")) }
         case .json: StandardStreams.print(JSONValue.object([("deleted", .texts(deleted))]).line)

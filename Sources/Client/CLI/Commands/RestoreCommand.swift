@@ -1,6 +1,9 @@
 import ArgumentParser
 import Backup
+import Basics
 import Glibc
+import ServerRuntime
+import Settings
 
 /// `regdns restore`: writes a backup to a running server.
 struct RestoreCommand: AsyncParsableCommand {

@@ -1,5 +1,6 @@
 import ArgumentParser
 import JSON
+import ServerRuntime
 
 /// `regdns top`: shows a live view of a node.
 struct TopCommand: AsyncParsableCommand {
@@ -21,7 +22,7 @@ struct TopCommand: AsyncParsableCommand {
     func run() async throws {
         let watcher = TopWatcher(try client.api())
         try await watcher.selectServer()
-        try await watcher.ask()
+        try await watcher.refresh()
         try await watcher.list()
         let screen = Screen.standardOutput
         if client.output != .json, screen.isTerminal, !once {

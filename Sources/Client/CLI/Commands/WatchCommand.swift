@@ -1,8 +1,10 @@
 import ArgumentParser
+import Basics
 import FoundationEssentials
 import HTTPClient
 import JSON
 import RegistryClient
+import ServerRuntime
 
 /// `regdns watch`: prints changes as they happen.
 struct WatchCommand: AsyncParsableCommand {
@@ -26,7 +28,7 @@ struct WatchCommand: AsyncParsableCommand {
         let service = service
         try await Interruption.run {
             let events = EventReader(api.http.client, service: service)
-            while let event = try await api.ask({ _ throws(RegdnsError) in try await events.next() }) {
+            while let event = try await api.send({ _ throws(RegdnsError) in try await events.next() }) {
                 if let line = WatchReport.line(event, format) { StandardStreams.print(line) }
             }
         }
@@ -47,7 +49,7 @@ enum WatchReport {
             guard case .object(let members) = json else { return nil }
             return JSONValue.object([("event", .string(event.name))] + members).line
         case .table:
-            guard let instance = json.member("instance").flatMap(InstanceRecord.init) else { return nil }
+            guard let instance = json.member("instance").flatMap(ListedInstance.init) else { return nil }
             let time = now.formatted(Date.ISO8601FormatStyle())
             let fields = [
                 time, event.name, "\(instance.service)/\(instance.id)", instance.endpoint, instance.status,

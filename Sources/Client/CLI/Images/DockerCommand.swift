@@ -1,6 +1,8 @@
 import FoundationEssentials
 import JSON
 import RegistryStore
+import ServerRuntime
+import Settings
 import Subprocess
 import Synchronization
 
@@ -24,17 +26,17 @@ enum DockerCommand {
     /// - Parameters:
     ///   - input: The bytes to write to its standard input.
     ///   - remedy: The advice to include in the error.
-    ///   - watch: Called with each output line. If it is set, output goes to standard error only on failure.
+    ///   - onDockerOutput: Called with each output line. If it is set, output goes to standard error only on failure.
     static func run(
-        _ arguments: String..., input: [UInt8] = [], remedy: String, watch: (@Sendable (String) -> Void)? = nil
+        _ arguments: String..., input: [UInt8] = [], remedy: String, onDockerOutput: (@Sendable (String) -> Void)? = nil
     ) async throws(UserError) {
         // `docker` may exit without reading all of its input.
         ProcessLimits.ignoreBrokenPipes()
         do {
-            if let watch {
+            if let onDockerOutput {
                 let lines = Mutex<[String]>([])
                 let status = try await follow(arguments, input) { line in
-                    watch(line)
+                    onDockerOutput(line)
                     lines.withLock { $0 = $0.suffix(maxRetainedLines - 1) + [line] }
                 }
                 if status != .exited(0) { for line in lines.withLock({ $0 }) { StandardStreams.printError(line) } }
@@ -54,14 +56,14 @@ enum DockerCommand {
     }
 
     private static func follow(
-        _ arguments: [String], _ input: [UInt8], _ take: @escaping @Sendable (String) -> Void
+        _ arguments: [String], _ input: [UInt8], _ onLine: @escaping @Sendable (String) -> Void
     ) async throws -> TerminationStatus {
         try await Subprocess.run(
             .name("docker"), arguments: Arguments(arguments), input: .inputWriter, output: .sequence,
             error: .combinedWithOutput
         ) { program in
             try await withThrowingTaskGroup(of: Void.self) { group in
-                group.addTask { for try await line in program.standardOutput.strings() { take(line) } }
+                group.addTask { for try await line in program.standardOutput.strings() { onLine(line) } }
                 _ = try? await program.standardInputWriter.write(input)
                 try? await program.standardInputWriter.finish()
                 try await group.waitForAll()

@@ -1,6 +1,8 @@
+import Basics
 import Files
 import JSON
 import RegistryStore
+import Settings
 
 /// A PhysarumSM service configuration: the service's requirements and how to build its image.
 ///
@@ -11,7 +13,7 @@ struct ServiceConfig: Hashable, Sendable {
         let source: String
         let destination: String
         /// The `file:line` of the entry, for error messages.
-        let place: String
+        let location: String
     }
 
     /// The preferred (soft) and required (hard) round-trip times in milliseconds.
@@ -109,7 +111,7 @@ struct ServiceConfig: Hashable, Sendable {
 
     private func copy(_ reader: inout JSONReader, _ text: [UInt8]) throws(JSONError) -> Copy {
         _ = reader.peek()
-        let place = "\(path):\(Self.line(at: reader.offset, in: text).number)"
+        let location = "\(path):\(Self.line(at: reader.offset, in: text).number)"
         let expected = "[\"FILE\", \"DESTINATION\"]"
         let pair = try Self.value(&reader, expected) { value -> [String]? in
             guard let texts = value.arrayValue?.compactMap(\.stringValue), texts.count == 2,
@@ -118,7 +120,7 @@ struct ServiceConfig: Hashable, Sendable {
             return texts
         }
         guard let pair else { throw JSONError(offset: reader.offset, expected: expected) }
-        return Copy(source: pair[0], destination: pair[1], place: place)
+        return Copy(source: pair[0], destination: pair[1], location: location)
     }
 
     private static func rtt(_ reader: inout JSONReader) throws(JSONError) -> Int64? {
@@ -160,11 +162,11 @@ struct ServiceConfig: Hashable, Sendable {
 
     /// Reads and converts one value. Returns nil for `null`.
     private static func value<Value>(
-        _ reader: inout JSONReader, _ expected: String, _ take: (JSONValue) -> Value?
+        _ reader: inout JSONReader, _ expected: String, _ convert: (JSONValue) -> Value?
     ) throws(JSONError) -> Value? {
         if try isNull(&reader) { return nil }
         let start = reader.offset
-        guard let value = take(try reader.readValue()) else { throw JSONError(offset: start, expected: expected) }
+        guard let value = convert(try reader.readValue()) else { throw JSONError(offset: start, expected: expected) }
         return value
     }
 }

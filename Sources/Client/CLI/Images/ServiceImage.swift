@@ -1,7 +1,10 @@
+import Basics
+import DockerSource
 import Files
 import FoundationEssentials
 import JSON
 import RegistryStore
+import Settings
 
 /// Builds, pushes and pulls the image described by a PhysarumSM service configuration.
 struct ServiceImage: Sendable {
@@ -29,9 +32,9 @@ struct ServiceImage: Sendable {
     /// The proxy, or nil to run the service without one.
     var proxy: Proxy?
     /// Called with a message for each step.
-    let tell: @Sendable (String) -> Void
+    let onStep: @Sendable (String) -> Void
     /// Called with each line of Docker's output. If it is nil, the output goes to standard error.
-    var watch: (@Sendable (String) -> Void)?
+    var onDockerOutput: (@Sendable (String) -> Void)?
 
     /// The limit on the total size of the copied files, which are held in memory while Docker reads them.
     private static let maxContextBytes = 2 << 30
@@ -47,8 +50,8 @@ struct ServiceImage: Sendable {
         defer { progress.clear() }
         let image = ServiceImage(
             config: try ServiceConfig(path: config), name: name, service: service,
-            tell: { progress.show(always: true, $0.prefix { !$0.isNewline } + " …") },
-            watch: { progress.show("docker: " + $0) })
+            onStep: { progress.show(always: true, $0.prefix { !$0.isNewline } + " …") },
+            onDockerOutput: { progress.show("docker: " + $0) })
         try await image.build()
         return image.config.definition(try await image.push())
     }
@@ -56,28 +59,29 @@ struct ServiceImage: Sendable {
     // MARK: Building
 
     func build() async throws(UserError) {
-        tell("Building new image")
-        tell("Dockerfile for \(service):\n\(dockerfile)")
+        onStep("Building new image")
+        onStep("Dockerfile for \(service):\n\(dockerfile)")
         try await DockerCommand.run(
             "build", "--tag", name, "-", input: try context(),
-            remedy: "see docker's output above, and correct the configuration", watch: watch)
-        tell("Built image successfully")
+            remedy: "see docker's output above, and correct the configuration", onDockerOutput: onDockerOutput)
+        onStep("Built image successfully")
     }
 
     /// Pushes the image that was built.
     func push(contentID: String? = nil) async throws(UserError) -> Hashes {
-        tell("Pushing the image")
-        try await DockerCommand.run("push", name, remedy: "check the image name, and run 'docker login'", watch: watch)
-        tell("Pushed the image successfully")
+        onStep("Pushing the image")
+        try await DockerCommand.run(
+            "push", name, remedy: "check the image name, and run 'docker login'", onDockerOutput: onDockerOutput)
+        onStep("Pushed the image successfully")
         return try await hashes(contentID)
     }
 
     /// Pulls an existing image.
     func pull(contentID: String? = nil) async throws(UserError) -> Hashes {
-        tell("Pulling existing image")
+        onStep("Pulling existing image")
         try await DockerCommand.run(
             "pull", name, remedy: "check the image name; for a private image, run 'docker login'")
-        tell("Image pulled successfully")
+        onStep("Image pulled successfully")
         return try await hashes(contentID)
     }
 
@@ -88,9 +92,9 @@ struct ServiceImage: Sendable {
         if description == nil {
             // Only the Docker CLI has the user's registry credentials.
             if DockerCommand.isInstalled { return try await pull(contentID: contentID) }
-            tell("Pulling existing image")
+            onStep("Pulling existing image")
             try await engine.pull(name)
-            tell("Image pulled successfully")
+            onStep("Image pulled successfully")
             description = try await engine.inspect(name)
         }
         guard let description else { throw engine.refusal("does not have the image after pulling it", name) }
@@ -100,7 +104,7 @@ struct ServiceImage: Sendable {
     private func hashes(_ contentID: String?) async throws(UserError) -> Hashes {
         let record = try ImageRecord(name, try await DockerCommand.inspect(name))
         let hashes = Hashes(content: contentID ?? record.contentID, docker: try record.pushed(as: name))
-        tell("Hashed image successfully: \(hashes.content)")
+        onStep("Hashed image successfully: \(hashes.content)")
         return hashes
     }
 
@@ -145,7 +149,7 @@ struct ServiceImage: Sendable {
         var free = Self.maxContextBytes
         if let proxy {
             _ = archive.add(Self.proxyConfigName, config.proxyConfig.serialized())
-            try add(proxy.path, as: Self.proxyName, place: "-custom-proxy", to: &archive, &free)
+            try add(proxy.path, as: Self.proxyName, location: "-custom-proxy", to: &archive, &free)
             taken.formUnion([Self.proxyName, Self.proxyConfigName])
         }
         for copy in config.copies {
@@ -153,21 +157,22 @@ struct ServiceImage: Sendable {
             let name = parts.joined(separator: "/")
             guard !parts.contains(".."), !name.isEmpty else {
                 throw UserError(
-                    what: copy.place, why: "\(PlainText.quoted(copy.source)) is not inside the build directory",
+                    what: copy.location, why: "\(PlainText.quoted(copy.source)) is not inside the build directory",
                     remedy: "use a path inside that directory, or change the directory with -dir")
             }
             guard !taken.contains(name) else {
                 throw UserError(
-                    what: copy.place, why: "\(PlainText.quoted(name)) is reserved for a file that the build generates",
+                    what: copy.location,
+                    why: "\(PlainText.quoted(name)) is reserved for a file that the build generates",
                     remedy: "rename your file")
             }
-            try add(folder + "/" + name, as: name, place: copy.place, to: &archive, &free)
+            try add(folder + "/" + name, as: name, location: copy.location, to: &archive, &free)
         }
         return archive.whole()
     }
 
     private func add(
-        _ path: String, as name: String, place: String, to archive: inout TarArchive, _ free: inout Int
+        _ path: String, as name: String, location: String, to archive: inout TarArchive, _ free: inout Int
     ) throws(UserError) {
         let why: String
         do throws(TextFile.ReadError) {
@@ -179,7 +184,7 @@ struct ServiceImage: Sendable {
         } catch {
             why = error.why
         }
-        throw UserError(what: place, why: "\(path) \(why)", remedy: "use a readable regular file")
+        throw UserError(what: location, why: "\(path) \(why)", remedy: "use a readable regular file")
     }
 }
 

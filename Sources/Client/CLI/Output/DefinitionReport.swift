@@ -17,7 +17,7 @@ enum DefinitionReport {
         return TextTable(
             columns: [.init(title: "SERVICE", cut: .end)]
                 + columns.map { title, path in
-                    .init(title: title, isNumber: path.count > 1, cut: .middle, order: 1, usual: "-")
+                    .init(title: title, isNumber: path.count > 1, cut: .middle, dropPriority: 1, defaultValue: "-")
                 },
             rows: definitions.map { service, definition in
                 [.init(service)]

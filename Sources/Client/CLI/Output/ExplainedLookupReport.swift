@@ -1,3 +1,4 @@
+import Basics
 import JSON
 
 /// Formats the human-readable output of `regdns lookup --explain`.

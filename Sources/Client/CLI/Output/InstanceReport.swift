@@ -1,13 +1,14 @@
 import Basics
 import JSON
 import RegistryStore
+import ServerRuntime
 
 /// Formats instances.
 enum InstanceReport {
     /// Prints instances sorted by service and ID.
     ///
     /// - Parameter service: The service name, if all instances belong to one service.
-    static func print(_ instances: [InstanceRecord], _ format: OutputFormat, of service: String? = nil) {
+    static func print(_ instances: [ListedInstance], _ format: OutputFormat, of service: String? = nil) {
         let sorted = instances.sorted { ($0.service, $0.id) < ($1.service, $1.id) }
         switch format {
         case .json: StandardStreams.print(JSONValue.array(sorted.map(\.json)).line)
@@ -16,15 +17,16 @@ enum InstanceReport {
     }
 
     /// Returns the instance table. Lease and TTL are adjacent columns because users often confuse them.
-    static func table(_ instances: [InstanceRecord], of service: String? = nil) -> TextTable {
+    static func table(_ instances: [ListedInstance], of service: String? = nil) -> TextTable {
         TextTable(
             columns: [
-                .init(title: "SERVICE", cut: .end, usual: service), .init(title: "ID", cut: .middle),
-                .init(title: "ENDPOINT", cut: .middle), .init(title: "TYPE", order: 6, usual: "tcp"),
-                .init(title: "STATUS"), .init(title: "LEASE", order: 2),
-                .init(title: "TTL", order: 5, usual: "default"),
-                .init(title: "TAGS", cut: .end, order: 4, usual: "-"),
-                .init(title: "IN DNS", cut: .end, order: 1, usual: "yes"), .init(title: "NAMES", cut: .end, order: 3),
+                .init(title: "SERVICE", cut: .end, defaultValue: service), .init(title: "ID", cut: .middle),
+                .init(title: "ENDPOINT", cut: .middle), .init(title: "TYPE", dropPriority: 6, defaultValue: "tcp"),
+                .init(title: "STATUS"), .init(title: "LEASE", dropPriority: 2),
+                .init(title: "TTL", dropPriority: 5, defaultValue: "default"),
+                .init(title: "TAGS", cut: .end, dropPriority: 4, defaultValue: "-"),
+                .init(title: "IN DNS", cut: .end, dropPriority: 1, defaultValue: "yes"),
+                .init(title: "NAMES", cut: .end, dropPriority: 3),
             ],
             rows: instances.map { instance in
                 [
@@ -59,7 +61,7 @@ enum ServiceReport {
         let dnsName: String?
     }
 
-    static func services(of instances: [InstanceRecord]) -> [Service] {
+    static func services(of instances: [ListedInstance]) -> [Service] {
         Dictionary(grouping: instances, by: \.service).map { name, members in
             Service(
                 name: name, tags: Set(members.flatMap(\.tags)).sorted(), instances: members.count,
@@ -88,8 +90,8 @@ enum ServiceReport {
         TextTable(
             columns: [
                 .init(title: "SERVICE", cut: .end), .init(title: "INSTANCES", isNumber: true),
-                .init(title: "UP", isNumber: true), .init(title: "TAGS", cut: .end, order: 2, usual: "-"),
-                .init(title: "NAME", cut: .middle, order: 1),
+                .init(title: "UP", isNumber: true), .init(title: "TAGS", cut: .end, dropPriority: 2, defaultValue: "-"),
+                .init(title: "NAME", cut: .middle, dropPriority: 1),
             ],
             rows: services.map { service in
                 [

@@ -1,4 +1,7 @@
+import Basics
 import Glibc
+import ServerRuntime
+import Settings
 import Synchronization
 
 /// A single progress line on standard error that is overwritten in place. It prints only to a terminal.
@@ -11,18 +14,18 @@ final class ProgressLine: Sendable {
     /// The minimum interval between updates.
     private static let pause: Duration = .milliseconds(100)
 
-    private let isOn: Bool
+    private let isEnabled: Bool
     private let state = Mutex(State())
 
     init(environment: [String: String] = ProcessEnvironment.environment) {
-        isOn = TerminalDevice.isTerminal(STDERR_FILENO) && environment["TERM"] != "dumb"
+        isEnabled = TerminalDevice.isTerminal(STDERR_FILENO) && environment["TERM"] != "dumb"
     }
 
     /// Replaces the line's text, at most ten times per second.
     ///
     /// - Parameter always: Whether to bypass the rate limit.
     func show(always: Bool = false, _ text: @autoclosure () -> String) {
-        guard isOn else { return }
+        guard isEnabled else { return }
         state.withLock { state in
             let now = ContinuousClock.now
             if !always, let before = state.shownAt, now - before < Self.pause { return }

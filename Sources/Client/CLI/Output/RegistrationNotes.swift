@@ -2,6 +2,7 @@ import Basics
 import FoundationEssentials
 import HTTPAdmin
 import RegistryStore
+import Settings
 
 /// The notices that `regdns add` prints after registering: when the instance expires, and why it may not resolve.
 struct RegistrationNotes: Sendable {
@@ -16,7 +17,7 @@ struct RegistrationNotes: Sendable {
     var hasText = false
     var isOutOfService = false
     /// Whether the command keeps running and sends heartbeats (`--keep`).
-    var isKept = false
+    var sendsHeartbeats = false
     /// The requested lease in seconds, or nil if none was requested.
     var requestedSeconds: Int64?
     /// The granted lease in seconds, or nil if the instance is permanent.
@@ -51,7 +52,7 @@ struct RegistrationNotes: Sendable {
     }
 
     private func expiryNotice(_ now: Date) -> UserError {
-        if isKept {
+        if sendsHeartbeats {
             return UserError(
                 what: what, why: "stays registered while this command runs", remedy: "press Ctrl-C to deregister")
         }
@@ -61,13 +62,13 @@ struct RegistrationNotes: Sendable {
                 remedy: "remove it with 'regdns delete \(what)\(scope)'")
         }
         let lease = DurationText.format(.seconds(leaseSeconds))
-        let asked = requestedSeconds.flatMap { seconds in
+        let adjustment = requestedSeconds.flatMap { seconds in
             seconds == leaseSeconds ? nil : ", not the requested \(DurationText.format(.seconds(seconds)))"
         }
         let end = now.addingTimeInterval(Double(leaseSeconds)).formatted(Date.ISO8601FormatStyle())
         return UserError(
             what: what,
-            why: "expires at \(end) without a heartbeat (the lease is \(lease)\(asked ?? ""))",
+            why: "expires at \(end) without a heartbeat (the lease is \(lease)\(adjustment ?? ""))",
             remedy: "use --keep to renew it, or --lease never to make it permanent")
     }
 }

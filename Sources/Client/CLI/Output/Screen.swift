@@ -1,4 +1,5 @@
 import Glibc
+import Settings
 
 /// The width and colour support of an output device.
 struct Screen: Hashable, Sendable {

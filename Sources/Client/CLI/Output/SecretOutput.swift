@@ -1,3 +1,7 @@
+import Files
+import ServerRuntime
+import Settings
+
 /// Where a command puts the secret that it generates.
 enum SecretOutput {
     /// Prints the secret, or writes it to the file of `--out`. The file has mode 0600 from the start.

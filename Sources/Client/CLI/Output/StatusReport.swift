@@ -27,7 +27,7 @@ enum StatusReport {
         case .object: value.line
         case .array(let elements):
             elements.isEmpty ? "-" : elements.map { $0.stringValue ?? $0.line }.joined(separator: "; ")
-        case .bool(let truth): truth ? "yes" : "no"
+        case .bool(let flag): flag ? "yes" : "no"
         case .string(let text), .number(let text): text
         case .null: "-"
         }
@@ -39,7 +39,7 @@ enum StatusReport {
     static func page(_ status: JSONValue, on screen: Screen) -> [String] {
         let (summary, tone) = persistence(status)
         let summaryLines = TextWidth.wrapped(summary, to: screen.columns ?? .max).map { screen.show($0, tone) }
-        var lines = [headline(status, on: screen)] + summaryLines + troubles(status, on: screen)
+        var lines = [headline(status, on: screen)] + summaryLines + problems(status, on: screen)
         for (title, name) in [("Configuration", "facts"), ("Registry", "counts"), ("Traffic", "figures")] {
             guard case .object(let all)? = status.member(name) else { continue }
             let rows = all.filter { $0.1 != .null }.map { (label: label($0.0), value: displayText($0.1, of: $0.0)) }
@@ -55,16 +55,16 @@ enum StatusReport {
 
     /// Describes whether the registry survives a restart of this node.
     private static func persistence(_ status: JSONValue) -> (text: String, tone: Screen.Tone?) {
-        func fact(_ name: String) -> String? { status.member("facts")?.member(name)?.stringValue }
-        if let store = fact("store"), store != "memory" {
+        func field(_ name: String) -> String? { status.member("facts")?.member(name)?.stringValue }
+        if let store = field("store"), store != "memory" {
             return (PlainText.oneLine("Data is persisted by the external store (\(store))"), nil)
         }
-        guard let directory = fact("data_dir").map(PlainText.oneLine) else {
-            let isClustered = fact("gossip").map { $0 != "off" } ?? false
+        guard let directory = field("data_dir").map(PlainText.oneLine) else {
+            let isClustered = field("gossip").map { $0 != "off" } ?? false
             let loss = isClustered ? "all cluster members stop" : "this node stops"
             return ("Data is not persisted and is lost when \(loss) (see --data-dir)", .suspect)
         }
-        guard (fact("data") ?? "ok") == "ok" else {
+        guard (field("data") ?? "ok") == "ok" else {
             return ("Changes are not persisted, because \(directory) cannot be written", .down)
         }
         return ("Data is persisted in \(directory)", nil)
@@ -104,9 +104,9 @@ enum StatusReport {
     }
 
     /// Returns a line for each degraded component and each configuration warning.
-    static func troubles(_ status: JSONValue, on screen: Screen) -> [String] {
-        let degraded = (status.member("degraded")?.arrayValue ?? []).map { trouble in
-            let (what, why) = (trouble.member("what")?.stringValue, trouble.member("why")?.stringValue)
+    static func problems(_ status: JSONValue, on screen: Screen) -> [String] {
+        let degraded = (status.member("degraded")?.arrayValue ?? []).map { problem in
+            let (what, why) = (problem.member("what")?.stringValue, problem.member("why")?.stringValue)
             return "degraded: " + [what, why].compactMap { $0 }.joined(separator: ": ")
         }
         let warnings = texts(status, "warnings").map { "warning: \($0)" }

@@ -1,3 +1,4 @@
+import Files
 import Glibc
 
 /// Wraps the system calls for querying and configuring a terminal.
@@ -13,8 +14,8 @@ enum TerminalDevice {
     static func size(_ descriptor: Int32) -> Size? {
         var size = winsize()
         // SAFETY: `size` is a live local of the type that this request writes; the call keeps no pointer.
-        let result = unsafe withUnsafeMutablePointer(to: &size) { place in
-            unsafe ioctl(descriptor, UInt(TIOCGWINSZ), UnsafeMutableRawPointer(place))
+        let result = unsafe withUnsafeMutablePointer(to: &size) { pointer in
+            unsafe ioctl(descriptor, UInt(TIOCGWINSZ), UnsafeMutableRawPointer(pointer))
         }
         guard result == 0, size.ws_col > 0, size.ws_row > 0 else { return nil }
         return Size(columns: Int(size.ws_col), rows: Int(size.ws_row))
@@ -34,13 +35,13 @@ enum TerminalDevice {
         var flags = termios()
         // SAFETY: `flags` is a live local that the call writes; it keeps no pointer.
         guard unsafe tcgetattr(STDIN_FILENO, &flags) == 0 else { return nil }
-        let before = Attributes(flags: flags)
+        let previous = Attributes(flags: flags)
         flags.c_lflag &= ~tcflag_t(ICANON | ECHO)
         // Disable VSUSP and VQUIT, because stopping that way would not restore the screen.
         flags.c_cc.10 = 0
         flags.c_cc.1 = 0
         restore(Attributes(flags: flags))
-        return before
+        return previous
     }
 
     static func restore(_ attributes: Attributes) {

@@ -1,3 +1,5 @@
+import Basics
+
 /// A text table with two spaces between columns and no trailing spaces. Cells are never wrapped.
 struct TextTable: Sendable {
     struct Column: Sendable {
@@ -8,9 +10,9 @@ struct TextTable: Sendable {
         var cut: TextWidth.Cut?
         /// The drop priority. If the table is too wide after truncation, the column with the highest value is dropped
         /// first. A column with 0 is never dropped.
-        var order = 0
+        var dropPriority = 0
         /// A default value. On a terminal, the column is hidden if every row has this value.
-        var usual: String?
+        var defaultValue: String?
     }
 
     struct Cell: Sendable, ExpressibleByStringLiteral {
@@ -28,9 +30,9 @@ struct TextTable: Sendable {
     var columns: [Column]
     var rows: [[Cell]]
 
-    /// The minimum widths of droppable (`further`) and permanent (`staying`) columns while a column can still be
+    /// The minimum widths of droppable (`droppable`) and permanent (`permanent`) columns while a column can still be
     /// dropped.
-    private static let narrowest = (further: 12, staying: 36)
+    private static let narrowest = (droppable: 12, permanent: 36)
     private static let gap = 2
 
     /// Renders a table without truncation or colour.
@@ -47,8 +49,8 @@ struct TextTable: Sendable {
         return ([header] + rows).map { cells in
             var line = ""
             var blanks = 0
-            for (place, width) in zip(shown, widths) where place < cells.count {
-                let (cell, column) = (cells[place], columns[place])
+            for (index, width) in zip(shown, widths) where index < cells.count {
+                let (cell, column) = (cells[index], columns[index])
                 let text = width.isCut ? TextWidth.cut(cell.text, to: width.columns, column.cut ?? .end) : cell.text
                 let missing = width.columns - TextWidth.of(text)
                 if column.isNumber { blanks += missing }
@@ -71,34 +73,36 @@ struct TextTable: Sendable {
 
     /// Returns the indices of the visible columns and their widths.
     private func layout(_ screen: Screen) -> (shown: [Int], widths: [Width]) {
-        let natural = columns.indices.map { place in
-            rows.reduce(TextWidth.of(columns[place].title)) { width, cells in
-                place < cells.count ? max(width, TextWidth.of(cells[place].text)) : width
+        let natural = columns.indices.map { index in
+            rows.reduce(TextWidth.of(columns[index].title)) { width, cells in
+                index < cells.count ? max(width, TextWidth.of(cells[index].text)) : width
             }
         }
         var shown = Array(columns.indices)
-        guard let room = screen.columns else { return (shown, natural.map { Width(columns: $0) }) }
-        shown.removeAll { place in
-            guard let usual = columns[place].usual else { return false }
-            return rows.allSatisfy { place < $0.count && $0[place].text == usual }
+        guard let available = screen.columns else { return (shown, natural.map { Width(columns: $0) }) }
+        shown.removeAll { index in
+            guard let defaultValue = columns[index].defaultValue else { return false }
+            return rows.allSatisfy { index < $0.count && $0[index].text == defaultValue }
         }
         while true {
-            let widths = fit(shown, natural, room) { place in
-                columns[place].order > 0 ? Self.narrowest.further : Self.narrowest.staying
+            let widths = fit(shown, natural, available) { index in
+                columns[index].dropPriority > 0 ? Self.narrowest.droppable : Self.narrowest.permanent
             }
             if let widths { return (shown, widths) }
-            let last = shown.filter { columns[$0].order > 0 }.max { columns[$0].order < columns[$1].order }
+            let last = shown.filter { columns[$0].dropPriority > 0 }.max {
+                columns[$0].dropPriority < columns[$1].dropPriority
+            }
             guard let last else { break }
             shown.removeAll { $0 == last }
         }
         // No more columns can be dropped, so truncate as far as necessary.
-        return (shown, fit(shown, natural, room) { _ in 1 } ?? shown.map { Width(columns: natural[$0]) })
+        return (shown, fit(shown, natural, available) { _ in 1 } ?? shown.map { Width(columns: natural[$0]) })
     }
 
-    /// Narrows the widest truncatable columns until the table fits in `room`. Returns nil if it cannot fit.
-    private func fit(_ shown: [Int], _ natural: [Int], _ room: Int, narrowest: (Int) -> Int) -> [Width]? {
+    /// Narrows the widest truncatable columns until the table fits in `available`. Returns nil if it cannot fit.
+    private func fit(_ shown: [Int], _ natural: [Int], _ available: Int, narrowest: (Int) -> Int) -> [Width]? {
         var widths = shown.map { Width(columns: natural[$0]) }
-        var excess = widths.reduce(Self.gap * (shown.count - 1)) { $0 + $1.columns } - room
+        var excess = widths.reduce(Self.gap * (shown.count - 1)) { $0 + $1.columns } - available
         while excess > 0 {
             let widest = widths.indices.filter { index in
                 columns[shown[index]].cut != nil && widths[index].columns > narrowest(shown[index])

@@ -25,7 +25,7 @@ struct TopModel: Sendable {
     /// The recent changes, newest first.
     private(set) var changes: [Change] = []
     /// The last polling error, which means that the displayed data may be stale.
-    var trouble: String?
+    var connectionError: String?
 
     static let maxChanges = 100
 
@@ -40,8 +40,8 @@ struct TopModel: Sendable {
     }
 
     /// Applies an event from the change feed.
-    mutating func take(_ event: String, _ instance: JSONValue) {
-        guard let record = InstanceRecord(instance) else { return }
+    mutating func apply(_ event: String, _ instance: JSONValue) {
+        guard let record = ListedInstance(instance) else { return }
         let isGone = event == "deregistered" || event == "expired"
         services[record.service, default: Service()].instances[record.id] = isGone ? nil : Self.isUp(record.status)
         services[record.service]?.changes += 1

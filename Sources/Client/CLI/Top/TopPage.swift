@@ -1,3 +1,4 @@
+import Basics
 import JSON
 import RegistryStore
 
@@ -17,12 +18,12 @@ struct TopPage {
     func lines(_ model: TopModel) -> [String] {
         var lines = head(model)
         var left = rows.map { max(0, $0 - lines.count) }
-        func add(_ title: String, _ table: TextTable, atMost most: Int) {
+        func add(_ title: String, _ table: TextTable, atMost limit: Int) {
             guard !table.rows.isEmpty else { return }
-            let most = min(most, left ?? most)
+            let limit = min(limit, left ?? limit)
             // Omit a section that has no room for a row below its title and header.
-            guard most >= 4 else { return }
-            let part = ["", screen.show(title, .faint)] + table.lines(on: screen).prefix(most - 2)
+            guard limit >= 4 else { return }
+            let part = ["", screen.show(title, .faint)] + table.lines(on: screen).prefix(limit - 2)
             lines += part
             left = left.map { $0 - part.count }
         }
@@ -46,24 +47,26 @@ struct TopPage {
 
     private func head(_ model: TopModel) -> [String] {
         var lines: [String] = []
-        if let trouble = model.trouble { lines.append(screen.show(fit(PlainText.oneLine(trouble)), .down)) }
+        if let connectionError = model.connectionError {
+            lines.append(screen.show(fit(PlainText.oneLine(connectionError)), .down))
+        }
         guard let status = model.status else { return lines }
         lines.append(StatusReport.headline(status, on: screen))
-        func figure(_ name: String) -> String? {
+        func metric(_ name: String) -> String? {
             guard case .number(let text)? = status.member("figures")?.member(name) else { return nil }
             return Double(text).flatMap(NumberFormat.rounded)
         }
         func count(_ name: String) -> Int64 { status.member("counts")?.member(name)?.int64Value ?? 0 }
-        var figures = ["Services: \(count("services"))", "Instances: \(count("instances"))"]
-        if let rate = figure("queries_per_second") { figures.append("Queries/s: \(rate)") }
-        if let median = figure("dns_latency_median_ms"), let slow = figure("dns_latency_p99_ms") {
-            figures.append("Latency p50/p99: \(median)/\(slow) ms")
+        var metrics = ["Services: \(count("services"))", "Instances: \(count("instances"))"]
+        if let rate = metric("queries_per_second") { metrics.append("Queries/s: \(rate)") }
+        if let median = metric("dns_latency_median_ms"), let slow = metric("dns_latency_p99_ms") {
+            metrics.append("Latency p50/p99: \(median)/\(slow) ms")
         }
-        lines.append(fit(figures.joined(separator: "  ")))
-        let troubles = StatusReport.troubles(status, on: Screen(columns: nil))
-        let most = rows.map { max(1, $0 / 6) } ?? .max
-        for (place, text) in troubles.enumerated() where place < most {
-            let more = place == most - 1 && troubles.count > most ? " (and \(troubles.count - most) more)" : ""
+        lines.append(fit(metrics.joined(separator: "  ")))
+        let problems = StatusReport.problems(status, on: Screen(columns: nil))
+        let limit = rows.map { max(1, $0 / 6) } ?? .max
+        for (index, text) in problems.enumerated() where index < limit {
+            let more = index == limit - 1 && problems.count > limit ? " (and \(problems.count - limit) more)" : ""
             lines.append(screen.show(fit(text + more), .suspect))
         }
         return lines
@@ -80,7 +83,8 @@ struct TopPage {
         TextTable(
             columns: [
                 .init(title: "SOURCE"), .init(title: "LOCATION", cut: .middle), .init(title: "STATE"),
-                .init(title: "INSTANCES", isNumber: true, order: 1), .init(title: "PROBLEM", cut: .end, usual: "-"),
+                .init(title: "INSTANCES", isNumber: true, dropPriority: 1),
+                .init(title: "PROBLEM", cut: .end, defaultValue: "-"),
             ],
             rows: model.sources.map { source in
                 func text(_ name: String) -> String { source.member(name)?.stringValue ?? "-" }
@@ -97,7 +101,7 @@ struct TopPage {
         TextTable(
             columns: [
                 .init(title: "SERVICE", cut: .middle), .init(title: "INSTANCES", isNumber: true),
-                .init(title: "UP", isNumber: true), .init(title: "CHANGES", isNumber: true, order: 1),
+                .init(title: "UP", isNumber: true), .init(title: "CHANGES", isNumber: true, dropPriority: 1),
             ],
             rows: model.rows(by: order).dropFirst(skipped).prefix(rows ?? Self.listed).map { row in
                 [
@@ -112,7 +116,7 @@ struct TopPage {
         TextTable(
             columns: [
                 .init(title: "CHANGE"), .init(title: "SERVICE", cut: .middle), .init(title: "ID", cut: .middle),
-                .init(title: "ENDPOINT", cut: .middle, order: 1),
+                .init(title: "ENDPOINT", cut: .middle, dropPriority: 1),
             ],
             rows: model.changes.prefix(rows ?? Self.listed).map { change in
                 [

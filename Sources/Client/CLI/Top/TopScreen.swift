@@ -1,5 +1,6 @@
 import Dispatch
 import Glibc
+import ServerRuntime
 import UnixSignals
 
 /// The interactive screen of `regdns top`. It restores the terminal on every exit path.

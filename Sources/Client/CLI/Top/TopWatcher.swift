@@ -3,6 +3,7 @@ import JSON
 import NIOHTTP1
 import RegistryClient
 import RegistryStore
+import Settings
 import Synchronization
 
 /// Updates the model of `regdns top` by polling the server's status and following its event stream.
@@ -24,7 +25,7 @@ final class TopWatcher: Sendable {
     }
 
     /// Polls status, members and sources once. Data that the token may not read is left empty.
-    func ask() async throws(UserError) {
+    func refresh() async throws(UserError) {
         let server = PinnedServer(api, connections: 0)
         let status = try await optional(server, "/api/v1/status")
         let members = try await optional(server, "/api/v1/cluster/members")?.member("members")?.arrayValue
@@ -33,7 +34,7 @@ final class TopWatcher: Sendable {
             state.status = status
             state.members = members ?? []
             state.sources = sources ?? []
-            state.trouble = nil
+            state.connectionError = nil
         }
     }
 
@@ -51,9 +52,9 @@ final class TopWatcher: Sendable {
     func pollContinuously() async {
         while (try? await Task.sleep(for: .seconds(1))) != nil {
             do throws(UserError) {
-                try await ask()
+                try await refresh()
             } catch {
-                if !Task.isCancelled { state.withLock { $0.trouble = "\(error.place); retrying" } }
+                if !Task.isCancelled { state.withLock { $0.connectionError = "\(error.place); retrying" } }
             }
         }
     }
@@ -87,7 +88,7 @@ final class TopWatcher: Sendable {
                     if event.name == "compacted" { throw RevisionCompacted() }
                     backlog = 0
                     guard let instance = try? JSONValue.parse(Array(event.data.utf8)).member("instance") else { return }
-                    state.withLock { $0.take(event.name, instance) }
+                    state.withLock { $0.apply(event.name, instance) }
                 }
             } catch is RevisionCompacted {
                 // A recently started server has a shorter history, so retry with a smaller backlog.
@@ -106,7 +107,7 @@ final class TopWatcher: Sendable {
             try? await selectServer()
             if api.http.server.address != server {
                 // Revisions are local to each server.
-                try? await ask()
+                try? await refresh()
                 (revision, backlog) = (model.status?.member("revision")?.int64Value ?? 0, 0)
             }
             try? await list()

@@ -3,6 +3,8 @@ import HTTPAdmin
 import HTTPClient
 import JSON
 import NIOHTTP1
+import Settings
+import Transfer
 
 /// Sends one entry of an export file to a server.
 struct EntryUpload: Sendable {
@@ -13,11 +15,11 @@ struct EntryUpload: Sendable {
     private static let json = "application/json"
 
     /// Why the server would reject the entry, as far as the client can tell without sending it.
-    func refusal(of entry: TransferEntry, isDry: Bool) -> String? {
+    func refusal(of entry: TransferEntry, isDryRun: Bool) -> String? {
         if !hasTransferAPI, Self.needsTransferAPI(entry) {
             return "the server is too old to store every field of this entry; upgrade the server"
         }
-        guard isDry else { return nil }
+        guard isDryRun else { return nil }
         switch entry.kind {
         case .instance where !hasTransferAPI:
             return BodyValidator.refusal(ofInstance: (entry.body ?? .null).serialized())

@@ -1,3 +1,6 @@
+import Files
+import Transfer
+
 /// Reads a file or standard input line by line, with bounded memory.
 struct LineReader {
     struct Line {
@@ -9,7 +12,7 @@ struct LineReader {
     }
 
     /// The line length limit, which is larger than any valid entry.
-    static let octetsMax = 16 << 20
+    static let maxLineBytes = 16 << 20
 
     private let file: StreamFile
     private var chunk: [UInt8] = []
@@ -17,14 +20,9 @@ struct LineReader {
     private var number = 0
     private var isAtEnd = false
     /// The number of bytes read so far.
-    private(set) var octets = 0
+    private(set) var bytesRead = 0
 
     init(_ file: StreamFile) { self.file = file }
-
-    /// Editors on Windows start a UTF-8 file with a byte order mark.
-    static func withoutByteOrderMark(_ text: [UInt8]) -> [UInt8] {
-        text.starts(with: [0xEF, 0xBB, 0xBF]) ? Array(text.dropFirst(3)) : text
-    }
 
     /// Returns the next line, or nil at end of input. The last line does not need a newline.
     mutating func next() async throws(StreamFile.Failure) -> Line? {
@@ -33,13 +31,13 @@ struct LineReader {
         while !isAtEnd {
             if offset == chunk.count {
                 chunk = try await file.read()
-                (offset, octets, isAtEnd) = (0, octets + chunk.count, chunk.isEmpty)
+                (offset, bytesRead, isAtEnd) = (0, bytesRead + chunk.count, chunk.isEmpty)
                 continue
             }
             let end = chunk[offset...].firstIndex(of: UInt8(ascii: "\n"))
             let part = chunk[offset..<(end ?? chunk.count)]
             length += part.count
-            if length <= Self.octetsMax { line += part }
+            if length <= Self.maxLineBytes { line += part }
             offset = end.map { $0 + 1 } ?? chunk.count
             if end != nil { return ended(line, length) }
         }
@@ -48,6 +46,6 @@ struct LineReader {
 
     private mutating func ended(_ line: [UInt8], _ length: Int) -> Line {
         number += 1
-        return Line(number: number, text: length <= Self.octetsMax ? Self.withoutByteOrderMark(line) : nil)
+        return Line(number: number, text: length <= Self.maxLineBytes ? TransferEntry.withoutByteOrderMark(line) : nil)
     }
 }

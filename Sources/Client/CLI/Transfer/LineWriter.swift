@@ -1,3 +1,6 @@
+import Files
+import Settings
+
 /// Buffers lines on their way to a file or to standard output.
 final class LineWriter {
     private static let bufferSize = 64 << 10

@@ -19,36 +19,36 @@ struct ObjectSplitter {
     init(_ kind: Kind) { self.kind = kind }
 
     /// Consumes a chunk of any length and returns the objects that it completes.
-    mutating func feed(_ piece: [UInt8]) -> [[UInt8]] {
+    mutating func feed(_ chunk: [UInt8]) -> [[UInt8]] {
         var found: [[UInt8]] = []
         var start = 0
-        for place in piece.indices {
-            let octet = piece[place]
+        for index in chunk.indices {
+            let byte = chunk[index]
             if isQuoted {
                 if isEscaped {
                     isEscaped = false
-                } else if octet == UInt8(ascii: "\\") {
+                } else if byte == UInt8(ascii: "\\") {
                     isEscaped = true
-                } else if octet == UInt8(ascii: "\"") {
+                } else if byte == UInt8(ascii: "\"") {
                     isQuoted = false
                 }
-            } else if octet == UInt8(ascii: "\"") {
+            } else if byte == UInt8(ascii: "\"") {
                 isQuoted = true
-            } else if octet == UInt8(ascii: "{") {
+            } else if byte == UInt8(ascii: "{") {
                 if kind == .innermost || kind == .within(depth) {
                     object = []
-                    start = place
+                    start = index
                 }
                 depth += 1
-            } else if octet == UInt8(ascii: "}") {
+            } else if byte == UInt8(ascii: "}") {
                 depth -= 1
                 if object != nil, kind == .innermost || kind == .within(depth) {
-                    object?.append(contentsOf: piece[start...place])
+                    object?.append(contentsOf: chunk[start...index])
                     if let whole = object.take() { found.append(whole) }
                 }
             }
         }
-        object?.append(contentsOf: piece[start...])
+        object?.append(contentsOf: chunk[start...])
         return found
     }
 }

@@ -3,6 +3,7 @@ import JSON
 import NIOCore
 import NIOHTTP1
 import RegistryClient
+import Settings
 
 /// A client pinned to one server, for commands that send many requests. It pools connections and retries when the
 /// server is busy.
@@ -33,9 +34,9 @@ struct PinnedServer: Sendable {
                 throw UserError(error)
             }
             let isBusy = reply.status == 429 || reply.status == 503
-            let asked = reply.headers.first(name: "Retry-After").flatMap(Int.init) ?? 1
+            let retryAfter = reply.headers.first(name: "Retry-After").flatMap(Int.init) ?? 1
             guard isBusy, ContinuousClock.now < end,
-                (try? await Task.sleep(for: .seconds(min(max(1, asked), 10)))) != nil
+                (try? await Task.sleep(for: .seconds(min(max(1, retryAfter), 10)))) != nil
             else { return reply }
         }
     }
@@ -49,25 +50,25 @@ struct PinnedServer: Sendable {
         }
     }
 
-    /// Streams a long JSON list and passes each object to `take` as it arrives.
+    /// Streams a long JSON list and passes each object to `handle` as it arrives.
     ///
-    /// - Parameter earlier: A fallback path for older servers that respond to `path` with 400.
+    /// - Parameter fallbackPath: A fallback path for older servers that respond to `path` with 400.
     func objects(
-        _ path: String, earlier: String? = nil, _ kind: ObjectSplitter.Kind,
-        _ take: (JSONValue) async throws -> Void
+        _ path: String, fallbackPath: String? = nil, _ kind: ObjectSplitter.Kind,
+        _ handle: (JSONValue) async throws -> Void
     ) async throws {
         var (head, body) = try await open(path)
         defer { body.finish() }
-        if head.status == .badRequest, let earlier { return try await objects(earlier, kind, take) }
+        if head.status == .badRequest, let fallbackPath { return try await objects(fallbackPath, kind, handle) }
         try await accept(head, &body)
         var splitter = ObjectSplitter(kind)
-        while let piece = try await next(&body) {
-            for object in splitter.feed(Array(piece.readableBytesView)) {
+        while let chunk = try await next(&body) {
+            for object in splitter.feed(Array(chunk.readableBytesView)) {
                 guard let json = try? JSONValue.parse(object) else {
                     let reply = HTTPReply(status: Int(head.status.code), headers: head.headers, body: [])
                     throw UserError(link.unexpected(reply, "contains invalid JSON"))
                 }
-                try await take(json)
+                try await handle(json)
             }
         }
     }
@@ -75,16 +76,16 @@ struct PinnedServer: Sendable {
     /// Streams a response of newline-terminated lines.
     ///
     /// - Returns: false if the server does not have the route.
-    func lines(_ path: String, _ take: ([UInt8]) async throws -> Void) async throws -> Bool {
+    func lines(_ path: String, _ handle: ([UInt8]) async throws -> Void) async throws -> Bool {
         var (head, body) = try await open(path)
         defer { body.finish() }
         if head.status == .notFound { return false }
         try await accept(head, &body)
         var line: [UInt8] = []
-        while let piece = try await next(&body) {
-            let parts = Array(piece.readableBytesView).split(separator: 0x0A, omittingEmptySubsequences: false)
+        while let chunk = try await next(&body) {
+            let parts = Array(chunk.readableBytesView).split(separator: 0x0A, omittingEmptySubsequences: false)
             for part in parts.dropLast() {
-                try await take(line + part)
+                try await handle(line + part)
                 line = []
             }
             line += parts.last ?? []
@@ -95,14 +96,14 @@ struct PinnedServer: Sendable {
     /// Streams registry events until the connection closes.
     ///
     /// - Parameter revision: The stream starts with the changes after this revision.
-    func events(after revision: Int64, _ take: (ServerSentEvent) throws -> Void) async throws {
+    func events(after revision: Int64, _ handle: (ServerSentEvent) throws -> Void) async throws {
         let headers: HTTPHeaders = ["Accept": "text/event-stream", "Last-Event-ID": "\(revision)"]
         var (head, body) = try await open("/api/v1/events", headers: headers)
         defer { body.finish() }
         try await accept(head, &body)
         var parser = EventStreamParser()
-        while let piece = try await next(&body) {
-            for event in parser.feed(piece.readableBytesView) { try take(event) }
+        while let chunk = try await next(&body) {
+            for event in parser.feed(chunk.readableBytesView) { try handle(event) }
         }
     }
 
@@ -131,7 +132,7 @@ struct PinnedServer: Sendable {
     private func accept(_ head: HTTPResponseHead, _ body: inout HTTPBody) async throws(UserError) {
         guard head.status != .ok else { return }
         var text: [UInt8] = []
-        while text.count < 1 << 16, let piece = try await next(&body) { text += piece.readableBytesView }
+        while text.count < 1 << 16, let chunk = try await next(&body) { text += chunk.readableBytesView }
         try accept(HTTPReply(status: Int(head.status.code), headers: head.headers, body: text))
     }
 

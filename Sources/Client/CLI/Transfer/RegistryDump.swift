@@ -1,5 +1,7 @@
 import JSON
 import RegistryStore
+import Settings
+import Transfer
 
 /// Reads all entries that a server holds for one namespace.
 struct RegistryDump {
@@ -14,24 +16,24 @@ struct RegistryDump {
         self.includesSources = includesSources
     }
 
-    /// Passes each entry to `take`.
+    /// Passes each entry to `handle`.
     ///
     /// - Returns: False if the server predates `TransferAPI`. The entries are then limited to what its other APIs show.
-    func run(_ take: (TransferEntry) async throws -> Void) async throws -> Bool {
+    func run(_ handle: (TransferEntry) async throws -> Void) async throws -> Bool {
         var isComplete = false
         let hasTransferAPI = try await server.lines(TransferAPI.exportPath + "?sources=\(includesSources)") { line in
             isComplete = line == TransferAPI.endLine
             guard !isComplete else { return }
             let entry: TransferEntry
-            do throws(TransferEntry.Fault) {
+            do throws(TransferEntry.ParseError) {
                 entry = try TransferEntry(line: line)
             } catch {
                 throw UserError(.refused, what: "an entry from the server", why: error.why, remedy: Self.sameVersion)
             }
-            try await take(entry)
+            try await handle(entry)
         }
         if !hasTransferAPI {
-            try await readOtherAPIs(take)
+            try await readOtherAPIs(handle)
         } else if !isComplete {
             throw UserError(
                 .refused, what: "the server", why: "ended the response before the last entry",
@@ -43,15 +45,15 @@ struct RegistryDump {
     private static let sameVersion = "use the same version of regdns as the server"
 
     /// Reads definitions, then instances by service, then the keys that are not instances.
-    private func readOtherAPIs(_ take: (TransferEntry) async throws -> Void) async throws {
+    private func readOtherAPIs(_ handle: (TransferEntry) async throws -> Void) async throws {
         for (service, definition) in try await api.definitions() {
-            try await take(TransferEntry(kind: .definition(service: service, text: definition.serialized())))
+            try await handle(TransferEntry(kind: .definition(service: service, text: definition.serialized())))
         }
         // The full lease lengths of instances that were written as etcd keys. These are exported as keys below.
         var leases: [String: Int64] = [:]
         // The identities of all other instances, so that their copies in the etcd API can be skipped.
         var known: Set<Int> = []
-        try await server.objects(Self.instances, earlier: Self.legacyInstancesPath, .within(1)) { record in
+        try await server.objects(Self.instances, fallbackPath: Self.legacyInstancesPath, .within(1)) { record in
             let source = record.member("source")?.stringValue
             if let key = record.member("key")?.stringValue, source == nil || source == SkyDNSMessage.etcdOrigin {
                 if let seconds = record.member("ttl")?.int64Value { leases[key] = seconds }
@@ -61,8 +63,8 @@ struct RegistryDump {
             guard let id = record.member("id")?.stringValue,
                 let entry = try? TransferEntry(instance: record, id: id, details: nil, lease: lease)
             else { return }
-            known.insert(entry.trace.identity)
-            if includesSources || source?.contains("@") != true { try await take(entry) }
+            known.insert(entry.fingerprint.identity)
+            if includesSources || source?.contains("@") != true { try await handle(entry) }
         }
         try await server.objects("/v2/keys/?recursive=true", .innermost) { node in
             guard let key = node.member("key")?.stringValue, let value = node.member("value")?.stringValue,
@@ -70,7 +72,7 @@ struct RegistryDump {
             else { return }
             let seconds = leases[key] ?? node.member("ttl")?.int64Value
             let pair = TransferEntry.Key(key: Array(key.utf8), value: Array(value.utf8))
-            try await take(TransferEntry(kind: .key(pair), lease: .init(seconds: seconds)))
+            try await handle(TransferEntry(kind: .key(pair), lease: .init(seconds: seconds)))
         }
     }
 

@@ -1,4 +1,6 @@
 import HTTPClient
+import Settings
+import Transfer
 
 /// Writes entries to a server with concurrent requests.
 ///
@@ -43,23 +45,23 @@ struct RegistryImport {
 
     let upload: EntryUpload
     /// The content hash of each entry on the server, keyed by identity hash.
-    var present: [Int: Int] = [:]
+    var existing: [Int: Int] = [:]
     /// The lease that replaces the leases in the file, or nil to keep them.
     let lease: TransferEntry.Lease?
     /// Whether this is a dry run, which sends nothing.
-    let isDry: Bool
+    let isDryRun: Bool
     /// Called for each entry before it is sent, or for every accepted entry in a dry run.
-    let tell: (Outcome, TransferEntry) -> Void
+    let onEntry: (Outcome, TransferEntry) -> Void
     private(set) var summary = Summary()
 
     init(
-        upload: EntryUpload, lease: TransferEntry.Lease?, isDry: Bool,
-        tell: @escaping (Outcome, TransferEntry) -> Void = { _, _ in }
+        upload: EntryUpload, lease: TransferEntry.Lease?, isDryRun: Bool,
+        onEntry: @escaping (Outcome, TransferEntry) -> Void = { _, _ in }
     ) {
         self.upload = upload
         self.lease = lease
-        self.isDry = isDry
-        self.tell = tell
+        self.isDryRun = isDryRun
+        self.onEntry = onEntry
     }
 
     private struct Sent: Sendable {
@@ -82,51 +84,51 @@ struct RegistryImport {
             var inFlight: [Int: String?] = [:]
             var lastKind = ""
             while let line = try await lines.next() {
-                progress(lines.octets)
+                progress(lines.bytesRead)
                 guard let entry = read(line) else { continue }
-                let trace = entry.trace
+                let fingerprint = entry.fingerprint
                 // Entries depend on those of earlier kinds, such as a lock on its session.
                 let limit = entry.identity.kind == lastKind ? Self.maxConcurrentRequests : 1
                 lastKind = entry.identity.kind
                 // Lines for the same entry or the same instance ID are written in order, so that the later one wins.
                 let claim = entry.claimedID
-                while inFlight.count >= limit || inFlight.keys.contains(trace.identity)
+                while inFlight.count >= limit || inFlight.keys.contains(fingerprint.identity)
                     || (claim != nil && inFlight.values.contains(claim))
                 {
                     guard let sent = try await group.next() else { break }
                     inFlight.removeValue(forKey: sent.identity)
-                    try take(sent)
+                    try record(sent)
                 }
-                if let why = upload.refusal(of: entry, isDry: isDry) {
+                if let why = upload.refusal(of: entry, isDryRun: isDryRun) {
                     summary.add(Refusal(line: line.number, name: entry.name, why: why))
                     continue
                 }
-                let outcome = outcome(of: entry, trace)
-                present[trace.identity] = trace.content
-                if entry.lease.isEnding { summary.leases += 1 }
-                guard outcome != .unchanged, !isDry else {
+                let outcome = outcome(of: entry, fingerprint)
+                existing[fingerprint.identity] = fingerprint.content
+                if entry.lease.expires { summary.leases += 1 }
+                guard outcome != .unchanged, !isDryRun else {
                     count(outcome, entry)
                     continue
                 }
-                tell(outcome, entry)
-                inFlight.updateValue(claim, forKey: trace.identity)
+                onEntry(outcome, entry)
+                inFlight.updateValue(claim, forKey: fingerprint.identity)
                 let upload = upload
-                group.addTask { await Self.send(entry, by: upload, trace.identity, line.number, outcome) }
+                group.addTask { await Self.send(entry, by: upload, fingerprint.identity, line.number, outcome) }
             }
-            while let sent = try await group.next() { try take(sent) }
+            while let sent = try await group.next() { try record(sent) }
         }
     }
 
     /// Parses a line. Returns nil if it has no entry, or if it is invalid and was recorded as a refusal.
     private mutating func read(_ line: LineReader.Line) -> TransferEntry? {
         guard let text = line.text else {
-            summary.add(Refusal(line: line.number, why: "the line is longer than \(LineReader.octetsMax) bytes"))
+            summary.add(Refusal(line: line.number, why: "the line is longer than \(LineReader.maxLineBytes) bytes"))
             return nil
         }
         if line.isBlank || text == TransferAPI.endLine { return nil }
-        do throws(TransferEntry.Fault) {
+        do throws(TransferEntry.ParseError) {
             var entry = try TransferEntry(line: text)
-            if entry.lease.isEnding, let lease { entry.replaceLease(with: lease) }
+            if entry.lease.expires, let lease { entry.replaceLease(with: lease) }
             return entry
         } catch {
             summary.add(Refusal(line: line.number, why: error.why))
@@ -134,17 +136,17 @@ struct RegistryImport {
         }
     }
 
-    private func outcome(of entry: TransferEntry, _ trace: TransferEntry.Fingerprint) -> Outcome {
-        guard let content = present[trace.identity] else { return .new }
-        return content != trace.content ? .replaced : entry.lease.isEnding ? .renewed : .unchanged
+    private func outcome(of entry: TransferEntry, _ fingerprint: TransferEntry.Fingerprint) -> Outcome {
+        guard let content = existing[fingerprint.identity] else { return .new }
+        return content != fingerprint.content ? .replaced : entry.lease.expires ? .renewed : .unchanged
     }
 
     private mutating func count(_ outcome: Outcome, _ entry: TransferEntry) {
         summary.counts[outcome, default: 0] += 1
-        if isDry { tell(outcome, entry) }
+        if isDryRun { onEntry(outcome, entry) }
     }
 
-    private mutating func take(_ sent: Sent) throws(UserError) {
+    private mutating func record(_ sent: Sent) throws(UserError) {
         if let failure = sent.failure { throw failure }
         if let why = sent.refusal {
             summary.add(Refusal(line: sent.line, name: sent.name, why: why))

@@ -8,15 +8,15 @@ enum RegistryCLIProgram {
     private static let flags = [
         GoFlags.Flag(
             name: "bootstrap",
-            meaning: "Server as /ip4/HOST/tcp/HTTP_PORT or a URL. Can be repeated, or set in P2P_BOOTSTRAPS",
+            summary: "Server as /ip4/HOST/tcp/HTTP_PORT or a URL. Can be repeated, or set in P2P_BOOTSTRAPS",
             isList: true),
-        GoFlags.Flag(name: "psk", meaning: "Ignored. Set REGDNS_TOKEN if the server requires authentication"),
+        GoFlags.Flag(name: "psk", summary: "Ignored. Set REGDNS_TOKEN if the server requires authentication"),
     ]
 
     enum Subcommand: String, CaseIterable {
         case add, get, list, delete
 
-        fileprivate var meaning: String {
+        fileprivate var summary: String {
             switch self {
             case .add: "Build and push a service's image, and store its definition"
             case .get: "Show the definition of a service"
@@ -54,28 +54,30 @@ enum RegistryCLIProgram {
             throw UserError(
                 .refused, what: name, why: "the command is missing", remedy: "see '\(name) --help'")
         }
-        guard let verb = Subcommand(rawValue: word) else {
+        guard let subcommand = Subcommand(rawValue: word) else {
             throw UserError(
                 .refused, what: name, why: "\(PlainText.quoted(word)) is not a valid command",
                 remedy: "see '\(name) --help'")
         }
-        let own = try GoFlags(line.rest.dropFirst(), of: "\(name) \(verb.rawValue)", flags: verb.flags)
-        if own.isHelpRequested {
-            StandardStreams.print(help(verb))
+        let subcommandLine = try GoFlags(
+            line.rest.dropFirst(), of: "\(name) \(subcommand.rawValue)", flags: subcommand.flags)
+        if subcommandLine.isHelpRequested {
+            StandardStreams.print(help(subcommand))
             return .done
         }
-        let count = verb.usage.split(separator: " ").count { !$0.hasPrefix("[") }
-        guard own.rest.count == count else {
+        let count = subcommand.usage.split(separator: " ").count { !$0.hasPrefix("[") }
+        guard subcommandLine.rest.count == count else {
             throw UserError(
-                what: "\(name) \(verb.rawValue)",
-                why: "expected \(count) argument\(count == 1 ? "" : "s") after the flags, got \(own.rest.count)",
-                remedy: "use '\(name) \(verb.rawValue) \(verb.usage)'")
+                what: "\(name) \(subcommand.rawValue)",
+                why:
+                    "expected \(count) argument\(count == 1 ? "" : "s") after the flags, got \(subcommandLine.rest.count)",
+                remedy: "use '\(name) \(subcommand.rawValue) \(subcommand.usage)'")
         }
         let api = try APIClient(
             servers: servers(line), token: ProcessEnvironment.environment[ClientVariables.token],
             certificates: .ofClient())
         do throws(UserError) {
-            try await run(verb, own, api)
+            try await run(subcommand, subcommandLine, api)
             return .done
         } catch  where error.status == .unreachable && error.what.hasPrefix("server") {
             throw UserError(
@@ -84,9 +86,9 @@ enum RegistryCLIProgram {
         }
     }
 
-    private static func run(_ verb: Subcommand, _ line: GoFlags, _ api: APIClient) async throws(UserError) {
+    private static func run(_ subcommand: Subcommand, _ line: GoFlags, _ api: APIClient) async throws(UserError) {
         let service = line.rest.last ?? ""
-        switch verb {
+        switch subcommand {
         case .add: try await RegistryCLIAddition(line).run(api)
         case .get:
             guard let definition = try await definition(of: service, api) else {
@@ -156,16 +158,17 @@ enum RegistryCLIProgram {
                 "Runs regdns as a replacement for PhysarumSM's registry-cli."),
             "Commands:\n"
                 + GoFlags.help(
-                    Subcommand.allCases.map { GoFlags.Flag(name: $0.rawValue, meaning: $0.meaning) }, dashes: ""),
+                    Subcommand.allCases.map { GoFlags.Flag(name: $0.rawValue, summary: $0.summary) }, dashes: ""),
             "Flags:\n" + GoFlags.help(flags),
             CommandHelp.wrap(
                 "See '\(name) COMMAND --help' for details."),
             example: "\(name) -bootstrap /ip4/127.0.0.1/tcp/8080 list")
     }
 
-    private static func help(_ verb: Subcommand) -> String {
+    private static func help(_ subcommand: Subcommand) -> String {
         CommandHelp.page(
-            PlainText.trimmed("\(name) \(verb.rawValue) \(verb.usage)", \.isWhitespace),
-            CommandHelp.wrap(verb.meaning + "."), GoFlags.help(verb.flags), example: "\(name) \(verb.example)")
+            PlainText.trimmed("\(name) \(subcommand.rawValue) \(subcommand.usage)", \.isWhitespace),
+            CommandHelp.wrap(subcommand.summary + "."), GoFlags.help(subcommand.flags),
+            example: "\(name) \(subcommand.example)")
     }
 }

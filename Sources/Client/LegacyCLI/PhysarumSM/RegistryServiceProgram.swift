@@ -12,29 +12,29 @@ enum RegistryServiceProgram {
     private static let flags = [
         Flag(
             name: "bootstrap",
-            meaning:
+            summary:
                 "--join: /ip4/HOST/tcp/PORT, the gossip port of another node. Can be repeated, or set in "
                 + "P2P_BOOTSTRAPS",
             isList: true),
-        Flag(name: "psk", meaning: "the passphrase in --passphrase-file. Can be set in P2P_PSK"),
-        Flag(name: "new-etcd-cluster", meaning: "--join-timeout 0s: do not wait for other nodes", isSwitch: true),
-        Flag(name: "local", meaning: "disable gossip", isSwitch: true),
-        Flag(name: "etcd-ip", meaning: "the address in --etcd (default: 127.0.0.1)"),
-        Flag(name: "etcd-client-port", meaning: "the port in --etcd (default: 2379)"),
-        Flag(name: "prom-listen-addr", meaning: "--metrics (default: :9102)"),
+        Flag(name: "psk", summary: "the passphrase in --passphrase-file. Can be set in P2P_PSK"),
+        Flag(name: "new-etcd-cluster", summary: "--join-timeout 0s: do not wait for other nodes", isSwitch: true),
+        Flag(name: "local", summary: "disable gossip", isSwitch: true),
+        Flag(name: "etcd-ip", summary: "the address in --etcd (default: 127.0.0.1)"),
+        Flag(name: "etcd-client-port", summary: "the port in --etcd (default: 2379)"),
+        Flag(name: "prom-listen-addr", summary: "--metrics (default: :9102)"),
     ]
 
     /// The ignored flags, which configure the libp2p identity and etcd's own cluster.
     private static let ignoredFlags = [
-        Flag(name: "keyfile", meaning: "ignored"), Flag(name: "algo", meaning: "ignored"),
-        Flag(name: "bits", meaning: "ignored"), Flag(name: "ephemeral", meaning: "ignored", isSwitch: true),
-        Flag(name: "etcd-peer-port", meaning: "ignored"),
+        Flag(name: "keyfile", summary: "ignored"), Flag(name: "algo", summary: "ignored"),
+        Flag(name: "bits", summary: "ignored"), Flag(name: "ephemeral", summary: "ignored", isSwitch: true),
+        Flag(name: "etcd-peer-port", summary: "ignored"),
     ]
 
     /// The settings for `regdns serve` that a command line translates to.
     struct ParsedArguments: Hashable {
         /// Variables derived from explicit flags. They override the environment.
-        var typed: [String: String] = [:]
+        var overrides: [String: String] = [:]
         /// Variables that apply only if the environment does not set them.
         var defaults = ["REGDNS_METRICS": "0.0.0.0:9102"]
         /// A warning about ignored flags.
@@ -49,10 +49,10 @@ enum RegistryServiceProgram {
             StandardStreams.print(help)
             return []
         }
-        let wish = try read(line)
-        if let warning = wish.warning { StandardStreams.printError("regdns: " + warning) }
-        ProcessEnvironment.addVariables(wish.defaults, overriding: false)
-        ProcessEnvironment.addVariables(wish.typed, overriding: true)
+        let parsed = try read(line)
+        if let warning = parsed.warning { StandardStreams.printError("regdns: " + warning) }
+        ProcessEnvironment.addVariables(parsed.defaults, overriding: false)
+        ProcessEnvironment.addVariables(parsed.overrides, overriding: true)
         return ["serve"]
     }
 
@@ -66,30 +66,30 @@ enum RegistryServiceProgram {
                 what: "command line", why: "\(PlainText.quoted(word)) is not a flag of \(name)",
                 remedy: "see '\(name) --help'")
         }
-        var wish = ParsedArguments()
-        wish.typed["P2P_PSK"] = line.text("psk")
-        try readCluster(line, &wish)
+        var parsed = ParsedArguments()
+        parsed.overrides["P2P_PSK"] = line.text("psk")
+        try readCluster(line, &parsed)
         if line.text("etcd-ip") != nil || line.text("etcd-client-port") != nil {
-            wish.typed["REGDNS_ETCD"] = try etcd(line).description
+            parsed.overrides["REGDNS_ETCD"] = try etcd(line).description
         }
-        if let address = line.text("prom-listen-addr") { wish.typed["REGDNS_METRICS"] = try metrics(address) }
+        if let address = line.text("prom-listen-addr") { parsed.overrides["REGDNS_METRICS"] = try metrics(address) }
         let unused = ignoredFlags.map(\.name).filter { line.text($0) != nil }.map { "-\($0)" }
         if !unused.isEmpty {
-            wish.warning =
+            parsed.warning =
                 unused.joined(separator: ", ") + (unused.count == 1 ? " has" : " have")
                 + " no effect: regdns needs neither a libp2p identity nor a separate etcd"
         }
-        return wish
+        return parsed
     }
 
     /// Parses the clustering flags.
-    private static func readCluster(_ line: GoFlags, _ wish: inout ParsedArguments) throws(UserError) {
+    private static func readCluster(_ line: GoFlags, _ parsed: inout ParsedArguments) throws(UserError) {
         // This function handles the variable, so clear it to suppress the server's warning about it.
-        wish.typed["P2P_BOOTSTRAPS"] = ""
+        parsed.overrides["P2P_BOOTSTRAPS"] = ""
         if try line.isOn("local") { return }
-        wish.defaults["REGDNS_GOSSIP"] = "0.0.0.0:7946"
+        parsed.defaults["REGDNS_GOSSIP"] = "0.0.0.0:7946"
         let isNew = try line.isOn("new-etcd-cluster")
-        if isNew { wish.defaults["REGDNS_JOIN_TIMEOUT"] = "0s" }
+        if isNew { parsed.defaults["REGDNS_JOIN_TIMEOUT"] = "0s" }
         let (texts, place) = Multiaddress.bootstraps(line)
         var seeds: [String] = []
         for text in texts {
@@ -100,11 +100,11 @@ enum RegistryServiceProgram {
             }
             seeds.append(address.hostPort)
         }
-        if !seeds.isEmpty { wish.typed["REGDNS_JOIN"] = seeds.joined(separator: ",") }
+        if !seeds.isEmpty { parsed.overrides["REGDNS_JOIN"] = seeds.joined(separator: ",") }
         let others = [ClusterSettings.join.spec, ClusterSettings.joinDNS.spec, ClusterSettings.joinDirectory.spec]
-        let isTold = others.contains { ProcessEnvironment.environment[$0.environmentName]?.isEmpty == false }
+        let hasJoinSetting = others.contains { ProcessEnvironment.environment[$0.environmentName]?.isEmpty == false }
         // Require a seed, because a node that has none by mistake would form a separate cluster.
-        guard isNew || isTold || !seeds.isEmpty else {
+        guard isNew || hasJoinSetting || !seeds.isEmpty else {
             throw UserError(
                 what: "-bootstrap", why: "is required unless P2P_BOOTSTRAPS is set",
                 remedy: "pass an address such as /ip4/10.0.0.1/tcp/7946, or -new-etcd-cluster on the first node")

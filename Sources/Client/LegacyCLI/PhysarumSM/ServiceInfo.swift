@@ -32,8 +32,8 @@ extension JSONValue {
     func overlaid(with other: JSONValue) -> JSONValue {
         guard case .object(var members) = self, case .object(let others) = other else { return other }
         for (name, value) in others {
-            if let place = members.lastIndex(where: { $0.0 == name }) {
-                members[place].1 = members[place].1.overlaid(with: value)
+            if let index = members.lastIndex(where: { $0.0 == name }) {
+                members[index].1 = members[index].1.overlaid(with: value)
             } else {
                 members.append((name, value))
             }
