@@ -3,6 +3,7 @@ import RegistryStore
 import Testing
 
 @testable import DNSServer
+@testable import DNSZones
 
 /// Registrations whose host is a name: alone or with other members, and inside or outside our zones.
 @Suite struct AliasTests {

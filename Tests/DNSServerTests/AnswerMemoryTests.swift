@@ -3,6 +3,7 @@ import RegistryStore
 import Testing
 
 @testable import DNSServer
+@testable import DNSZones
 
 /// The response cache: one block for single-instance names, and an overall memory limit.
 @Suite struct AnswerMemoryTests {

@@ -2,7 +2,9 @@ import DNSWire
 import RegistryStore
 import Testing
 
+@testable import DNSForwarder
 @testable import DNSServer
+@testable import DNSZones
 
 /// Responses to ANY queries (RFC 8482).
 @Suite struct AnyAnswerTests {

@@ -2,6 +2,8 @@ import DNSServer
 import NIOCore
 import Testing
 
+@testable import DNSForwarder
+
 /// Files that start with a byte order mark. `ZoneFileFormatTests` covers zone files.
 @Suite struct ByteOrderMarkTests {
     @Test func resolvConfMayBeginWithAByteOrderMark() {

@@ -3,6 +3,7 @@ import RegistryStore
 import Testing
 
 @testable import DNSServer
+@testable import DNSZones
 
 /// CNAMEs and DNAMEs in zone files, and the response at the end of a chain.
 @Suite struct ChainEndTests {

@@ -5,6 +5,7 @@ import Synchronization
 import Testing
 
 @testable import DNSServer
+@testable import DNSZones
 
 /// Concurrent readers and writers must never produce a torn or wrong response, or read freed memory.
 @Suite struct ConcurrencyTests {

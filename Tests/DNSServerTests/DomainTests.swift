@@ -4,6 +4,7 @@ import RegistryStore
 import Testing
 
 @testable import DNSServer
+@testable import DNSZones
 
 /// Several domains in the default namespace, like the zones of CoreDNS's etcd plugin.
 @Suite struct DomainTests {

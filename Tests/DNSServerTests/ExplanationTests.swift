@@ -2,6 +2,7 @@ import DNSWire
 import RegistryStore
 import Testing
 
+@testable import DNSForwarder
 @testable import DNSServer
 
 /// Explanations of responses. The `openapi` conformance suite compares the responses themselves with dig.

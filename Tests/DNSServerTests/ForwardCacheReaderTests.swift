@@ -5,6 +5,7 @@ import RegistryStore
 import Synchronization
 import Testing
 
+@testable import DNSForwarder
 @testable import DNSServer
 
 /// Worker threads serving responses directly from the forwarder's cache.
@@ -23,9 +24,9 @@ import Testing
                 configuration.roundRobin = false
                 change(&configuration)
             }
-            forwarder.kept.clients = clients
+            forwarder.sharedCache.clients = clients
             let engine = AnswerEngine(
-                view: harness.view, deadlines: harness.registry.deadlines, stubs: nil, kept: forwarder.kept,
+                view: harness.view, deadlines: harness.registry.deadlines, stubs: nil, kept: forwarder.sharedCache,
                 udpSizes: UDPSizes(), version: "test")
             guard let engine else { throw ViewHarness.HarnessError.noReader }
             self.engine = EngineBox(engine)
@@ -101,11 +102,11 @@ import Testing
             for question in [Self.plain, many, short] { try await forwarder.expectFirstAddress(question) }
             for question in [Self.plain, many, short] { #expect(try thread.answer(question) != nil) }
             #expect(try thread.answer(many.with { $0.edns = nil }) == nil, "it does not fit")
-            forwarder.kept.ndots.store(2, ordering: .relaxed)
+            forwarder.sharedCache.ndots.store(2, ordering: .relaxed)
             #expect(try thread.answer(short) == nil, "other servers are not asked for hosts of one label")
-            forwarder.kept.clients = []
+            forwarder.sharedCache.clients = []
             #expect(try thread.answer(Self.plain) == nil, "the client may not have others asked")
-            forwarder.kept.clients = IPNetwork.privateUse
+            forwarder.sharedCache.clients = IPNetwork.privateUse
             #expect(try DNSThread(forwarder, clock) { $0.forwards = false }.answer(Self.plain) != nil, "it is refused")
             clock.advance(milliseconds: 99_999)
             #expect(try thread.answer(Self.plain) != nil)

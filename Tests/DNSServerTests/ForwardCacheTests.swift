@@ -3,6 +3,7 @@ import NIOCore
 import RegdnsTestKit
 import Testing
 
+@testable import DNSForwarder
 @testable import DNSServer
 
 /// What the forwarder caches, and for how long.

@@ -5,6 +5,7 @@ import NIOPosix
 import Synchronization
 import Testing
 
+@testable import DNSForwarder
 @testable import DNSServer
 
 /// Upstream queries: what is sent and which responses are accepted.

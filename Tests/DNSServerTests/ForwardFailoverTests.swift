@@ -5,6 +5,7 @@ import NIOPosix
 import RegdnsTestKit
 import Testing
 
+@testable import DNSForwarder
 @testable import DNSServer
 
 /// Failover between upstreams, and the error that the client finally gets.

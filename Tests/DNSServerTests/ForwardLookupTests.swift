@@ -3,6 +3,7 @@ import DNSWire
 import NIOCore
 import Testing
 
+@testable import DNSForwarder
 @testable import DNSServer
 
 /// Internal lookups of external aliases and targets.

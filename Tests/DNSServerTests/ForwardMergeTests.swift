@@ -2,6 +2,7 @@ import DNSWire
 import NIOCore
 import Testing
 
+@testable import DNSForwarder
 @testable import DNSServer
 
 /// Coalescing of identical queries, and the limits on queries in flight.

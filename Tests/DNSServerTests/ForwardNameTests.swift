@@ -3,6 +3,7 @@ import NIOCore
 import RegistryStore
 import Testing
 
+@testable import DNSForwarder
 @testable import DNSServer
 
 /// Names that are answered locally instead of being forwarded.

@@ -4,6 +4,7 @@ import RegdnsTestKit
 import Synchronization
 import Testing
 
+@testable import DNSForwarder
 @testable import DNSServer
 
 /// Compares the LRU cache with a simple list model.

@@ -2,6 +2,7 @@ import DNSWire
 import NIOCore
 import Testing
 
+@testable import DNSForwarder
 @testable import DNSServer
 
 /// Which records of an upstream response reach the client.

@@ -3,6 +3,7 @@ import NIOCore
 import RegdnsTestKit
 import Testing
 
+@testable import DNSForwarder
 @testable import DNSServer
 
 /// Replacing upstreams, resolv.conf options, and upstreams that are slower than the client's timeout.

@@ -4,6 +4,7 @@ import NIOCore
 import Synchronization
 import Testing
 
+@testable import DNSForwarder
 @testable import DNSServer
 
 /// Matching and querying stub zones.

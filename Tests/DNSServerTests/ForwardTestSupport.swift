@@ -7,6 +7,7 @@ import RegistryStore
 import Synchronization
 import Testing
 
+@testable import DNSForwarder
 @testable import DNSServer
 
 /// A query received by the scripted server.

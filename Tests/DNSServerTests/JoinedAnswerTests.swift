@@ -6,6 +6,7 @@ import NIOCore
 import RegistryStore
 import Testing
 
+@testable import DNSForwarder
 @testable import DNSServer
 
 /// Responses that are sent as segments of one message reach the right client as separate, complete datagrams.

@@ -5,6 +5,7 @@ import RegistryStore
 import Testing
 
 @testable import DNSServer
+@testable import DNSZones
 
 /// Compares the fast path (`Resolver.plainAnswer`) with the general path, which explanations use.
 @Suite struct PlainAnswerTests {

@@ -1,7 +1,6 @@
-import DNSServer
 import Testing
 
-@testable import regdns
+@testable import DNSServer
 
 @Suite("DNS latency percentiles")
 struct QueryRateTests {

@@ -4,6 +4,7 @@ import NIOCore
 import RegistryStore
 import Testing
 
+@testable import DNSForwarder
 @testable import DNSServer
 
 /// The query log, dnstap and latency histograms.

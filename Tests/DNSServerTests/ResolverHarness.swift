@@ -3,6 +3,7 @@ import NIOCore
 import RegistryStore
 import Testing
 
+@testable import DNSForwarder
 @testable import DNSServer
 
 /// A server as clients see it: the view's responses plus the forwarder.

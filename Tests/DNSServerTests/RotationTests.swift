@@ -2,7 +2,9 @@ import DNSWire
 import RegistryStore
 import Testing
 
+@testable import DNSForwarder
 @testable import DNSServer
+@testable import DNSZones
 
 /// Round robin: a client that uses only the first record, or gets truncated responses, eventually sees every instance.
 @Suite struct RotationTests {

@@ -7,6 +7,7 @@ import RegistryStore
 import Synchronization
 import Testing
 
+@testable import DNSForwarder
 @testable import DNSServer
 
 /// Expensive queries leave the thread that received them.

@@ -4,6 +4,7 @@ import RegistryStore
 import Testing
 
 @testable import DNSServer
+@testable import DNSZones
 
 /// Caching of responses for synthesized names.
 @Suite struct SynthesizedNamesTests {

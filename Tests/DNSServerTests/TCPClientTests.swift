@@ -6,6 +6,7 @@ import NIOPosix
 import RegistryStore
 import Testing
 
+@testable import DNSForwarder
 @testable import DNSServer
 
 /// DNS over TCP with clients that half-close, read slowly or misbehave.

@@ -3,6 +3,7 @@ import RegistryStore
 import Testing
 
 @testable import DNSServer
+@testable import DNSZones
 
 /// Composing without the view's lock: the limits on tree reads, and revalidation before publishing.
 @Suite struct TreeReadTests {

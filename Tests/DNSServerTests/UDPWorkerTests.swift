@@ -6,6 +6,7 @@ import RegistryStore
 import Synchronization
 import Testing
 
+@testable import DNSForwarder
 @testable import DNSServer
 
 /// Recovery of a UDP worker from socket failures.

@@ -3,6 +3,7 @@ import RegistryStore
 import Testing
 
 @testable import DNSServer
+@testable import DNSZones
 
 /// Zones whose files cannot be read.
 @Suite struct UnknownZoneTests {

@@ -3,6 +3,7 @@ import RegistryStore
 import Testing
 
 @testable import DNSServer
+@testable import DNSZones
 
 /// Responses while a source of the default namespace has not been loaded.
 @Suite struct UnreadSourceTests {

@@ -3,6 +3,7 @@ import RegistryStore
 import SourceAttributes
 
 @testable import DNSServer
+@testable import DNSZones
 
 /// Shorthands for tests in which an instance is identified by a number: its ID is `i<number>`, and its address is
 /// `10.0.0.0` plus the number.

@@ -3,6 +3,7 @@ import RegdnsTestKit
 import RegistryStore
 
 @testable import DNSServer
+@testable import DNSZones
 
 /// Applies the same random steps to a view and its model.
 struct ViewRun {

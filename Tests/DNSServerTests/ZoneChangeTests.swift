@@ -3,6 +3,7 @@ import RegistryStore
 import Testing
 
 @testable import DNSServer
+@testable import DNSZones
 
 /// Large and changing zone files while the server is running.
 @Suite struct ZoneChangeTests {

@@ -2,6 +2,8 @@ import DNSServer
 import DNSWire
 import Testing
 
+@testable import DNSZones
+
 /// Zone file directives and edge cases, parsed as BIND's named-compilezone does.
 @Suite struct ZoneFileFormatTests {
     static let head = "$TTL 60\n@ SOA ns1 h 1 2 3 4 5\n NS ns1\nns1 A 192.0.2.1\n"

@@ -2,6 +2,7 @@ import DNSWire
 import Testing
 
 @testable import DNSServer
+@testable import DNSZones
 
 /// Identifying a file's zone by its name and by its content.
 @Suite struct ZoneFileNameTests {

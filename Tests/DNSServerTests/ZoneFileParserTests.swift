@@ -3,6 +3,8 @@ import DNSWire
 import RegdnsTestKit
 import Testing
 
+@testable import DNSZones
+
 @Suite struct ZoneFileParserTests {
     static let head = "$ORIGIN example.test.\n$TTL 1h\n@ SOA ns1 host.master 7 2h 15m 2w 60\n@ NS ns1\n"
 

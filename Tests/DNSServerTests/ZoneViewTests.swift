@@ -4,6 +4,7 @@ import RegistryStore
 import Testing
 
 @testable import DNSServer
+@testable import DNSZones
 
 /// Zone files beside registrations.
 @Suite struct ZoneViewTests {

@@ -2,6 +2,9 @@ import Foundation
 import RegdnsTestKit
 import Testing
 
+@testable import DNSForwarder
+@testable import DNSServer
+@testable import Telemetry
 @testable import regdns
 
 @Suite("Configuration and secret files as users write them")
@@ -29,8 +32,8 @@ struct FileVariantTests {
     func off(word: String) throws {
         let names = ["dnstap", "consul-domain", "forward", "etcd", "query-log", "traces", "gossip", "catalog-files"]
         let settings = try settings(names.map { "\($0): \(word)\n" }.joined())
-        #expect(settings.dnstap == .off && settings.forward == .off && settings.etcd.isEmpty)
-        #expect(settings.consulDomain == nil && settings.queryLog == nil && settings.catalogFiles == nil)
+        #expect(settings.telemetry.dnstap == .off && settings.forwarding.target == .off && settings.etcd.isEmpty)
+        #expect(settings.dns.consulDomain == nil && settings.telemetry.queryLog == nil && settings.catalogFiles == nil)
         #expect(settings.traces == nil && settings.gossip == nil)
     }
 
@@ -78,7 +81,7 @@ struct FileVariantTests {
     @Test("A line ending after a value is not part of it")
     func lineEndings() throws {
         let settings = try settings("node: |\n  n1\n", ["REGDNS_DOMAIN": "a.test\r"])
-        #expect(settings.node == "n1" && "\(settings.domain)" == "a.test.")
+        #expect(settings.node == "n1" && "\(settings.dns.domain)" == "a.test.")
     }
 
     @Test("Secrets, gossip keys, passphrases and certificates load in every encoding")

@@ -6,6 +6,8 @@ import NIOPosix
 import RegdnsTestKit
 import Testing
 
+@testable import DNSForwarder
+@testable import Settings
 @testable import regdns
 
 /// Tests loading upstream servers from a resolv.conf file.
@@ -27,7 +29,7 @@ struct ForwardingTests {
         let forwarder = Forwarder(
             configuration: ForwarderConfiguration(upstreams: []), group: MultiThreadedEventLoopGroup.singleton)
         let source = UpstreamProvider(
-            try ServeSettings(values, hostName: "host"), forwarder: forwarder,
+            try ForwardingConfiguration(values), forwarder: forwarder,
             logger: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })
         return (source, forwarder)
     }
@@ -100,7 +102,7 @@ struct ForwardingTests {
     @Test("Stale responses are served for one day by default")
     func expiredAnswers() throws {
         let values = try SettingValues(.server, flags: [:], environment: [:], file: nil)
-        #expect(try ServeSettings(values, hostName: "host").serveStale == .seconds(86_400))
+        #expect(try ServeSettings(values, hostName: "host").forwarding.serveStale == .seconds(86_400))
     }
 
     @Test("A server started without the file begins forwarding when it appears", arguments: [true, false])

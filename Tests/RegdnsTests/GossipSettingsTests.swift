@@ -5,6 +5,7 @@ import RegdnsTestKit
 import Replication
 import Testing
 
+@testable import DNSServer
 @testable import regdns
 
 @Suite("Cluster settings")
@@ -35,7 +36,7 @@ struct GossipSettingsTests {
 
     @Test("Listeners keep the zone of a link-local address, and gossip rejects it")
     func addressZones() throws {
-        let listener = try #require(try settings(["dns": ["[fe80::1%lo]:53"]]).dns.first)
+        let listener = try #require(try settings(["dns": ["[fe80::1%lo]:53"]]).dns.listen.first)
         #expect("\(listener)" == "[fe80::1%lo]:53")
         #expect(listener.socketAddress == (try SocketAddress(ipAddress: "fe80::1%1", port: 53)))
         #expect(failure(["dns": ["[fe80::1%missing0]:53"]])?.contains("missing0") == true)

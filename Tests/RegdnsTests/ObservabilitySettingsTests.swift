@@ -1,5 +1,7 @@
 import Testing
 
+@testable import Settings
+@testable import Telemetry
 @testable import regdns
 
 /// Tests the dnstap and tracing settings.

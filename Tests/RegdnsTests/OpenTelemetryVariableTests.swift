@@ -1,6 +1,8 @@
 import NIOHTTP1
 import Testing
 
+@testable import Settings
+@testable import Telemetry
 @testable import regdns
 
 @Suite("OpenTelemetry environment variables")

@@ -5,6 +5,7 @@ import NIOHTTP1
 import RegdnsTestKit
 import Testing
 
+@testable import Telemetry
 @testable import regdns
 
 @Suite("Query log and process metrics", .timeLimit(.minutes(2)))

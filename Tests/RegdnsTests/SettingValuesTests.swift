@@ -2,6 +2,8 @@ import EtcdStore
 import RegdnsTestKit
 import Testing
 
+@testable import DNSForwarder
+@testable import DNSServer
 @testable import regdns
 
 @Suite("Settings from flags, environment, file and defaults")
@@ -129,11 +131,11 @@ struct SettingValuesTests {
         #expect("\(settings.logLevel)" == "critical")
         #expect(settings.logFormat == .logstash)
         #expect(settings.namespaceCapacity == 5)
-        #expect(settings.dns.map(\.description) == ["127.0.0.1:53"])
-        #expect("\(settings.domain)" == "cluster.local.")
-        #expect(settings.pathPrefix == "dns")
-        #expect(settings.ndots == 2)
-        guard case .servers(let servers) = settings.forward else {
+        #expect(settings.dns.listen.map(\.description) == ["127.0.0.1:53"])
+        #expect("\(settings.dns.domain)" == "cluster.local.")
+        #expect(settings.dns.pathPrefix == "dns")
+        #expect(settings.dns.ndots == 2)
+        guard case .servers(let servers) = settings.forwarding.target else {
             Issue.record("no servers")
             return
         }

@@ -3,6 +3,7 @@ import RegdnsTestKit
 import RegistryStore
 import Testing
 
+@testable import DNSServer
 @testable import regdns
 
 @Suite("SkyDNS's settings in an etcd cluster", .timeLimit(.minutes(2)))
@@ -46,14 +47,14 @@ struct StoredSettingsTests {
     @Test("Stored settings override flags with a warning, and invalid ones are ignored")
     func precedence() throws {
         let won = try overruled(#"{"domain":"cluster.local","ttl":30}"#, ["domain": ["own.local"]])
-        #expect("\(won.domain)" == "cluster.local." && won.ttl == 30)
+        #expect("\(won.dns.domain)" == "cluster.local." && won.dns.ttl == 30)
         #expect(won.warnings == ["--domain has no effect: /skydns/config in the store overrides it with cluster.local"])
         let value = try overruled(#"{"ttl":99999999999,"min_ttl":5}"#, [:])
-        #expect(value.ttl == 3_600 && value.minTTL == 5)
+        #expect(value.dns.ttl == 3_600 && value.dns.minTTL == 5)
         #expect(value.warnings.count == 1 && value.warnings[0].hasPrefix("/skydns/config in the store: ttl has no"))
         for json in [#"{"domain":"a..b","ttl":30}"#, #"{"domain":".","ttl":30}"#] {
             let left = try overruled(json, ["domain": ["own.local"]])
-            #expect("\(left.domain)" == "own.local." && left.ttl == 3_600)
+            #expect("\(left.dns.domain)" == "own.local." && left.dns.ttl == 3_600)
             #expect(left.warnings.count == 1, "\(left.warnings)")
         }
     }

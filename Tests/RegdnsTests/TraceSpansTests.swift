@@ -2,7 +2,7 @@ import JSON
 import Testing
 
 @testable import HTTPServer
-@testable import regdns
+@testable import Telemetry
 
 @Suite("Trace spans")
 struct TraceSpansTests {

@@ -72,8 +72,8 @@ package final class DNSPart: Service, ServerPart {
         }
     }
 
-    /// Makes `run` call `wait` before it serves, for example until an external store has loaded. Meanwhile, queries wait
-    /// in the socket buffers.
+    /// Makes `run` call `wait` before it serves, for example until an external store has loaded. Meanwhile, queries
+    /// wait in the socket buffers.
     package func delayServing(until wait: @escaping @Sendable () async -> Void) {
         state.withLock { $0.waitBeforeServing = wait }
     }
