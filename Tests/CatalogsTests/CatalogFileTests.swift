@@ -1,6 +1,7 @@
 import Testing
 
 @testable import Catalogs
+@testable import FileSource
 @testable import RegistryStore
 
 struct CatalogFileTests {

@@ -3,7 +3,7 @@ import ConsulAPI
 import Synchronization
 import Testing
 
-@testable import regdns
+@testable import DockerSource
 
 @Suite("Container health checks", .timeLimit(.minutes(1)))
 struct ContainerChecksTests {

@@ -4,6 +4,7 @@ import RegdnsTestKit
 import Testing
 
 @testable import Catalogs
+@testable import DockerSource
 @testable import RegistryStore
 
 /// Compares registrations with those that Registrator made for the same containers.

@@ -4,6 +4,7 @@ import RegdnsTestKit
 import Testing
 
 @testable import Catalogs
+@testable import DockerSource
 @testable import RegistryStore
 
 /// Registrations of stopped and unhealthy containers.

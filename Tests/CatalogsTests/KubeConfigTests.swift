@@ -1,6 +1,7 @@
 import Testing
 
 @testable import Catalogs
+@testable import KubernetesSource
 
 struct KubeConfigTests {
     @Test(

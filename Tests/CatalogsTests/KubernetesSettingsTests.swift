@@ -1,17 +1,19 @@
 import Foundation
 import NIOHTTP1
 import RegdnsTestKit
+import Settings
 import Testing
 
 @testable import Catalogs
-@testable import regdns
+@testable import DockerSource
+@testable import KubernetesSource
 
 /// Tests the settings that select and authenticate to a Kubernetes cluster.
 struct KubernetesSettingsTests {
     private func choice(
         _ flags: [String: [String]] = [:], _ environment: [String: String] = [:], account: ServiceAccount? = nil
     ) throws -> KubernetesConfiguration? {
-        let values = try SettingValues(.server, flags: flags, environment: environment)
+        let values = try SettingValues(.sources, flags: flags, environment: environment)
         return try KubernetesConfiguration(values, account: account ?? ServiceAccount(folder: "/nowhere") { [:] })
     }
 
@@ -30,7 +32,7 @@ struct KubernetesSettingsTests {
         var flags = ["catalog-kubernetes": ["http://127.0.0.1:8001"], "catalog-docker": ["unix:///d"]]
         func ttls() throws -> [UInt32?] {
             let docker = try DockerSourceConfiguration(
-                try SettingValues(.server, flags: flags, environment: [:]), hostName: "h")
+                try SettingValues(.sources, flags: flags, environment: [:]), hostName: "h")
             return [try choice(flags)?.rules.dnsTTL, docker?.containers.dnsTTL]
         }
         #expect(try ttls() == [5, 5])

@@ -3,6 +3,7 @@ import RegdnsTestKit
 import Testing
 
 @testable import Catalogs
+@testable import KubernetesSource
 @testable import RegistryStore
 
 struct KubernetesTests {

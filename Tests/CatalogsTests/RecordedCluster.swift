@@ -4,6 +4,7 @@ import RegdnsTestKit
 import Testing
 
 @testable import Catalogs
+@testable import KubernetesSource
 @testable import RegistryStore
 
 /// Recorded responses of a real Kubernetes API server (Tests/Conformance/kubernetes).

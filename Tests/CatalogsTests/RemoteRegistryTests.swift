@@ -4,6 +4,7 @@ import RegistryStore
 import Testing
 
 @testable import Catalogs
+@testable import RegistryMirrors
 
 /// Mirroring of other registries.
 struct RemoteRegistryTests {

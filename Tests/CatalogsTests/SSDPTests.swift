@@ -5,6 +5,7 @@ import Testing
 
 @testable import Catalogs
 @testable import RegistryStore
+@testable import SSDPSource
 
 /// Parsing of SSDP datagrams and their registrations.
 struct SSDPTests {

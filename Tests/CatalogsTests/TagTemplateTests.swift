@@ -2,6 +2,7 @@ import JSON
 import Testing
 
 @testable import Catalogs
+@testable import DockerSource
 @testable import RegistryStore
 
 @Suite("Tag templates")

@@ -9,6 +9,7 @@ import HTTPServer
 import JSON
 import RegistryStore
 
+@testable import SSDPSource
 @testable import regdns
 
 /// Builds a route table with every API on the HTTP port.

@@ -2,6 +2,7 @@ import Foundation
 import RegdnsTestKit
 import Testing
 
+@testable import Catalogs
 @testable import DNSForwarder
 @testable import DNSServer
 @testable import Telemetry
@@ -33,7 +34,9 @@ struct FileVariantTests {
         let names = ["dnstap", "consul-domain", "forward", "etcd", "query-log", "traces", "gossip", "catalog-files"]
         let settings = try settings(names.map { "\($0): \(word)\n" }.joined())
         #expect(settings.telemetry.dnstap == .off && settings.forwarding.target == .off && settings.etcd.isEmpty)
-        #expect(settings.dns.consulDomain == nil && settings.telemetry.queryLog == nil && settings.catalogFiles == nil)
+        #expect(
+            settings.dns.consulDomain == nil && settings.telemetry.queryLog == nil && settings.discovery.sources.isEmpty
+        )
         #expect(settings.traces == nil && settings.gossip == nil)
     }
 

@@ -2,6 +2,7 @@ import Foundation
 import RegdnsTestKit
 import Testing
 
+@testable import DockerSource
 @testable import regdns
 
 @Suite("regdns ready")

@@ -2,6 +2,7 @@ import Catalogs
 import Publishing
 import Testing
 
+@testable import DockerSource
 @testable import regdns
 
 @Suite("Registrator emulation")

@@ -9,6 +9,7 @@ import RegistryStore
 import Synchronization
 import Testing
 
+@testable import DockerSource
 @testable import regdns
 
 @Suite("registry-cli emulation")

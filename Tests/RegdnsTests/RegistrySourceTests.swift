@@ -6,6 +6,7 @@ import RegdnsTestKit
 import RegistryStore
 import Testing
 
+@testable import RegistryMirrors
 @testable import regdns
 
 /// Tests the Eureka and Consul sources, with a second regdns acting as the remote registry.

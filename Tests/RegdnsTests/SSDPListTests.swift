@@ -7,6 +7,7 @@ import RegdnsTestKit
 import RegistryStore
 import Testing
 
+@testable import SSDPSource
 @testable import regdns
 
 /// Tests the list of device URNs. The interface does not exist, so the tests send nothing on a network.

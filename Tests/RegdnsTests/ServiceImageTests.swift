@@ -4,6 +4,7 @@ import RegdnsTestKit
 import RegistryStore
 import Testing
 
+@testable import DockerSource
 @testable import regdns
 
 @Suite("Service images")

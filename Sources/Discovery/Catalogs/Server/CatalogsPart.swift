@@ -29,7 +29,7 @@ package struct CatalogsPart: Service, ServerPart {
         for source in sources { source.addRoutes(&routes) }
     }
 
-    /// Returns the Consul API operation at the route `pattern`, wrapped by the sources that handle some of its requests.
+    /// Lets the sources wrap the Consul API operation at the route `pattern`, to handle some of its requests.
     package func intercepting(_ operation: Operation, at pattern: String) -> Operation {
         sources.reduce(operation) { $1.intercept($0, pattern) }
     }
