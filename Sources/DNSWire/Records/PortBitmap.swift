@@ -8,9 +8,11 @@ enum PlainBitmap {
     }
 
     static func decode(_ octets: ArraySlice<UInt8>) -> [UInt16] {
-        octets.prefix(8_192).enumerated().flatMap { index, bits in
-            (0..<8).filter { bits & (0x80 >> UInt8($0)) != 0 }.map { UInt16(index * 8 + $0) }
+        var numbers: [UInt16] = []
+        for (index, bits) in octets.prefix(8_192).enumerated() {
+            for bit in 0..<8 where bits & (UInt8(0x80) >> bit) != 0 { numbers.append(UInt16(index * 8 + bit)) }
         }
+        return numbers
     }
 }
 
