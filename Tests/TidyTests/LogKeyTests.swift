@@ -8,7 +8,8 @@ struct LogKeyTests {
     /// Returns the log metadata keys in `files`, each with the paths of the files that use it.
     static func keys(in files: [SourceTree.File]) -> [String: Set<String>] {
         var found: [String: Set<String>] = [:]
-        for file in files {
+        let hints = ["metadata: [", "Logger.Metadata"]
+        for file in files where hints.contains(where: file.text.containsBytes) || file.name == "QueryLogWriter.swift" {
             for start in ["metadata: [", "Logger.Metadata = ["] {
                 for part in file.text.ranges(of: start).map({ file.text[$0.upperBound...] }) {
                     for key in Self.keys(of: part) { found[key, default: []].insert(file.path) }
@@ -23,7 +24,7 @@ struct LogKeyTests {
                     found[String(match.1), default: []].insert(file.path)
                 }
             }
-            if file.path.hasSuffix("QueryLogWriter.swift") {
+            if file.name == "QueryLogWriter.swift" {
                 for match in file.text.matches(of: #/\("([a-z_]+)", /#) {
                     found[String(match.1), default: []].insert(file.path)
                 }
@@ -44,14 +45,14 @@ struct LogKeyTests {
     }
 
     /// The keys in the first column of the manual's tables.
-    private static var documented: Set<String> {
-        let text = SourceTree.files(below: "docs", ending: ["metrics-and-logs.md"]).first?.text ?? ""
+    private static let documented: Set<String> = {
+        let text = SourceTree.file(at: page)?.text ?? ""
         let tables = text.split(separator: "\n## Keys\n").last ?? ""
         let cells = tables.split(separator: "\n").filter { $0.hasPrefix("| `") }.compactMap {
             $0.split(separator: "|").first
         }
         return Set(cells.flatMap { $0.matches(of: /`([a-z_-]+)`/).map { String($0.1) } })
-    }
+    }()
 
     @Test("The manual lists exactly the keys that the code logs")
     func table() {
