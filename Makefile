@@ -2,13 +2,15 @@
 # CONFIGURATION: debug or release. `make test` builds one configuration and uses it for everything.
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
-.PHONY: help run test test-long bench fuzz sim conformance lint format install package image
+.PHONY: help run check unit test test-long bench fuzz sim conformance lint format install package image
 
 help:
 	@echo 'make run          build regdns and start a server with the sample zone'
-	@echo 'make test         run the linters, unit tests and conformance suites'
+	@echo 'make check        run the linters, the format check and the tidy tests'
+	@echo 'make unit T=NAME  build and test one module (FILTER=regex selects tests)'
+	@echo 'make test         run make check, the unit tests and most conformance suites'
 	@echo 'make test-long    run the slow tests and write Tests/long-results.md'
-	@echo 'make conformance  run only the conformance suites, against $$REGDNS or a new build'
+	@echo 'make conformance  run the conformance suites against $$REGDNS or a new build'
 	@echo 'make bench        benchmark regdns against other DNS servers and registries'
 	@echo 'make fuzz         fuzz the parsers'
 	@echo 'make sim          run the cluster simulator with new random seeds (SEEDS=n, default 200)'
@@ -20,6 +22,12 @@ help:
 
 run:
 	@scripts/run.sh
+
+check:
+	@scripts/check.sh
+
+unit:
+	@scripts/unit.sh '$(T)'
 
 test:
 	@scripts/test.sh
@@ -43,8 +51,8 @@ lint:
 	@scripts/lint.sh
 
 format:
-	@swift format --in-place --recursive Sources Tests
-	@echo 'formatted Sources and Tests'
+	@swift format --in-place --parallel --recursive Package.swift Sources Tests
+	@echo 'formatted Package.swift, Sources and Tests'
 
 install:
 	@scripts/install-regdns.sh

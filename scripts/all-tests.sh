@@ -1,25 +1,24 @@
 #!/usr/bin/env bash
-# all-tests.sh COUNTS: all Swift tests but the tidy ones, in two runs side by side: those that mostly wait, for clocks,
-# sockets and other programs, and those that compute. Writes "passed failed skipped" to the file COUNTS.
+# all-tests.sh COUNTS [long]: runs the Swift tests except the tidy tests in three concurrent lanes: two for tests that
+# mostly wait for timers, sockets and other programs, and one for CPU-bound tests. Without `long`, it skips the slowest
+# tests and shortens the randomized ones. Writes "passed failed skipped" to the file COUNTS.
 set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit
-counts=$1
-waiting='^(RegdnsTests|EtcdStoreTests|ReplicationTests|PersistenceTests|RegistryClientTests)\.'
-parts=$(mktemp -d)
-trap 'rm -rf "$parts"' EXIT
-# Both parts tell what they have seen when they are stopped.
-trap : INT
+# shellcheck source=scripts/lanes.sh
+source scripts/lanes.sh
 
-rm -f .build/waiting.log
-# In the background a shell lets its commands ignore INT.
-env --default-signal=INT scripts/swift-test.sh waiting "$parts/waiting" --skip-build --ignore-lock \
-    --filter "$waiting" &
-first=$!
-# Both plan the build, into the same files: one after the other.
-while kill -0 "$first" 2>/dev/null && ! grep -q 'Test run started' .build/waiting.log 2>/dev/null; do sleep 0.5; done
-scripts/swift-test.sh computing "$parts/computing" --skip-build --ignore-lock --skip "$waiting" --skip TidyTests
-status=$?
-wait "$first" || status=$?
-awk '{ for (i = 1; i <= 3; i++) sum[i] += $i } END { if (NR == 2) print sum[1], sum[2], sum[3] }' \
-    "$parts/waiting" "$parts/computing" >"$counts"
-exit "$status"
+skip='^TidyTests\.'
+if [ "${2:-}" != long ]; then
+    skip+='|/planted(Bugs|Faults)\(|ClusterSimulationTests/shrinking|ViewFillingTests|OrderedTreeTests/runs|SerfTests'
+    export REGDNS_VIEW_STEPS=${REGDNS_VIEW_STEPS:-20000}
+    if [ -z "${REGDNS_SEED:-}" ]; then export REGDNS_SIM_SEEDS=${REGDNS_SIM_SEEDS:-10}; fi
+fi
+# The split gives the lanes about the same duration. A test target that is not named here runs in the last lane.
+first='^(RegdnsTests\.[A-F]|EtcdStoreTests\.)'
+second='^(RegdnsTests\.[^A-F]|(Replication|Persistence|RegistryClient)Tests\.)'
+
+run() { start_lane "$1" scripts/swift-test.sh "$1" "$lane_counts/$1" "${@:2}"; }
+run waiting-1 --filter "$first" --skip "$skip"
+run waiting-2 --filter "$second" --skip "$skip"
+run computing --skip "$first|$second|$skip"
+finish_lanes "$1"

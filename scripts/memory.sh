@@ -9,11 +9,13 @@ scripts/install-build.sh
 options=(--sanitize=address --scratch-path .build/memory)
 # Swift's runtime keeps what it allocates once; only faults are looked for, not what is left at the end.
 export ASAN_OPTIONS=detect_leaks=0
+# Reports need line numbers.
+export DEBUG_INFO=dwarf
 case $what in
     view)
         export REGDNS_ONLY=DNSServerTests REGDNS_VIEW_STEPS=${REGDNS_VIEW_STEPS:-1000000}
-        scripts/build.sh --build-tests "${options[@]}"
-        scripts/swift-test.sh view "$counts" --skip-build "${options[@]}" \
+        scripts/build.sh --product regdnsPackageTests "${options[@]}"
+        TEST_BUILD=.build/memory scripts/swift-test.sh view "$counts" \
             --filter '^DNSServerTests\.(View|Plain|Zone|Epoch|NameTable|Concurrency|Synthesized)'
         ;;
     server)

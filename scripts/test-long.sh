@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# test-long.sh: what is too long for every change. Stages: fuzz, store (random histories), sim (the simulated cluster,
+# test-long.sh: what is too long for every change. Stages: build, tests (all Swift tests at full length), conformance
+# (the suites that `make test` omits), fuzz, store (random histories), sim (the simulated cluster,
 # 1,000 seeds), lab (five nodes in network namespaces for ten minutes), engines (a real Docker engine and real devices of
 # SSDP), bare (the package in Debians without Swift, with systemd), view and memory (the tests of the DNS view, and the
 # server with all other conformance suites and a long flood, under AddressSanitizer), elsewhere (a package that depends on
@@ -8,14 +9,19 @@
 set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit
 run_minutes=${RUN_MINUTES:-720}
+# shellcheck source=scripts/scratch.sh
+source scripts/scratch.sh
 # shellcheck source=scripts/stages.sh
 source scripts/stages.sh
 export CONFIGURATION=debug REGDNS_FRESH_SEEDS=1
 
 run() {
     stage install - bash -c 'scripts/install-build.sh && scripts/install-test.sh' || return
+    stage build 10 scripts/build.sh --build-tests || return
+    stage tests 10 scripts/all-tests.sh "$stage_counts" long || true
+    stage conformance 10 scripts/conformance.sh "$stage_counts" etcd cluster dashboard || true
     stage fuzz 30 scripts/fuzz.sh 30 "$stage_counts" || true
-    stage store 10 env REGDNS_EFFORT=30 scripts/swift-test.sh store "$stage_counts" --skip-build \
+    stage store 10 env REGDNS_EFFORT=30 scripts/swift-test.sh store "$stage_counts" \
         --filter 'SoakTests|MergeTests|TombstoneTests|BatchTests|CrashTests|DamageTests' || true
     stage lab 10 env LAB_NODES=5 LAB_SECONDS=600 LAB_LEASE=10 scripts/conformance.sh "$stage_counts" lab || true
     stage engines 30 env ENGINE_CYCLES=200 scripts/conformance.sh "$stage_counts" engine images container ssdp || true

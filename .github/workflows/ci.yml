@@ -1,0 +1,70 @@
+name: CI
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  schedule:
+    - cron: "17 2 * * 0"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ${{ github.workflow }}-${{ github.event_name }}-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+
+jobs:
+  check:
+    runs-on: ubuntu-24.04
+    container: swift:6.3-bookworm
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v4
+      - run: scripts/install-packages.sh make
+      - run: make check
+
+  test:
+    needs: check
+    runs-on: ubuntu-24.04
+    container:
+      image: swift:6.3-bookworm
+      # Some suites create network namespaces, and a skipped suite fails the run when CI is set.
+      options: --privileged --init
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v4
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - run: scripts/install-packages.sh make
+      - run: make test
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: test-logs
+          include-hidden-files: true
+          path: |
+            .build/*.log
+            .build/stages
+
+  test-long:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-24.04
+    container:
+      image: swift:6.3-bookworm
+      # Docker's storage driver cannot use the container's own overlay file system, so /tmp is a volume.
+      options: --privileged --init --volume /tmp
+    timeout-minutes: 360
+    steps:
+      - uses: actions/checkout@v4
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - run: scripts/install-packages.sh make
+      - run: make test-long RUN_MINUTES=350
+      - if: always()
+        uses: actions/upload-artifact@v4
+        with:
+          name: long-results
+          include-hidden-files: true
+          path: |
+            Tests/long-results.md
+            .build/stages

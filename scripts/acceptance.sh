@@ -1,0 +1,16 @@
+#!/usr/bin/env bash
+# acceptance.sh COUNTS: runs the conformance suites of `make test` against $REGDNS in two concurrent lanes, and checks the
+# instruction budget in a third. Writes "passed failed skipped" to the file COUNTS.
+set -uo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit
+# shellcheck source=scripts/lanes.sh
+source scripts/lanes.sh
+
+# scripts/test-long.sh runs the remaining suites.
+start_lane conformance-1 scripts/conformance.sh "$lane_counts/conformance-1" \
+    released skydns malformed manual monitoring xdp archive
+start_lane conformance-2 scripts/conformance.sh "$lane_counts/conformance-2" \
+    amalgam8 openapi redis eureka consul kubernetes compliance crash docker
+# The budget needs a release build. Instruction counts do not depend on load, so it uses the CPU time that is left over.
+start_lane cost nice -n 19 scripts/answer-cost.sh "$lane_counts/cost"
+finish_lanes "$1"
