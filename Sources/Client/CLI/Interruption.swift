@@ -1,9 +1,9 @@
-import UnixSignals
+package import UnixSignals
 
 /// Runs work that a signal can cancel.
-enum Interruption {
+package enum Interruption {
     /// Runs `work` until it finishes or one of `signals` cancels it. Errors thrown before a signal are rethrown.
-    static func run(
+    package static func run(
         at signals: [UnixSignal] = [.sigint, .sigterm], _ work: @escaping @Sendable () async throws -> Void
     ) async throws {
         let signals = await UnixSignalsSequence(trapping: signals)

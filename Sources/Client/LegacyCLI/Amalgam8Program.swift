@@ -1,3 +1,8 @@
+import Basics
+import CLI
+import ServerRuntime
+import Settings
+
 /// Emulates the command line of `a8registry`, Amalgam8's registry, by running `regdns serve`.
 ///
 /// Each flag has an `A8_*` environment variable that regdns also reads, so a flag is implemented by overriding its

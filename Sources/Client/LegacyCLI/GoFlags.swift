@@ -1,3 +1,7 @@
+import Basics
+import CLI
+import Settings
+
 /// Parses a command line like Go's `flag` package.
 ///
 /// Flags come first and take one or two dashes, as `-name value` or `-name=value`. The first argument that is not a

@@ -1,9 +1,14 @@
+import Basics
+import CLI
 import Catalogs
+import DockerSource
 import FoundationEssentials
 import HTTPClient
 import Logging
 import Publishing
 import RegistryStore
+import ServerRuntime
+import Settings
 
 /// Emulates `registrator`: watches a Docker engine and registers its containers in regdns or another registry.
 ///

@@ -1,3 +1,5 @@
+import Basics
+import CLI
 import Catalogs
 import FoundationEssentials
 import HTTPClient
@@ -6,6 +8,9 @@ import NIOCore
 import NIOPosix
 import Publishing
 import RegistryStore
+import SSDPSource
+import ServerRuntime
+import Settings
 
 /// Emulates `registry` from RackHD's neighborhood-manager, which registers devices discovered by SSDP in Consul.
 ///

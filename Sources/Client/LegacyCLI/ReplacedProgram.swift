@@ -1,4 +1,5 @@
 import Publishing
+package import Settings
 
 /// A program whose command line regdns emulates, when invoked through a link with that name or as `regdns NAME …`.
 ///

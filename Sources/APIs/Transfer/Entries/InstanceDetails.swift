@@ -1,24 +1,24 @@
-package import JSON
-package import RegistryStore
+import JSON
+import RegistryStore
 
 /// The `details` of an export line: what an instance has beyond the fields of the HTTP API.
 package struct InstanceDetails: Sendable, Equatable {
     static let httpOrigin = "amalgam8"
 
     /// The API that registered the instance.
-    package var origin = httpOrigin
+    var origin = httpOrigin
     /// The fields that only this API has, as compact JSON.
     var extra: [UInt8]?
     /// The metadata, if `instance.metadata` cannot reproduce its bytes.
-    package var metadata: [UInt8]?
+    var metadata: [UInt8]?
     /// The SkyDNS fields, if they do not follow from the endpoint. Eureka, for example, resolves to `ipAddr`.
-    package var dns: Registration?
+    var dns: Registration?
     /// Whether the lease is suspended, if the status does not imply it.
     var isSuspended: Bool?
 
-    package init() {}
+    init() {}
 
-    package init(_ json: JSONValue) throws(TransferEntry.ParseError) {
+    init(_ json: JSONValue) throws(TransferEntry.ParseError) {
         guard let origin = json.member("origin")?.stringValue, !origin.isEmpty,
             !origin.utf8.contains(UInt8(ascii: "@")),
             origin != SkyDNSMessage.etcdOrigin
@@ -46,7 +46,7 @@ package struct InstanceDetails: Sendable, Equatable {
         return compact
     }
 
-    package var json: JSONValue {
+    var json: JSONValue {
         var fields: [(String, JSONValue)] = [("origin", .string(origin))]
         if let dns, let value = try? JSONValue.parse(SkyDNSMessage.encode(dns)) { fields.append(("dns", value)) }
         if let isSuspended { fields.append(("suspended", .bool(isSuspended))) }

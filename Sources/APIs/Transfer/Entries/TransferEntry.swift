@@ -34,6 +34,12 @@ package struct TransferEntry: Sendable {
         var leaseID: Int64?
         /// The flags and the lock of a Consul key.
         package var consul: JSONValue?
+
+        package init(key: [UInt8], value: [UInt8], consul: JSONValue? = nil) {
+            self.key = key
+            self.value = value
+            self.consul = consul
+        }
     }
 
     package enum Kind: Sendable {
@@ -49,7 +55,12 @@ package struct TransferEntry: Sendable {
     }
 
     package var kind: Kind
-    package var lease = Lease.never
+    package var lease: Lease
+
+    package init(kind: Kind, lease: Lease = .never) {
+        self.kind = kind
+        self.lease = lease
+    }
 
     /// The entry's name in messages.
     package var name: String {

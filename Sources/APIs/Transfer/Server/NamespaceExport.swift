@@ -115,7 +115,7 @@ struct NamespaceExport {
             host: registration.host, port: registration.port, mail: registration.mail,
             targetStrip: registration.targetStrip, group: registration.group)
         var implied = Registration(host: .none)
-        if case .understood(let host, let port) = EndpointAddress(instance.endpoint) {
+        if case .parsed(let host, let port) = EndpointAddress(instance.endpoint) {
             (implied.host, implied.port) = (host, port)
         }
         if dns != implied { details.dns = dns }

@@ -1,8 +1,8 @@
-import HTTPClient
-import JSON
+package import HTTPClient
+package import JSON
 import NIOHTTP1
 import RegistryClient
-import Settings
+package import Settings
 
 /// An instance as returned by the HTTP API.
 struct ListedInstance: Sendable {
@@ -46,8 +46,8 @@ struct ListedInstance: Sendable {
 }
 
 /// The HTTP API client used by the subcommands. It wraps `RegdnsClient` and converts its errors to `UserError`.
-struct APIClient: Sendable {
-    let http: ServerPool
+package struct APIClient: Sendable {
+    package let http: ServerPool
 
     /// Runs `body` with the underlying `RegdnsClient` and converts its error to a `UserError`.
     func call<Result>(
@@ -114,22 +114,22 @@ struct APIClient: Sendable {
     // MARK: Definitions
 
     /// Creates or replaces the definition of a service. Returns true if it was created.
-    func define(_ service: String, _ text: [UInt8]) async throws(UserError) -> Bool {
+    package func define(_ service: String, _ text: [UInt8]) async throws(UserError) -> Bool {
         try await call { client throws(RegdnsError) in try await client.define(service, text: text) }
     }
 
     /// Returns the original text of a service's definition, or nil if there is none.
-    func definition(of service: String) async throws(UserError) -> [UInt8]? {
+    package func definition(of service: String) async throws(UserError) -> [UInt8]? {
         try await call { client throws(RegdnsError) in try await client.definitionText(of: service) }
     }
 
     /// Deletes a definition. Returns false if there was none.
-    func undefine(_ service: String) async throws(UserError) -> Bool {
+    package func undefine(_ service: String) async throws(UserError) -> Bool {
         try await call { client throws(RegdnsError) in try await client.undefine(service) }
     }
 
     /// All definitions, in the server's order.
-    func definitions() async throws(UserError) -> [(service: String, definition: JSONValue)] {
+    package func definitions() async throws(UserError) -> [(service: String, definition: JSONValue)] {
         try await call { client throws(RegdnsError) in
             try await client.definitions().map { ($0.service, $0.definition.json) }
         }
@@ -147,7 +147,7 @@ struct APIClient: Sendable {
     }
 
     /// Returns `reply` if its status indicates success, and throws otherwise.
-    func accepted(_ reply: HTTPReply) throws(UserError) -> HTTPReply {
+    package func accepted(_ reply: HTTPReply) throws(UserError) -> HTTPReply {
         do throws(RegdnsError) {
             return try http.client.servers.current.accepted(reply)
         } catch {
@@ -155,7 +155,7 @@ struct APIClient: Sendable {
         }
     }
 
-    func unexpected(_ reply: HTTPReply, _ why: String) -> UserError {
+    package func unexpected(_ reply: HTTPReply, _ why: String) -> UserError {
         UserError(http.client.servers.current.unexpected(reply, why))
     }
 }

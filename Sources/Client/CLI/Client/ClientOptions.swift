@@ -1,19 +1,19 @@
-import ArgumentParser
+package import ArgumentParser
 import Basics
 import HTTPClient
 import RegistryClient
 import ServerRuntime
-import Settings
+package import Settings
 
 /// The options that all client commands share.
-struct ClientOptions: ParsableArguments {
+package struct ClientOptions: ParsableArguments {
     @Option(
         name: .customLong("server"),
         help: ArgumentHelp(
             "Server URL (default: \(ServerURL.defaultText); environment: \(ClientVariables.server)). Repeat the "
                 + "option or separate URLs with commas to fail over between servers.",
             valueName: "URL"))
-    var servers: [String] = []
+    package var servers: [String] = []
 
     @Option(help: ArgumentHelp("Bearer token (environment: \(ClientVariables.token)).", valueName: "TOKEN"))
     var token: String?
@@ -50,7 +50,9 @@ struct ClientOptions: ParsableArguments {
         help: ArgumentHelp("Output format (default: table on a terminal, otherwise json).", valueName: "FORMAT"))
     var output: OutputFormat?
 
-    var format: OutputFormat { output ?? .automatic }
+    package init() {}
+
+    package var format: OutputFormat { output ?? .automatic }
 
     /// Returns a client for the servers selected by the flags or the environment.
     func api() throws(UserError) -> APIClient {
@@ -82,7 +84,7 @@ struct ClientOptions: ParsableArguments {
     /// The API for a command whose result is the same in every namespace.
     ///
     /// Without a token, `--namespace` is the credential for `--auth trusted`, so it remains accepted with a warning.
-    func nodeAPI(command: String) throws(UserError) -> APIClient {
+    package func nodeAPI(command: String) throws(UserError) -> APIClient {
         guard namespace != nil else { return try api() }
         let error = UserError(
             what: "--namespace", why: "'regdns \(command)' is not limited to a namespace", remedy: "remove the option")
@@ -112,7 +114,7 @@ struct ClientOptions: ParsableArguments {
 
 extension CertificateFiles {
     /// Returns the TLS files named by the client flags, falling back to the environment variables.
-    static func ofClient(
+    package static func ofClient(
         authorities: String? = nil, certificate: String? = nil, key: String? = nil
     ) throws(UserError) -> CertificateFiles {
         func file(_ flag: String, _ path: String?, _ variable: String) -> File? {
@@ -136,7 +138,7 @@ extension APIClient {
     /// - Parameters:
     ///   - token: The bearer token, or nil to send none.
     ///   - certificates: The TLS files used for `https` servers.
-    init(servers: [ServerURL], token: String?, certificates: CertificateFiles) throws(UserError) {
+    package init(servers: [ServerURL], token: String?, certificates: CertificateFiles) throws(UserError) {
         if let token, !ServerLink.isToken(token) {
             throw UserError(what: "--token", why: "is not a valid token", remedy: "use a single line of ASCII text")
         }

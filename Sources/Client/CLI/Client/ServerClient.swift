@@ -1,8 +1,8 @@
 import Basics
-import HTTPClient
-import NIOHTTP1
+package import HTTPClient
+package import NIOHTTP1
 import RegistryClient
-import Settings
+package import Settings
 import TLS
 
 /// A client for one server. It opens a connection for each request and converts failures to `UserError`.
@@ -42,7 +42,7 @@ struct ServerClient: Sendable {
 }
 
 /// The servers that a subcommand can fail over between. All of them serve the same registry.
-struct ServerPool: Sendable {
+package struct ServerPool: Sendable {
     let clients: [ServerClient]
     let client: RegdnsClient
     private let first: ServerClient
@@ -61,12 +61,14 @@ struct ServerPool: Sendable {
         let address = client.servers.current.address
         return clients.first { $0.server.address == address } ?? first
     }
-    var server: ServerURL { current.server }
+    package var server: ServerURL { current.server }
 
     /// Sends a request, failing over until a server responds.
     ///
     /// A server that failed may already have applied the request, so use this only for idempotent requests.
-    func send(_ method: HTTPMethod, _ path: String, json body: [UInt8]? = nil) async throws(UserError) -> HTTPReply {
+    package func send(_ method: HTTPMethod, _ path: String, json body: [UInt8]? = nil) async throws(UserError)
+        -> HTTPReply
+    {
         do throws(RegdnsError) {
             return try await client.servers.send(method, path, json: body).reply
         } catch {

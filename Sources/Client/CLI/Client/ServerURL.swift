@@ -1,16 +1,16 @@
 import Basics
 import HTTPClient
 import RegistryClient
-import Settings
+package import Settings
 
 /// The base URL of a server's HTTP listener, as given in `--server`.
-struct ServerURL: Hashable, Sendable, CustomStringConvertible {
+package struct ServerURL: Hashable, Sendable, CustomStringConvertible {
     let address: ServerAddress
 
     static let defaultText = ServerAddress.defaultURL
 
     /// Parses `http://HOST[:PORT][/PATH]` or its `https` equivalent. The default scheme is `http`.
-    init(_ text: String) throws(UserError) {
+    package init(_ text: String) throws(UserError) {
         do throws(RegdnsError) {
             address = try ServerAddress(text)
         } catch {
@@ -21,5 +21,5 @@ struct ServerURL: Hashable, Sendable, CustomStringConvertible {
     }
 
     var origin: HTTPOrigin { address.origin }
-    var description: String { address.description }
+    package var description: String { address.description }
 }

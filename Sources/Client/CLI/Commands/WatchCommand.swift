@@ -28,7 +28,7 @@ struct WatchCommand: AsyncParsableCommand {
         let service = service
         try await Interruption.run {
             let events = EventReader(api.http.client, service: service)
-            while let event = try await api.send({ _ throws(RegdnsError) in try await events.next() }) {
+            while let event = try await api.call({ _ throws(RegdnsError) in try await events.next() }) {
                 if let line = WatchReport.line(event, format) { StandardStreams.print(line) }
             }
         }

@@ -2,12 +2,12 @@ import Basics
 import Files
 import JSON
 import RegistryStore
-import Settings
+package import Settings
 
 /// A PhysarumSM service configuration: the service's requirements and how to build its image.
 ///
 /// Field names are case-insensitive. Null values and unknown fields are ignored.
-struct ServiceConfig: Hashable, Sendable {
+package struct ServiceConfig: Hashable, Sendable {
     /// A file that is copied into the image.
     struct Copy: Hashable, Sendable {
         let source: String
@@ -34,7 +34,7 @@ struct ServiceConfig: Hashable, Sendable {
     private let path: String
     private static let maxFileBytes = 1 << 20
 
-    init(path: String) throws(UserError) {
+    package init(path: String) throws(UserError) {
         let text: [UInt8]
         do throws(TextFile.ReadError) {
             text = try TextFile.utf8(path, maxBytes: Self.maxFileBytes)
@@ -45,7 +45,7 @@ struct ServiceConfig: Hashable, Sendable {
     }
 
     /// Parses the contents of a configuration file. `path` is used in error messages.
-    init(path: String, text: [UInt8]) throws(UserError) {
+    package init(path: String, text: [UInt8]) throws(UserError) {
         self.path = path
         var reader = JSONReader(text, skipsByteOrderMark: true)
         do throws(JSONError) {

@@ -2,37 +2,42 @@ import Basics
 import DockerSource
 import Files
 import FoundationEssentials
-import JSON
+package import JSON
 import RegistryStore
-import Settings
+package import Settings
 
 /// Builds, pushes and pulls the image described by a PhysarumSM service configuration.
-struct ServiceImage: Sendable {
+package struct ServiceImage: Sendable {
     /// A sidecar program that discovers other services on behalf of the service.
-    struct Proxy: Sendable {
+    package struct Proxy: Sendable {
         let path: String
         /// The command that starts the proxy, or nil for PhysarumSM's default.
-        var command: String?
+        let command: String?
+
+        package init(path: String, command: String? = nil) {
+            self.path = path
+            self.command = command
+        }
     }
 
     /// The hashes that identify an image in a service definition.
-    struct Hashes: Hashable, Sendable {
-        let content: String
+    package struct Hashes: Hashable, Sendable {
+        package let content: String
         /// The `REPOSITORY@DIGEST` reference for pulling the image.
-        let docker: String
+        package let docker: String
     }
 
-    let config: ServiceConfig
+    package let config: ServiceConfig
     /// The name that the image is pushed under.
-    let name: String
+    package let name: String
     /// The service name that the proxy announces.
-    let service: String
+    package let service: String
     /// The directory that files are copied from.
-    var folder = "."
+    var folder: String
     /// The proxy, or nil to run the service without one.
-    var proxy: Proxy?
+    package var proxy: Proxy?
     /// Called with a message for each step.
-    let onStep: @Sendable (String) -> Void
+    package let onStep: @Sendable (String) -> Void
     /// Called with each line of Docker's output. If it is nil, the output goes to standard error.
     var onDockerOutput: (@Sendable (String) -> Void)?
 
@@ -42,8 +47,21 @@ struct ServiceImage: Sendable {
     private static let proxyName = "proxy"
     private static let proxyConfigName = "conf.json"
 
+    package init(
+        config: ServiceConfig, name: String, service: String, folder: String = ".", proxy: Proxy? = nil,
+        onStep: @escaping @Sendable (String) -> Void, onDockerOutput: (@Sendable (String) -> Void)? = nil
+    ) {
+        self.config = config
+        self.name = name
+        self.service = service
+        self.folder = folder
+        self.proxy = proxy
+        self.onStep = onStep
+        self.onDockerOutput = onDockerOutput
+    }
+
     /// Builds and pushes an image and returns the service definition for `regdns define --build`.
-    static func definition(
+    package static func definition(
         of service: String, building config: String, as name: String
     ) async throws(UserError) -> JSONValue {
         let progress = ProgressLine()
@@ -58,7 +76,7 @@ struct ServiceImage: Sendable {
 
     // MARK: Building
 
-    func build() async throws(UserError) {
+    package func build() async throws(UserError) {
         onStep("Building new image")
         onStep("Dockerfile for \(service):\n\(dockerfile)")
         try await DockerCommand.run(
@@ -68,7 +86,7 @@ struct ServiceImage: Sendable {
     }
 
     /// Pushes the image that was built.
-    func push(contentID: String? = nil) async throws(UserError) -> Hashes {
+    package func push(contentID: String? = nil) async throws(UserError) -> Hashes {
         onStep("Pushing the image")
         try await DockerCommand.run(
             "push", name, remedy: "check the image name, and run 'docker login'", onDockerOutput: onDockerOutput)
@@ -77,7 +95,7 @@ struct ServiceImage: Sendable {
     }
 
     /// Pulls an existing image.
-    func pull(contentID: String? = nil) async throws(UserError) -> Hashes {
+    package func pull(contentID: String? = nil) async throws(UserError) -> Hashes {
         onStep("Pulling existing image")
         try await DockerCommand.run(
             "pull", name, remedy: "check the image name; for a private image, run 'docker login'")
@@ -86,7 +104,7 @@ struct ServiceImage: Sendable {
     }
 
     /// The hashes of an image whose content ID is known. Pulls the image only if the engine does not have it.
-    func existing(contentID: String) async throws(UserError) -> Hashes {
+    package func existing(contentID: String) async throws(UserError) -> Hashes {
         let engine = try DockerClient()
         var description = try await engine.inspect(name)
         if description == nil {
@@ -190,7 +208,7 @@ struct ServiceImage: Sendable {
 
 extension ServiceConfig {
     /// Returns the service definition to store in regdns.
-    func definition(_ hashes: ServiceImage.Hashes) -> JSONValue {
+    package func definition(_ hashes: ServiceImage.Hashes) -> JSONValue {
         func rtt(_ time: Int64) -> JSONValue { .object([("rtt", .number("\(time)"))]) }
         let network = JSONValue.object([("soft", rtt(softRTT)), ("hard", rtt(hardRTT))])
         return .object([

@@ -2,10 +2,10 @@ import ArgumentParser
 import Glibc
 
 /// The output format of a subcommand.
-enum OutputFormat: String, ExpressibleByArgument, CaseIterable, Sendable {
+package enum OutputFormat: String, ExpressibleByArgument, CaseIterable, Sendable {
     case table
     case json
 
     /// A table if standard output is a terminal, and JSON otherwise.
-    static var automatic: OutputFormat { isatty(STDOUT_FILENO) == 1 ? .table : .json }
+    package static var automatic: OutputFormat { isatty(STDOUT_FILENO) == 1 ? .table : .json }
 }

@@ -2,9 +2,9 @@ import Glibc
 import Settings
 
 /// The width and colour support of an output device.
-struct Screen: Hashable, Sendable {
+package struct Screen: Hashable, Sendable {
     /// The semantic style of a piece of text. Each has its own colour.
-    enum Tone: Hashable, Sendable {
+    package enum Tone: Hashable, Sendable {
         /// A failure, shown in red.
         case down
         /// A degraded or uncertain state, shown in yellow.
@@ -32,7 +32,7 @@ struct Screen: Hashable, Sendable {
     var isTerminal: Bool { columns != nil }
 
     /// The device that standard output is connected to.
-    static var standardOutput: Screen { of(STDOUT_FILENO, ProcessEnvironment.environment) }
+    package static var standardOutput: Screen { of(STDOUT_FILENO, ProcessEnvironment.environment) }
 
     static func of(_ descriptor: Int32, _ environment: [String: String]) -> Screen {
         guard TerminalDevice.isTerminal(descriptor) else { return .none }

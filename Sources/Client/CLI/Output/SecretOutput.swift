@@ -1,13 +1,13 @@
 import Files
 import ServerRuntime
-import Settings
+package import Settings
 
 /// Where a command puts the secret that it generates.
-enum SecretOutput {
+package enum SecretOutput {
     /// Prints the secret, or writes it to the file of `--out`. The file has mode 0600 from the start.
     ///
     /// - Parameter replacing: whether an existing file is replaced atomically. Otherwise it is an error.
-    static func write(_ secret: String, to path: String?, replacing: Bool = true) throws(UserError) {
+    package static func write(_ secret: String, to path: String?, replacing: Bool = true) throws(UserError) {
         guard let path, path != "-" else { return StandardStreams.print(secret) }
         var file: StreamFile?
         do throws(StreamFile.Failure) {

@@ -1,37 +1,52 @@
 import Basics
 
 /// A text table with two spaces between columns and no trailing spaces. Cells are never wrapped.
-struct TextTable: Sendable {
-    struct Column: Sendable {
+package struct TextTable: Sendable {
+    package struct Column: Sendable {
         let title: String
         /// Whether the column is right-aligned.
-        var isNumber = false
+        var isNumber: Bool
         /// How cells may be truncated, or nil if they never are.
         var cut: TextWidth.Cut?
         /// The drop priority. If the table is too wide after truncation, the column with the highest value is dropped
         /// first. A column with 0 is never dropped.
-        var dropPriority = 0
+        var dropPriority: Int
         /// A default value. On a terminal, the column is hidden if every row has this value.
         var defaultValue: String?
+
+        package init(
+            title: String, isNumber: Bool = false, cut: TextWidth.Cut? = nil, dropPriority: Int = 0,
+            defaultValue: String? = nil
+        ) {
+            self.title = title
+            self.isNumber = isNumber
+            self.cut = cut
+            self.dropPriority = dropPriority
+            self.defaultValue = defaultValue
+        }
     }
 
-    struct Cell: Sendable, ExpressibleByStringLiteral {
+    package struct Cell: Sendable, ExpressibleByStringLiteral {
         let text: String
         var tone: Screen.Tone?
 
-        init(_ text: String, _ tone: Screen.Tone? = nil) {
+        package init(_ text: String, _ tone: Screen.Tone? = nil) {
             self.text = PlainText.oneLine(text)
             self.tone = tone
         }
 
-        init(stringLiteral text: String) { self.init(text) }
+        package init(stringLiteral text: String) { self.init(text) }
     }
 
     var columns: [Column]
     var rows: [[Cell]]
 
-    /// The minimum widths of droppable (`droppable`) and permanent (`permanent`) columns while a column can still be
-    /// dropped.
+    package init(columns: [Column], rows: [[Cell]]) {
+        self.columns = columns
+        self.rows = rows
+    }
+
+    /// The minimum column widths while a column can still be dropped.
     private static let narrowest = (droppable: 12, permanent: 36)
     private static let gap = 2
 
@@ -40,7 +55,7 @@ struct TextTable: Sendable {
         TextTable(columns: header.map { Column(title: $0) }, rows: rows.map { $0.map { Cell($0) } }).text(on: .none)
     }
 
-    func text(on screen: Screen) -> String { lines(on: screen).joined(separator: "\n") }
+    package func text(on screen: Screen) -> String { lines(on: screen).joined(separator: "\n") }
 
     /// Returns the header followed by one line per row.
     func lines(on screen: Screen) -> [String] {

@@ -1,5 +1,5 @@
 /// Measures, truncates and pads text in terminal columns.
-enum TextWidth {
+package enum TextWidth {
     /// Splits text at white space into lines of at most `columns`. A longer word gets a line of its own.
     static func wrapped(_ text: String, to columns: Int) -> [String] {
         var lines: [String] = []
@@ -14,7 +14,7 @@ enum TextWidth {
     }
 
     /// Where to truncate text that is too long.
-    enum Cut: Hashable, Sendable {
+    package enum Cut: Hashable, Sendable {
         /// Keep the beginning.
         case end
         /// Keep the beginning and the end.

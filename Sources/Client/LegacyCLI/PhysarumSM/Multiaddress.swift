@@ -1,5 +1,6 @@
 import Basics
 import DNSWire
+import Settings
 
 /// A libp2p multiaddress for a TCP endpoint, such as `/ip4/10.0.0.1/tcp/4001`. A trailing peer ID is ignored.
 struct Multiaddress: Hashable, Sendable {

@@ -1,5 +1,8 @@
+import CLI
 import JSON
 import RegistryStore
+import ServerRuntime
+import Settings
 
 /// Implements `registry-cli add CONFIG IMAGE SERVICE`.
 struct RegistryCLIAddition {

@@ -1,5 +1,9 @@
+import Basics
+import CLI
 import JSON
 import RegistryStore
+import ServerRuntime
+import Settings
 
 /// Emulates PhysarumSM's `registry-cli`, which manages service definitions, on top of the HTTP API.
 enum RegistryCLIProgram {
@@ -59,25 +63,25 @@ enum RegistryCLIProgram {
                 .refused, what: name, why: "\(PlainText.quoted(word)) is not a valid command",
                 remedy: "see '\(name) --help'")
         }
-        let subcommandLine = try GoFlags(
+        let subline = try GoFlags(
             line.rest.dropFirst(), of: "\(name) \(subcommand.rawValue)", flags: subcommand.flags)
-        if subcommandLine.isHelpRequested {
+        if subline.isHelpRequested {
             StandardStreams.print(help(subcommand))
             return .done
         }
         let count = subcommand.usage.split(separator: " ").count { !$0.hasPrefix("[") }
-        guard subcommandLine.rest.count == count else {
+        guard subline.rest.count == count else {
             throw UserError(
                 what: "\(name) \(subcommand.rawValue)",
                 why:
-                    "expected \(count) argument\(count == 1 ? "" : "s") after the flags, got \(subcommandLine.rest.count)",
+                    "expected \(count) argument\(count == 1 ? "" : "s") after the flags, got \(subline.rest.count)",
                 remedy: "use '\(name) \(subcommand.rawValue) \(subcommand.usage)'")
         }
         let api = try APIClient(
             servers: servers(line), token: ProcessEnvironment.environment[ClientVariables.token],
             certificates: .ofClient())
         do throws(UserError) {
-            try await run(subcommand, subcommandLine, api)
+            try await run(subcommand, subline, api)
             return .done
         } catch  where error.status == .unreachable && error.what.hasPrefix("server") {
             throw UserError(

@@ -1,4 +1,8 @@
 import Basics
+import CLI
+import ClusterNode
+import ServerRuntime
+import Settings
 
 /// Emulates the command line of PhysarumSM's `registry-service` by running `regdns serve`.
 ///
