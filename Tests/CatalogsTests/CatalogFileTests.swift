@@ -22,8 +22,8 @@ struct CatalogFileTests {
         for registration in [item.registration, item.marked("-2")?.registration] {
             #expect(registration?.priority == 5 && registration?.weight == 9000)
         }
-        let fault = #expect(throws: CatalogFile.Fault.self) { try parse(entry + "65536}", .yaml) }
-        #expect(fault?.reason == "weight: expected an integer from 0 to 65535, got 65536")
+        let parseError = #expect(throws: CatalogFile.ParseError.self) { try parse(entry + "65536}", .yaml) }
+        #expect(parseError?.reason == "weight: expected an integer from 0 to 65535, got 65536")
     }
 
     /// IDs match Amalgam8's registry: SHA-256 over the service, type and value.
@@ -91,7 +91,7 @@ struct CatalogFileTests {
             {"service_name": "a", "endpoint": {"value": "c"}, "tag": "x", "status": "UP", "status": "DOWN"}]}
             """)
         #expect(
-            file.ignoredFields.map { "\($0.place) \($0.prefix)\($0.name) \($0.occurrences)" } == [
+            file.ignoredFields.map { "\($0.location) \($0.prefix)\($0.name) \($0.occurrences)" } == [
                 "1:12 version 1", "2:1 tag 2", "2:1 endpoint.port 1", "3:1 status 1",
             ])
         #expect(file.ignoredFields.last?.reason == .duplicate)
@@ -103,7 +103,7 @@ struct CatalogFileTests {
             try CatalogFile(parsing: Array(before.utf8) + [0xe9] + after.utf8, namespace: .default, format: .yaml)
         }
         #expect(try parse("# caf", "\ninstances: [{service_name: a, endpoint: {value: b}}]").items.count == 1)
-        #expect(throws: CatalogFile.Fault(place: "1:13", reason: "the entry is not valid UTF-8")) {
+        #expect(throws: CatalogFile.ParseError(location: "1:13", reason: "the entry is not valid UTF-8")) {
             try parse("instances: [{service_name: caf", ", endpoint: {value: b}}]")
         }
     }
@@ -139,8 +139,8 @@ struct CatalogFileTests {
         #expect {
             _ = try parse(text, format)
         } throws: { error in
-            guard let fault = error as? CatalogFile.Fault else { return false }
-            #expect("\(fault.place ?? "-") \(fault.reason)" == expected)
+            guard let parseError = error as? CatalogFile.ParseError else { return false }
+            #expect("\(parseError.location ?? "-") \(parseError.reason)" == expected)
             return true
         }
     }
@@ -156,7 +156,7 @@ struct CatalogFileTests {
         let good = #"{"service_name": "b", "endpoint": {"type": "tcp", "value": "b:1"}}"#
         let file = try parse("{\"instances\": [\(good),\n\(entry)]}")
         #expect(file.items.map(\.service) == ["b"])
-        #expect(file.omissions == [CatalogFile.Fault(place: "2:1", reason: reason)])
+        #expect(file.omissions == [CatalogFile.ParseError(location: "2:1", reason: reason)])
     }
 
     @Test(arguments: [

@@ -164,17 +164,17 @@ struct ContainerTests {
     }
 
     @Test("Unsupported and doubtful settings produce warnings")
-    func complaints() throws {
+    func warnings() throws {
         let check = read(try container(environment: #"["SERVICE_CHECK_SCRIPT=true"]"#))
         #expect(
-            check.complaints == [
+            check.warnings == [
                 "h:c1:80: SERVICE_CHECK_SCRIPT is ignored because regdns does not run commands; use a HEALTHCHECK"
             ])
         let other = read(try container(network: "front"))
         #expect(other.items.map { $0.registration.instance?.endpoint } == ["172.18.0.2:8000"])
-        #expect(other.complaints.first?.hasSuffix("set --catalog-docker-ip or --catalog-docker-internal") == true)
+        #expect(other.warnings.first?.hasSuffix("set --catalog-docker-ip or --catalog-docker-internal") == true)
         let same = #"{"80/tcp":[{"HostIp":"","HostPort":"80"}]}"#
-        #expect(read(try container(network: "front", published: same)).complaints.isEmpty)
+        #expect(read(try container(network: "front", published: same)).warnings.isEmpty)
     }
 
     @Test(

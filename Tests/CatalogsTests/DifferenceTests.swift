@@ -58,7 +58,7 @@ struct DifferenceTests {
         core.list(["s/1", "s/2"], at: fixture.clock.registryClock.now)
         try fixture.settle(&core)
         #expect(fixture.content == ["default s/1  amalgam8", "default s/2  files@a"])
-        #expect(CatalogStatus(core, entries: 1, isSettled: true).complaints.count == 1)
+        #expect(CatalogStatus(core, entries: 1, isSettled: true).warnings.count == 1)
         fixture.clock.advance(milliseconds: 60_000)
         fixture.registry.expireDue()
         try fixture.settle(&core)

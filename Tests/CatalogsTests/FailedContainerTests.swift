@@ -10,13 +10,13 @@ import Testing
 /// Registrations of stopped and unhealthy containers.
 struct FailedContainerTests {
     @Test("A container that failed before startup retains its entries for as long as it is listed")
-    func kept() throws {
+    func retainedIDs() throws {
         let fixture = try CatalogFixture()
         var core = CatalogCore(CatalogFixture.rules("a"))
         core.list(["s/1", "s/2"], at: fixture.clock.registryClock.now)
         try fixture.settle(&core)
         var next = CatalogCore(CatalogFixture.rules("a"))
-        next.take(.all(["x": CatalogReading(kept: ["1", "3"])]), now: fixture.clock.registryClock.now)
+        next.take(.all(["x": CatalogReading(retainedIDs: ["1", "3"])]), now: fixture.clock.registryClock.now)
         try fixture.settle(&next)
         #expect(fixture.content == ["default s/1  files@a"])
         for _ in 0..<5 {
@@ -54,11 +54,11 @@ struct FailedContainerTests {
     func end(_ state: String, _ expected: Int64?) throws { #expect(try container(state).endedAt == expected) }
 
     @Test("An unhealthy instance is out of service, and is removed after its deregistration timeout")
-    func findings() throws {
+    func results() throws {
         var rules = ContainerRules(hostName: "h")
         rules.isInternal = true
-        var seen = ContainerRules.Seen(try container(), hostAddress: nil, networkOwner: nil)
-        (seen.ill, seen.over) = (["own"], ["h:c1:80"])
+        var seen = ContainerRules.Observation(try container(), hostAddress: nil, networkOwner: nil)
+        (seen.unhealthy, seen.deregistered) = (["own"], ["h:c1:80"])
         let items = rules.read(seen).items.map { "\($0.id) \($0.registration.instance?.status ?? "")" }
         #expect(items == ["h:c1:53:udp UP", "own OUT_OF_SERVICE"])
     }

@@ -13,23 +13,23 @@ struct FollowerTests {
         let fixture = try FollowerFixture()
         try await fixture.run { follower, sessions in
             let first = try #require(await sessions.next())
-            #expect(!follower.account.isSettled)
-            first.tell(.all(["x": ["s/1"]]))
+            #expect(!follower.status.isSettled)
+            first.emit(.all(["x": ["s/1"]]))
             try await fixture.has(["s/1"])
-            first.tell(.one("y", ["s/2", "t/3"]))
+            first.emit(.one("y", ["s/2", "t/3"]))
             try await fixture.has(["s/1", "s/2", "t/3"])
-            #expect(follower.account.isSettled)
-            #expect(follower.account.state == "connected")
+            #expect(follower.status.isSettled)
+            #expect(follower.status.state == "connected")
 
             first.end(CatalogError("does not answer"))
-            try await fixture.until { follower.account.state == "lost" }
-            #expect(follower.account.problem == "does not answer")
+            try await fixture.until { follower.status.state == "lost" }
+            #expect(follower.status.problem == "does not answer")
             #expect(fixture.content == ["s/1", "s/2", "t/3"])
             try await fixture.advance(milliseconds: 30_000)
 
             let second = try #require(await sessions.next())
             #expect(fixture.content == ["s/1", "s/2", "t/3"])
-            second.tell(.all(["x": ["s/1"], "y": ["s/4"]]))
+            second.emit(.all(["x": ["s/1"], "y": ["s/4"]]))
             try await fixture.has(["s/1", "s/4"])
 
             // A deleted entry that is still listed is restored.
@@ -41,9 +41,9 @@ struct FollowerTests {
             // The periodic full listing.
             try await fixture.advance(milliseconds: 700_000)
             let third = try #require(await sessions.next())
-            third.tell(.all(["x": ["s/1"]]))
+            third.emit(.all(["x": ["s/1"]]))
             try await fixture.has(["s/1"])
-            #expect(follower.account.counters.first { $0.name == "losses" }?.value == 1)
+            #expect(follower.status.counters.first { $0.name == "losses" }?.value == 1)
         }
         #expect(fixture.content == ["s/1"])
     }
@@ -58,25 +58,25 @@ struct FollowerTests {
         let second = first == "a" ? "b" : "a"
         try await fixture.run(rules, node: second, members) { follower, sessions in
             let standby = try #require(await sessions.next())
-            standby.tell(.all(["x": ["s/1", "s/2"]]))
+            standby.emit(.all(["x": ["s/1", "s/2"]]))
             let other = try FollowerFixture(beside: fixture)
             try await other.run(rules, node: first, members) { _, sessions in
                 // Another node was already running and may have written after the first listing, so it lists again.
                 _ = try #require(await sessions.next())
                 let session = try #require(await sessions.next())
-                session.tell(.all(["x": ["s/1"]]))
+                session.emit(.all(["x": ["s/1"]]))
                 try await fixture.has(["s/1"])
             }
             // Nothing changes until the member list drops the failed node.
             #expect(fixture.content == ["s/1"])
-            #expect(follower.account.counters.first { $0.name == "writes" }?.value == 0)
+            #expect(follower.status.counters.first { $0.name == "writes" }?.value == 0)
             members.set([second])
             try await fixture.advance(milliseconds: 1_000)
             // Its listing may be older than the failed node's writes, so it lists again first.
             let next = try #require(await sessions.next())
             #expect(fixture.content == ["s/1"])
-            #expect(follower.account.isWriter)
-            next.tell(.all(["x": ["s/1", "s/3"]]))
+            #expect(follower.status.isWriter)
+            next.emit(.all(["x": ["s/1", "s/3"]]))
             try await fixture.has(["s/1", "s/3"])
         }
     }
@@ -91,12 +91,12 @@ struct FollowerTests {
         try await fixture.run(rules, node: first, members) { follower, sessions in
             // Another node is present at startup and may have written, so the source is listed twice.
             _ = try #require(await sessions.next())
-            try await fixture.until { follower.account.isWriter }
+            try await fixture.until { follower.status.isWriter }
             let session = try #require(await sessions.next())
-            session.tell(.all(["x": ["s/1"]]))
+            session.emit(.all(["x": ["s/1"]]))
             try await fixture.has(["s/1"])
             session.end(CatalogError("does not answer"))
-            try await fixture.until { follower.account.state == "lost" }
+            try await fixture.until { follower.status.state == "lost" }
             try await fixture.advance(milliseconds: 1_000)
             try await fixture.until { members.hasSource == true }
             try await fixture.advance(milliseconds: 5_000)
@@ -112,10 +112,10 @@ struct FollowerTests {
         rules.check = 1_000
         try await fixture.run(rules) { follower, sessions in
             let first = try #require(await sessions.next())
-            first.tell(.all(["x": ["s/1"], "y": ["s/2"], "z": ["s/3"]]))
-            try await fixture.until { follower.account.isSettled }
+            first.emit(.all(["x": ["s/1"], "y": ["s/2"], "z": ["s/3"]]))
+            try await fixture.until { follower.status.isSettled }
             // Changes that the source reports need no new list.
-            first.tell(.one("z", nil))
+            first.emit(.one("z", nil))
             try await fixture.has(["s/1", "s/2"])
 
             let entry = try #require(fixture.registry.entry(namespace: .default, id: "2"))
@@ -123,7 +123,7 @@ struct FollowerTests {
             try await fixture.advance(milliseconds: 1_000)
             let second = try #require(await sessions.next())
             #expect(fixture.content == ["s/1"])
-            second.tell(.all(["x": ["s/1", "s/4"]]))
+            second.emit(.all(["x": ["s/1", "s/4"]]))
             try await fixture.has(["s/1", "s/4"])
         }
     }
@@ -135,13 +135,13 @@ struct FollowerTests {
         rules.scope = .shared("cluster")
         let members = Members(["a"])
         try await fixture.run(rules, members, probed: true) { follower, sessions in
-            try #require(await sessions.next()).tell(.all(["x": ["s/1"]]))
+            try #require(await sessions.next()).emit(.all(["x": ["s/1"]]))
             try await fixture.until { members.hasSource == true }
             try await fixture.until {
                 fixture.time.advance(milliseconds: 1_000)
                 return members.hasSource == false
             }
-            #expect(follower.account.state == "connected" && follower.account.problem.contains("probes"))
+            #expect(follower.status.state == "connected" && follower.status.problem.contains("probes"))
         }
     }
 
@@ -151,9 +151,9 @@ struct FollowerTests {
         try await fixture.run(probed: true) { follower, _ in
             try await fixture.until { fixture.time.sleepers == 3 }
             fixture.time.advance(milliseconds: ProbedSource.listDuration + 9_999)
-            #expect(!follower.account.isSettled)
+            #expect(!follower.status.isSettled)
             fixture.time.advance(milliseconds: 1)
-            #expect(follower.account.isSettled)
+            #expect(follower.status.isSettled)
         }
     }
 
@@ -216,16 +216,16 @@ struct FollowerTests {
         try await fixture.run { follower, sessions in
             let session = try #require(await sessions.next())
             let long = String(repeating: "x", count: 70_000)
-            session.tell(.all(["x": ["s/1", "s/2"]]))
+            session.emit(.all(["x": ["s/1", "s/2"]]))
             try await fixture.has(["s/1", "s/2"])
-            session.tell(.all(["x": ["s/1", "s/2:\(long)", "s/3"]]))
+            session.emit(.all(["x": ["s/1", "s/2:\(long)", "s/3"]]))
             try await fixture.has(["s/1", "s/2", "s/3"])
-            try await fixture.until { !follower.account.complaints.isEmpty }
+            try await fixture.until { !follower.status.warnings.isEmpty }
             let start = "failed to register s/2: registration_bytes"
-            #expect(follower.account.complaints.allSatisfy { $0.hasPrefix(start) })
-            session.tell(.all(["x": ["s/1", "s/3"]]))
+            #expect(follower.status.warnings.allSatisfy { $0.hasPrefix(start) })
+            session.emit(.all(["x": ["s/1", "s/3"]]))
             try await fixture.has(["s/1", "s/3"])
-            #expect(follower.account.complaints.isEmpty)
+            #expect(follower.status.warnings.isEmpty)
         }
     }
 }
@@ -233,7 +233,7 @@ struct FollowerTests {
 /// A source that the test controls. Each call of `follow` is a session.
 private final class ScriptedSource: CatalogSource {
     struct Session: Sendable {
-        let tell: @Sendable (CatalogEvent<[String]>) -> Void
+        let emit: @Sendable (CatalogEvent<[String]>) -> Void
         let end: @Sendable (CatalogError?) -> Void
     }
 
@@ -242,13 +242,13 @@ private final class ScriptedSource: CatalogSource {
 
     init() { (sessions, began) = AsyncStream.makeStream() }
 
-    func follow(_ tell: @escaping @Sendable (CatalogEvent<[String]>) -> Void) async throws(CatalogError) {
+    func follow(_ emit: @escaping @Sendable (CatalogEvent<[String]>) -> Void) async throws(CatalogError) {
         let (ends, end) = AsyncStream<CatalogError?>.makeStream()
-        began.yield(Session(tell: tell, end: { end.yield($0) }))
+        began.yield(Session(emit: emit, end: { end.yield($0) }))
         if let fault = await ends.first(where: { _ in true }) ?? nil { throw fault }
     }
 
-    func read(_ thing: [String]) -> CatalogReading { CatalogReading(items: items(thing)) }
+    func read(_ sourceObject: [String]) -> CatalogReading { CatalogReading(items: items(sourceObject)) }
 }
 
 /// A scripted source whose probes fail, and whose first list makes progress for a minute.
@@ -259,11 +259,11 @@ private struct ProbedSource: SharedCatalogSource {
     let clock: VirtualClock
     let start: Int64
 
-    func follow(_ tell: @escaping @Sendable (CatalogEvent<[String]>) -> Void) async throws(CatalogError) {
-        try await script.follow(tell)
+    func follow(_ emit: @escaping @Sendable (CatalogEvent<[String]>) -> Void) async throws(CatalogError) {
+        try await script.follow(emit)
     }
 
-    func read(_ thing: [String]) -> CatalogReading { script.read(thing) }
+    func read(_ sourceObject: [String]) -> CatalogReading { script.read(sourceObject) }
     func isReachable(within timeout: Duration) async -> Bool { false }
     var lastListProgress: Int64? { min(clock.now, start + Self.listDuration) }
 }

@@ -23,15 +23,15 @@ struct HistoryTests {
             let now = fixture.clock.registryClock.now
             switch random.below(8) {
             case 0, 1:
-                let things = (0..<random.below(4)).map { ("thing\($0)", some(&random)) }
-                lists[node] = Dictionary(uniqueKeysWithValues: things)
+                let sourceObjects = (0..<random.below(4)).map { ("thing\($0)", some(&random)) }
+                lists[node] = Dictionary(uniqueKeysWithValues: sourceObjects)
                 core.take(.all(lists[node] ?? [:]), now: now)
             case 2, 3:
                 guard lists[node] != nil, core.wanted != nil else { continue }
                 let id = "thing\(random.below(4))"
-                let thing = random.oneIn(3) ? nil : some(&random)
-                lists[node]?[id] = thing
-                core.take(.one(id, thing), now: now)
+                let sourceObject = random.oneIn(3) ? nil : some(&random)
+                lists[node]?[id] = sourceObject
+                core.take(.one(id, sourceObject), now: now)
             case 4: _ = core.lose(CatalogError("is away"), now: now, random: &random)
             case 5: core = CatalogCore(core.rules)
             case 6:

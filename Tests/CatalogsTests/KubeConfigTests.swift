@@ -21,7 +21,7 @@ struct KubeConfigTests {
             (config("server: https://k", "as: a, as-groups: b"), "4:44", "as-groups: expected a list of strings"),
         ])
     func kubeconfig(_ text: String, _ place: String?, _ reason: String) {
-        let fault = #expect(throws: KubeConfig.Fault.self) { try KubeConfig(parsing: Array(text.utf8)) }
+        let fault = #expect(throws: KubeConfig.ParseError.self) { try KubeConfig(parsing: Array(text.utf8)) }
         #expect(fault?.place == place && fault?.reason.contains(reason) == true, "\(fault.debugDescription)")
     }
 

@@ -10,7 +10,7 @@ import Testing
 
 /// Tests the settings that select and authenticate to a Kubernetes cluster.
 struct KubernetesSettingsTests {
-    private func choice(
+    private func configuration(
         _ flags: [String: [String]] = [:], _ environment: [String: String] = [:], account: ServiceAccount? = nil
     ) throws -> KubernetesConfiguration? {
         let values = try SettingValues(.sources, flags: flags, environment: environment)
@@ -25,7 +25,7 @@ struct KubernetesSettingsTests {
     }
 
     @Test("The source is off without a server", arguments: [[:], ["catalog-kubernetes": ["off"]]])
-    func off(_ flags: [String: [String]]) throws { #expect(try choice(flags) == nil) }
+    func off(_ flags: [String: [String]]) throws { #expect(try configuration(flags) == nil) }
 
     @Test("The DNS TTL is set per source and cannot be 0")
     func dnsTTL() throws {
@@ -33,7 +33,7 @@ struct KubernetesSettingsTests {
         func ttls() throws -> [UInt32?] {
             let docker = try DockerSourceConfiguration(
                 try SettingValues(.sources, flags: flags, environment: [:]), hostName: "h")
-            return [try choice(flags)?.rules.dnsTTL, docker?.containers.dnsTTL]
+            return [try configuration(flags)?.rules.dnsTTL, docker?.containers.dnsTTL]
         }
         #expect(try ttls() == [5, 5])
         flags["catalog-kubernetes-dns-ttl"] = ["30"]
@@ -46,14 +46,14 @@ struct KubernetesSettingsTests {
     @Test("Amalgam8's variables select Amalgam8's defaults")
     func amalgam8() throws {
         let environment = ["A8_K8S_URL": "http://10.0.0.1:8080/", "A8_K8S_TOKEN": "secret"]
-        let found = try #require(try choice([:], environment))
+        let found = try #require(try configuration([:], environment))
         #expect(found.namespaces == ["default"] && found.rules.tags == .version)
         #expect(try found.access.token() == "secret")
         #expect(found.access.warnings.count == 1)
         let flags = ["catalog-kubernetes-tags": ["labels"], "catalog-kubernetes-namespace": ["shop", "a"]]
-        let other = try #require(try choice(flags, environment))
+        let other = try #require(try configuration(flags, environment))
         #expect(other.namespaces == ["a", "shop"] && other.rules.tags == .labels)
-        let plain = try #require(try choice(["catalog-kubernetes": ["http://127.0.0.1:8001"]]))
+        let plain = try #require(try configuration(["catalog-kubernetes": ["http://127.0.0.1:8001"]]))
         #expect(plain.namespaces.isEmpty && plain.rules.tags == .merged)
         #expect(try plain.access.token() == nil && plain.access.warnings.isEmpty)
         #expect(plain.scope != other.scope)
@@ -63,7 +63,8 @@ struct KubernetesSettingsTests {
         "A token sent over plain HTTP causes a warning unless the server is on loopback",
         arguments: [("localhost", 0), ("127.0.0.2", 0), ("[::1]", 0), ("localhost.example", 1), ("127.example", 1)])
     func unencryptedToken(host: String, warnings: Int) throws {
-        let found = try #require(try choice([:], ["A8_K8S_URL": "http://\(host):8080", "A8_K8S_TOKEN": "secret"]))
+        let found = try #require(
+            try configuration([:], ["A8_K8S_URL": "http://\(host):8080", "A8_K8S_TOKEN": "secret"]))
         #expect(found.access.warnings.count == warnings)
     }
 
@@ -77,7 +78,7 @@ struct KubernetesSettingsTests {
         let account = ServiceAccount(folder: folder) {
             ["KUBERNETES_SERVICE_HOST": "fd00::1", "KUBERNETES_SERVICE_PORT": "443"]
         }
-        let found = try #require(try choice(["catalog-kubernetes": ["in-cluster"]], account: account))
+        let found = try #require(try configuration(["catalog-kubernetes": ["in-cluster"]], account: account))
         #expect(found.access.description == "https://[fd00::1]:443")
         #expect(try found.access.token() == "one")
         try "two".write(toFile: "\(folder)/token", atomically: true, encoding: .utf8)
@@ -91,7 +92,7 @@ struct KubernetesSettingsTests {
             users: [{name: u, user: {tokenFile: token}}]
             """
         try config.write(toFile: "\(folder)/config", atomically: true, encoding: .utf8)
-        let outside = try #require(try choice(["catalog-kubernetes": ["\(folder)/config"]]))
+        let outside = try #require(try configuration(["catalog-kubernetes": ["\(folder)/config"]]))
         #expect(outside.scope == found.scope)
         #expect(try outside.access.token() == "two")
         let server = try outside.access.server()
@@ -112,9 +113,9 @@ struct KubernetesSettingsTests {
         defer { try? FileManager.default.removeItem(atPath: folder) }
         try config.write(toFile: "\(folder)/config", atomically: true, encoding: .utf16)
         var flags = ["catalog-kubernetes": ["\(folder)/config"]]
-        #expect(throws: UserError.self) { try choice(flags) }
+        #expect(throws: UserError.self) { try configuration(flags) }
         flags["catalog-kubernetes-token-file"] = ["\(folder)/token"]
-        let headers = try #require(try choice(flags)).access.credentials()
+        let headers = try #require(try configuration(flags)).access.credentials()
         #expect(
             headers.map { "\($0.name): \($0.value)" } == [
                 "Authorization: Bearer secret", "Impersonate-User: dns", "Impersonate-Uid: 7", "Impersonate-Group: a",
@@ -140,7 +141,7 @@ struct KubernetesSettingsTests {
             ),
         ])
     func faults(_ flags: [String: String], _ expected: String) {
-        let error = #expect(throws: UserError.self) { try choice(flags.mapValues { [$0] }) }
+        let error = #expect(throws: UserError.self) { try configuration(flags.mapValues { [$0] }) }
         #expect(error?.why.contains(expected) == true, "\(error?.line ?? "")")
     }
 }

@@ -10,10 +10,10 @@ struct KubernetesTests {
     @Test("A recorded cluster produces the expected instances")
     func lists() throws {
         let expected = try RecordedCluster.json("expected")
-        var picture = try RecordedCluster.picture("list-endpoints", KubernetesRules())
-        #expect(lines(picture.readAll().values) == lines(expected.member("after list-endpoints")))
+        var cache = try RecordedCluster.cache("list-endpoints", KubernetesRules())
+        #expect(lines(cache.readAll().values) == lines(expected.member("after list-endpoints")))
         let version = KubernetesRules(tags: .version)
-        var other = try RecordedCluster.picture("list-endpoints", version)
+        var other = try RecordedCluster.cache("list-endpoints", version)
         #expect(lines(other.readAll().values) == lines(expected.member("after list-endpoints")))
     }
 
@@ -22,16 +22,16 @@ struct KubernetesTests {
         arguments: [KubernetesRules.Tags.merged, .version])
     func watch(_ tags: KubernetesRules.Tags) throws {
         let rules = KubernetesRules(tags: tags)
-        var picture = try RecordedCluster.picture("list-endpoints", rules)
-        var known = picture.readAll()
+        var cache = try RecordedCluster.cache("list-endpoints", rules)
+        var known = cache.readAll()
         let expected = try RecordedCluster.json("expected").member("after each line of watch-endpoints")?.arrayValue
         for (line, expected) in zip(try RecordedCluster.lines("watch-endpoints"), try #require(expected)) {
             let before = Set(lines(known.values))
             switch try KubernetesWatchEvent(parsing: line, .endpoints, rules) {
-            case .changed(let object, _): known.take(&picture, object, isGone: false)
-            case .deleted(let object, _): known.take(&picture, object, isGone: true)
+            case .changed(let object, _): known.take(&cache, object, isGone: false)
+            case .deleted(let object, _): known.take(&cache, object, isGone: true)
             case .bookmark(let version): #expect(version == "219")
-            case .forgotten, .failure: Issue.record("the watch failed")
+            case .expired, .failure: Issue.record("the watch failed")
             }
             let after = Set(lines(known.values))
             var added = lines(expected.member("added"))
@@ -45,10 +45,10 @@ struct KubernetesTests {
 
     @Test("EndpointSlices produce instances too, including IPv6 ones")
     func slices() throws {
-        var picture = try RecordedCluster.picture("list-slices", KubernetesRules())
+        var cache = try RecordedCluster.cache("list-slices", KubernetesRules())
         let (one, two) = ("0a739cad-156b-4346-94fd-41afc0bf9291", "01648d49-d40b-45e0-9177-2429344c2fbb")
         #expect(
-            lines(picture.readAll().values) == [
+            lines(cache.readAll().values) == [
                 "\(two)-5000 helloworld default 172.17.0.12:5000 http v2,kubernetes",
                 "\(two)-5353 helloworld default 172.17.0.12:5353 udp v2,kubernetes",
                 "\(one)-5000 helloworld default 172.17.0.11:5000 http v1,kubernetes",
@@ -73,9 +73,9 @@ struct KubernetesTests {
             ends.append("\(version) \(next.isEmpty ? "end" : "more")")
         }
         #expect(ends == ["215 more", "215 end"])
-        var picture = KubernetesCache(rules)
-        picture.replace(.endpoints, in: nil, by: list.objects)
-        #expect(picture.readAll().keys.sorted() == ["default/helloworld", "default/outside", "shop/cart"])
+        var cache = KubernetesCache(rules)
+        cache.replace(.endpoints, in: nil, by: list.objects)
+        #expect(cache.readAll().keys.sorted() == ["default/helloworld", "default/outside", "shop/cart"])
     }
 
     @Test(
@@ -95,7 +95,7 @@ struct KubernetesTests {
         let refusal = KubernetesResponse.message(try RecordedCluster.body("refused-no-role"))
         #expect(refusal.hasPrefix("endpoints is forbidden: User \"reader\""))
         let gone = try #require(try RecordedCluster.lines("watch-revision-gone").first)
-        guard case .forgotten = try KubernetesWatchEvent(parsing: gone, .endpoints, KubernetesRules()) else {
+        guard case .expired = try KubernetesWatchEvent(parsing: gone, .endpoints, KubernetesRules()) else {
             Issue.record("an old version is not seen as such")
             return
         }
@@ -122,7 +122,7 @@ struct KubernetesTests {
         let port = EndpointPort(name: name, number: 80, transport: transport, application: application)
         let reading = read([EndpointGroup(endpoints: [Endpoint(address: "10.0.0.1")], ports: [port])])
         #expect(reading.items.first?.registration.instance?.endpointType == expected)
-        #expect(reading.complaints.isEmpty == (expected != nil))
+        #expect(reading.warnings.isEmpty == (expected != nil))
     }
 
     @Test("Not-ready addresses are skipped unless the service publishes them")
@@ -175,7 +175,7 @@ struct KubernetesTests {
             fixture.content == [
                 "default web-all/u-80-web-all.shop web+kubernetes files@a", "default web/u-80 web+kubernetes files@a",
             ])
-        #expect(core.complaints.isEmpty)
+        #expect(core.warnings.isEmpty)
     }
 
     // MARK: Pods
@@ -237,12 +237,12 @@ struct KubernetesTests {
     @Test("A pod or service change reports only the services that it affects")
     func changes() throws {
         let rules = KubernetesRules()
-        var picture = try RecordedCluster.picture("list-endpoints", rules)
-        _ = picture.readAll()
+        var cache = try RecordedCluster.cache("list-endpoints", rules)
+        _ = cache.readAll()
         func news(_ text: String, _ kind: KubernetesCache.Kind) throws -> [String] {
             switch try KubernetesWatchEvent(parsing: Array(text.utf8), kind, rules) {
-            case .changed(let object, _): picture.readNews(picture.take(kind, object, isGone: false)).map(\.id)
-            case .deleted(let object, _): picture.readNews(picture.take(kind, object, isGone: true)).map(\.id)
+            case .changed(let object, _): cache.readChanges(cache.take(kind, object, isGone: false)).map(\.id)
+            case .deleted(let object, _): cache.readChanges(cache.take(kind, object, isGone: true)).map(\.id)
             default: ["?"]
             }
         }
@@ -255,7 +255,7 @@ struct KubernetesTests {
 
         let service = #"{"type":"MODIFIED","object":{"metadata":{"namespace":"default","name":"helloworld"},"spec":{"#
         #expect(try news(service + #""publishNotReadyAddresses":true}}}"#, .services) == ["default/helloworld"])
-        #expect(lines(picture.readAll().values).count == 8)
+        #expect(lines(cache.readAll().values).count == 8)
         #expect(try news(service + #""publishNotReadyAddresses":true}}}"#, .services) == [])
         #expect(try news(service + #""ports":[]}}}"#, .services) == ["default/helloworld"])
     }
@@ -263,7 +263,7 @@ struct KubernetesTests {
 
 extension [String: CatalogReading] {
     /// Applies a change as `CatalogFollower` does.
-    fileprivate mutating func take(_ picture: inout KubernetesCache, _ object: KubernetesCache.Object, isGone: Bool) {
-        for (id, reading) in picture.readNews(picture.take(.endpoints, object, isGone: isGone)) { self[id] = reading }
+    fileprivate mutating func take(_ cache: inout KubernetesCache, _ object: KubernetesCache.Object, isGone: Bool) {
+        for (id, reading) in cache.readChanges(cache.take(.endpoints, object, isGone: isGone)) { self[id] = reading }
     }
 }

@@ -38,12 +38,12 @@ enum RecordedCluster {
     }
 
     /// Returns a cache filled from the recorded lists.
-    static func picture(_ endpoints: String, _ rules: KubernetesRules) throws -> KubernetesCache {
-        var picture = KubernetesCache(rules)
-        picture.replace(.endpoints, in: nil, by: try objects(endpoints, .endpoints, rules))
-        picture.replace(.services, in: nil, by: try objects("list-services", .services, rules))
-        picture.replace(.pods, in: "default", by: try objects("list-pods-default", .pods, rules))
-        return picture
+    static func cache(_ endpoints: String, _ rules: KubernetesRules) throws -> KubernetesCache {
+        var cache = KubernetesCache(rules)
+        cache.replace(.endpoints, in: nil, by: try objects(endpoints, .endpoints, rules))
+        cache.replace(.services, in: nil, by: try objects("list-services", .services, rules))
+        cache.replace(.pods, in: "default", by: try objects("list-pods-default", .pods, rules))
+        return cache
     }
 }
 

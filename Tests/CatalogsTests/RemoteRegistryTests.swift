@@ -12,16 +12,16 @@ struct RemoteRegistryTests {
     func remembered() {
         var list = RetainingList<String>()
         // Each call returns whether the list changed.
-        var changes = [list.take(["a": "1", "b": "1"], isDoubtful: true, now: 0), list.set("b", nil)]
-        changes.append(list.take([:], isDoubtful: true, now: 1_000))
-        #expect(list.all.mapValues(\.thing) == ["a": "1"] && Array(list.listed).isEmpty)
-        changes.append(list.take([:], isDoubtful: false, now: 50_000))
+        var changes = [list.take(["a": "1", "b": "1"], mayBeIncomplete: true, now: 0), list.set("b", nil)]
+        changes.append(list.take([:], mayBeIncomplete: true, now: 1_000))
+        #expect(list.all.mapValues(\.sourceObject) == ["a": "1"] && Array(list.listed).isEmpty)
+        changes.append(list.take([:], mayBeIncomplete: false, now: 50_000))
         // It comes back, unchanged.
-        changes.append(list.take(["a": "1"], isDoubtful: false, now: 60_000))
+        changes.append(list.take(["a": "1"], mayBeIncomplete: false, now: 60_000))
         changes.append(list.drop(now: 1_000_000))
-        changes.append(list.take([:], isDoubtful: true, now: 1_000_000))
+        changes.append(list.take([:], mayBeIncomplete: true, now: 1_000_000))
         changes.append(list.drop(now: 1_089_999))
-        #expect(list.all.mapValues(\.thing) == ["a": "1"])
+        #expect(list.all.mapValues(\.sourceObject) == ["a": "1"])
         changes.append(list.drop(now: 1_090_000))
         #expect(list.all.isEmpty)
         #expect(changes == [true, true, true, false, true, false, true, false, true])
@@ -33,7 +33,7 @@ struct RemoteRegistryTests {
         var core = CatalogCore(CatalogFixture.rules("a"))
         var list = RetainingList<String>()
         func apply(_ listed: [String: String]) throws {
-            _ = list.take(listed, isDoubtful: true, now: 0)
+            _ = list.take(listed, mayBeIncomplete: true, now: 0)
             core.take(.all(list.all.mapValues { $0.reading { reading($0) } }), now: fixture.clock.registryClock.now)
             try fixture.settle(&core)
         }
@@ -54,9 +54,9 @@ struct RemoteRegistryTests {
     @Test("A partial listing does not affect other instances")
     func parts() {
         var list = RetainingList<String>()
-        _ = list.take(["a": "web", "b": "db"], isDoubtful: false, now: 0)
-        let isChanged = list.take([:], part: { $0 == "web" }, isDoubtful: false, now: 1)
-        #expect(isChanged && list.all.mapValues(\.thing) == ["b": "db"])
+        _ = list.take(["a": "web", "b": "db"], mayBeIncomplete: false, now: 0)
+        let isChanged = list.take([:], part: { $0 == "web" }, mayBeIncomplete: false, now: 1)
+        #expect(isChanged && list.all.mapValues(\.sourceObject) == ["b": "db"])
     }
 
     private static func answer(_ service: String, _ checks: String = "", node: String = "10.0.0.9") -> String {

@@ -75,7 +75,7 @@ struct SSDPTests {
         ])
     func message(text: String, expected: String) {
         let read: String
-        do throws(SSDPMessage.Fault) {
+        do throws(SSDPMessage.ParseError) {
             let message = try SSDPMessage(Array(text.utf8))
             read = "\(message.device) \(message.urn) \(message.maxAge)"
         } catch {
@@ -88,7 +88,7 @@ struct SSDPTests {
     func lengths() {
         let long = String(repeating: "x", count: 256)
         for (device, urn) in [(long, "u"), ("a", long), ("a", "u\r\nX: " + String(repeating: "x", count: 8_192))] {
-            #expect(throws: SSDPMessage.Fault.unusable) {
+            #expect(throws: SSDPMessage.ParseError.unusable) {
                 try SSDPMessage(Array(Self.notice(device, urn, "http://10.0.0.1:1/").utf8))
             }
         }
@@ -100,11 +100,11 @@ struct SSDPTests {
         var devices = Self.devices()
         let whole = Array(Self.notice("a", "u", "http://10.0.0.1:1/").utf8)
         for _ in 0..<2_000 {
-            var octets = whole
+            var bytes = whole
             for _ in 0..<Int.random(in: 1...8, using: &random) {
-                octets[Int.random(in: octets.indices, using: &random)] = .random(in: 0...255, using: &random)
+                bytes[Int.random(in: bytes.indices, using: &random)] = .random(in: 0...255, using: &random)
             }
-            _ = devices.take(Array(octets.prefix(Int.random(in: 0...octets.count, using: &random))), at: 0, now: 0)
+            _ = devices.take(Array(bytes.prefix(Int.random(in: 0...bytes.count, using: &random))), at: 0, now: 0)
             _ = devices.devices.values.map(\.reading)
         }
     }
@@ -122,7 +122,7 @@ struct SSDPTests {
     func address(url: String, expected: String?) {
         let reading = SSDPDevice(device: "a", urn: "u", service: "s", location: url).reading
         #expect(reading.items.first?.registration.instance?.endpoint == expected)
-        #expect(reading.complaints.count == (expected == nil ? 1 : 0))
+        #expect(reading.warnings.count == (expected == nil ? 1 : 0))
     }
 
     @Test("A device heard on several ports has one address and is removed with the last port")
@@ -181,14 +181,14 @@ struct SSDPTests {
 
     @Test("Announcements over the limit are dropped and counted until there is room")
     func bound() {
-        var devices = SSDPDevices(countMax: 2)
+        var devices = SSDPDevices(maxCount: 2)
         _ = devices.use(Self.devices().names)
         func hear(_ device: String, _ kind: String = "alive") {
             let text = Self.notice(device, "u", "http://10.0.0.1:1/", kind: kind)
             _ = devices.take(Array(text.utf8), at: 0, now: 0)
         }
         for device in ["a", "b", "c", "a"] { hear(device) }
-        #expect(devices.devices.count == 2 && devices.counters.leftOut == 1)
+        #expect(devices.devices.count == 2 && devices.counters.dropped == 1)
         hear("a", "byebye")
         hear("c")
         #expect(devices.devices.values.map(\.device).sorted() == ["b", "c"])
@@ -207,7 +207,7 @@ struct SSDPTests {
             (#"{"ssdp":{"tags":{"A":[""]}}}"#, "has the invalid URN \"\""),
         ])
     func refusal(text: String, reason: String) {
-        do throws(SSDPNames.Fault) {
+        do throws(SSDPNames.ParseError) {
             _ = try SSDPNames(parsing: Array(text.utf8))
             Issue.record("It is taken")
         } catch {

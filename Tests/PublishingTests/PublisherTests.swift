@@ -99,12 +99,12 @@ struct PublisherCoreTests {
 struct PublisherTests {
     /// A source that reports each list that the test sends.
     private final class Source: CatalogSource {
-        private let (lists, tell) = AsyncStream.makeStream(of: [String].self)
+        private let (lists, emit) = AsyncStream.makeStream(of: [String].self)
 
-        func list(_ ids: String...) { tell.yield(ids) }
+        func list(_ ids: String...) { emit.yield(ids) }
 
-        func follow(_ tell: @escaping @Sendable (CatalogEvent<String>) -> Void) async throws(CatalogError) {
-            for await ids in lists { tell(.all(Dictionary(uniqueKeysWithValues: ids.map { ($0, $0) }))) }
+        func follow(_ emit: @escaping @Sendable (CatalogEvent<String>) -> Void) async throws(CatalogError) {
+            for await ids in lists { emit(.all(Dictionary(uniqueKeysWithValues: ids.map { ($0, $0) }))) }
             throw CatalogError("over")
         }
 
@@ -136,7 +136,7 @@ struct PublisherTests {
     private static func put(_ id: String) -> String { "PUT /v2/keys/p/web/\(id) value=%5B%3A%3A1%5D%3A80" }
 
     @Test("After an outage, everything is written to the registry again")
-    func away() async throws {
+    func unavailable() async throws {
         try await run { source, server in
             source.list("a")
             try await until { server.heard == [Self.put("a")] }

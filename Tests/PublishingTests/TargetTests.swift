@@ -89,7 +89,7 @@ struct TargetTests {
             #expect(refusal == TargetError(.refused, "\(origin) responded with status 400: no room"))
             server.answer(request, (503, ""))
             let pause = await Self.fault { _ = try await target.register(Self.web) }
-            #expect(pause == TargetError(.away, "\(origin) responded with status 503"))
+            #expect(pause == TargetError(.unavailable, "\(origin) responded with status 503"))
         }
     }
 

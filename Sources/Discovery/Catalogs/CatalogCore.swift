@@ -35,20 +35,20 @@ struct CatalogCore: Sendable {
     private(set) var problem = ""
     /// Why the store rejects writes; empty if it accepts them.
     var storeProblem = ""
-    private(set) var things: [String: CatalogReading] = [:]
+    private(set) var sourceObjects: [String: CatalogReading] = [:]
     /// Unix milliseconds; nil before the first list.
     private(set) var listedAt: Int64?
     /// The desired registrations; nil before the first listing.
     private(set) var wanted: [CatalogKey: CatalogItem]?
     /// Instances that changed in the source and have not been written yet.
     private(set) var fresh: Set<CatalogKey> = []
-    /// Instances that the source does not list, but whose entries stay (`CatalogReading.kept`).
+    /// Instances that the source does not list, but whose entries stay (`CatalogReading.retainedIDs`).
     private var retained: Set<CatalogKey> = []
     /// Instances that left the list and may still be in the registry. Tracked only while this node is the writer.
     private var removed: Set<CatalogKey> = []
     /// Registrations whose IDs are in use by a client or another source.
     private(set) var taken: [CatalogKey] = []
-    private(set) var complaints: [String] = []
+    private(set) var warnings: [String] = []
     private var refusals: [CatalogKey: Refusal] = [:]
     private var pauses: RetryBackoff
     private var connectedAt: Int64?
@@ -86,36 +86,36 @@ struct CatalogCore: Sendable {
 
     // MARK: The source
 
-    mutating func take(_ news: CatalogEvent<CatalogReading>, now: Moment) {
-        switch news {
+    mutating func take(_ event: CatalogEvent<CatalogReading>, now: Moment) {
+        switch event {
         case .all(let all):
-            things = all
+            sourceObjects = all
             counters.lists += 1
             listedAt = now.unix
             listedSession = session
             if phase != .connected { connectedAt = now.monotonic }
             phase = .connected
             problem = ""
-        case .one(let id, let thing):
+        case .one(let id, let sourceObject):
             counters.events += 1
             // Ignore events before the first listing, which will include them.
             guard wanted != nil else { return }
-            things[id] = thing
+            sourceObjects[id] = sourceObject
         }
         settleWanted()
     }
 
     /// Records that the source failed. Returns the retry delay in milliseconds.
-    mutating func lose(_ fault: CatalogError, now: Moment, random: inout some RandomNumberGenerator) -> Int64 {
+    mutating func lose(_ error: CatalogError, now: Moment, random: inout some RandomNumberGenerator) -> Int64 {
         let use = connectedAt.map { now.monotonic - $0 } ?? 0
         connectedAt = nil
         if phase == .connected { lostAt = now.monotonic }
         phase = .lost
-        problem = fault.reason
+        problem = error.reason
         counters.losses += 1
         // Other nodes may delete entries that this node's list still has.
         if rules.sharesStore { markListOutdated() }
-        return max(fault.pause, pauses.next(afterUse: use, random: &random))
+        return max(error.pause, pauses.next(afterUse: use, random: &random))
     }
 
     /// Returns the milliseconds until the next full listing, with jitter so that nodes do not list at the same time.
@@ -171,7 +171,7 @@ struct CatalogCore: Sendable {
     mutating func markListOutdated() { if wanted != nil { foreignSession = max(foreignSession, listedSession) } }
 
     /// Whether this member list changes this node's writer role.
-    func isNews(_ members: [String]) -> Bool { isWriter != rules.scope.isWriter(rules.node, among: members) }
+    func isChange(_ members: [String]) -> Bool { isWriter != rules.scope.isWriter(rules.node, among: members) }
 
     /// Updates the writer role from the nodes that can reach the source.
     mutating func take(_ members: [String]) {
@@ -194,35 +194,37 @@ struct CatalogCore: Sendable {
     private mutating func settleWanted() {
         eventCount += 1
         let before = wanted ?? [:]
-        var items: [CatalogKey: (item: CatalogItem, thing: String)] = [:]
-        var complaints: [String] = []
-        var left = 0
-        for (id, thing) in things.sorted(by: { $0.key < $1.key }) {
-            complaints += thing.complaints
-            for item in thing.items {
+        var items: [CatalogKey: (item: CatalogItem, sourceObject: String)] = [:]
+        var warnings: [String] = []
+        var skipped = 0
+        for (id, sourceObject) in sourceObjects.sorted(by: { $0.key < $1.key }) {
+            warnings += sourceObject.warnings
+            for item in sourceObject.items {
                 var item = item
-                if let other = items[item.key], other.item != item, let marked = thing.mark.flatMap(item.marked) {
+                if let other = items[item.key], other.item != item, let marked = sourceObject.mark.flatMap(item.marked)
+                {
                     item = marked
                 }
                 if let other = items[item.key] {
                     guard other.item != item else { continue }
-                    complaints.append(
-                        "\(id): \(item.service)/\(item.id) is also defined in \(other.thing), which takes precedence")
-                } else if items.count < rules.itemsMax {
+                    warnings.append(
+                        "\(id): \(item.service)/\(item.id) is also defined in \(other.sourceObject), which takes precedence"
+                    )
+                } else if items.count < rules.maxItems {
                     items[item.key] = (item, id)
                 } else {
-                    left += 1
+                    skipped += 1
                 }
             }
         }
-        if left > 0 { complaints.append("skipped \(left) instances over the limit of \(rules.itemsMax)") }
-        self.complaints = complaints
+        if skipped > 0 { warnings.append("skipped \(skipped) instances over the limit of \(rules.maxItems)") }
+        self.warnings = warnings
         let now = items.mapValues(\.item)
         fresh = fresh.filter { now[$0] != nil }
         for (key, item) in now where before[key] != item { fresh.insert(key) }
         wanted = now
         let wasRetained = retained
-        retained = Set(things.values.lazy.flatMap(\.kept).map { CatalogKey(namespace: .default, id: $0) })
+        retained = Set(sourceObjects.values.lazy.flatMap(\.retainedIDs).map { CatalogKey(namespace: .default, id: $0) })
         guard isWriter == true else { return }
         removed.formUnion(before.keys.lazy.filter { now[$0] == nil })
         removed.formUnion(wasRetained.subtracting(retained))
@@ -248,8 +250,8 @@ struct CatalogCore: Sendable {
     ) -> CatalogDifference {
         var difference = CatalogDifference(rules: rules, layout: layout, writesWhole: writesWhole)
         let refused = refusals.filter { key, refusal in refusal.until > now && wanted?[key] == refusal.item }
-        difference.unknown = Set(things.values.compactMap(\.unknown))
-        difference.kept = retained
+        difference.unknown = Set(sourceObjects.values.compactMap(\.unknown))
+        difference.retainedIDs = retained
         difference.compare(
             isOutdated ? nil : wanted, fresh: fresh, refused: Set(refused.keys), owned: owned,
             renews: now >= nextRenewal, find: find)

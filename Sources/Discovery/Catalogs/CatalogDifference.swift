@@ -20,7 +20,7 @@ struct CatalogDifference {
     /// Namespaces that the source cannot currently read. Nothing is deleted from them.
     var unknown: Set<Namespace> = []
     /// Registrations that are retained although the source does not list them.
-    var kept: Set<CatalogKey> = []
+    var retainedIDs: Set<CatalogKey> = []
 
     private(set) var changes: [Change] = []
     /// Registrations that are skipped because a client or another source uses their IDs.
@@ -68,7 +68,7 @@ struct CatalogDifference {
         changes.sort { $0.key < $1.key }
         taken.sort()
         for (key, entry) in known.sorted(by: { $0.key < $1.key }) {
-            if !unknown.contains(key.namespace), !kept.contains(key) {
+            if !unknown.contains(key.namespace), !retainedIDs.contains(key) {
                 leave(entry, key)
             } else if renews, entry.catalogOrigin != nil {
                 renew(entry, key)
@@ -84,7 +84,7 @@ struct CatalogDifference {
         else { return taken.append(key) }
         let others = origin.witnesses.filter { $0 != witness }
         let isKnown = others.count < origin.witnesses.count
-        let isSame = registration.says(item.registration)
+        let isSame = registration.hasSameContent(item.registration)
         if !isSame && (isFresh || others.isEmpty) {
             put(item.registration, key, witnesses: joined(others), over: entry)
         } else if !isKnown && (isFresh || others.count < Self.maxWitnesses) {
@@ -113,10 +113,10 @@ struct CatalogDifference {
         _ registration: Registration, _ key: CatalogKey, witnesses: [String], over entry: Entry?
     ) {
         guard let instance = registration.instance else { return }
-        let place = layout.primaryKey(service: instance.service, id: key.id)
+        let storeKey = layout.primaryKey(service: instance.service, id: key.id)
         var guarded: [Precondition] = [entry.map { .modRevision($0.modRevision) } ?? .absent]
         var intents: [Intent] = []
-        if let entry, entry.key != place {
+        if let entry, entry.key != storeKey {
             // The service name changed, so the key changes too.
             intents.append(.delete(namespace: entry.namespace, key: entry.key, preconditions: guarded))
             guarded = writesWhole ? [] : [.absent]
@@ -124,7 +124,7 @@ struct CatalogDifference {
         let origin = CatalogOrigin(source: rules.source, witnesses: witnesses).text
         intents.append(
             .put(
-                namespace: key.namespace, key: place, value: .registration(registration.from(origin)),
+                namespace: key.namespace, key: storeKey, value: .registration(registration.from(origin)),
                 lease: .own(milliseconds: rules.lease), preconditions: guarded))
         changes.append(Change(key: key, intents: intents))
     }
@@ -147,7 +147,7 @@ extension Entry {
 }
 
 extension InstanceAttributes {
-    fileprivate func says(_ other: InstanceAttributes) -> Bool {
+    fileprivate func hasSameContent(_ other: InstanceAttributes) -> Bool {
         service == other.service && id == other.id && tags == other.tags && status == other.status
             && endpointType == other.endpointType && endpoint == other.endpoint && metadata == other.metadata
             && extra == other.extra
@@ -157,8 +157,8 @@ extension InstanceAttributes {
 extension Registration {
     /// Whether both registrations have the same content, ignoring their origin. An external store may return different
     /// values for fields that are not serialized.
-    fileprivate func says(_ other: Registration) -> Bool {
-        if let a = instance, let b = other.instance, a.says(b) {
+    fileprivate func hasSameContent(_ other: Registration) -> Bool {
+        if let a = instance, let b = other.instance, a.hasSameContent(b) {
             var (plain, otherPlain) = (self, other)
             (plain.instance, otherPlain.instance) = (nil, nil)
             if plain == otherPlain { return true }

@@ -23,9 +23,9 @@ package final class CatalogFollower: Sendable {
         }
     }
 
-    private enum End {
+    private enum SessionEnd {
         /// The source finished its listing and has no event stream.
-        case told
+        case finished
         /// The next full listing is due.
         case due
         case lost(CatalogError)
@@ -74,8 +74,8 @@ package final class CatalogFollower: Sendable {
         self.rules = rules
         shared = source as? any SharedCatalogSource
         self.initialLoad = initialLoad
-        follow = { tell throws(CatalogError) in
-            try await source.follow { news in tell(news.map { source.read($0) }) }
+        follow = { emit throws(CatalogError) in
+            try await source.follow { event in emit(event.map { source.read($0) }) }
         }
         self.registry = registry
         self.writer = writer
@@ -102,7 +102,7 @@ package final class CatalogFollower: Sendable {
         }
     }
 
-    package var account: CatalogStatus {
+    package var status: CatalogStatus {
         if isStalled { isSettled.store(true, ordering: .releasing) }
         let isSettled = isSettled.load(ordering: .acquiring)
         let entries = registry.entryCount(ownedBy: rules.witness, of: rules.source)
@@ -112,12 +112,12 @@ package final class CatalogFollower: Sendable {
 
     private var awaitsInitialLoad: Bool { initialLoad?.isDone == false }
 
-    /// Whether neither listing nor writing has made progress for `CatalogRules.patience`.
+    /// Whether neither listing nor writing has made progress for `CatalogRules.startupStallTime`.
     private var isStalled: Bool {
         let completeAt = completeAt.load(ordering: .acquiring)
         guard completeAt != .min else { return false }
         let progressAt = max(completeAt, lastWriteAt.load(ordering: .relaxed), shared?.lastListProgress ?? .min)
-        return time.clock.monotonicMilliseconds() - progressAt >= rules.patience
+        return time.clock.monotonicMilliseconds() - progressAt >= rules.startupStallTime
     }
 
     // MARK: The source
@@ -130,14 +130,14 @@ package final class CatalogFollower: Sendable {
             guard !Task.isCancelled else { return }
             switch end {
             case .due: continue
-            case .told: await waitForList(relist)
-            case .lost(let fault):
+            case .finished: await waitForList(relist)
+            case .lost(let error):
                 let pause = core.withLock { core in
-                    let isNews = core.problem != fault.reason
-                    let pause = core.lose(fault, now: time.clock.now, random: &random)
-                    if isNews {
+                    let isChange = core.problem != error.reason
+                    let pause = core.lose(error, now: time.clock.now, random: &random)
+                    if isChange {
                         logger.error(
-                            "\(rules.source): \(fault.reason); keeping the last known instances",
+                            "\(rules.source): \(error.reason); keeping the last known instances",
                             metadata: ["next_try_ms": "\(pause)"])
                     }
                     return pause
@@ -150,18 +150,18 @@ package final class CatalogFollower: Sendable {
     }
 
     /// Follows the source until it finishes, fails, or the next full listing is due.
-    private func session(_ relist: Int64) async -> End {
+    private func session(_ relist: Int64) async -> SessionEnd {
         let hasOtherWriters = core.withLock { core in
             core.beginSession()
             return core.hasOtherWriters
         }
         // Cached state may be older than what another node has written in the meantime.
         if hasOtherWriters { shared?.discardCache() }
-        return await withTaskGroup(of: End.self) { group in
+        return await withTaskGroup(of: SessionEnd.self) { group in
             group.addTask {
                 do throws(CatalogError) {
                     try await self.follow { self.take($0) }
-                    return .told
+                    return .finished
                 } catch {
                     return .lost(error)
                 }
@@ -170,7 +170,7 @@ package final class CatalogFollower: Sendable {
                 await self.waitForList(relist)
                 return .due
             }
-            let end = await group.next() ?? .told
+            let end = await group.next() ?? .finished
             // Both tasks finish before the next session begins, so stale events never follow newer ones.
             group.cancelAll()
             return end
@@ -209,18 +209,18 @@ package final class CatalogFollower: Sendable {
         }
     }
 
-    private func take(_ news: CatalogEvent<CatalogReading>) {
+    private func take(_ event: CatalogEvent<CatalogReading>) {
         let now = time.clock.now
-        let (complaints, isBack) = core.withLock { core in
-            let known = Set(core.complaints)
-            let isBack = core.phase != .connected
-            core.take(news, now: now)
-            return (core.complaints.filter { !known.contains($0) }, isBack && core.phase == .connected)
+        let (warnings, hasReconnected) = core.withLock { core in
+            let known = Set(core.warnings)
+            let hasReconnected = core.phase != .connected
+            core.take(event, now: now)
+            return (core.warnings.filter { !known.contains($0) }, hasReconnected && core.phase == .connected)
         }
-        if isBack { logger.info("\(rules.source): connected") }
-        for complaint in complaints.prefix(Self.maxLoggedWarnings) { logger.warning("\(complaint)") }
-        if complaints.count > Self.maxLoggedWarnings {
-            logger.warning("\(rules.source): \(complaints.count - Self.maxLoggedWarnings) more warnings not shown")
+        if hasReconnected { logger.info("\(rules.source): connected") }
+        for warning in warnings.prefix(Self.maxLoggedWarnings) { logger.warning("\(warning)") }
+        if warnings.count > Self.maxLoggedWarnings {
+            logger.warning("\(rules.source): \(warnings.count - Self.maxLoggedWarnings) more warnings not shown")
         }
         wakeup.yield()
     }
@@ -251,7 +251,7 @@ package final class CatalogFollower: Sendable {
         while !Task.isCancelled, case let rest = end - clock.monotonicMilliseconds(), rest > 0 {
             await time.sleep(rules.scope == .node && !awaitsInitialLoad ? rest : min(rest, Self.memberPause))
             checkInitialLoad()
-            if let members = sharers, core.withLock({ $0.isNews(members) }) { return }
+            if let members = sharers, core.withLock({ $0.isChange(members) }) { return }
         }
     }
 
@@ -309,7 +309,7 @@ package final class CatalogFollower: Sendable {
                 guard core.wanted != nil, !core.isOutdated else { return }
                 initialLoad?.finish()
                 return isSettled.store(true, ordering: .releasing)
-            case .overtaken: continue
+            case .conflicted: continue
             case .unavailable: return
             }
         }
@@ -333,7 +333,7 @@ package final class CatalogFollower: Sendable {
     private enum Outcome {
         case done
         /// An entry changed concurrently, so the difference must be recomputed.
-        case overtaken
+        case conflicted
         /// The store is not accepting writes.
         case unavailable
     }
@@ -349,7 +349,7 @@ package final class CatalogFollower: Sendable {
             rest = rest.dropFirst(size)
             switch await apply(group, core) {
             case .done: continue
-            case .overtaken: outcome = .overtaken
+            case .conflicted: outcome = .conflicted
             case .unavailable: return .unavailable
             }
         }
@@ -375,23 +375,23 @@ package final class CatalogFollower: Sendable {
         switch error {
         case .preconditionFailed, .notFound, .unknownLease, .leaseExists, .compacted, .futureRevision:
             self.core.withLock { $0.counters.races += 1 }
-            return .overtaken
+            return .conflicted
         case .unavailable(let reason, _):
-            let isNews = self.core.withLock { state in
+            let isChange = self.core.withLock { state in
                 defer { state.storeProblem = "the store is not accepting writes: \(reason)" }
                 return state.storeProblem.isEmpty
             }
-            if isNews { logger.error("\(rules.source): the store is not accepting writes: \(reason)") }
+            if isChange { logger.error("\(rules.source): the store is not accepting writes: \(reason)") }
             return .unavailable
         case .invalid, .limitExceeded: break
         }
         guard group.count == 1, let change = group.first else {
             // Retry one by one, so that a rejected change does not block the others.
             var outcome = Outcome.done
-            for place in group.indices {
-                switch await apply(group[place...place], core) {
+            for index in group.indices {
+                switch await apply(group[index...index], core) {
                 case .done: continue
-                case .overtaken: outcome = .overtaken
+                case .conflicted: outcome = .conflicted
                 case .unavailable: return .unavailable
                 }
             }

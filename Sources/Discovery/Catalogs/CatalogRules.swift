@@ -20,12 +20,12 @@ package struct CatalogRules: Sendable {
     /// The interval between comparisons of the registry with the listing.
     package var check: Int64 = 10_000
     /// The server becomes ready without the first list once that list has made no progress for this long.
-    package var patience: Int64 = 10_000
+    package var startupStallTime: Int64 = 10_000
     /// A node that cannot reach the source for this long hands the writer role to a node that can.
     package var breakTime: Int64 = 5_000
     package var pauses = RetryBackoff(first: 250, longest: 30_000, resetThreshold: 60_000)
     /// The maximum number of registrations from one source. The excess, in object ID order, is skipped with a warning.
-    package var itemsMax = 100_000
+    package var maxItems = 100_000
     /// Given the listing, returns a predicate for the client registrations that the source replaces. They are deleted
     /// after the source's own are written. Nil replaces nothing.
     package var replaces: (@Sendable (_ listed: [CatalogItem]) -> @Sendable (InstanceAttributes) -> Bool)?

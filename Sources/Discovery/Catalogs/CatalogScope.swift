@@ -26,7 +26,7 @@ package enum CatalogScope: Hashable, Sendable {
             var random = SplitMix64(seed: FNV1a(Array("\(name)\n\(member)".utf8)).value)
             return (random.next(), member)
         }
-        let own = rank(node)
-        return members.allSatisfy { $0 == node || rank($0) < own }
+        let localRank = rank(node)
+        return members.allSatisfy { $0 == node || rank($0) < localRank }
     }
 }

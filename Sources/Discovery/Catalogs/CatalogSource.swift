@@ -6,17 +6,17 @@ package import RegistryStore
 /// sources.
 package protocol CatalogSource: Sendable {
     /// An object that the source lists, such as a container or a file's content.
-    associatedtype Thing: Sendable
+    associatedtype SourceObject: Sendable
 
     /// Reports a full listing and then changes, until the connection fails or the task is cancelled.
     ///
     /// This is called again after every failure, and periodically to recover from missed events. Each call must report
     /// `.all` at least once. Changes during the listing must not be lost, so subscribe to events first. A source
     /// without events returns after its listing.
-    func follow(_ tell: @escaping @Sendable (CatalogEvent<Thing>) -> Void) async throws(CatalogError)
+    func follow(_ emit: @escaping @Sendable (CatalogEvent<SourceObject>) -> Void) async throws(CatalogError)
 
     /// Returns the registrations for an object. This must be a pure function.
-    func read(_ thing: Thing) -> CatalogReading
+    func read(_ sourceObject: SourceObject) -> CatalogReading
 }
 
 /// A source that several nodes of a cluster follow while one of them writes.
@@ -38,16 +38,16 @@ extension SharedCatalogSource {
 }
 
 /// An update from a source. Object IDs must be stable across restarts of the source and of regdns.
-package enum CatalogEvent<Thing: Sendable>: Sendable {
+package enum CatalogEvent<SourceObject: Sendable>: Sendable {
     /// A full listing. Objects that are not in it have been removed.
-    case all([String: Thing])
+    case all([String: SourceObject])
     /// An object was added or changed, or removed if nil.
-    case one(String, Thing?)
+    case one(String, SourceObject?)
 
-    func map<Other>(_ body: (Thing) -> Other) -> CatalogEvent<Other> {
+    func map<Other>(_ body: (SourceObject) -> Other) -> CatalogEvent<Other> {
         switch self {
-        case .all(let things): .all(things.mapValues(body))
-        case .one(let id, let thing): .one(id, thing.map(body))
+        case .all(let sourceObjects): .all(sourceObjects.mapValues(body))
+        case .one(let id, let sourceObject): .one(id, sourceObject.map(body))
         }
     }
 }
@@ -69,28 +69,28 @@ package struct CatalogError: Error, Hashable, Sendable {
 package struct CatalogReading: Hashable, Sendable {
     package var items: [CatalogItem]
     /// Complete log lines that say what was skipped and why.
-    package var complaints: [String]
+    package var warnings: [String]
     /// A namespace whose registrations cannot be determined now. Its existing entries are retained.
     package var unknown: Namespace?
     /// A suffix for an instance ID that collides with one from another object. If nil, only the other instance is
     /// registered.
     package var mark: String?
     /// IDs in the default namespace whose existing entries are retained. They are never created or changed.
-    package var kept: Set<String>
+    package var retainedIDs: Set<String>
 
     package init(
-        items: [CatalogItem] = [], complaints: [String] = [], unknown: Namespace? = nil, kept: Set<String> = []
+        items: [CatalogItem] = [], warnings: [String] = [], unknown: Namespace? = nil, retainedIDs: Set<String> = []
     ) {
         self.items = items
-        self.complaints = complaints
+        self.warnings = warnings
         self.unknown = unknown
-        self.kept = kept
+        self.retainedIDs = retainedIDs
     }
 }
 
 extension CatalogReading {
-    /// The same instances as `kept` ones: existing entries are retained, and no entry is created or changed.
-    package var retainingOnly: CatalogReading { CatalogReading(kept: kept.union(items.map(\.id))) }
+    /// The same instances as `retainedIDs` ones: existing entries are retained, and no entry is created or changed.
+    package var retainingOnly: CatalogReading { CatalogReading(retainedIDs: retainedIDs.union(items.map(\.id))) }
 }
 
 /// A registration discovered from a source.
@@ -113,7 +113,7 @@ package struct CatalogItem: Hashable, Sendable {
     ) {
         self.namespace = namespace
         var (host, port) = (ServiceHost.none, 0)
-        if case .understood(let known, let number) = EndpointAddress(endpoint) { (host, port) = (known, number) }
+        if case .parsed(let known, let number) = EndpointAddress(endpoint) { (host, port) = (known, number) }
         registration = Registration(
             host: host, port: port, ttl: dnsTTL,
             instance: InstanceAttributes(

@@ -12,13 +12,13 @@ package struct CatalogStatus: Sendable {
     /// The time of the last listing in Unix milliseconds; nil before the first.
     package var listedAt: Int64?
     /// The number of objects that the source lists, such as containers or files.
-    package var things: Int
+    package var sourceObjects: Int
     /// The number of registrations derived from those objects.
     package var registrations: Int
     /// The number of registry entries from this source that have this node as a witness.
     package var entries: Int
     /// Warnings about instances that were skipped, rejected or overridden.
-    package var complaints: [String]
+    package var warnings: [String]
     package var counters: [(name: String, value: Int, help: String)]
     /// Whether startup can stop waiting: the first listing has been written, or has failed or stalled.
     package var isSettled: Bool
@@ -34,11 +34,11 @@ extension CatalogStatus {
         if problem.isEmpty, core.isUnreachable { problem = "the source does not respond to probes" }
         isWriter = core.isWriter ?? false
         listedAt = core.listedAt
-        things = core.things.count
+        sourceObjects = core.sourceObjects.count
         registrations = core.wanted?.count ?? 0
         self.entries = entries
-        complaints = core.complaints + core.refusalLines
-        complaints += core.taken.map { key in
+        warnings = core.warnings + core.refusalLines
+        warnings += core.taken.map { key in
             "\(core.wanted?[key]?.service ?? "")/\(key.id) is overridden by another registration with the same ID"
         }
         let counted = core.counters

@@ -3,7 +3,7 @@ import RegistryStore
 
 /// A health check definition in Consul's terms.
 package struct ServiceCheck: Hashable, Sendable {
-    package enum Question: Hashable, Sendable {
+    package enum Probe: Hashable, Sendable {
         /// Passes if this URL returns any 2xx status.
         case http(url: String, method: String = "")
         /// Passes if `HOST:PORT` accepts connections.
@@ -14,7 +14,7 @@ package struct ServiceCheck: Hashable, Sendable {
         case heartbeat(within: String)
     }
 
-    package var question: Question
+    package var probe: Probe
     /// A Go duration such as `10s`, like `timeout`. Empty selects the checker's default.
     package var interval: String
     package var timeout: String
@@ -25,10 +25,10 @@ package struct ServiceCheck: Hashable, Sendable {
     package var skipsVerification: Bool
 
     package init(
-        _ question: Question, interval: String = "", timeout: String = "", initialStatus: String = "",
+        _ probe: Probe, interval: String = "", timeout: String = "", initialStatus: String = "",
         deregisterAfter: String = "", skipsVerification: Bool = false
     ) {
-        self.question = question
+        self.probe = probe
         self.interval = interval
         self.timeout = timeout
         self.initialStatus = initialStatus
@@ -39,15 +39,15 @@ package struct ServiceCheck: Hashable, Sendable {
     /// Reads Registrator's check settings, such as `check_http`. If several kinds are set, the first in Registrator's
     /// order wins. Returns nil if there is no check or it is a script.
     ///
-    /// - Parameter place: The instance's `HOST:PORT`.
-    package init?(words: [String: String], at place: String) {
+    /// - Parameter address: The instance's `HOST:PORT`.
+    package init?(words: [String: String], at address: String) {
         func word(_ name: String) -> String { words["check_" + name] ?? "" }
         guard let kind = Self.kind(words) else { return nil }
         switch kind {
         case "http", "https":
-            self.init(.http(url: "\(kind)://\(place)\(word(kind))", method: word(kind + "_method")))
-        case "tcp": self.init(.tcp(place))
-        case "grpc": self.init(.grpc(place, usesTLS: !word("grpc_use_tls").isEmpty))
+            self.init(.http(url: "\(kind)://\(address)\(word(kind))", method: word(kind + "_method")))
+        case "tcp": self.init(.tcp(address))
+        case "grpc": self.init(.grpc(address, usesTLS: !word("grpc_use_tls").isEmpty))
         case "ttl": self.init(.heartbeat(within: word("ttl")))
         default: return nil
         }
@@ -73,13 +73,13 @@ package struct ServiceCheck: Hashable, Sendable {
     package var json: JSONValue {
         var members: [(String, JSONValue)] = []
         func add(_ name: String, _ text: String) { if !text.isEmpty { members.append((name, .string(text))) } }
-        switch question {
+        switch probe {
         case .http(let url, let method):
             add("HTTP", url)
             add("Method", method)
-        case .tcp(let place): add("TCP", place)
-        case .grpc(let place, let usesTLS):
-            add("GRPC", place)
+        case .tcp(let address): add("TCP", address)
+        case .grpc(let address, let usesTLS):
+            add("GRPC", address)
             if usesTLS { members.append(("GRPCUseTLS", .bool(true))) }
         case .heartbeat(let time): add("TTL", time)
         }

@@ -16,7 +16,7 @@ extension ContainerChecks {
             guard invocation.namespace == .default else { return nil }
             let isHealthy = word == "update" ? Self.isHealthy(invocation.call.body) : word != "fail"
             guard let isHealthy else { return nil }
-            let isContainerCheck = self.beat(invocation.parameters[0], isHealthy: isHealthy)
+            let isContainerCheck = self.recordHeartbeat(invocation.parameters[0], isHealthy: isHealthy)
             return isContainerCheck ? HTTPResponse(status: .ok) : nil
         }
     }

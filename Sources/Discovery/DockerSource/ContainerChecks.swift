@@ -9,29 +9,29 @@ import Synchronization
 /// They behave like checks registered through the Consul API: unhealthy instances are removed from DNS responses.
 package final class ContainerChecks: Sendable {
     /// The check results for one container, as sets of instance IDs.
-    struct Findings: Hashable, Sendable {
-        var ill: Set<String> = []
+    struct Results: Hashable, Sendable {
+        var unhealthy: Set<String> = []
         /// Instances that have been unhealthy for so long that they are deregistered.
-        var over: Set<String> = []
-        var complaints: [String] = []
+        var deregistered: Set<String> = []
+        var warnings: [String] = []
     }
 
-    private struct Place: Hashable {
+    private struct CheckKey: Hashable {
         let container: String
         let id: String
     }
 
     private struct CheckState {
-        let wish: ServiceCheck
+        let definition: ServiceCheck
         /// The parsed check, or nil if it is invalid or unsupported and therefore skipped.
         let check: DiscoveredCheck?
-        let complaint: String?
+        let warning: String?
         var isHealthy: Bool
         var unhealthySince: ContinuousClock.Instant
         /// When the next probe is due or, for a TTL check, when the last heartbeat expires.
         var next: ContinuousClock.Instant
         var isProbing = false
-        var isOver = false
+        var isDeregistered = false
     }
 
     private struct State {
@@ -51,21 +51,21 @@ package final class ContainerChecks: Sendable {
     /// New checks start at a random time within this period, so that checks added together do not all probe at once.
     private static let spread: Duration = .seconds(1)
 
-    private let ask: @Sendable (ActiveCheck) async -> CheckOutcome
+    private let probe: @Sendable (ActiveCheck) async -> CheckOutcome
     /// Returns whether the registry lists the instance with the given ID as healthy.
     private let wasHealthy: @Sendable (String) -> Bool
     private let now: @Sendable () -> ContinuousClock.Instant
     private let acceptsHeartbeats: Bool
     private let state = Mutex(State())
 
-    /// - Parameter acceptsHeartbeats: Whether heartbeats can arrive through `beat`. If not, TTL checks are skipped.
+    /// - Parameter acceptsHeartbeats: Whether heartbeats can arrive through `recordHeartbeat`. If not, TTL checks are skipped.
     package init(
         acceptsHeartbeats: Bool = true, wasHealthy: @escaping @Sendable (String) -> Bool,
-        ask: @escaping @Sendable (ActiveCheck) async -> CheckOutcome = { await CheckProbe().ask($0) },
+        probe: @escaping @Sendable (ActiveCheck) async -> CheckOutcome = { await CheckProbe().run($0) },
         now: @escaping @Sendable () -> ContinuousClock.Instant = { .now }
     ) {
         self.wasHealthy = wasHealthy
-        self.ask = ask
+        self.probe = probe
         self.now = now
         self.acceptsHeartbeats = acceptsHeartbeats
     }
@@ -80,9 +80,10 @@ package final class ContainerChecks: Sendable {
         state.withLock { state in
             var found: [String: CheckState] = [:]
             for service in items.compactMap({ PublishedService($0) }) {
-                guard let wish = service.check else { continue }
+                guard let definition = service.check else { continue }
                 let known = state.all[container]?[service.key.id]
-                found[service.key.id] = known?.wish == wish ? known : make(wish, of: service, predatesStartup)
+                found[service.key.id] =
+                    known?.definition == definition ? known : make(definition, of: service, predatesStartup)
             }
             for id in (state.all[container] ?? [:]).keys where state.ttlCheckOwners[id] == container {
                 state.ttlCheckOwners[id] = nil
@@ -97,35 +98,37 @@ package final class ContainerChecks: Sendable {
 
     package func forget(_ container: String) { take([], of: container) }
 
-    private func make(_ wish: ServiceCheck, of service: PublishedService, _ predatesStartup: Bool) -> CheckState {
+    private func make(_ definition: ServiceCheck, of service: PublishedService, _ predatesStartup: Bool) -> CheckState {
         let now = now()
         do throws(APIError) {
-            let check = try DiscoveredCheck(wish.json, at: service.address)
+            let check = try DiscoveredCheck(definition.json, at: service.address)
             guard check.ttl == nil || acceptsHeartbeats else {
                 throw APIError(
                     .badRequest, "Invalid check", detail: "this program cannot receive heartbeats for TTL checks")
             }
-            let next = check.ttl ?? min(Self.spread, check.question?.interval ?? .zero) * Double.random(in: 0..<1)
+            let next = check.ttl ?? min(Self.spread, check.probe?.interval ?? .zero) * Double.random(in: 0..<1)
             let isHealthy = check.startsHealthy || predatesStartup && wasHealthy(service.key.id)
             return CheckState(
-                wish: wish, check: check, complaint: nil, isHealthy: isHealthy, unhealthySince: now, next: now + next)
+                definition: definition, check: check, warning: nil, isHealthy: isHealthy, unhealthySince: now,
+                next: now + next)
         } catch {
             return CheckState(
-                wish: wish, check: nil, complaint: "\(service.key.id): skipped the health check: \(error.detail)",
+                definition: definition, check: nil,
+                warning: "\(service.key.id): skipped the health check: \(error.detail)",
                 isHealthy: true, unhealthySince: now, next: now)
         }
     }
 
-    func findings(of container: String) -> Findings {
+    func results(of container: String) -> Results {
         state.withLock { state in
-            var findings = Findings()
+            var results = Results()
             for (id, one) in state.all[container] ?? [:] {
-                if !one.isHealthy { findings.ill.insert(id) }
-                if one.isOver { findings.over.insert(id) }
-                if let complaint = one.complaint { findings.complaints.append(complaint) }
+                if !one.isHealthy { results.unhealthy.insert(id) }
+                if one.isDeregistered { results.deregistered.insert(id) }
+                if let warning = one.warning { results.warnings.append(warning) }
             }
-            findings.complaints.sort()
-            return findings
+            results.warnings.sort()
+            return results
         }
     }
 
@@ -133,28 +136,28 @@ package final class ContainerChecks: Sendable {
 
     /// Runs the checks until the task is cancelled.
     ///
-    /// - Parameter tell: Called with the ID of each container whose results have changed.
-    package func run(_ tell: @escaping @Sendable (String) -> Void) async {
-        let (news, signal) = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
+    /// - Parameter emit: Called with the ID of each container whose results have changed.
+    package func run(_ emit: @escaping @Sendable (String) -> Void) async {
+        let (signals, signal) = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
         state.withLock { $0.signal = signal }
         // Report the changes that happened while this method was not running.
         signal.yield()
         await withDiscardingTaskGroup { group in
             group.addTask {
-                for await _ in news {
+                for await _ in signals {
                     let changed = self.state.withLock { state in
                         defer { state.changed = [] }
                         return state.changed
                     }
-                    for container in changed { tell(container) }
+                    for container in changed { emit(container) }
                 }
             }
             while (try? await Task.sleep(for: Self.step)) != nil {
-                for (place, question) in takeDue() {
+                for (key, question) in takeDue() {
                     group.addTask {
-                        let outcome = await self.ask(question)
+                        let outcome = await self.probe(question)
                         // A cancelled probe says nothing about the service's health.
-                        self.note(Task.isCancelled ? nil : !outcome.isCritical, at: place)
+                        self.note(Task.isCancelled ? nil : !outcome.isCritical, at: key)
                     }
                 }
             }
@@ -164,54 +167,54 @@ package final class ContainerChecks: Sendable {
 
     /// Expires overdue TTL checks, marks instances that have been unhealthy for too long, and returns the probes to
     /// start now.
-    private func takeDue() -> [(Place, ActiveCheck)] {
+    private func takeDue() -> [(CheckKey, ActiveCheck)] {
         state.withLock { state in
             let now = now()
-            var asked = 0
-            var due: [(next: ContinuousClock.Instant, place: Place, question: ActiveCheck)] = []
+            var probesInFlight = 0
+            var due: [(next: ContinuousClock.Instant, key: CheckKey, question: ActiveCheck)] = []
             for (container, checks) in state.all {
                 for (id, one) in checks {
-                    let place = Place(container: container, id: id)
-                    if one.isProbing { asked += 1 }
-                    guard let check = one.check, !one.isOver else { continue }
+                    let key = CheckKey(container: container, id: id)
+                    if one.isProbing { probesInFlight += 1 }
+                    guard let check = one.check, !one.isDeregistered else { continue }
                     if !one.isHealthy, let time = check.deregisterAfter, one.unhealthySince + time <= now {
-                        state.all[container]?[id]?.isOver = true
-                        change(place, &state)
+                        state.all[container]?[id]?.isDeregistered = true
+                        change(key, &state)
                     } else if one.next <= now, !one.isProbing {
-                        if let question = check.question?.text {
-                            due.append((one.next, place, question))
+                        if let question = check.probe?.check {
+                            due.append((one.next, key, question))
                         } else {
-                            set(false, at: place, &state)
+                            set(false, at: key, &state)
                         }
                     }
                 }
             }
-            let next = due.sorted { $0.next < $1.next }.prefix(max(0, Self.maxConcurrentRequests - asked))
-            for one in next { state.all[one.place.container]?[one.place.id]?.isProbing = true }
-            return next.map { ($0.place, $0.question) }
+            let next = due.sorted { $0.next < $1.next }.prefix(max(0, Self.maxConcurrentRequests - probesInFlight))
+            for one in next { state.all[one.key.container]?[one.key.id]?.isProbing = true }
+            return next.map { ($0.key, $0.question) }
         }
     }
 
     /// Records a probe result and schedules the next probe. `isHealthy` is nil if the probe was cancelled.
-    private func note(_ isHealthy: Bool?, at place: Place) {
+    private func note(_ isHealthy: Bool?, at key: CheckKey) {
         state.withLock { state in
-            guard var one = state.all[place.container]?[place.id], let question = one.check?.question else { return }
+            guard var one = state.all[key.container]?[key.id], let question = one.check?.probe else { return }
             one.isProbing = false
             one.next = now() + question.interval
-            state.all[place.container]?[place.id] = one
-            if let isHealthy { set(isHealthy, at: place, &state) }
+            state.all[key.container]?[key.id] = one
+            if let isHealthy { set(isHealthy, at: key, &state) }
         }
     }
 
-    private func set(_ isHealthy: Bool, at place: Place, _ state: inout State) {
-        guard var one = state.all[place.container]?[place.id], one.isHealthy != isHealthy else { return }
+    private func set(_ isHealthy: Bool, at key: CheckKey, _ state: inout State) {
+        guard var one = state.all[key.container]?[key.id], one.isHealthy != isHealthy else { return }
         (one.isHealthy, one.unhealthySince) = (isHealthy, now())
-        state.all[place.container]?[place.id] = one
-        change(place, &state)
+        state.all[key.container]?[key.id] = one
+        change(key, &state)
     }
 
-    private func change(_ place: Place, _ state: inout State) {
-        state.changed.insert(place.container)
+    private func change(_ key: CheckKey, _ state: inout State) {
+        state.changed.insert(key.container)
         state.signal?.yield()
     }
 
@@ -220,7 +223,7 @@ package final class ContainerChecks: Sendable {
     /// Records a heartbeat sent through the Consul API. Returns false if no container has such a TTL check.
     ///
     /// - Parameter check: The Consul check ID, which is `service:` followed by the instance ID.
-    func beat(_ check: String, isHealthy: Bool) -> Bool {
+    func recordHeartbeat(_ check: String, isHealthy: Bool) -> Bool {
         guard check.hasPrefix("service:") else { return false }
         let id = String(check.dropFirst("service:".count))
         return state.withLock { state in
@@ -228,7 +231,7 @@ package final class ContainerChecks: Sendable {
                 return false
             }
             state.all[container]?[id]?.next = now() + ttl
-            set(isHealthy, at: Place(container: container, id: id), &state)
+            set(isHealthy, at: CheckKey(container: container, id: id), &state)
             return true
         }
     }

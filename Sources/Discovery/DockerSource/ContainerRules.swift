@@ -5,16 +5,16 @@ package import RegistryStore
 /// Maps containers to registrations by Registrator's rules. Each option names the matching Registrator flag.
 package struct ContainerRules: Hashable, Sendable {
     /// A container plus the context needed to register it.
-    package struct Seen: Hashable, Sendable {
+    package struct Observation: Hashable, Sendable {
         package let container: Container
         /// The address of this machine; nil when its name does not resolve.
         let hostAddress: String?
         /// The container whose network it uses.
         let networkOwner: Container?
-        /// IDs of instances whose checks are failing. `over` holds those that have failed long enough to be
+        /// IDs of instances whose checks are failing. `deregistered` holds those that have failed long enough to be
         /// deregistered.
-        package var ill: Set<String> = []
-        package var over: Set<String> = []
+        package var unhealthy: Set<String> = []
+        package var deregistered: Set<String> = []
 
         package init(_ container: Container, hostAddress: String?, networkOwner: Container?) {
             self.container = container
@@ -50,7 +50,7 @@ package struct ContainerRules: Hashable, Sendable {
 
     // MARK: Ports
 
-    package func read(_ seen: Seen) -> CatalogReading {
+    package func read(_ seen: Observation) -> CatalogReading {
         let ports = ports(of: seen.container)
         var reading = CatalogReading()
         for port in ports { add(port, of: seen, isOneOfMany: ports.count > 1, to: &reading) }
@@ -61,7 +61,7 @@ package struct ContainerRules: Hashable, Sendable {
     package func ids(of container: Container) -> Set<String> {
         var rules = self
         rules.isInternal = true
-        return Set(rules.read(Seen(container, hostAddress: nil, networkOwner: nil)).items.map(\.id))
+        return Set(rules.read(Observation(container, hostAddress: nil, networkOwner: nil)).items.map(\.id))
     }
 
     /// Returns the ports to register, sorted by number.
@@ -85,7 +85,7 @@ package struct ContainerRules: Hashable, Sendable {
 
     // MARK: Registrations
 
-    private func add(_ port: Port, of seen: Seen, isOneOfMany: Bool, to reading: inout CatalogReading) {
+    private func add(_ port: Port, of seen: Observation, isOneOfMany: Bool, to reading: inout CatalogReading) {
         let container = seen.container
         var words = ServiceVariables(container, port: port.inner)
         let ownName = words.take("name")
@@ -96,22 +96,22 @@ package struct ContainerRules: Hashable, Sendable {
         let tags = Self.tags(words.take("tags")) + Self.tags(container.commonTags) + (isDatagram ? ["udp"] : [])
         var id = words.take("id")
         if id.isEmpty { id = "\(hostName):\(container.name):\(port.inner)" + (isDatagram ? ":udp" : "") }
-        guard !seen.over.contains(id) else { return }
+        guard !seen.deregistered.contains(id) else { return }
 
-        let (address, doubt) = address(of: port, seen)
+        let (address, addressWarning) = address(of: port, seen)
         let number = Int(isInternal ? port.inner : port.binding.port) ?? 0
-        let isOut = container.isPaused || container.health == "unhealthy" || seen.ill.contains(id)
+        let isOutOfService = container.isPaused || container.health == "unhealthy" || seen.unhealthy.contains(id)
         let checkIntervals = [container.healthCheckInterval, words.checkInterval].compactMap { $0 }
         reading.items.append(
             CatalogItem(
                 service: service, id: id, endpointType: isDatagram ? "udp" : "tcp",
-                endpoint: HostPort.text(address, number), tags: tags, status: isOut ? "OUT_OF_SERVICE" : "UP",
+                endpoint: HostPort.text(address, number), tags: tags, status: isOutOfService ? "OUT_OF_SERVICE" : "UP",
                 metadata: words.json, dnsTTL: checkIntervals.map(CatalogItem.dnsTTL).reduce(dnsTTL, min)))
-        let doubts = [
-            doubt, container.tagProblem.map { "skipped the common tags because the template \($0)" },
+        let portWarnings = [
+            addressWarning, container.tagProblem.map { "skipped the common tags because the template \($0)" },
             words.program.map { "\($0) is ignored because regdns does not run commands; use a HEALTHCHECK" },
         ]
-        reading.complaints += doubts.compactMap { $0 }.map { "\(id): \($0)" }
+        reading.warnings += portWarnings.compactMap { $0 }.map { "\(id): \($0)" }
     }
 
     /// The last part of an image's name, without its tag and digest.
@@ -177,7 +177,7 @@ package struct ContainerRules: Hashable, Sendable {
     package var needsHostAddress: Bool { address == nil && !isInternal }
 
     /// Returns the address to register for a port, and a warning if it may be wrong.
-    private func address(of port: Port, _ seen: Seen) -> (address: String, doubt: String?) {
+    private func address(of port: Port, _ seen: Observation) -> (address: String, addressWarning: String?) {
         let container = seen.container
         if let owner = seen.networkOwner { return (owner.ownAddress, nil) }
         if let label = addressLabel.flatMap({ container.labels[$0] }), !label.isEmpty {
@@ -186,11 +186,12 @@ package struct ContainerRules: Hashable, Sendable {
         if isInternal { return (container.ownAddress, nil) }
         if let address { return (address, nil) }
         guard ["default", "bridge", "host"].contains(container.networkMode) else {
-            let isElsewhere = port.inner != port.binding.port
-            let doubt = "registered the container's address with host port \(port.binding.port), as Registrator does"
+            let isRemapped = port.inner != port.binding.port
+            let addressWarning =
+                "registered the container's address with host port \(port.binding.port), as Registrator does"
             return (
                 container.networkAddresses[container.networkMode] ?? "",
-                isElsewhere ? doubt + "; set \(flagStart)ip or \(flagStart)internal" : nil
+                isRemapped ? addressWarning + "; set \(flagStart)ip or \(flagStart)internal" : nil
             )
         }
         guard ["", "0.0.0.0"].contains(port.binding.address) else { return (port.binding.address, nil) }

@@ -12,9 +12,10 @@ package struct EngineSocket {
     package var refusal: UserError? {
         let files = FileManager.default
         guard !files.isReadableFile(atPath: path) || !files.isWritableFile(atPath: path),
-            let facts = try? files.attributesOfItem(atPath: path),
-            let owner = Self.number(facts[.ownerAccountID]), let group = Self.number(facts[.groupOwnerAccountID]),
-            let mode = Self.number(facts[.posixPermissions])
+            let attributes = try? files.attributesOfItem(atPath: path),
+            let owner = Self.number(attributes[.ownerAccountID]),
+            let group = Self.number(attributes[.groupOwnerAccountID]),
+            let mode = Self.number(attributes[.posixPermissions])
         else { return nil }
         return Self.refusal(path, owner: owner, group: group, mode: mode, user: UInt64(geteuid()))
     }

@@ -65,19 +65,19 @@ extension TagTemplate {
         /// Returns a byte range of a string, or the whole string if it is too short.
         private func slice(_ given: [JSONValue]) throws(Problem) -> String {
             let whole = try text(given[0])
-            let octets = Array(whole.utf8)
+            let bytes = Array(whole.utf8)
             let start = try number(given[1])
-            let end = given.count == 3 ? try number(given[2]) : octets.count
+            let end = given.count == 3 ? try number(given[2]) : bytes.count
             guard start >= 0, end >= 0 else { throw wrong("a negative index") }
-            guard start <= octets.count, end <= octets.count else { return whole }
-            return String(decoding: octets[start..<(end < start ? octets.count : end)], as: UTF8.self)
+            guard start <= bytes.count, end <= bytes.count else { return whole }
+            return String(decoding: bytes[start..<(end < start ? bytes.count : end)], as: UTF8.self)
         }
 
         /// Negative indexes count from the end. Out-of-range indexes are clamped.
-        private func element(_ place: Int, of list: [String]) throws(Problem) -> String {
+        private func element(_ index: Int, of list: [String]) throws(Problem) -> String {
             guard let first = list.first, let last = list.last else { throw wrong("an empty list") }
-            if place >= 0 { return place < list.count ? list[place] : last }
-            return place > -list.count ? list[list.count + place] : first
+            if index >= 0 { return index < list.count ? list[index] : last }
+            return index > -list.count ? list[list.count + index] : first
         }
 
         private func parts(_ value: JSONValue, by separator: JSONValue) throws(Problem) -> [String] {

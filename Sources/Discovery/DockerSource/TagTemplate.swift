@@ -75,16 +75,16 @@ package struct TagTemplate: Hashable, Sendable {
         case .pipeline(let commands): return try value(of: commands, description)
         case .path(let names):
             var value = description
-            for (place, name) in names.enumerated() {
+            for (index, name) in names.enumerated() {
                 // Label names are arbitrary, so a missing one is not an error.
-                if place > 0, names[place - 1] == "Labels" {
+                if index > 0, names[index - 1] == "Labels" {
                     value = .string(member(name, of: value) ?? "")
                 } else if let next = value.member(name) {
                     value = next
                 } else if case .object(let members) = value, members.contains(where: { $0.0 == name }) {
                     value = .null
                 } else {
-                    throw Problem("refers to the unknown field .\(names[...place].joined(separator: "."))")
+                    throw Problem("refers to the unknown field .\(names[...index].joined(separator: "."))")
                 }
             }
             return value

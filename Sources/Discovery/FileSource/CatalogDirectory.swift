@@ -13,20 +13,22 @@ import Synchronization
 /// Paths come only from the directory listing and are never built from a namespace name.
 final class CatalogDirectory: CatalogSource {
     /// The most recently read state of one file.
-    struct Thing: Sendable {
+    struct SourceObject: Sendable {
         let path: String
         let namespace: Namespace
         /// The last content that parsed successfully.
         var content: CatalogFile?
         /// The error from the latest read, if it failed.
-        var fault: CatalogFile.Fault?
+        var parseError: CatalogFile.ParseError?
 
-        /// Returns the path and, if known, the position of `fault` in the file.
-        func place(of fault: CatalogFile.Fault) -> String { path + (fault.place.map { ":" + $0 } ?? "") }
+        /// Returns the path and, if known, the position of `parseError` in the file.
+        func location(of parseError: CatalogFile.ParseError) -> String {
+            path + (parseError.location.map { ":" + $0 } ?? "")
+        }
     }
 
     private struct TrackedFile: Sendable {
-        var thing: Thing
+        var sourceObject: SourceObject
         var files = WatchedFiles()
         /// The state of the file when a change was noticed. The file is parsed only once it has stayed the same until
         /// the next scan, so that a partly written file is not loaded.
@@ -39,10 +41,10 @@ final class CatalogDirectory: CatalogSource {
     private struct State: Sendable {
         var known: [String: TrackedFile] = [:]
         /// The identity of the directory, after resolving symbolic links.
-        var trace: FileStatus?
+        var directoryStatus: FileStatus?
         var follower: FilePoller?
         /// Whether the current call of `follow` has reported a full listing yet.
-        var isTold = false
+        var hasReported = false
         /// Whether a reload of all files has been requested and is still pending.
         var wantsAll = false
         /// Warnings about files whose instances are not served because of the file name.
@@ -103,40 +105,40 @@ final class CatalogDirectory: CatalogSource {
     static func check(_ path: String, checks: CatalogFileWarnings) throws(UserError) -> [String] {
         let folder = try CatalogDirectory(path, checks: checks)
         do throws(CatalogError) {
-            _ = try folder.look()
+            _ = try folder.scan()
         } catch {
             throw UserError(what: "--catalog-files", why: error.reason, remedy: Self.directoryRemedy)
         }
-        let things = folder.state.withLock { $0.known.values.map(\.thing) }.sorted { $0.path < $1.path }
-        for thing in things {
-            guard let fault = thing.fault else { continue }
-            throw UserError(what: thing.place(of: fault), why: fault.reason, remedy: "fix the file")
+        let sourceObjects = folder.state.withLock { $0.known.values.map(\.sourceObject) }.sorted { $0.path < $1.path }
+        for sourceObject in sourceObjects {
+            guard let parseError = sourceObject.parseError else { continue }
+            throw UserError(what: sourceObject.location(of: parseError), why: parseError.reason, remedy: "fix the file")
         }
-        return things.flatMap { folder.read($0).complaints } + folder.state.withLock { $0.warnings }
+        return sourceObjects.flatMap { folder.read($0).warnings } + folder.state.withLock { $0.warnings }
     }
 
     // MARK: Watching the directory
 
-    func follow(_ tell: @escaping @Sendable (CatalogEvent<Thing>) -> Void) async throws(CatalogError) {
+    func follow(_ emit: @escaping @Sendable (CatalogEvent<SourceObject>) -> Void) async throws(CatalogError) {
         let follower = FilePoller()
-        state.withLock { ($0.follower, $0.isTold) = (follower, false) }
-        let (faults, fault) = AsyncStream<CatalogError>.makeStream(bufferingPolicy: .bufferingOldest(1))
+        state.withLock { ($0.follower, $0.hasReported) = (follower, false) }
+        let (failures, parseError) = AsyncStream<CatalogError>.makeStream(bufferingPolicy: .bufferingOldest(1))
         let end = await withTaskGroup(of: CatalogError?.self) { group in
             group.addTask {
                 // `run` only throws on cancellation, which is how this task is stopped.
                 try? await follower.run { _ in
                     do throws(CatalogError) {
-                        let (hasChanges, needsRescan) = try self.look()
-                        if let things = self.listingToReport(hasChanges) { tell(.all(things)) }
+                        let (hasChanges, needsRescan) = try self.scan()
+                        if let sourceObjects = self.listingToReport(hasChanges) { emit(.all(sourceObjects)) }
                         return needsRescan
                     } catch {
-                        fault.yield(error)
+                        parseError.yield(error)
                         return false
                     }
                 }
                 return nil
             }
-            group.addTask { await faults.first { _ in true } }
+            group.addTask { await failures.first { _ in true } }
             follower.pollNow(all: false)
             let end = await group.next() ?? nil
             group.cancelAll()
@@ -147,11 +149,11 @@ final class CatalogDirectory: CatalogSource {
 
     /// Returns the listing to report after a scan, or nil if nothing changed. Each call of `follow` reports at least
     /// one.
-    private func listingToReport(_ hasChanges: Bool) -> [String: Thing]? {
+    private func listingToReport(_ hasChanges: Bool) -> [String: SourceObject]? {
         state.withLock { state in
-            guard hasChanges || !state.isTold else { return nil }
-            state.isTold = true
-            return state.known.mapValues(\.thing)
+            guard hasChanges || !state.hasReported else { return nil }
+            state.hasReported = true
+            return state.known.mapValues(\.sourceObject)
         }
     }
 
@@ -159,10 +161,10 @@ final class CatalogDirectory: CatalogSource {
     /// follower's thread.
     ///
     /// - Returns: Whether the listing changed, and whether another scan is needed soon.
-    private func look() throws(CatalogError) -> (hasChanges: Bool, needsRescan: Bool) {
+    private func scan() throws(CatalogError) -> (hasChanges: Bool, needsRescan: Bool) {
         let old = state.withLock { $0 }
         let all = old.wantsAll
-        let trace = FileStatus(path)
+        let directoryStatus = FileStatus(path)
         let names: [String]
         do throws(CatalogError) {
             names = try Self.names(path)
@@ -170,7 +172,9 @@ final class CatalogDirectory: CatalogSource {
             throw CatalogError("\(path) \(error.reason)")
         }
         let kinds = names.compactMap { name in CatalogFile.kind(ofName: name).map { (name: name, kind: $0) } }
-        if kinds.isEmpty, !old.known.isEmpty, !all, let trace, let before = old.trace, !trace.isSame(as: before) {
+        if kinds.isEmpty, !old.known.isEmpty, !all, let directoryStatus, let before = old.directoryStatus,
+            !directoryStatus.isSame(as: before)
+        {
             // The volume may have been unmounted, so keep the instances.
             throw CatalogError("\(path) was replaced by an empty directory; restore it, or send SIGHUP to accept it")
         }
@@ -192,15 +196,15 @@ final class CatalogDirectory: CatalogSource {
             needsRescan = true
         }
         state.withLock { state in
-            (state.known, state.trace) = (known, trace)
+            (state.known, state.directoryStatus) = (known, directoryStatus)
             if all { state.wantsAll = false }
         }
-        updateWarnings(names: names, files: known.values.map(\.thing).sorted { $0.path < $1.path })
+        updateWarnings(names: names, files: known.values.map(\.sourceObject).sorted { $0.path < $1.path })
         return (hasChanges, needsRescan)
     }
 
     /// Recomputes the warnings and logs the new ones.
-    private func updateWarnings(names: [String], files: [Thing]) {
+    private func updateWarnings(names: [String], files: [SourceObject]) {
         let nameWarnings =
             files.compactMap(checks.unreachableNamespace)
             + names.compactMap { CatalogFileWarnings.misnamed($0, path: filePath(of: $0)) }
@@ -235,30 +239,34 @@ final class CatalogDirectory: CatalogSource {
                 return (before, false)
             }
         }
-        var next = TrackedFile(thing: Thing(path: file, namespace: kind.namespace, content: before?.thing.content))
+        var next = TrackedFile(
+            sourceObject: SourceObject(path: file, namespace: kind.namespace, content: before?.sourceObject.content))
         do throws(TextFile.ReadError) {
-            let octets = try next.files.readText(file, maxBytes: Self.maxFileBytes)
-            do throws(CatalogFile.Fault) {
-                next.thing.content = try CatalogFile(parsing: octets, namespace: kind.namespace, format: kind.format)
+            let bytes = try next.files.readText(file, maxBytes: Self.maxFileBytes)
+            do throws(CatalogFile.ParseError) {
+                next.sourceObject.content = try CatalogFile(
+                    parsing: bytes, namespace: kind.namespace, format: kind.format)
             } catch {
-                next.thing.fault = error
+                next.sourceObject.parseError = error
             }
         } catch {
-            next.thing.fault = CatalogFile.Fault(place: nil, reason: error.why)
+            next.sourceObject.parseError = CatalogFile.ParseError(location: nil, reason: error.why)
         }
         return (next, true)
     }
 
     // MARK: Converting files to instances
 
-    func read(_ thing: Thing) -> CatalogReading {
-        var reading = CatalogReading(items: thing.content?.items ?? [])
-        reading.complaints = (thing.content?.omissions ?? []).map { "\(thing.place(of: $0)): \($0.reason)" }
-        if let fault = thing.fault {
+    func read(_ sourceObject: SourceObject) -> CatalogReading {
+        var reading = CatalogReading(items: sourceObject.content?.items ?? [])
+        reading.warnings = (sourceObject.content?.omissions ?? []).map {
+            "\(sourceObject.location(of: $0)): \($0.reason)"
+        }
+        if let parseError = sourceObject.parseError {
             // After a restart, the registry may still hold the file's previous instances. Leave them in place.
-            if thing.content == nil { reading.unknown = thing.namespace }
-            reading.complaints = [
-                "\(thing.place(of: fault)): \(fault.reason); keeping its previous instances until it is fixed"
+            if sourceObject.content == nil { reading.unknown = sourceObject.namespace }
+            reading.warnings = [
+                "\(sourceObject.location(of: parseError)): \(parseError.reason); keeping its previous instances until it is fixed"
             ]
         }
         return reading

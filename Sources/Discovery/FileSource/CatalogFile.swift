@@ -6,13 +6,13 @@ import YAML
 /// A JSON or YAML file of registrations in Amalgam8's filesystem catalog format. The file name is the namespace.
 struct CatalogFile: Hashable, Sendable {
     /// An error in a catalog file.
-    struct Fault: Error, Hashable, Sendable {
+    struct ParseError: Error, Hashable, Sendable {
         /// The 1-based line and column; nil if the error concerns the whole file.
-        let place: String?
+        let location: String?
         let reason: String
 
-        init(place: String?, reason: String) {
-            self.place = place
+        init(location: String?, reason: String) {
+            self.location = location
             self.reason = reason
         }
     }
@@ -27,7 +27,7 @@ struct CatalogFile: Hashable, Sendable {
         }
 
         /// The line and column of the first entry with this field, or of the field itself at the top level.
-        let place: String
+        let location: String
         /// The path to the enclosing object, such as `endpoint.`; empty for an entry or the top level.
         let prefix: String
         let name: String
@@ -44,7 +44,7 @@ struct CatalogFile: Hashable, Sendable {
 
     let items: [CatalogItem]
     /// The location and reason of each skipped entry.
-    let omissions: [Fault]
+    let omissions: [ParseError]
     let ignoredFields: [IgnoredField]
 
     // MARK: Names
@@ -67,24 +67,24 @@ struct CatalogFile: Hashable, Sendable {
 
     // MARK: Content
 
-    init(parsing octets: [UInt8], namespace: Namespace, format: Format) throws(Fault) {
+    init(parsing bytes: [UInt8], namespace: Namespace, format: Format) throws(ParseError) {
         var ignored = IgnoredFields()
-        let entries = format == .json ? try Self.json(octets, &ignored) : try Self.yaml(octets, &ignored)
+        let entries = format == .json ? try Self.json(bytes, &ignored) : try Self.yaml(bytes, &ignored)
         // The parsers replace invalid bytes, which is harmless in a comment but corrupts a value.
-        if String(validating: octets, as: UTF8.self) == nil,
+        if String(validating: bytes, as: UTF8.self) == nil,
             let entry = entries.first(where: \.value.hasReplacementCharacter)
         {
-            throw Fault(place: entry.place, reason: "the entry is not valid UTF-8")
+            throw ParseError(location: entry.location, reason: "the entry is not valid UTF-8")
         }
         var items: [CatalogItem] = []
-        var omissions: [Fault] = []
+        var omissions: [ParseError] = []
         for entry in entries {
-            ignored.check(entry: entry.value, at: entry.place)
+            ignored.check(entry: entry.value, at: entry.location)
             do throws(Omission) {
                 items.append(try entry.item(in: namespace))
             } catch {
-                guard !error.isFault else { throw Fault(place: entry.place, reason: error.reason) }
-                omissions.append(Fault(place: entry.place, reason: error.reason))
+                guard !error.isError else { throw ParseError(location: entry.location, reason: error.reason) }
+                omissions.append(ParseError(location: entry.location, reason: error.reason))
             }
         }
         self.items = items
@@ -92,20 +92,20 @@ struct CatalogFile: Hashable, Sendable {
         ignoredFields = ignored.fields
     }
 
-    private static func json(_ octets: [UInt8], _ ignored: inout IgnoredFields) throws(Fault) -> [FileEntry] {
+    private static func json(_ bytes: [UInt8], _ ignored: inout IgnoredFields) throws(ParseError) -> [FileEntry] {
         var entries: [FileEntry] = []
         var hasList = false
-        var place = TextLocation(octets)
+        var location = TextLocation(bytes)
         do throws(JSONError) {
-            var reader = JSONReader(octets, skipsByteOrderMark: true)
+            var reader = JSONReader(bytes, skipsByteOrderMark: true)
             try reader.readObject { (name, reader) throws(JSONError) in
-                place.move(to: reader.offset)
+                location.move(to: reader.offset)
                 guard JSONText.matches(name, field: "instances") else {
-                    ignored.addTopLevel(name, at: place.text)
+                    ignored.addTopLevel(name, at: location.text)
                     _ = try reader.readValue()
                     return
                 }
-                if hasList { ignored.add(name, .duplicate, at: place.text) }
+                if hasList { ignored.add(name, .duplicate, at: location.text) }
                 hasList = true
                 entries = []
                 if reader.peek() == UInt8(ascii: "n") {
@@ -114,45 +114,45 @@ struct CatalogFile: Hashable, Sendable {
                 }
                 try reader.readArray { (reader) throws(JSONError) in
                     _ = reader.peek()
-                    place.move(to: reader.offset)
-                    entries.append(FileEntry(value: try reader.readValue(), place: place.text, isYAML: false))
+                    location.move(to: reader.offset)
+                    entries.append(FileEntry(value: try reader.readValue(), location: location.text, isYAML: false))
                 }
             }
             try reader.finish()
         } catch {
-            place.move(to: error.offset)
-            throw Fault(place: place.text, reason: "expected \(error.expected)")
+            location.move(to: error.offset)
+            throw ParseError(location: location.text, reason: "expected \(error.expected)")
         }
         guard hasList else {
-            throw Fault(place: nil, reason: #"missing field "instances", expected {"instances": [ … ]}"#)
+            throw ParseError(location: nil, reason: #"missing field "instances", expected {"instances": [ … ]}"#)
         }
         return entries
     }
 
-    private static func yaml(_ octets: [UInt8], _ ignored: inout IgnoredFields) throws(Fault) -> [FileEntry] {
+    private static func yaml(_ bytes: [UInt8], _ ignored: inout IgnoredFields) throws(ParseError) -> [FileEntry] {
         var limits = YAMLLimits()
-        limits.octets = max(limits.octets, octets.count)
+        limits.octets = max(limits.octets, bytes.count)
         limits.values = limits.octets
         let root: YAMLValue?
         do throws(YAMLError) {
-            root = try YAMLReader.read(octets, limits: limits)
+            root = try YAMLReader.read(bytes, limits: limits)
         } catch {
-            throw Fault(place: error.place.text, reason: error.reason)
+            throw ParseError(location: error.place.text, reason: error.reason)
         }
         guard case .map(let members)? = root?.content,
             let list = members.last(where: { JSONText.matches($0.key, field: "instances") })
         else {
             let reason = #"missing field "instances", expected "instances:" followed by a list"#
-            throw Fault(place: root?.place.text, reason: reason)
+            throw ParseError(location: root?.place.text, reason: reason)
         }
         for member in members where member.key != list.key && !member.definesAnchor {
             ignored.addTopLevel(member.key, at: member.place.text)
         }
         if list.value.isNothing { return [] }
         guard case .list(let entries) = list.value.content else {
-            throw Fault(place: list.value.place.text, reason: "instances: expected a list")
+            throw ParseError(location: list.value.place.text, reason: "instances: expected a list")
         }
-        return entries.map { FileEntry(value: $0.json, place: $0.place.text, isYAML: true) }
+        return entries.map { FileEntry(value: $0.json, location: $0.place.text, isYAML: true) }
     }
 }
 
@@ -160,13 +160,13 @@ struct CatalogFile: Hashable, Sendable {
 private struct Omission: Error {
     let reason: String
     /// Whether the error invalidates the whole file rather than only this entry.
-    var isFault = false
+    var isError = false
 }
 
 /// One unvalidated entry of a file.
 private struct FileEntry {
     let value: JSONValue
-    let place: String
+    let location: String
     let isYAML: Bool
 
     func item(in namespace: Namespace) throws(Omission) -> CatalogItem {
@@ -228,14 +228,14 @@ private struct FileEntry {
         switch value {
         case .string(let text): text
         case .number(let text) where isYAML: text
-        case .bool(let truth) where isYAML: truth ? "true" : "false"
+        case .bool(let value) where isYAML: value ? "true" : "false"
         default: nil
         }
     }
 
     private func mismatch(_ name: String, _ value: JSONValue, _ expected: String) -> Omission {
         let shown = String(decoding: value.serialized().prefix(60), as: UTF8.self)
-        return Omission(reason: "\(name): expected \(expected), got \(shown)", isFault: true)
+        return Omission(reason: "\(name): expected \(expected), got \(shown)", isError: true)
     }
 }
 

@@ -8,7 +8,7 @@ struct CatalogFileWarnings: Sendable {
     let reachableNamespaces: Set<Namespace>?
 
     /// Warns about a file whose name puts its instances in a namespace that nobody can query.
-    func unreachableNamespace(of file: CatalogDirectory.Thing) -> String? {
+    func unreachableNamespace(of file: CatalogDirectory.SourceObject) -> String? {
         guard let reachableNamespaces, !reachableNamespaces.contains(file.namespace) else { return nil }
         let suffix = file.path.split(separator: ".").last ?? ""
         let namespace = PlainText.quoted(file.namespace.tenant)
@@ -23,16 +23,16 @@ struct CatalogFileWarnings: Sendable {
         return "\(path): skipped because of the .txt extension; rename the file to \(intended)"
     }
 
-    static func ignoredFields(of file: CatalogDirectory.Thing) -> [String] {
-        guard file.fault == nil else { return [] }
+    static func ignoredFields(of file: CatalogDirectory.SourceObject) -> [String] {
+        guard file.parseError == nil else { return [] }
         return (file.content?.ignoredFields ?? []).map { field in
             let name = PlainText.quoted(field.prefix + field.name)
             let count = field.occurrences > 1 ? " (\(field.occurrences) occurrences)" : ""
             guard case .unknown(let valid) = field.reason else {
-                return "\(file.path):\(field.place): duplicate field \(name)\(count); only the last value is used"
+                return "\(file.path):\(field.location): duplicate field \(name)\(count); only the last value is used"
             }
             let suggestion = EditDistance.suggestionText(field.name.lowercased(), among: valid)
-            return "\(file.path):\(field.place): unknown field \(name) is ignored\(count); \(suggestion)"
+            return "\(file.path):\(field.location): unknown field \(name) is ignored\(count); \(suggestion)"
                 + "expected \(valid.joined(separator: ", "))"
         }
     }

@@ -10,37 +10,38 @@ struct IgnoredFields {
     private(set) var fields: [CatalogFile.IgnoredField] = []
 
     /// Records the unknown and duplicate fields of an entry and of its endpoint.
-    mutating func check(entry: JSONValue, at place: String) {
-        check(entry, prefix: "", against: Self.entryFields, at: place)
+    mutating func check(entry: JSONValue, at location: String) {
+        check(entry, prefix: "", against: Self.entryFields, at: location)
         if let endpoint = entry.member("endpoint") {
-            check(endpoint, prefix: "endpoint.", against: Self.endpointFields, at: place)
+            check(endpoint, prefix: "endpoint.", against: Self.endpointFields, at: location)
         }
     }
 
     /// Records a top-level field other than the list of instances.
-    mutating func addTopLevel(_ name: String, at place: String) {
+    mutating func addTopLevel(_ name: String, at location: String) {
         let isDuplicate = JSONText.matches(name, field: "instances")
-        add(name, isDuplicate ? .duplicate : .unknown(validFields: ["instances"]), at: place)
+        add(name, isDuplicate ? .duplicate : .unknown(validFields: ["instances"]), at: location)
     }
 
-    mutating func add(_ name: String, _ reason: CatalogFile.IgnoredField.Reason, prefix: String = "", at place: String)
-    {
+    mutating func add(
+        _ name: String, _ reason: CatalogFile.IgnoredField.Reason, prefix: String = "", at location: String
+    ) {
         if let index = fields.firstIndex(where: { $0.name == name && $0.prefix == prefix && $0.reason == reason }) {
             fields[index].occurrences += 1
         } else if fields.count < Self.limit {
-            fields.append(CatalogFile.IgnoredField(place: place, prefix: prefix, name: name, reason: reason))
+            fields.append(CatalogFile.IgnoredField(location: location, prefix: prefix, name: name, reason: reason))
         }
     }
 
-    private mutating func check(_ object: JSONValue, prefix: String, against valid: [String], at place: String) {
+    private mutating func check(_ object: JSONValue, prefix: String, against valid: [String], at location: String) {
         guard case .object(let members) = object else { return }
         var seen: Set<String> = []
         for (name, _) in members {
             guard let field = valid.first(where: { JSONText.matches(name, field: $0) }) else {
-                add(name, .unknown(validFields: valid), prefix: prefix, at: place)
+                add(name, .unknown(validFields: valid), prefix: prefix, at: location)
                 continue
             }
-            if !seen.insert(field).inserted { add(field, .duplicate, prefix: prefix, at: place) }
+            if !seen.insert(field).inserted { add(field, .duplicate, prefix: prefix, at: location) }
         }
     }
 }

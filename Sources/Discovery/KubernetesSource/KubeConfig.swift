@@ -2,7 +2,7 @@ import YAML
 
 /// The cluster and user of a kubeconfig's current context, read as `kubectl` does.
 struct KubeConfig: Hashable, Sendable {
-    struct Fault: Error, Hashable, Sendable {
+    struct ParseError: Error, Hashable, Sendable {
         /// The 1-based line and column; nil if the error concerns the whole file.
         let place: String?
         let reason: String
@@ -39,31 +39,31 @@ struct KubeConfig: Hashable, Sendable {
     let impersonation: Impersonation?
 
     /// - Parameter hasOwnToken: whether the caller supplies a token, so that the user's login method does not matter.
-    init(parsing octets: [UInt8], hasOwnToken: Bool = false) throws(Fault) {
+    init(parsing bytes: [UInt8], hasOwnToken: Bool = false) throws(ParseError) {
         let root: YAMLValue?
         do throws(YAMLError) {
-            root = try YAMLReader.read(octets)
+            root = try YAMLReader.read(bytes)
         } catch {
-            throw Fault(place: error.place.text, reason: error.reason)
+            throw ParseError(place: error.place.text, reason: error.reason)
         }
         guard let root, let current = root["current-context"]?.text else {
-            throw Fault(place: nil, reason: "current-context is not set")
+            throw ParseError(place: nil, reason: "current-context is not set")
         }
         let context = try root.named(current, in: "contexts", "context")
         guard let cluster = context["cluster"]?.text else {
-            throw Fault(place: context.place.text, reason: "context \(current) has no cluster")
+            throw ParseError(place: context.place.text, reason: "context \(current) has no cluster")
         }
         let server = try root.named(cluster, in: "clusters", "cluster")
         guard let url = server["server"]?.text else {
-            throw Fault(place: server.place.text, reason: "cluster \(cluster) has no server")
+            throw ParseError(place: server.place.text, reason: "cluster \(cluster) has no server")
         }
         if let word = server["insecure-skip-tls-verify"], word.text == "true" {
-            throw Fault(
+            throw ParseError(
                 place: word.place.text,
                 reason: "insecure-skip-tls-verify is not supported; set certificate-authority instead")
         }
         if let proxy = server["proxy-url"], proxy.text != nil {
-            throw Fault(
+            throw ParseError(
                 place: proxy.place.text,
                 reason: "proxy-url is not supported; remove it to connect directly, or go through 'kubectl proxy'")
         }
@@ -83,20 +83,20 @@ struct KubeConfig: Hashable, Sendable {
         guard token == nil, certificate == nil, !hasOwnToken else { return }
         for way in ["exec", "auth-provider", "username"] {
             guard let place = user[way]?.place else { continue }
-            throw Fault(
+            throw ParseError(
                 place: place.text,
                 reason: "user \(name) logs in with \(way), which is not supported; "
                     + "pass a token with --catalog-kubernetes-token-file")
         }
     }
 
-    private static func impersonation(of user: YAMLValue) throws(Fault) -> Impersonation? {
+    private static func impersonation(of user: YAMLValue) throws(ParseError) -> Impersonation? {
         let uid = try user["as-uid"]?.string(field: "as-uid")
         let groups = try user["as-groups"]?.strings(field: "as-groups") ?? []
         var extra: [String: [String]] = [:]
         if let fields = user["as-user-extra"] {
             guard case .map(let members) = fields.content else {
-                throw Fault(place: fields.place.text, reason: "as-user-extra: expected a map of lists")
+                throw ParseError(place: fields.place.text, reason: "as-user-extra: expected a map of lists")
             }
             for member in members { extra[member.key] = try member.value.strings(field: "as-user-extra") }
         }
@@ -104,7 +104,8 @@ struct KubeConfig: Hashable, Sendable {
             return Impersonation(user: name, uid: uid, groups: groups, extra: extra)
         }
         guard uid == nil, groups.isEmpty, extra.isEmpty else {
-            throw Fault(place: user.place.text, reason: "as-uid, as-groups and as-user-extra require 'as' to be set")
+            throw ParseError(
+                place: user.place.text, reason: "as-uid, as-groups and as-user-extra require 'as' to be set")
         }
         return nil
     }
@@ -122,28 +123,29 @@ extension YAMLValue {
     }
 
     /// The value of a string field; nil if it is empty.
-    fileprivate func string(field: String) throws(KubeConfig.Fault) -> String? {
+    fileprivate func string(field: String) throws(KubeConfig.ParseError) -> String? {
         guard case .text = content else {
-            throw KubeConfig.Fault(place: place.text, reason: "\(field): expected a string")
+            throw KubeConfig.ParseError(place: place.text, reason: "\(field): expected a string")
         }
         return text
     }
 
-    fileprivate func strings(field: String) throws(KubeConfig.Fault) -> [String] {
+    fileprivate func strings(field: String) throws(KubeConfig.ParseError) -> [String] {
         guard case .list(let values) = content, values.allSatisfy({ $0.text != nil }) else {
-            throw KubeConfig.Fault(place: place.text, reason: "\(field): expected a list of strings")
+            throw KubeConfig.ParseError(place: place.text, reason: "\(field): expected a list of strings")
         }
         return values.compactMap(\.text)
     }
 
     /// Returns the field `member` of the element called `name` in the list `list`.
-    fileprivate func named(_ name: String, in list: String, _ member: String) throws(KubeConfig.Fault) -> YAMLValue {
+    fileprivate func named(_ name: String, in list: String, _ member: String) throws(KubeConfig.ParseError) -> YAMLValue
+    {
         if case .list(let values)? = self[list]?.content,
             let found = values.first(where: { $0["name"]?.text == name })?[member]
         {
             return found
         }
-        throw KubeConfig.Fault(place: self[list]?.place.text, reason: "\(member) \(name) is not defined")
+        throw KubeConfig.ParseError(place: self[list]?.place.text, reason: "\(member) \(name) is not defined")
     }
 
     /// As in kubectl, inline data takes precedence over a file.

@@ -42,12 +42,12 @@ struct KubernetesAccess: Sendable {
         var serverName: String?
     }
 
-    private enum Place: Sendable {
+    private enum Location: Sendable {
         case server(String)
         case config(String)
     }
 
-    private let place: Place
+    private let place: Location
     /// The setting and its value, for error messages.
     private let name: String
     private let tokenFile: SecretFile?
@@ -114,8 +114,8 @@ struct KubernetesAccess: Sendable {
             server.serverName = config.serverName
             guard server.origin.isSecure else { return server }
             let parts = TLSMaterial(
-                authorities: try octets(config.authorities, path), certificate: try octets(config.certificate, path),
-                key: try octets(config.key, path))
+                authorities: try bytes(config.authorities, path), certificate: try bytes(config.certificate, path),
+                key: try bytes(config.key, path))
             do throws(TLSMaterialError) {
                 server.tls = try ClientTLS(parts, protocols: ["http/1.1"])
             } catch {
@@ -167,7 +167,7 @@ struct KubernetesAccess: Sendable {
             return try read(authority.path)
         case .config(let path):
             let config = try self.config(path)
-            if let authorities = try octets(config.authorities, path) { return authorities }
+            if let authorities = try bytes(config.authorities, path) { return authorities }
             return Array("\(try Self.server(config.server, name).origin)".utf8)
         }
     }
@@ -199,9 +199,9 @@ struct KubernetesAccess: Sendable {
     }
 
     private func config(_ path: String) throws(UserError) -> KubeConfig {
-        let octets = try read(path)
-        do throws(KubeConfig.Fault) {
-            return try KubeConfig(parsing: octets, hasOwnToken: tokenFile != nil)
+        let bytes = try read(path)
+        do throws(KubeConfig.ParseError) {
+            return try KubeConfig(parsing: bytes, hasOwnToken: tokenFile != nil)
         } catch {
             throw UserError(
                 what: path + (error.place.map { ":\($0)" } ?? ""), why: error.reason,
@@ -209,17 +209,17 @@ struct KubernetesAccess: Sendable {
         }
     }
 
-    private func octets(_ part: KubeConfig.Part?, _ path: String) throws(UserError) -> [UInt8]? {
+    private func bytes(_ part: KubeConfig.Part?, _ path: String) throws(UserError) -> [UInt8]? {
         switch part {
         case nil: return nil
         case .file(let other): return try read(Self.path(other, besides: path))
         case .base64(let text):
-            guard let octets = Base64Text.decode(text.utf8.filter { $0 > 0x20 }) else {
+            guard let bytes = Base64Text.decode(text.utf8.filter { $0 > 0x20 }) else {
                 throw UserError(
                     what: path, why: "the embedded certificate or key is not valid base64",
                     remedy: "regenerate the kubeconfig")
             }
-            return octets
+            return bytes
         }
     }
 

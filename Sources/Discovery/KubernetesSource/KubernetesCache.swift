@@ -15,7 +15,7 @@ struct KubernetesCache: Sendable {
         let service: ObjectName
         let groups: [EndpointGroup]
         /// Whether the Endpoints API truncated the object at 1,000 addresses.
-        let isCut: Bool
+        let isTruncated: Bool
     }
 
     /// The parts of an object that affect registrations.
@@ -121,7 +121,7 @@ struct KubernetesCache: Sendable {
     }
 
     /// Returns the readings that changed since they were last reported. A nil reading means that the service is gone.
-    mutating func readNews(_ services: Set<ObjectName>) -> [(id: String, reading: CatalogReading?)] {
+    mutating func readChanges(_ services: Set<ObjectName>) -> [(id: String, reading: CatalogReading?)] {
         services.sorted().compactMap { service in
             let (id, reading) = (service.description, read(service))
             guard readings[id] != reading else { return nil }
@@ -136,8 +136,8 @@ struct KubernetesCache: Sendable {
         var reading = rules.read(
             service, parts.flatMap(\.groups), showsAll: openServices.contains(service)
         ) { pods[ObjectName(namespace: service.namespace, name: $0)] }
-        if parts.contains(where: \.isCut) {
-            reading.complaints.append(
+        if parts.contains(where: \.isTruncated) {
+            reading.warnings.append(
                 "\(service) is truncated to 1,000 addresses by the Endpoints API; let regdns read EndpointSlices")
         }
         return reading
@@ -163,6 +163,6 @@ extension KubernetesRules {
         guard !object.groups.isEmpty, !service.isEmpty else { return nil }
         return KubernetesCache.Part(
             service: ObjectName(namespace: data.namespace, name: service), groups: object.groups,
-            isCut: data.annotation("endpoints.kubernetes.io/over-capacity") != nil)
+            isTruncated: data.annotation("endpoints.kubernetes.io/over-capacity") != nil)
     }
 }

@@ -7,12 +7,12 @@ import Synchronization
 /// Each resource is listed once and then watched from the list's resource version. Interrupted watches resume where
 /// they stopped. A resource is listed again when its version has expired, or when the follower requests a new list.
 final class KubernetesCatalog: SharedCatalogSource {
-    typealias Thing = CatalogReading
+    typealias SourceObject = CatalogReading
     /// Called when a service appears in the cluster or disappears from it, whether or not it has ready addresses.
     typealias ServiceObserver = @Sendable (ObjectName, _ exists: Bool) -> Void
 
     private struct State: Sendable {
-        var picture: KubernetesCache
+        var cache: KubernetesCache
         var resources: [KubernetesResource] = []
         /// The last resource version seen for each resource.
         var versions: [KubernetesResource: String] = [:]
@@ -24,14 +24,14 @@ final class KubernetesCatalog: SharedCatalogSource {
         var needsRelist = true
     }
 
-    private let choice: KubernetesConfiguration
+    private let configuration: KubernetesConfiguration
     private let clock: RegistryClock
     private let state: Mutex<State>
     private let onService: ServiceObserver
     /// The services that were reported to `onService` as existing. Unlike `state`, this outlives a new list.
     private let reportedServices = Mutex<Set<ObjectName>>([])
     /// The client of the latest call of `follow`.
-    private let client = Mutex<KubernetesClient?>(nil)
+    private let currentClient = Mutex<KubernetesClient?>(nil)
     /// When the latest page of a list arrived, in monotonic milliseconds.
     private let lastPageAt = Mutex<Int64?>(nil)
 
@@ -42,17 +42,17 @@ final class KubernetesCatalog: SharedCatalogSource {
     /// The maximum number of attempts at a list whose continue token expires before the last page.
     private static let maxListAttempts = 5
 
-    init(_ choice: KubernetesConfiguration, clock: RegistryClock, onService: @escaping ServiceObserver) {
-        self.choice = choice
+    init(_ configuration: KubernetesConfiguration, clock: RegistryClock, onService: @escaping ServiceObserver) {
+        self.configuration = configuration
         self.onService = onService
         self.clock = clock
-        state = Mutex(State(picture: KubernetesCache(choice.rules)))
+        state = Mutex(State(cache: KubernetesCache(configuration.rules)))
     }
 
-    func read(_ thing: CatalogReading) -> CatalogReading { thing }
+    func read(_ sourceObject: CatalogReading) -> CatalogReading { sourceObject }
 
     func isReachable(within timeout: Duration) async -> Bool {
-        await client.withLock { $0 }?.isReachable(within: timeout) ?? false
+        await currentClient.withLock { $0 }?.isReachable(within: timeout) ?? false
     }
 
     func discardCache() { state.withLock { $0.needsRelist = true } }
@@ -61,35 +61,36 @@ final class KubernetesCatalog: SharedCatalogSource {
 
     // MARK: Watching the cluster
 
-    func follow(_ tell: @escaping @Sendable (CatalogEvent<Thing>) -> Void) async throws(CatalogError) {
-        let questions = try KubernetesClient(choice.access, choice.rules)
-        client.withLock { $0 = questions }
+    func follow(_ emit: @escaping @Sendable (CatalogEvent<SourceObject>) -> Void) async throws(CatalogError) {
+        let client = try KubernetesClient(configuration.access, configuration.rules)
+        currentClient.withLock { $0 = client }
         do {
-            try await prepare(questions)
+            try await prepare(client)
             try await withThrowingTaskGroup { group in
                 for resource in state.withLock({ $0.resources }) {
-                    group.addTask { try await self.follow(resource, questions, tell) }
+                    group.addTask { try await self.follow(resource, client, emit) }
                 }
                 try await group.waitForAll()
             }
         } catch {
             // The follower cancels this task to get a fresh list.
             if Task.isCancelled { state.withLock { $0.needsRelist = true } }
-            if let refusal = error as? KubernetesClient.Refusal { throw questions.fault(refusal, nil) }
-            throw error as? CatalogError ?? CatalogError("request to \(choice.access.description) failed: \(error)")
+            if let refusal = error as? KubernetesClient.Refusal { throw client.sourceError(refusal, nil) }
+            throw error as? CatalogError
+                ?? CatalogError("request to \(configuration.access.description) failed: \(error)")
         }
     }
 
     /// Determines which resources to watch, unless the previous ones can be resumed.
-    private func prepare(_ questions: KubernetesClient) async throws {
+    private func prepare(_ client: KubernetesClient) async throws {
         guard state.withLock({ $0.needsRelist }) else { return state.withLock { $0.awaited = Set($0.resources) } }
-        let namespaces = choice.namespaces.isEmpty ? [nil] : choice.namespaces.map(Optional.some)
+        let namespaces = configuration.namespaces.isEmpty ? [nil] : configuration.namespaces.map(Optional.some)
         var resources = namespaces.flatMap { namespace in
             [("endpoints", KubernetesCache.Kind.endpoints), ("services", .services), ("pods", .pods)].map {
                 KubernetesResource(kind: $1, group: "/api/v1", plural: $0, namespace: namespace)
             }
         }
-        if let version = try await questions.sliceVersions().first {
+        if let version = try await client.sliceVersions().first {
             let slices = resources.map { resource in
                 guard resource.kind == .endpoints else { return resource }
                 return KubernetesResource(
@@ -97,89 +98,90 @@ final class KubernetesCatalog: SharedCatalogSource {
                     namespace: resource.namespace)
             }
             // An RBAC role written for an older Kubernetes version may allow Endpoints but not EndpointSlices.
-            var takesSlices = try await questions.mayList(slices[0])
-            if !takesSlices { takesSlices = try await !questions.mayList(resources[0]) }
+            var takesSlices = try await client.mayList(slices[0])
+            if !takesSlices { takesSlices = try await !client.mayList(resources[0]) }
             if takesSlices { resources = slices }
         }
         state.withLock { state in
-            state = State(picture: KubernetesCache(choice.rules), resources: resources, needsRelist: false)
+            state = State(cache: KubernetesCache(configuration.rules), resources: resources, needsRelist: false)
             state.awaited = Set(resources)
         }
     }
 
     /// Lists and watches one resource until an error occurs or the task is cancelled.
     private func follow(
-        _ resource: KubernetesResource, _ questions: KubernetesClient,
-        _ tell: @escaping @Sendable (CatalogEvent<Thing>) -> Void
+        _ resource: KubernetesResource, _ client: KubernetesClient,
+        _ emit: @escaping @Sendable (CatalogEvent<SourceObject>) -> Void
     ) async throws {
         while !Task.isCancelled {
             var isFresh = false
             if state.withLock({ $0.versions[resource] }) == nil {
-                guard try await list(resource, questions, tell) else { return }
+                guard try await list(resource, client, emit) else { return }
                 isFresh = true
             }
             let start = clock.monotonicMilliseconds()
             let version = state.withLock { $0.versions[resource] } ?? ""
-            var hasNews = false
-            let end: KubernetesClient.End
+            var hasEvents = false
+            let end: KubernetesClient.WatchEnd
             do {
-                end = try await questions.watch(
+                end = try await client.watch(
                     resource, after: version, seconds: Int.random(in: Self.watchSeconds)
                 ) {
-                    markLoaded(resource, tell)
-                } take: { news in
-                    hasNews = true
-                    try take(news, of: resource, questions, tell)
+                    markLoaded(resource, emit)
+                } take: { event in
+                    hasEvents = true
+                    try take(event, of: resource, client, emit)
                 }
             } catch let refusal as KubernetesClient.Refusal {
                 // Unless the server is only busy, it cannot resume from this version.
                 if ![429, 503].contains(refusal.status) { state.withLock { $0.needsRelist = true } }
-                throw questions.fault(refusal, resource)
+                throw client.sourceError(refusal, resource)
             }
-            let isShort = clock.monotonicMilliseconds() - start < Self.shortestWatch && !hasNews
+            let isShort = clock.monotonicMilliseconds() - start < Self.shortestWatch && !hasEvents
             switch end {
-            case .forgotten where isFresh && isShort:
+            case .expired where isFresh && isShort:
                 throw CatalogError(
-                    "\(choice.access.description) expired a new list of \(resource.plural) immediately")
-            case .forgotten: state.withLock { $0.versions[resource] = nil }
-            case .over where isShort && !Task.isCancelled:
-                throw CatalogError("\(choice.access.description) closed the watch of \(resource.plural) immediately")
-            case .over: continue
+                    "\(configuration.access.description) expired a new list of \(resource.plural) immediately")
+            case .expired: state.withLock { $0.versions[resource] = nil }
+            case .closed where isShort && !Task.isCancelled:
+                throw CatalogError(
+                    "\(configuration.access.description) closed the watch of \(resource.plural) immediately")
+            case .closed: continue
             }
         }
     }
 
     /// Lists one resource. Returns false if the resource is optional and is forbidden or missing.
     private func list(
-        _ resource: KubernetesResource, _ questions: KubernetesClient,
-        _ tell: @escaping @Sendable (CatalogEvent<Thing>) -> Void
+        _ resource: KubernetesResource, _ client: KubernetesClient,
+        _ emit: @escaping @Sendable (CatalogEvent<SourceObject>) -> Void
     ) async throws -> Bool {
         var attempts = 0
         while true {
             do {
-                let (objects, version) = try await questions.list(resource) {
+                let (objects, version) = try await client.list(resource) {
                     lastPageAt.withLock { $0 = clock.monotonicMilliseconds() }
                 }
                 state.withLock { state in
-                    state.picture.replace(resource.kind, in: resource.namespace, by: objects)
+                    state.cache.replace(resource.kind, in: resource.namespace, by: objects)
                     state.versions[resource] = version
                     state.refused[resource] = nil
                     state.awaited.insert(resource)
                 }
-                markLoaded(resource, tell)
+                markLoaded(resource, emit)
                 return true
             } catch let refusal as KubernetesClient.Refusal {
                 attempts += 1
                 // The continue token expired, so restart the list.
                 if refusal.status == 410, attempts < Self.maxListAttempts { continue }
-                let fault = questions.fault(refusal, resource)
+                let sourceError = client.sourceError(refusal, resource)
                 guard [403, 404].contains(refusal.status), resource.kind != .endpoints else {
                     // The resource may have moved to another API version.
                     if refusal.status == 404 { state.withLock { $0.needsRelist = true } }
-                    throw fault
+                    throw sourceError
                 }
-                state.withLock { $0.refused[resource] = "\(fault.reason); continuing without \(resource.plural)" }
-                markLoaded(resource, tell)
+                state.withLock { $0.refused[resource] = "\(sourceError.reason); continuing without \(resource.plural)" }
+                markLoaded(resource, emit)
                 return false
             }
         }
@@ -188,22 +190,24 @@ final class KubernetesCatalog: SharedCatalogSource {
     // MARK: Reporting
 
     /// Marks `resource` as loaded or unavailable. Reports the full listing once no other resource is pending.
-    private func markLoaded(_ resource: KubernetesResource, _ tell: (CatalogEvent<Thing>) -> Void) {
+    private func markLoaded(_ resource: KubernetesResource, _ emit: (CatalogEvent<SourceObject>) -> Void) {
         // Report while holding the lock, so that a change cannot overtake the listing that it applies to.
         state.withLock { state in
             guard state.awaited.remove(resource) != nil, state.awaited.isEmpty else { return }
-            report(state.picture.services.union(reportedServices.withLock { $0 }), in: state.picture)
-            var things = state.picture.readAll()
-            if !state.refused.isEmpty { things["access"] = CatalogReading(complaints: state.refused.values.sorted()) }
-            tell(.all(things))
+            report(state.cache.services.union(reportedServices.withLock { $0 }), in: state.cache)
+            var sourceObjects = state.cache.readAll()
+            if !state.refused.isEmpty {
+                sourceObjects["access"] = CatalogReading(warnings: state.refused.values.sorted())
+            }
+            emit(.all(sourceObjects))
         }
     }
 
     /// Reports those of the given services that have appeared or disappeared.
-    private func report(_ services: Set<ObjectName>, in picture: KubernetesCache) {
+    private func report(_ services: Set<ObjectName>, in cache: KubernetesCache) {
         reportedServices.withLock { reported in
             for service in services {
-                let exists = picture.contains(service: service)
+                let exists = cache.contains(service: service)
                 let isChanged = exists ? reported.insert(service).inserted : reported.remove(service) != nil
                 if isChanged { onService(service, exists) }
             }
@@ -211,25 +215,25 @@ final class KubernetesCatalog: SharedCatalogSource {
     }
 
     private func take(
-        _ news: KubernetesWatchEvent, of resource: KubernetesResource, _ questions: KubernetesClient,
-        _ tell: (CatalogEvent<Thing>) -> Void
+        _ event: KubernetesWatchEvent, of resource: KubernetesResource, _ client: KubernetesClient,
+        _ emit: (CatalogEvent<SourceObject>) -> Void
     ) throws {
         func take(_ object: KubernetesCache.Object, _ version: String, isGone: Bool) {
             state.withLock { state in
                 if !version.isEmpty { state.versions[resource] = version }
-                let services = state.picture.take(resource.kind, object, isGone: isGone)
+                let services = state.cache.take(resource.kind, object, isGone: isGone)
                 guard state.awaited.isEmpty else { return }
-                report(services, in: state.picture)
-                for (id, reading) in state.picture.readNews(services) { tell(.one(id, reading)) }
+                report(services, in: state.cache)
+                for (id, reading) in state.cache.readChanges(services) { emit(.one(id, reading)) }
             }
         }
-        switch news {
+        switch event {
         case .changed(let object, let version): take(object, version, isGone: false)
         case .deleted(let object, let version): take(object, version, isGone: true)
         case .bookmark(let version): if !version.isEmpty { state.withLock { $0.versions[resource] = version } }
         case .failure(let code, let message):
             throw KubernetesClient.Refusal(status: code, message: message, pause: 0)
-        case .forgotten: throw KubernetesClient.Refusal(status: 410, message: "", pause: 0)
+        case .expired: throw KubernetesClient.Refusal(status: 410, message: "", pause: 0)
         }
     }
 }

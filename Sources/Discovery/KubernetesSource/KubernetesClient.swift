@@ -35,11 +35,11 @@ struct KubernetesClient: Sendable {
     }
 
     /// The reason why a watch ended.
-    enum End {
+    enum WatchEnd {
         /// The watch timed out or the connection was lost. It can resume from the last resource version.
-        case over
+        case closed
         /// The resource version is too old (410 Gone), so the objects must be listed again.
-        case forgotten
+        case expired
     }
 
     private let access: KubernetesAccess
@@ -73,7 +73,7 @@ struct KubernetesClient: Sendable {
     /// access is denied.
     func sliceVersions() async throws -> [String] {
         do {
-            let text = try await ask(KubernetesResource.slicesGroup, accepting: Self.json) { body in
+            let text = try await get(KubernetesResource.slicesGroup, accepting: Self.json) { body in
                 try await Self.text(&body)
             }
             let versions = KubernetesResponse.versions(ofGroup: text)
@@ -92,7 +92,7 @@ struct KubernetesClient: Sendable {
     /// Returns whether the credentials are allowed to list `resource`.
     func mayList(_ resource: KubernetesResource) async throws -> Bool {
         do {
-            _ = try await ask("\(resource.path)?limit=1", accepting: Self.json) { body in try await Self.text(&body) }
+            _ = try await get("\(resource.path)?limit=1", accepting: Self.json) { body in try await Self.text(&body) }
             return true
         } catch let refusal as Refusal where refusal.status == 403 {
             return false
@@ -109,9 +109,9 @@ struct KubernetesClient: Sendable {
         var list = KubernetesListParser(resource.kind, rules)
         var (version, next) = ("", "")
         repeat {
-            let place = next.isEmpty ? "" : "&continue=\(PercentEncoding.part(next))"
+            let continuation = next.isEmpty ? "" : "&continue=\(PercentEncoding.part(next))"
             let accepting = resource.kind == .pods ? Self.metadata("PartialObjectMetadataList") : Self.json
-            try await ask("\(resource.path)?limit=\(Self.pageSize)\(place)", accepting: accepting) { body in
+            try await get("\(resource.path)?limit=\(Self.pageSize)\(continuation)", accepting: accepting) { body in
                 while let piece = try await body.next() { try list.feed(Array(piece.readableBytesView)) }
             }
             let (pageVersion, following) = try list.endPage()
@@ -134,18 +134,18 @@ struct KubernetesClient: Sendable {
     func watch(
         _ resource: KubernetesResource, after version: String, seconds: Int, begin: () -> Void,
         take: (KubernetesWatchEvent) throws -> Void
-    ) async throws -> End {
+    ) async throws -> WatchEnd {
         var target = "\(resource.path)?watch=1&allowWatchBookmarks=true&timeoutSeconds=\(seconds)"
         if !version.isEmpty { target += "&resourceVersion=\(PercentEncoding.part(version))" }
         let accepting = resource.kind == .pods ? Self.metadata("PartialObjectMetadata") : Self.json
         do {
-            return try await ask(target, accepting: accepting, silence: .seconds(seconds + 30)) { body in
+            return try await get(target, accepting: accepting, silence: .seconds(seconds + 30)) { body in
                 begin()
                 do {
-                    try await body.forEachLine(max: KubernetesListParser.objectMax) { line in
-                        let news = try KubernetesWatchEvent(parsing: line, resource.kind, rules)
-                        if case .forgotten = news { throw Refusal(status: 410, message: "", pause: 0) }
-                        try take(news)
+                    try await body.forEachLine(max: KubernetesListParser.maxObjectBytes) { line in
+                        let event = try KubernetesWatchEvent(parsing: line, resource.kind, rules)
+                        if case .expired = event { throw Refusal(status: 410, message: "", pause: 0) }
+                        try take(event)
                     }
                 } catch let failure as HTTPRequestError {
                     switch failure.kind {
@@ -154,10 +154,10 @@ struct KubernetesClient: Sendable {
                     case .request, .reply, .cancelled: throw failure
                     }
                 }
-                return .over
+                return .closed
             }
         } catch let refusal as Refusal where refusal.status == 410 {
-            return .forgotten
+            return .expired
         }
     }
 
@@ -179,7 +179,7 @@ struct KubernetesClient: Sendable {
         return request
     }
 
-    private func ask<Result>(
+    private func get<Result>(
         _ target: String, accepting: String, silence: Duration = .seconds(60),
         _ take: (inout HTTPBody) async throws -> Result
     ) async throws -> Result {
@@ -209,7 +209,7 @@ struct KubernetesClient: Sendable {
     }
 
     /// Converts an error status into a source error, with a hint on how to fix it.
-    func fault(_ refusal: Refusal, _ resource: KubernetesResource?) -> CatalogError {
+    func sourceError(_ refusal: Refusal, _ resource: KubernetesResource?) -> CatalogError {
         let what =
             resource.map { "\($0.plural)\($0.namespace.map { " in namespace \($0)" } ?? "")" } ?? "its API versions"
         let words = refusal.message.isEmpty ? "" : ": " + PlainText.oneLine(String(refusal.message.prefix(300)))

@@ -16,7 +16,7 @@ struct KubernetesListParser: Sendable {
     private(set) var objects: [KubernetesCache.Object] = []
 
     /// The maximum size of one object in bytes. etcd stores at most 1.5 MB, but the JSON form may be larger.
-    static let objectMax = 16 << 20
+    static let maxObjectBytes = 16 << 20
     private static let itemsName = Array("\"items\":".utf8)
 
     init(_ kind: KubernetesCache.Kind, _ rules: KubernetesRules) {
@@ -27,50 +27,50 @@ struct KubernetesListParser: Sendable {
     /// Parses the next chunk of a page.
     mutating func feed(_ piece: [UInt8]) throws(JSONError) {
         var start = 0
-        for place in piece.indices {
-            let octet = piece[place]
+        for index in piece.indices {
+            let byte = piece[index]
             if isWithinText {
                 if isEscaped {
                     isEscaped = false
-                } else if octet == UInt8(ascii: "\\") {
+                } else if byte == UInt8(ascii: "\\") {
                     isEscaped = true
-                } else if octet == UInt8(ascii: "\"") {
+                } else if byte == UInt8(ascii: "\"") {
                     isWithinText = false
                 }
                 continue
             }
-            switch octet {
+            switch byte {
             case UInt8(ascii: "\""): isWithinText = true
             case UInt8(ascii: "{"), UInt8(ascii: "["):
                 depth += 1
-                guard depth == 2, octet == UInt8(ascii: "[") else { continue }
-                keep(piece[start...place])
-                start = place + 1
+                guard depth == 2, byte == UInt8(ascii: "[") else { continue }
+                append(piece[start...index])
+                start = index + 1
                 isWithinItems = endsWithItemsName
             case UInt8(ascii: "}"), UInt8(ascii: "]"):
                 depth -= 1
                 guard isWithinItems, depth <= 2 else { continue }
                 if depth == 2 {
-                    keep(piece[start...place])
-                    start = place + 1
+                    append(piece[start...index])
+                    start = index + 1
                     try takeItem()
                 } else {
                     // The end of the `items` array.
-                    start = place
+                    start = index
                     item = []
                     isWithinItems = false
                 }
             default: continue
             }
         }
-        keep(piece[start...])
-        guard item.count <= Self.objectMax, frame.count <= Self.objectMax else {
-            throw JSONError(offset: item.count, expected: "an object of at most \(Self.objectMax) bytes")
+        append(piece[start...])
+        guard item.count <= Self.maxObjectBytes, frame.count <= Self.maxObjectBytes else {
+            throw JSONError(offset: item.count, expected: "an object of at most \(Self.maxObjectBytes) bytes")
         }
     }
 
-    private mutating func keep(_ octets: ArraySlice<UInt8>) {
-        if isWithinItems { item += octets } else { frame += octets }
+    private mutating func append(_ bytes: ArraySlice<UInt8>) {
+        if isWithinItems { item += bytes } else { frame += bytes }
     }
 
     /// Whether the array that has just begun is that of the items.
@@ -105,7 +105,7 @@ enum KubernetesWatchEvent: Sendable {
     /// Nothing has happened up to this version.
     case bookmark(version: String)
     /// 410 Gone: the requested resource version is too old.
-    case forgotten
+    case expired
     case failure(code: Int, message: String)
 
     init(parsing line: [UInt8], _ kind: KubernetesCache.Kind, _ rules: KubernetesRules) throws(JSONError) {
@@ -126,7 +126,7 @@ enum KubernetesWatchEvent: Sendable {
         case "ADDED", "MODIFIED": self = .changed(rules.object(object, kind), version: version)
         case "DELETED": self = .deleted(rules.object(object, kind), version: version)
         case "BOOKMARK": self = .bookmark(version: version)
-        case "ERROR" where object.code == 410: self = .forgotten
+        case "ERROR" where object.code == 410: self = .expired
         case "ERROR": self = .failure(code: object.code, message: object.message)
         default: throw JSONError(offset: 0, expected: "ADDED, MODIFIED, DELETED, BOOKMARK or ERROR")
         }

@@ -40,13 +40,13 @@ struct KubernetesRules: Sendable {
     // MARK: Pods
 
     func pod(_ data: KubernetesObject.Metadata) -> Pod {
-        let annotations = data.annotations.filter(isKept).sorted { $0.name < $1.name }
+        let annotations = data.annotations.filter(isCopied).sorted { $0.name < $1.name }
         let metadata = JSONValue.object(annotations.map { ($0.name, .string($0.value)) })
         return Pod(
             id: data.uid, tags: tags(of: data), metadata: annotations.isEmpty ? nil : metadata.serialized())
     }
 
-    private func isKept(_ annotation: (name: String, value: String)) -> Bool {
+    private func isCopied(_ annotation: (name: String, value: String)) -> Bool {
         tags == .labels || !annotation.name.contains("/") || annotations.contains { annotation.name.hasPrefix($0) }
     }
 
@@ -98,28 +98,28 @@ struct KubernetesRules: Sendable {
     func read(
         _ service: ObjectName, _ groups: [EndpointGroup], showsAll: Bool, pods: (String) -> Pod?
     ) -> CatalogReading {
-        var (places, complaints) = ([Place: Offer](), Set<String>())
+        var (offers, warnings) = ([InstanceAddress: Offer](), Set<String>())
         for group in groups {
             for port in group.ports {
                 guard 1...65_535 ~= port.number else { continue }
                 guard let type = Self.type(port) else {
                     let transport = port.transport.isEmpty ? "none" : port.transport
-                    complaints.insert("\(service): skipped port \(port.number) with unsupported protocol \(transport)")
+                    warnings.insert("\(service): skipped port \(port.number) with unsupported protocol \(transport)")
                     continue
                 }
                 for endpoint in group.endpoints where endpoint.isReady || showsAll {
                     // An endpoint may appear twice while it moves between slices.
-                    let place = Place(endpoint.address, port.number, isDatagram: type == "udp")
-                    if let known = places[place], known.type <= type { continue }
-                    places[place] = Offer(endpoint: endpoint, type: type)
+                    let instanceAddress = InstanceAddress(endpoint.address, port.number, isDatagram: type == "udp")
+                    if let known = offers[instanceAddress], known.type <= type { continue }
+                    offers[instanceAddress] = Offer(endpoint: endpoint, type: type)
                 }
             }
         }
-        var reading = CatalogReading(complaints: complaints.sorted())
-        reading.items.reserveCapacity(places.count)
-        var ids = Set<String>(minimumCapacity: places.count)
+        var reading = CatalogReading(warnings: warnings.sorted())
+        reading.items.reserveCapacity(offers.count)
+        var ids = Set<String>(minimumCapacity: offers.count)
         let extra = InstanceAttributes.extra(kubernetesNamespace: service.namespace)
-        for (place, offer) in places.sorted(by: { $0.key < $1.key }) {
+        for (instanceAddress, offer) in offers.sorted(by: { $0.key < $1.key }) {
             let endpoint = offer.endpoint
             let pod =
                 endpoint.pod.isEmpty
@@ -128,15 +128,18 @@ struct KubernetesRules: Sendable {
                     // The pod may have been replaced by another with the same name.
                     endpoint.targetID.isEmpty || pod.id == endpoint.targetID ? pod : nil
                 }
-            let plain = "\(endpoint.targetID.isEmpty ? endpoint.address : endpoint.targetID)-\(place.port)"
-            let id = [plain, plain + place.suffix, "\(plain)\(place.suffix)-\(place.address)"].first {
+            let plain = "\(endpoint.targetID.isEmpty ? endpoint.address : endpoint.targetID)-\(instanceAddress.port)"
+            let id = [
+                plain, plain + instanceAddress.suffix, "\(plain)\(instanceAddress.suffix)-\(instanceAddress.address)",
+            ].first {
                 ids.insert($0).inserted
             }
             guard let id else { continue }
             reading.items.append(
                 CatalogItem(
                     service: service.name, id: id, endpointType: offer.type,
-                    endpoint: HostPort.text(place.address, place.port), tags: pod?.tags ?? tags(ofPod: endpoint.pod),
+                    endpoint: HostPort.text(instanceAddress.address, instanceAddress.port),
+                    tags: pod?.tags ?? tags(ofPod: endpoint.pod),
                     metadata: pod?.metadata, extra: extra, dnsTTL: dnsTTL))
         }
         // Two services may have the same pods, and an address may be in two namespaces.
@@ -151,7 +154,7 @@ struct KubernetesRules: Sendable {
 
     /// An address, port and transport. The sort order decides which gets the unsuffixed ID when a pod has both IPv4 and
     /// IPv6, or the same port on TCP and UDP.
-    private struct Place: Hashable, Comparable {
+    private struct InstanceAddress: Hashable, Comparable {
         let address: String
         let port: Int
         let isDatagram: Bool
@@ -166,7 +169,7 @@ struct KubernetesRules: Sendable {
 
         var suffix: String { (isIPv6 ? "-ipv6" : "") + (isDatagram ? "-udp" : "") }
 
-        static func < (a: Place, b: Place) -> Bool {
+        static func < (a: InstanceAddress, b: InstanceAddress) -> Bool {
             if a.isIPv6 != b.isIPv6 { return b.isIPv6 }
             if a.isDatagram != b.isDatagram { return b.isDatagram }
             return a.address == b.address ? a.port < b.port : a.address < b.address

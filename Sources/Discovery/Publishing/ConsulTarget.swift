@@ -11,7 +11,7 @@ package struct ConsulTarget: RegistryTarget {
 
     package var hasGlobalIDs: Bool { true }
 
-    package func greet() async throws(TargetError) { _ = try await server.ask(.GET, "/v1/status/leader") }
+    package func greet() async throws(TargetError) { _ = try await server.send(.GET, "/v1/status/leader") }
 
     package func register(_ service: PublishedService) async throws(TargetError) -> Int? {
         var members: [(String, JSONValue)] = [
@@ -24,10 +24,10 @@ package struct ConsulTarget: RegistryTarget {
             members.append(("Meta", .object(sorted.map { ($0.key, .string($0.value)) })))
         }
         if let node = service.node {
-            _ = try await server.ask(.PUT, "/v1/catalog/register", .json(entry(service, node, .object(members))))
+            _ = try await server.send(.PUT, "/v1/catalog/register", .json(entry(service, node, .object(members))))
         } else {
             if let check = service.check { members.append(("Check", check.json)) }
-            _ = try await server.ask(.PUT, "/v1/agent/service/register", .json(.object(members)))
+            _ = try await server.send(.PUT, "/v1/agent/service/register", .json(.object(members)))
         }
         return nil
     }
@@ -55,22 +55,22 @@ package struct ConsulTarget: RegistryTarget {
     ) async throws(TargetError) {
         if let node {
             let body = Self.place(node, [("ServiceID", .string(key.id))])
-            _ = try await server.ask(.PUT, "/v1/catalog/deregister", .json(body))
+            _ = try await server.send(.PUT, "/v1/catalog/deregister", .json(body))
         } else {
             // Consul responds with 200 or 404 for an unknown service.
-            _ = try await server.ask(
+            _ = try await server.send(
                 .PUT, "/v1/agent/service/deregister/\(TargetServer.part(key.id))", accepting: [404])
         }
     }
 
     package func registered() async throws(TargetError) -> [PublishedService.Key] {
-        Self.keys(try await server.askJSON("/v1/agent/services"))
+        Self.keys(try await server.getJSON("/v1/agent/services"))
     }
 
     /// Returns the services registered on a catalog node.
     package func registered(onNode name: String) async throws(TargetError) -> [PublishedService.Key] {
         Self.keys(
-            try await server.askJSON("/v1/catalog/node/\(TargetServer.part(name))", accepting: [404])?
+            try await server.getJSON("/v1/catalog/node/\(TargetServer.part(name))", accepting: [404])?
                 .member("Services"))
     }
 
@@ -93,10 +93,10 @@ package struct ConsulKeyTarget: RegistryTarget {
         self.path = path
     }
 
-    package func greet() async throws(TargetError) { _ = try await server.ask(.GET, "/v1/status/leader") }
+    package func greet() async throws(TargetError) { _ = try await server.send(.GET, "/v1/status/leader") }
 
     package func register(_ service: PublishedService) async throws(TargetError) -> Int? {
-        _ = try await server.ask(.PUT, place(service.key), .text(service.endpoint))
+        _ = try await server.send(.PUT, place(service.key), .text(service.endpoint))
         return nil
     }
 
@@ -105,12 +105,12 @@ package struct ConsulKeyTarget: RegistryTarget {
     package func deregister(
         _ key: PublishedService.Key, on node: PublishedService.Node?
     ) async throws(TargetError) {
-        _ = try await server.ask(.DELETE, place(key), accepting: [404])
+        _ = try await server.send(.DELETE, place(key), accepting: [404])
     }
 
     package func registered() async throws(TargetError) -> [PublishedService.Key] {
         let folder = TargetServer.path([path])
-        let list = try await server.askJSON("/v1/kv\(folder)/?keys", accepting: [404])
+        let list = try await server.getJSON("/v1/kv\(folder)/?keys", accepting: [404])
         return (list?.arrayValue ?? []).compactMap { $0.stringValue.flatMap { PublishedService.Key($0, below: path) } }
     }
 

@@ -23,14 +23,14 @@ package struct EtcdTarget: RegistryTarget {
         isForSkyDNS = true
     }
 
-    package func greet() async throws(TargetError) { _ = try await server.ask(.GET, "/version") }
+    package func greet() async throws(TargetError) { _ = try await server.send(.GET, "/version") }
 
     package func register(_ service: PublishedService) async throws(TargetError) -> Int? {
         let record = JSONValue.object([("host", .string(service.address)), ("port", .number("\(service.port)"))])
         let value = isForSkyDNS ? String(decoding: record.serialized(), as: UTF8.self) : service.endpoint
         var fields = [(name: "value", value: value)]
         if let lease = service.lease { fields.append(("ttl", "\(lease)")) }
-        _ = try await server.ask(.PUT, place(service.key), .form(fields))
+        _ = try await server.send(.PUT, requestPath(service.key), .form(fields))
         return nil
     }
 
@@ -41,12 +41,12 @@ package struct EtcdTarget: RegistryTarget {
     package func deregister(
         _ key: PublishedService.Key, on node: PublishedService.Node?
     ) async throws(TargetError) {
-        _ = try await server.ask(.DELETE, place(key), accepting: [404])
+        _ = try await server.send(.DELETE, requestPath(key), accepting: [404])
     }
 
     package func registered() async throws(TargetError) -> [PublishedService.Key] {
         let target = "/v2/keys\(TargetServer.path([path]))?recursive=true"
-        var open = [try await server.askJSON(target, accepting: [404])?.member("node")].compactMap { $0 }
+        var open = [try await server.getJSON(target, accepting: [404])?.member("node")].compactMap { $0 }
         var keys: [PublishedService.Key] = []
         while let node = open.popLast() {
             open += node.member("nodes")?.arrayValue ?? []
@@ -56,7 +56,7 @@ package struct EtcdTarget: RegistryTarget {
         return keys
     }
 
-    private func place(_ key: PublishedService.Key) -> String {
+    private func requestPath(_ key: PublishedService.Key) -> String {
         "/v2/keys" + TargetServer.path([path, key.service, key.id])
     }
 }

@@ -27,12 +27,12 @@ package final class Publisher: Sendable {
         var core: PublisherCore
         var readings: [String: CatalogReading] = [:]
         /// The current warnings, so that each is logged only once.
-        var complaints: Set<String> = []
+        var warnings: Set<String> = []
         /// Whether a listing has arrived since stale registrations were last removed.
         var hasNewList = false
         var pauses = RetryBackoff(first: 250, longest: 30_000, resetThreshold: 1)
         /// When to next verify that the registry still has the registrations without a lease.
-        var nextVerification = ContinuousClock.now + Publisher.look
+        var nextVerification = ContinuousClock.now + Publisher.verificationInterval
         /// When to retry the registry; nil while it is reachable.
         var retryAt: ContinuousClock.Instant?
     }
@@ -48,7 +48,7 @@ package final class Publisher: Sendable {
     private let start = ContinuousClock.now
 
     private static let relist: Duration = .seconds(600)
-    private static let look: Duration = .seconds(30)
+    private static let verificationInterval: Duration = .seconds(30)
     /// The interval between checks for due work.
     private static let step: Duration = .milliseconds(250)
 
@@ -122,21 +122,21 @@ package final class Publisher: Sendable {
         }
     }
 
-    private func take<Thing>(_ news: CatalogEvent<Thing>, _ read: (Thing) -> CatalogReading) {
-        let complaints = state.withLock { state in
+    private func take<SourceObject>(_ news: CatalogEvent<SourceObject>, _ read: (SourceObject) -> CatalogReading) {
+        let warnings = state.withLock { state in
             switch news {
-            case .all(let things):
-                state.readings = things.mapValues(read)
+            case .all(let sourceObjects):
+                state.readings = sourceObjects.mapValues(read)
                 state.hasNewList = true
-            case .one(let id, let thing): state.readings[id] = thing.map(read)
+            case .one(let id, let sourceObject): state.readings[id] = sourceObject.map(read)
             }
             let readings = state.readings.sorted { $0.key < $1.key }.map(\.value)
             state.core.want(readings.flatMap(\.items).compactMap(published))
-            let complaints = Set(readings.flatMap(\.complaints))
-            defer { state.complaints = complaints }
-            return complaints.subtracting(state.complaints).sorted()
+            let warnings = Set(readings.flatMap(\.warnings))
+            defer { state.warnings = warnings }
+            return warnings.subtracting(state.warnings).sorted()
         }
-        for complaint in complaints { logger.warning("\(complaint)") }
+        for warning in warnings { logger.warning("\(warning)") }
         wakeup.yield()
     }
 
@@ -192,7 +192,7 @@ package final class Publisher: Sendable {
     private func verifyPermanentRegistrations() async throws(TargetError) {
         let isDue = state.withLock { state in
             guard state.retryAt == nil, state.nextVerification <= .now else { return false }
-            state.nextVerification = .now + Self.look
+            state.nextVerification = .now + Self.verificationInterval
             return state.core.hasPermanent
         }
         guard isDue else { return }
@@ -251,13 +251,13 @@ package final class Publisher: Sendable {
     private func lose(_ fault: TargetError) {
         guard !Task.isCancelled else { return }
         var random = SystemRandomNumberGenerator()
-        let isNews = state.withLock { state in
+        let isChange = state.withLock { state in
             state.core.markAllPossiblyLost()
             let pause = state.pauses.next(afterUse: state.retryAt == nil ? 1 : 0, random: &random)
             defer { state.retryAt = .now + .milliseconds(pause) }
             return state.retryAt == nil
         }
-        if isNews { logger.error("\(fault.reason); retrying until the registry responds") }
+        if isChange { logger.error("\(fault.reason); retrying until the registry responds") }
     }
 }
 

@@ -13,7 +13,7 @@ struct PublisherCore: Sendable {
         let pause: Int64?
         var due: Int64?
         /// Whether the registry may have lost it.
-        var isDoubtful = false
+        var mayBeLost = false
     }
 
     private struct Refusal: Sendable {
@@ -38,26 +38,26 @@ struct PublisherCore: Sendable {
     }
 
     /// Returns the key by which the registry identifies a registration.
-    private func place(_ key: PublishedService.Key) -> PublishedService.Key {
+    private func targetKey(_ key: PublishedService.Key) -> PublishedService.Key {
         hasGlobalIDs ? PublishedService.Key(service: "", id: key.id) : key
     }
 
     /// Sets the desired registrations. If several have the same key in the registry, the first wins.
     mutating func want(_ services: [PublishedService]) {
-        wanted = Dictionary(services.map { (place($0.key), $0) }) { first, _ in first }
+        wanted = Dictionary(services.map { (targetKey($0.key), $0) }) { first, _ in first }
         refusals = refusals.filter { wanted[$0.key] == $0.value.service }
     }
 
     /// Whether a key in the registry belongs to a desired registration.
-    func wants(_ key: PublishedService.Key) -> Bool { wanted[place(key)] != nil }
+    func wants(_ key: PublishedService.Key) -> Bool { wanted[targetKey(key)] != nil }
 
     /// Marks all registrations as possibly lost, so that they are written again.
-    mutating func markAllPossiblyLost() { for key in written.keys { written[key]?.isDoubtful = true } }
+    mutating func markAllPossiblyLost() { for key in written.keys { written[key]?.mayBeLost = true } }
 
     /// Takes the registry's actual keys and marks the missing registrations as lost.
     mutating func see(_ keys: [PublishedService.Key]) {
-        let present = Set(keys.map(place))
-        for key in written.keys where !present.contains(key) { written[key]?.isDoubtful = true }
+        let present = Set(keys.map(targetKey))
+        for key in written.keys where !present.contains(key) { written[key]?.mayBeLost = true }
     }
 
     /// Whether any written registration has no lease, and so is never refreshed.
@@ -67,11 +67,11 @@ struct PublisherCore: Sendable {
     /// instance.
     func steps(now: Int64) -> [Step] {
         var steps: [Step] = []
-        for (place, service) in wanted.sorted(by: { $0.key < $1.key }) {
-            if let refusal = refusals[place], refusal.until > now { continue }
-            guard let known = written[place], known.service == service, !known.isDoubtful else {
+        for (targetKey, service) in wanted.sorted(by: { $0.key < $1.key }) {
+            if let refusal = refusals[targetKey], refusal.until > now { continue }
+            guard let known = written[targetKey], known.service == service, !known.mayBeLost else {
                 // Deregister first, because the registry may retain the old check's status.
-                if let old = written[place]?.service, old.check != service.check { steps.append(.deregister(old)) }
+                if let old = written[targetKey]?.service, old.check != service.check { steps.append(.deregister(old)) }
                 steps.append(.register(service))
                 continue
             }
@@ -88,13 +88,13 @@ struct PublisherCore: Sendable {
             let seconds = lease ?? service.lease
             // The configured interval does not apply to a lease that differs from the requested one.
             let pause = seconds.map { lease == nil ? renewal ?? $0.thirdInMilliseconds : $0.thirdInMilliseconds }
-            written[place(service.key)] = Written(service: service, pause: pause, due: pause.map { now + $0 })
-            refusals[place(service.key)] = nil
+            written[targetKey(service.key)] = Written(service: service, pause: pause, due: pause.map { now + $0 })
+            refusals[targetKey(service.key)] = nil
         case .refresh(let service):
-            let place = place(service.key)
-            let due = written[place]?.pause.map { now + $0 }
-            written[place]?.due = due
-        case .deregister(let service): written[place(service.key)] = nil
+            let targetKey = targetKey(service.key)
+            let due = written[targetKey]?.pause.map { now + $0 }
+            written[targetKey]?.due = due
+        case .deregister(let service): written[targetKey(service.key)] = nil
         }
     }
 
@@ -102,8 +102,8 @@ struct PublisherCore: Sendable {
     mutating func refused(_ step: Step, now: Int64) {
         switch step {
         case .register(let service), .refresh(let service):
-            refusals[place(service.key)] = Refusal(service: service, until: now + Self.refusalTime)
-        case .deregister(let service): written[place(service.key)] = nil
+            refusals[targetKey(service.key)] = Refusal(service: service, until: now + Self.refusalTime)
+        case .deregister(let service): written[targetKey(service.key)] = nil
         }
     }
 }

@@ -14,7 +14,7 @@ package struct RegdnsTarget: RegistryTarget {
     package var supportsOutOfService: Bool { true }
     package var defaultLease: Int? { 60 }
 
-    package func greet() async throws(TargetError) { _ = try await server.ask(.GET, "/uptime") }
+    package func greet() async throws(TargetError) { _ = try await server.send(.GET, "/uptime") }
 
     package func register(_ service: PublishedService) async throws(TargetError) -> Int? {
         let attributes = service.attributes.sorted { $0.key < $1.key }
@@ -32,13 +32,13 @@ package struct RegdnsTarget: RegistryTarget {
         }
         let lease = service.lease ?? defaultLease
         if let lease { members.append(("ttl", .number("\(lease)"))) }
-        let reply = try await server.ask(.POST, "/api/v1/instances", .json(.object(members)))
+        let reply = try await server.send(.POST, "/api/v1/instances", .json(.object(members)))
         let given = (try? JSONValue.parse(reply.body))?.member("ttl")?.int64Value.map { Int($0) }
         return given == lease ? nil : given
     }
 
     package func refresh(_ service: PublishedService) async throws(TargetError) {
-        let reply = try await server.ask(.PUT, place(service.key) + "/heartbeat", accepting: [404, 410])
+        let reply = try await server.send(.PUT, requestPath(service.key) + "/heartbeat", accepting: [404, 410])
         if reply.status >= 400 { _ = try await register(service) }
     }
 
@@ -48,7 +48,7 @@ package struct RegdnsTarget: RegistryTarget {
             let part = services[start..<min(start + Self.maxBatchSize, services.count)]
             let ids = JSONValue.array(part.map { .string($0.key.id) })
             let body = TargetServer.Body.json(.object([("ids", ids)]))
-            let reply = try await server.ask(.POST, "/api/v1/heartbeats", body, accepting: [404])
+            let reply = try await server.send(.POST, "/api/v1/heartbeats", body, accepting: [404])
             // Older servers do not support batched heartbeats.
             if let gone = (try? JSONValue.parse(reply.body))?.member("gone")?.arrayValue {
                 let lost = Set(gone.compactMap(\.stringValue))
@@ -66,11 +66,11 @@ package struct RegdnsTarget: RegistryTarget {
     package func deregister(
         _ key: PublishedService.Key, on node: PublishedService.Node?
     ) async throws(TargetError) {
-        _ = try await server.ask(.DELETE, place(key), accepting: [404, 410])
+        _ = try await server.send(.DELETE, requestPath(key), accepting: [404, 410])
     }
 
     package func registered() async throws(TargetError) -> [PublishedService.Key] {
-        let list = try await server.askJSON("/api/v1/instances?status=ALL&fields=service_name")
+        let list = try await server.getJSON("/api/v1/instances?status=ALL&fields=service_name")
         return (list?.member("instances")?.arrayValue ?? []).compactMap { one in
             guard let id = one.member("id")?.stringValue, let service = one.member("service_name")?.stringValue else {
                 return nil
@@ -79,5 +79,5 @@ package struct RegdnsTarget: RegistryTarget {
         }
     }
 
-    private func place(_ key: PublishedService.Key) -> String { "/api/v1/instances/\(TargetServer.part(key.id))" }
+    private func requestPath(_ key: PublishedService.Key) -> String { "/api/v1/instances/\(TargetServer.part(key.id))" }
 }

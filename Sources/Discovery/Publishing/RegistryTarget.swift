@@ -52,7 +52,7 @@ extension RegistryTarget {
 package struct TargetError: Error, Hashable, Sendable, CustomStringConvertible {
     package enum Kind: Sendable {
         /// The registry is unreachable or temporarily unavailable, so the request is retried.
-        case away
+        case unavailable
         /// The registry rejected the request and would do so again.
         case refused
     }

@@ -25,7 +25,7 @@ package struct TargetServer: Sendable {
     }
 
     /// Sends a request. Throws for a status outside 2xx unless it is in `accepted`.
-    func ask(
+    func send(
         _ method: HTTPMethod, _ target: String, _ body: Body? = nil, accepting accepted: Set<Int> = []
     ) async throws(TargetError) -> HTTPReply {
         var request = HTTPRequest(method, target)
@@ -43,27 +43,27 @@ package struct TargetServer: Sendable {
         do throws(HTTPRequestError) {
             reply = try await agent.send(request)
         } catch {
-            throw TargetError(error.kind == .request ? .refused : .away, "\(error.server) \(error.why)")
+            throw TargetError(error.kind == .request ? .refused : .unavailable, "\(error.server) \(error.why)")
         }
         guard !(200..<300).contains(reply.status), !accepted.contains(reply.status) else { return reply }
         // These statuses mean overloaded or leaderless. Any other error would recur on a retry.
-        let isAway = reply.status >= 500 || [408, 429].contains(reply.status)
+        let isUnavailable = reply.status >= 500 || [408, 429].contains(reply.status)
         let reason = "\(agent.origin) responded with status \(reply.status)\(words(reply))"
-        throw TargetError(isAway ? .away : .refused, reason)
+        throw TargetError(isUnavailable ? .unavailable : .refused, reason)
     }
 
     /// Sends a GET request and parses the JSON response. Returns nil for an `accepted` error status.
-    func askJSON(_ target: String, accepting accepted: Set<Int> = []) async throws(TargetError) -> JSONValue? {
-        let reply = try await ask(.GET, target, accepting: accepted)
+    func getJSON(_ target: String, accepting accepted: Set<Int> = []) async throws(TargetError) -> JSONValue? {
+        let reply = try await send(.GET, target, accepting: accepted)
         guard (200..<300).contains(reply.status) else { return nil }
         guard let value = try? JSONValue.parse(reply.body) else {
-            throw TargetError(.away, "\(agent.origin) responded with invalid JSON")
+            throw TargetError(.unavailable, "\(agent.origin) responded with invalid JSON")
         }
         return value
     }
 
-    private func set(_ octets: [UInt8], _ type: String, in request: inout HTTPRequest) {
-        request.body = octets
+    private func set(_ bytes: [UInt8], _ type: String, in request: inout HTTPRequest) {
+        request.body = bytes
         request.headers.add(name: "Content-Type", value: type)
     }
 

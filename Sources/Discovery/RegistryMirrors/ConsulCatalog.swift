@@ -6,12 +6,12 @@ import Synchronization
 /// A source that mirrors the services of an external Consul cluster. It uses one blocking query for the service names
 /// and one for each service.
 final class ConsulCatalog: SharedCatalogSource {
-    typealias Thing = RetainingList<ConsulInstance>.Element
+    typealias SourceObject = RetainingList<ConsulInstance>.Element
 
     fileprivate struct State: Sendable {
         var list = RetainingList<ConsulInstance>()
         /// Whether Consul has been unreachable since the last full listing.
-        var isBroken = false
+        var hadOutage = false
     }
 
     /// The maximum number of concurrent service queries. Further services take turns. Consul allows 200 connections per
@@ -27,16 +27,16 @@ final class ConsulCatalog: SharedCatalogSource {
         self.clock = clock
     }
 
-    func follow(_ tell: @escaping @Sendable (CatalogEvent<Thing>) -> Void) async throws(CatalogError) {
+    func follow(_ emit: @escaping @Sendable (CatalogEvent<SourceObject>) -> Void) async throws(CatalogError) {
         try await servers.follow { server throws(CatalogError) in
             do throws(CatalogError) {
-                try await ConsulSession(server, maxConcurrentRequests: Self.maxConcurrentRequests) { news in
+                try await ConsulSession(server, maxConcurrentRequests: Self.maxConcurrentRequests) { changes in
                     let now = self.clock.monotonicMilliseconds()
-                    let things = self.state.withLock { $0.take(news, now: now) }
-                    if let things { tell(.all(things)) }
+                    let sourceObjects = self.state.withLock { $0.take(changes, now: now) }
+                    if let sourceObjects { emit(.all(sourceObjects)) }
                 }.run()
             } catch {
-                if !Task.isCancelled { state.withLock { $0.isBroken = true } }
+                if !Task.isCancelled { state.withLock { $0.hadOutage = true } }
                 throw error
             }
         }
@@ -44,33 +44,35 @@ final class ConsulCatalog: SharedCatalogSource {
 
     func isReachable(within timeout: Duration) async -> Bool {
         let isReachable = await servers.responds(to: "/v1/status/leader", within: timeout)
-        if !isReachable { state.withLock { $0.isBroken = true } }
+        if !isReachable { state.withLock { $0.hadOutage = true } }
         return isReachable
     }
 
-    func read(_ thing: Thing) -> CatalogReading {
-        thing.reading { instance in CatalogReading(items: instance.item.map { [$0] } ?? []) }
+    func read(_ sourceObject: SourceObject) -> CatalogReading {
+        sourceObject.reading { instance in CatalogReading(items: instance.item.map { [$0] } ?? []) }
     }
 }
 
 extension ConsulCatalog.State {
     /// Applies an update and returns all instances, or nil if nothing changed.
-    fileprivate mutating func take(_ news: ConsulSession.News, now: Int64) -> [String: ConsulCatalog.Thing]? {
+    fileprivate mutating func take(_ changes: ConsulSession.Update, now: Int64) -> [String: ConsulCatalog.SourceObject]?
+    {
         func byID(_ instances: some Sequence<ConsulInstance>) -> [String: ConsulInstance] {
             Dictionary(instances.map { ($0.id, $0) }) { _, last in last }
         }
-        switch news {
+        switch changes {
         case .all(let services):
             // After an outage, a missing instance may only have been lost in a server restart, so it is retained for a
             // while.
-            _ = list.take(byID(services.values.joined()), isDoubtful: isBroken, now: now)
-            isBroken = false
+            _ = list.take(byID(services.values.joined()), mayBeIncomplete: hadOutage, now: now)
+            hadOutage = false
             return list.all
         case .some(let services):
             var isChanged = list.drop(now: now)
             for (name, instances) in services {
                 isChanged =
-                    list.take(byID(instances), part: { $0.service == name }, isDoubtful: false, now: now) || isChanged
+                    list.take(byID(instances), part: { $0.service == name }, mayBeIncomplete: false, now: now)
+                    || isChanged
             }
             return isChanged ? list.all : nil
         }

@@ -27,11 +27,11 @@ package struct ConsulDiscovery: DiscoverySource {
             token = nil
             return
         }
-        let octets = try file.read()
-        guard octets.allSatisfy({ 0x21...0x7e ~= $0 }) else {
+        let bytes = try file.read()
+        guard bytes.allSatisfy({ 0x21...0x7e ~= $0 }) else {
             throw file.error("contains spaces or non-ASCII characters")
         }
-        token = String(decoding: octets, as: UTF8.self)
+        token = String(decoding: bytes, as: UTF8.self)
     }
 
     package func makeSource(_ context: SourceContext) -> RunningSource {

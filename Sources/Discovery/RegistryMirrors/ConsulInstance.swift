@@ -20,8 +20,8 @@ struct ConsulInstance: Hashable, Sendable {
         else { return nil }
         self.service = service
         let serviceID = body.member("ID")?.stringValue ?? service
-        let place = PercentText.encode(nodeName.utf8, where: PercentText.isUnreserved)
-        id = "\(String(decoding: place, as: UTF8.self)):\(serviceID)"
+        let encodedNode = PercentText.encode(nodeName.utf8, where: PercentText.isUnreserved)
+        id = "\(String(decoding: encodedNode, as: UTF8.self)):\(serviceID)"
         var metadata: [(String, JSONValue)] = []
         if case .object(let members)? = body.member("Meta") { metadata = members }
         guard !metadata.contains(where: { $0.0 == CatalogOrigin.mirrorMark }) else {

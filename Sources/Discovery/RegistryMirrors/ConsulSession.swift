@@ -7,7 +7,7 @@ import RegistryStore
 /// Watches one Consul server. Tracks the blocking queries in flight and collects their results into updates.
 final class ConsulSession {
     /// Instances by service name. An empty array means that the service was removed.
-    enum News {
+    enum Update {
         case all([String: [ConsulInstance]])
         case some([String: [ConsulInstance]])
     }
@@ -33,30 +33,30 @@ final class ConsulSession {
         case service(String, [ConsulInstance], QueryCursor)
         /// The timer for reporting the collected changes has fired.
         case reportDue
-        case look
+        case expiryDue
     }
 
     private typealias Events = ThrowingTaskGroup<Event, any Error>
 
     private let server: RegistryServers.Server
     private let maxConcurrentRequests: Int
-    private let tell: (News) -> Void
+    private let emit: (Update) -> Void
 
     /// The service names, or nil before the first response.
     private var names: Set<String>?
     /// Services that have not been queried yet. `waiting` holds those that wait for a free query slot.
     private var new: [String] = []
-    private var waiting: [(name: String, turn: QueryCursor)] = []
+    private var waiting: [(name: String, cursor: QueryCursor)] = []
     /// Services with a query in flight. The value is whether it is the service's first query.
     private var inFlight: [String: Bool] = [:]
-    private var news: [String: [ConsulInstance]] = [:]
+    private var changes: [String: [ConsulInstance]] = [:]
     private var isFirst = true
     private var isReportScheduled = false
 
     /// The maximum number of concurrent first queries for new services.
     private static let maxInitialQueries = 16
     /// The blocking query wait times in seconds. The short one is used when services have to take turns.
-    private static let (hold, shortHold) = (60, 2)
+    private static let (waitSeconds, shortWaitSeconds) = (60, 2)
     /// How long changes are collected, so that related ones are reported together.
     private static let batchDelay: Duration = .milliseconds(50)
     private static let expiryInterval: Duration = .seconds(10)
@@ -64,11 +64,11 @@ final class ConsulSession {
     /// - Parameters:
     ///   - maxConcurrentRequests: The maximum number of concurrent service queries, not counting those for new
     ///     services.
-    ///   - tell: Receives the full listing first and then the changes, plus an empty update at regular intervals.
-    init(_ server: RegistryServers.Server, maxConcurrentRequests: Int, tell: @escaping (News) -> Void) {
+    ///   - emit: Receives the full listing first and then the changes, plus an empty update at regular intervals.
+    init(_ server: RegistryServers.Server, maxConcurrentRequests: Int, emit: @escaping (Update) -> Void) {
         self.server = server
         self.maxConcurrentRequests = maxConcurrentRequests
-        self.tell = tell
+        self.emit = emit
     }
 
     /// Runs until the server fails, or the task is cancelled.
@@ -77,7 +77,7 @@ final class ConsulSession {
             try await withThrowingTaskGroup(of: Event.self) { group in
                 defer { group.cancelAll() }
                 queryNames(QueryCursor(), &group)
-                wait(for: .look, Self.expiryInterval, &group)
+                wait(for: .expiryDue, Self.expiryInterval, &group)
                 while let event = try await group.next() {
                     take(event, &group)
                     queryServices(&group)
@@ -85,39 +85,40 @@ final class ConsulSession {
                 }
             }
         } catch {
-            throw error as? CatalogError ?? server.fault("cannot be watched: \(error)")
+            throw error as? CatalogError ?? server.sourceError("cannot be watched: \(error)")
         }
     }
 
     private func take(_ event: Event, _ group: inout Events) {
         switch event {
-        case .names(let now, let turn):
+        case .names(let now, let cursor):
             let known = names ?? []
-            for name in known.subtracting(now) { news[name] = [] }
+            for name in known.subtracting(now) { changes[name] = [] }
             new = new.filter(now.contains) + now.subtracting(known).filter { inFlight[$0] == nil }.sorted()
             waiting.removeAll { !now.contains($0.name) }
             names = now
-            queryNames(turn, &group)
-        case .service(let name, let instances, let turn):
+            queryNames(cursor, &group)
+        case .service(let name, let instances, let cursor):
             inFlight[name] = nil
             guard names?.contains(name) == true else { return }
-            news[name] = instances
-            waiting.append((name, turn))
+            changes[name] = instances
+            waiting.append((name, cursor))
         case .reportDue:
             isReportScheduled = false
-            tell(isFirst ? .all(news) : .some(news))
+            emit(isFirst ? .all(changes) : .some(changes))
             isFirst = false
-            news = [:]
-        case .look:
+            changes = [:]
+        case .expiryDue:
             // An empty update lets the catalog drop instances that have been missing for too long.
-            if !isFirst { tell(.some([:])) }
-            wait(for: .look, Self.expiryInterval, &group)
+            if !isFirst { emit(.some([:])) }
+            wait(for: .expiryDue, Self.expiryInterval, &group)
         }
     }
 
     private func scheduleReport(_ group: inout Events) {
         // Report nothing until every new service has had its first response.
-        guard names != nil, !isReportScheduled, new.isEmpty, !inFlight.values.contains(true), isFirst || !news.isEmpty
+        guard names != nil, !isReportScheduled, new.isEmpty, !inFlight.values.contains(true),
+            isFirst || !changes.isEmpty
         else {
             return
         }
@@ -134,13 +135,14 @@ final class ConsulSession {
 
     // MARK: Queries
 
-    private func queryNames(_ turn: QueryCursor, _ group: inout Events) {
+    private func queryNames(_ cursor: QueryCursor, _ group: inout Events) {
         let server = server
         group.addTask {
             let path = "/v1/catalog/services"
-            let (json, next) = try await ConsulSession.ask(server, path, turn, hold: ConsulSession.hold)
+            let (json, next) = try await ConsulSession.fetch(
+                server, path, cursor, waitSeconds: ConsulSession.waitSeconds)
             guard case .object(let members) = json else {
-                throw server.fault("sent an invalid Consul service list")
+                throw server.sourceError("sent an invalid Consul service list")
             }
             return .names(Set(members.map(\.0)), next)
         }
@@ -150,39 +152,41 @@ final class ConsulSession {
         while !new.isEmpty, inFlight.values.count(where: { $0 }) < Self.maxInitialQueries {
             let name = new.removeFirst()
             inFlight[name] = true
-            ask(name, QueryCursor(), hold: Self.hold, &group)
+            fetch(name, QueryCursor(), waitSeconds: Self.waitSeconds, &group)
         }
-        let hold = waiting.count + inFlight.count > maxConcurrentRequests ? Self.shortHold : Self.hold
+        let waitSeconds =
+            waiting.count + inFlight.count > maxConcurrentRequests ? Self.shortWaitSeconds : Self.waitSeconds
         while !waiting.isEmpty, inFlight.count < maxConcurrentRequests {
-            let (name, turn) = waiting.removeFirst()
+            let (name, cursor) = waiting.removeFirst()
             inFlight[name] = false
-            ask(name, turn, hold: hold, &group)
+            fetch(name, cursor, waitSeconds: waitSeconds, &group)
         }
     }
 
-    private func ask(_ name: String, _ turn: QueryCursor, hold: Int, _ group: inout Events) {
+    private func fetch(_ name: String, _ cursor: QueryCursor, waitSeconds: Int, _ group: inout Events) {
         let server = server
         group.addTask {
             let path = "/v1/health/service/\(PercentEncoding.part(name))"
-            let (json, next) = try await ConsulSession.ask(server, path, turn, hold: hold)
+            let (json, next) = try await ConsulSession.fetch(server, path, cursor, waitSeconds: waitSeconds)
             guard let list = json.arrayValue else {
-                throw server.fault("sent an invalid Consul instance list")
+                throw server.sourceError("sent an invalid Consul instance list")
             }
             return .service(name, list.compactMap { ConsulInstance($0, service: name) }, next)
         }
     }
 
-    private static func ask(
-        _ server: RegistryServers.Server, _ path: String, _ turn: QueryCursor, hold: Int
+    private static func fetch(
+        _ server: RegistryServers.Server, _ path: String, _ cursor: QueryCursor, waitSeconds: Int
     ) async throws(CatalogError) -> (JSONValue, QueryCursor) {
-        try await RegistryServers.pause(turn.pause)
-        let query = turn.index > 0 ? "?index=\(turn.index)&wait=\(hold)s" : ""
+        try await RegistryServers.pause(cursor.pause)
+        let query = cursor.index > 0 ? "?index=\(cursor.index)&wait=\(waitSeconds)s" : ""
         // Consul adds up to 1/16 of the wait time as jitter.
-        let reply = try await server.get(path + query, wait: turn.index > 0 ? .seconds(hold + hold / 16) : .zero)
+        let reply = try await server.get(
+            path + query, wait: cursor.index > 0 ? .seconds(waitSeconds + waitSeconds / 16) : .zero)
         guard reply.status == 200 else { throw server.refusal(reply, "services") }
         guard let index = reply.headers.first(name: "X-Consul-Index").flatMap({ UInt64($0) }), index > 0,
             let json = try? JSONValue.parse(reply.body)
-        else { throw server.fault("sent a response that is not from the Consul API") }
-        return (json, QueryCursor(after: turn.index, index))
+        else { throw server.sourceError("sent a response that is not from the Consul API") }
+        return (json, QueryCursor(after: cursor.index, index))
     }
 }

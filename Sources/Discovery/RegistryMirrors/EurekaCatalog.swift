@@ -8,12 +8,12 @@ import Synchronization
 /// A source that mirrors the instances of an external Eureka server. Like a Eureka client, it fetches the full list and
 /// then polls for deltas.
 final class EurekaCatalog: SharedCatalogSource {
-    typealias Thing = RetainingList<RemoteEurekaInstance>.Element
+    typealias SourceObject = RetainingList<RemoteEurekaInstance>.Element
 
     private struct State: Sendable {
         var list = RetainingList<RemoteEurekaInstance>()
         /// Whether Eureka has been unreachable since the last full listing.
-        var isBroken = false
+        var hadOutage = false
     }
 
     private let servers: RegistryServers
@@ -28,17 +28,17 @@ final class EurekaCatalog: SharedCatalogSource {
         self.clock = clock
     }
 
-    func follow(_ tell: @escaping @Sendable (CatalogEvent<Thing>) -> Void) async throws(CatalogError) {
+    func follow(_ emit: @escaping @Sendable (CatalogEvent<SourceObject>) -> Void) async throws(CatalogError) {
         try await servers.follow { server throws(CatalogError) in
             do throws(CatalogError) {
-                var hasChanges = try await readAll(server, tell, isFirst: true)
+                var hasChanges = try await readAll(server, emit, isFirst: true)
                 while true {
                     try await RegistryServers.pause(interval)
-                    if hasChanges, try await readChanges(server, tell) { continue }
-                    hasChanges = try await readAll(server, tell, isFirst: false)
+                    if hasChanges, try await readChanges(server, emit) { continue }
+                    hasChanges = try await readAll(server, emit, isFirst: false)
                 }
             } catch {
-                if !Task.isCancelled { state.withLock { $0.isBroken = true } }
+                if !Task.isCancelled { state.withLock { $0.hadOutage = true } }
                 throw error
             }
         }
@@ -46,7 +46,7 @@ final class EurekaCatalog: SharedCatalogSource {
 
     /// Fetches the full list and returns whether the server also supports deltas.
     private func readAll(
-        _ server: RegistryServers.Server, _ tell: (CatalogEvent<Thing>) -> Void, isFirst: Bool
+        _ server: RegistryServers.Server, _ emit: (CatalogEvent<SourceObject>) -> Void, isFirst: Bool
     ) async throws(CatalogError) -> Bool {
         let reply = try await server.get("/apps", ["Accept": ApplicationList.accept])
         guard reply.status == 200 else { throw server.refusal(reply, "applications") }
@@ -56,12 +56,12 @@ final class EurekaCatalog: SharedCatalogSource {
         let isChanged = state.withLock { state in
             // A server with deltas reports deletions there, so an instance that is only missing from the full list may
             // have been lost in a restart. The same applies after an outage, or if the list is empty.
-            let isDoubtful = all.hasChanges || state.isBroken || list.isEmpty
-            state.isBroken = false
-            return state.list.take(list, isDoubtful: isDoubtful, now: now)
+            let mayBeIncomplete = all.hasChanges || state.hadOutage || list.isEmpty
+            state.hadOutage = false
+            return state.list.take(list, mayBeIncomplete: mayBeIncomplete, now: now)
         }
         if isFirst, all.hasChanges { try await dropDeleted(server) }
-        if isChanged || isFirst { tell(.all(state.withLock { $0.list.all })) }
+        if isChanged || isFirst { emit(.all(state.withLock { $0.list.all })) }
         return all.hasChanges
     }
 
@@ -87,11 +87,11 @@ final class EurekaCatalog: SharedCatalogSource {
 
     /// Fetches and applies a delta. Returns whether the local list now matches the server's hash.
     private func readChanges(
-        _ server: RegistryServers.Server, _ tell: (CatalogEvent<Thing>) -> Void
+        _ server: RegistryServers.Server, _ emit: (CatalogEvent<SourceObject>) -> Void
     ) async throws(CatalogError) -> Bool {
         guard let changes = try await readDelta(server) else { return false }
         let now = clock.monotonicMilliseconds()
-        let (isChanged, isWhole, things) = state.withLock { state in
+        let (isChanged, isWhole, sourceObjects) = state.withLock { state in
             var isChanged = state.list.drop(now: now)
             for change in changes.instances {
                 isChanged = state.list.set(change.name, change.isGone ? nil : change) || isChanged
@@ -99,17 +99,17 @@ final class EurekaCatalog: SharedCatalogSource {
             let isWhole = ApplicationList.hash(of: state.list.listed) == changes.hash
             return (isChanged, isWhole, state.list.all)
         }
-        if isChanged { tell(.all(things)) }
+        if isChanged { emit(.all(sourceObjects)) }
         return isWhole
     }
 
     private static func parse(
         _ reply: HTTPReply, _ server: RegistryServers.Server
     ) throws(CatalogError) -> ApplicationList {
-        do throws(ApplicationList.Fault) {
+        do throws(ApplicationList.ParseError) {
             return try ApplicationList(parsing: reply.body)
         } catch {
-            throw server.fault(error.reason)
+            throw server.sourceError(error.reason)
         }
     }
 
@@ -118,11 +118,11 @@ final class EurekaCatalog: SharedCatalogSource {
         await servers.responds(to: "/apps/REGDNS-PROBE", within: timeout)
     }
 
-    func read(_ thing: Thing) -> CatalogReading {
-        thing.reading { instance in
+    func read(_ sourceObject: SourceObject) -> CatalogReading {
+        sourceObject.reading { instance in
             CatalogReading(
                 items: instance.registration.map { [CatalogItem(registration: $0)] } ?? [],
-                complaints: instance.problem.map { [$0] } ?? [])
+                warnings: instance.problem.map { [$0] } ?? [])
         }
     }
 }

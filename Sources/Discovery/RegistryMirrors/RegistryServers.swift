@@ -38,11 +38,11 @@ final class RegistryServers: Sendable {
         /// Returns the error for a failed list request. `what` names the objects, such as "services".
         func refusal(_ reply: HTTPReply, _ what: String) -> CatalogError {
             let remedy = [401, 403].contains(reply.status) ? "; use credentials with read access" : ""
-            return fault("failed to list \(what) (status \(reply.status))\(remedy)")
+            return sourceError("failed to list \(what) (status \(reply.status))\(remedy)")
         }
 
         /// Returns an error whose text is the server's address followed by `reason`.
-        func fault(_ reason: String) -> CatalogError { CatalogError("\(agent.origin) \(reason)") }
+        func sourceError(_ reason: String) -> CatalogError { CatalogError("\(agent.origin) \(reason)") }
     }
 
     private static let maxResponseBytes = 256 << 20
@@ -77,7 +77,7 @@ final class RegistryServers: Sendable {
     /// Calls `body` with the current server. If it throws, tries each of the other servers once.
     func follow(_ body: (Server) async throws(CatalogError) -> Void) async throws(CatalogError) {
         var reasons: [String] = []
-        for left in (0..<servers.count).reversed() {
+        for remaining in (0..<servers.count).reversed() {
             let number = failures.load(ordering: .relaxed)
             do throws(CatalogError) {
                 return try await body(servers[number % servers.count])
@@ -85,7 +85,7 @@ final class RegistryServers: Sendable {
                 // Cancellation does not mean that the server failed.
                 guard !Task.isCancelled else { throw error }
                 failures.store((number + 1) % servers.count, ordering: .relaxed)
-                if left > 0 { logger.warning("\(error.reason); trying the next server") }
+                if remaining > 0 { logger.warning("\(error.reason); trying the next server") }
                 reasons.append(error.reason)
             }
         }

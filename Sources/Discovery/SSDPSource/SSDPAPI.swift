@@ -24,7 +24,7 @@ struct SSDPAPI: Sendable {
         ) {
             routes.add(method, Self.path + more, Operation(name, access: .tenant, handle: handle).forOperators)
         }
-        add(.get, "", "SSDPURNs") { _ throws(APIError) in answer(list.look().names) }
+        add(.get, "", "SSDPURNs") { _ throws(APIError) in response(list.look().names) }
         add(.put, "", "SetSSDPURNs") { invocation throws(APIError) in
             let names = try Self.names(invocation.call.body)
             return try await change { (known) throws(APIError) in known = names }
@@ -32,7 +32,7 @@ struct SSDPAPI: Sendable {
         add(.post, "", "AddSSDPURNs") { invocation throws(APIError) in
             let added = try Self.names(invocation.call.body)
             return try await change { (known) throws(APIError) in
-                do throws(SSDPNames.Fault) {
+                do throws(SSDPNames.ParseError) {
                     for (urn, tag) in added.tags.sorted(by: { $0.key < $1.key }) { try known.add(urn, tag: tag) }
                 } catch {
                     throw Self.refusal.with(detail: "the result \(error.reason)")
@@ -48,26 +48,28 @@ struct SSDPAPI: Sendable {
             }
         }
         add(.delete, "", "ForgetSSDPURNs") { _ throws(APIError) in
-            try await apply([.delete(namespace: SSDPURNList.place.namespace, key: SSDPURNList.place.key)])
-            return answer(list.look().names)
+            try await apply([
+                .delete(namespace: SSDPURNList.storeLocation.namespace, key: SSDPURNList.storeLocation.key)
+            ])
+            return response(list.look().names)
         }
     }
 
     private static func names(_ body: [UInt8]) throws(APIError) -> SSDPNames {
-        do throws(SSDPNames.Fault) {
+        do throws(SSDPNames.ParseError) {
             return try SSDPNames(parsing: body)
         } catch {
             throw refusal.with(detail: "the body \(error.reason)")
         }
     }
 
-    private func answer(_ names: SSDPNames) -> HTTPResponse {
+    private func response(_ names: SSDPNames) -> HTTPResponse {
         HTTPResponse(status: .ok, headers: [.contentType: HTTPResponse.jsonType], body: .bytes(names.json))
     }
 
     /// Applies `body` to the current list and stores the result, retrying on conflicts.
     private func change(_ body: (inout SSDPNames) throws(APIError) -> Void) async throws(APIError) -> HTTPResponse {
-        let (namespace, key) = SSDPURNList.place
+        let (namespace, key) = SSDPURNList.storeLocation
         for _ in 0..<Self.maxAttempts {
             let entry = registry.entry(namespace: namespace, key: key)
             var names = list.look().names
@@ -79,7 +81,7 @@ struct SSDPAPI: Sendable {
                         namespace: namespace, key: key, value: .bytes(names.json), lease: .permanent,
                         preconditions: [condition])
                 ])
-                return answer(names)
+                return response(names)
             } catch .preconditionFailed {
                 continue
             } catch {

@@ -7,7 +7,7 @@ import Synchronization
 
 /// A source that registers the devices that announce themselves by SSDP on the configured interfaces.
 package final class SSDPCatalog: CatalogSource {
-    package enum Thing: Sendable {
+    package enum SourceObject: Sendable {
         case device(SSDPDevice)
         /// A placeholder for devices that were registered before startup and may not have announced themselves yet.
         case others
@@ -23,7 +23,7 @@ package final class SSDPCatalog: CatalogSource {
         var isComplete = false
     }
 
-    private let choice: SSDPConfiguration
+    private let configuration: SSDPConfiguration
     private let list: SSDPURNList
     private let clock: RegistryClock
     private let ports: SSDPPorts
@@ -38,36 +38,36 @@ package final class SSDPCatalog: CatalogSource {
     private static let searches: [Int64] = [0, 1_000, 3_000]
     /// How long discovery takes, in milliseconds. Without searches, it is the interval at which devices announce
     /// themselves.
-    private var answerTime: Int64 { choice.search == nil ? 1_800_000 : 8_000 }
+    private var discoveryTime: Int64 { configuration.search == nil ? 1_800_000 : 8_000 }
 
-    package init(_ choice: SSDPConfiguration, _ list: SSDPURNList, clock: RegistryClock) {
-        self.choice = choice
+    package init(_ configuration: SSDPConfiguration, _ list: SSDPURNList, clock: RegistryClock) {
+        self.configuration = configuration
         self.list = list
         self.clock = clock
-        ports = SSDPPorts(choice.interfaces)
+        ports = SSDPPorts(configuration.interfaces)
     }
 
     // MARK: Listening for devices
 
-    package func follow(_ tell: @escaping @Sendable (CatalogEvent<Thing>) -> Void) async throws(CatalogError) {
-        let (news, wake) = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
+    package func follow(_ emit: @escaping @Sendable (CatalogEvent<SourceObject>) -> Void) async throws(CatalogError) {
+        let (wakeups, wake) = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
         wakes.withLock { $0 = wake }
-        let fault = await withTaskGroup(of: CatalogError?.self) { group in
+        let failure = await withTaskGroup(of: CatalogError?.self) { group in
             group.addTask { await self.watch() }
             group.addTask {
-                for await _ in news {
-                    tell(.all(self.things()))
+                for await _ in wakeups {
+                    emit(.all(self.sourceObjects()))
                     // Combine a burst of announcements into one listing. The sleep only throws on cancellation.
                     try? await Task.sleep(for: .milliseconds(50))
                 }
                 return nil
             }
-            let fault = await group.next() ?? nil
+            let failure = await group.next() ?? nil
             group.cancelAll()
-            return fault
+            return failure
         }
         await ports.close()
-        if let fault { throw fault }
+        if let failure { throw failure }
     }
 
     /// Tracks interfaces, sends searches and expires devices, until the task is cancelled or no socket is open.
@@ -75,15 +75,15 @@ package final class SSDPCatalog: CatalogSource {
         var searches: [Int64] = []
         var isFirst = true
         while !Task.isCancelled {
-            let hasNewPort = await ports.update { [self] in hear($0, at: $1) }
+            let hasNewPort = await ports.update { [self] in receive($0, at: $1) }
             let now = clock.monotonicMilliseconds()
             let (names, problem) = list.look()
-            if let silence = ports.silence { return CatalogError(silence) }
+            if let unavailableReason = ports.unavailableReason { return CatalogError(unavailableReason) }
             let hasNewNames = state.withLock { state in
-                state.devices.close(ports.closed, now: now, searchTime: answerTime)
+                state.devices.close(ports.closed, now: now, searchTime: discoveryTime)
                 let hasNewNames = state.devices.use(names)
                 let hasExpired = state.devices.expire(now: now)
-                let completeAt = state.completeAt ?? now + answerTime
+                let completeAt = state.completeAt ?? now + discoveryTime
                 state.completeAt = completeAt
                 let remarks = ports.problems + [problem].compactMap { $0 } + self.remarks(state.devices)
                 if isFirst || hasNewNames || hasExpired || remarks != state.remarks
@@ -95,7 +95,7 @@ package final class SSDPCatalog: CatalogSource {
                 state.isComplete = now >= completeAt
                 return hasNewNames
             }
-            if choice.search != nil {
+            if configuration.search != nil {
                 if isFirst || hasNewPort || hasNewNames { searches = Self.searches.map { now + $0 } }
                 if let next = searches.first, next <= now {
                     searches.removeFirst()
@@ -116,39 +116,39 @@ package final class SSDPCatalog: CatalogSource {
                 "the URN list is empty, so no devices are registered; set it with --catalog-ssdp-urns "
                     + "or PUT \(SSDPAPI.path)")
         }
-        if devices.isFull { remarks.append("skipping devices over the limit of \(devices.countMax)") }
+        if devices.isFull { remarks.append("skipping devices over the limit of \(devices.maxCount)") }
         return remarks
     }
 
-    private func hear(_ datagram: ByteBuffer, at port: Int) {
+    private func receive(_ datagram: ByteBuffer, at port: Int) {
         let now = clock.monotonicMilliseconds()
         if state.withLock({ $0.devices.take(Array(datagram.readableBytesView), at: port, now: now) }) { wakeUp() }
     }
 
     private func wakeUp() { wakes.withLock { _ = $0?.yield() } }
 
-    private func things() -> [String: Thing] {
+    private func sourceObjects() -> [String: SourceObject] {
         let state = state.withLock { $0 }
-        var things = state.devices.devices.mapValues(Thing.device)
-        for (place, remark) in state.remarks.enumerated() { things["remark \(place)"] = .remark(remark) }
-        if !state.isComplete { things["others"] = .others }
-        return things
+        var sourceObjects = state.devices.devices.mapValues(SourceObject.device)
+        for (index, remark) in state.remarks.enumerated() { sourceObjects["remark \(index)"] = .remark(remark) }
+        if !state.isComplete { sourceObjects["others"] = .others }
+        return sourceObjects
     }
 
     // MARK: Converting devices to instances
 
-    package func read(_ thing: Thing) -> CatalogReading {
-        switch thing {
+    package func read(_ sourceObject: SourceObject) -> CatalogReading {
+        switch sourceObject {
         case .device(let device): device.reading
         case .others: CatalogReading(unknown: .default)
-        case .remark(let text): CatalogReading(complaints: [text])
+        case .remark(let text): CatalogReading(warnings: [text])
         }
     }
 
     package func metrics() -> [MetricFamily] {
         let counters = state.withLock { $0.devices.counters }
         let kinds = [
-            ("unusable", counters.unusable), ("unlisted", counters.unlisted), ("left_out", counters.leftOut),
+            ("unusable", counters.unusable), ("unlisted", counters.unlisted), ("left_out", counters.dropped),
             ("expired", counters.expired),
         ]
         return [

@@ -17,10 +17,10 @@ package struct SSDPDevice: Hashable, Sendable {
 
     /// The registration. The URL's path is preserved only in the metadata.
     package var reading: CatalogReading {
-        guard case .understood(let host, let port) = EndpointAddress(Self.withoutZone(location)), port > 0 else {
+        guard case .parsed(let host, let port) = EndpointAddress(Self.withoutZone(location)), port > 0 else {
             let why =
                 location.isEmpty ? "has no LOCATION header" : "has the invalid LOCATION \"\(location.prefix(200))\""
-            return CatalogReading(complaints: ["\(service) on device \(device) \(why)"])
+            return CatalogReading(warnings: ["\(service) on device \(device) \(why)"])
         }
         let metadata = JSONValue.object([("location", .string(location)), ("urn", .string(urn))])
         return CatalogReading(items: [
@@ -33,7 +33,7 @@ package struct SSDPDevice: Hashable, Sendable {
     /// Ranks a location; lower is better. Link-local addresses rank below other valid addresses.
     package static func rank(_ location: String) -> Int {
         switch EndpointAddress(withoutZone(location)) {
-        case .understood(.ipv6(let high, _), _) where high >> 54 == 0xfe80 >> 6: 1
+        case .parsed(.ipv6(let high, _), _) where high >> 54 == 0xfe80 >> 6: 1
         case .understood: 0
         case .unusable: 2
         }

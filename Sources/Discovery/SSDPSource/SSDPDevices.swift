@@ -10,7 +10,7 @@ package struct SSDPDevices: Sendable {
         /// Announcements for URNs that are not configured.
         package var unlisted = 0
         /// Announcements dropped because the table was full.
-        package var leftOut = 0
+        package var dropped = 0
         /// Announcements that expired without a `byebye`.
         package var expired = 0
     }
@@ -26,7 +26,7 @@ package struct SSDPDevices: Sendable {
         var bootID: Int64?
     }
 
-    package let countMax: Int
+    package let maxCount: Int
     package private(set) var names = SSDPNames()
     package private(set) var counters = Counters()
     private var offers: [Offer: [Int: PortAnnouncement]] = [:]
@@ -35,16 +35,16 @@ package struct SSDPDevices: Sendable {
     /// A lower bound on the next expiry time.
     private var firstEnd = Int64.max
 
-    /// - Parameter countMax: The maximum number of services across all devices. The excess is dropped and counted.
-    package init(countMax: Int = 10_000) { self.countMax = countMax }
+    /// - Parameter maxCount: The maximum number of services across all devices. The excess is dropped and counted.
+    package init(maxCount: Int = 10_000) { self.maxCount = maxCount }
 
-    package var isFull: Bool { offers.count >= countMax }
+    package var isFull: Bool { offers.count >= maxCount }
 
     /// All current services, by stable ID.
     package var devices: [String: SSDPDevice] {
         var devices: [String: SSDPDevice] = [:]
-        for (offer, hearings) in offers {
-            let best = hearings.min { a, b in
+        for (offer, announcements) in offers {
+            let best = announcements.min { a, b in
                 (SSDPDevice.rank(a.value.location), a.key) < (SSDPDevice.rank(b.value.location), b.key)
             }
             guard let best, let service = names.service(of: offer.urn) else { continue }
@@ -60,7 +60,7 @@ package struct SSDPDevices: Sendable {
     ///   used.
     package mutating func take(_ datagram: [UInt8], at port: Int, now: Int64) -> Bool {
         let message: SSDPMessage
-        do throws(SSDPMessage.Fault) {
+        do throws(SSDPMessage.ParseError) {
             message = try SSDPMessage(datagram)
         } catch {
             if error == .unusable { counters.unusable += 1 }
@@ -74,8 +74,8 @@ package struct SSDPDevices: Sendable {
         let known = offers[offer]?[port]
         switch message.kind {
         case .alive:
-            guard offers[offer] != nil || offers.count < countMax else {
-                counters.leftOut += 1
+            guard offers[offer] != nil || offers.count < maxCount else {
+                counters.dropped += 1
                 return false
             }
             let end = now + message.maxAge * 1000
@@ -88,7 +88,7 @@ package struct SSDPDevices: Sendable {
             return false
         case .byebye:
             // Ignore a delayed `byebye` from before the device rebooted.
-            if let said = message.bootID, let present = known?.bootID, said < present { return false }
+            if let messageBoot = message.bootID, let present = known?.bootID, messageBoot < present { return false }
             guard known != nil else { return false }
             remove(offer, at: port)
             return true
@@ -100,14 +100,14 @@ package struct SSDPDevices: Sendable {
         guard now >= firstEnd else { return false }
         firstEnd = .max
         var hasChanged = false
-        for (offer, hearings) in offers {
-            for (port, hearing) in hearings where !closed.contains(port) {
-                if hearing.end <= now {
+        for (offer, announcements) in offers {
+            for (port, announcement) in announcements where !closed.contains(port) {
+                if announcement.end <= now {
                     remove(offer, at: port)
                     counters.expired += 1
                     hasChanged = true
                 } else {
-                    firstEnd = min(firstEnd, hearing.end)
+                    firstEnd = min(firstEnd, announcement.end)
                 }
             }
         }
@@ -133,9 +133,9 @@ package struct SSDPDevices: Sendable {
         let opened = closed.subtracting(ports)
         closed = ports
         guard !opened.isEmpty else { return }
-        for (offer, hearings) in offers {
-            for (port, hearing) in hearings where opened.contains(port) {
-                let end = max(hearing.end, now + searchTime)
+        for (offer, announcements) in offers {
+            for (port, announcement) in announcements where opened.contains(port) {
+                let end = max(announcement.end, now + searchTime)
                 offers[offer]?[port]?.end = end
                 firstEnd = min(firstEnd, end)
             }

@@ -10,7 +10,7 @@ package struct SSDPMessage: Hashable, Sendable {
     }
 
     /// Why a datagram is ignored.
-    package enum Fault: Error, Hashable, Sendable {
+    package enum ParseError: Error, Hashable, Sendable {
         /// An `M-SEARCH` request, which is valid but irrelevant.
         case search
         /// The datagram is not SSDP or lacks required headers.
@@ -30,7 +30,7 @@ package struct SSDPMessage: Hashable, Sendable {
     package let bootID: Int64?
 
     /// The longest datagram that is read.
-    package static let octetsMax = 8_192
+    package static let maxBytes = 8_192
     /// The maximum lengths in bytes of an ID, a URN and a URL. No real device exceeds them.
     static let (deviceMax, urnMax, locationMax) = (255, 255, 2_048)
     /// Used when `max-age` is missing. It is the minimum that the specification recommends.
@@ -40,8 +40,8 @@ package struct SSDPMessage: Hashable, Sendable {
 
     /// Parses a datagram. Case, spacing and line endings vary between devices and are tolerated; required headers must
     /// be present.
-    package init(_ datagram: [UInt8]) throws(Fault) {
-        guard datagram.count <= Self.octetsMax else { throw .unusable }
+    package init(_ datagram: [UInt8]) throws(ParseError) {
+        guard datagram.count <= Self.maxBytes else { throw .unusable }
         var lines = datagram.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)[...]
         // Text after the last newline is a truncated line.
         lines.removeLast()
@@ -67,7 +67,7 @@ package struct SSDPMessage: Hashable, Sendable {
         else { throw .unusable }
     }
 
-    private static func kind(_ fields: [String: String]) throws(Fault) -> Kind {
+    private static func kind(_ fields: [String: String]) throws(ParseError) -> Kind {
         switch fields["nts"]?.lowercased() {
         case "ssdp:alive": .alive
         case "ssdp:update": .update(nextBootID: fields["nextbootid.upnp.org"].flatMap { Int64($0) })
@@ -79,7 +79,7 @@ package struct SSDPMessage: Hashable, Sendable {
     /// The headers that are read. Most datagrams are irrelevant, so other headers are skipped without being decoded.
     private static let names = [
         "nt", "st", "nts", "usn", "location", "cache-control", "bootid.upnp.org", "nextbootid.upnp.org",
-    ].map { (text: $0, octets: Array($0.utf8)) }
+    ].map { (text: $0, bytes: Array($0.utf8)) }
 
     /// Returns the known headers up to the empty line. The first of duplicate headers wins.
     private static func fields(_ lines: ArraySlice<ArraySlice<UInt8>>) -> [String: String] {
@@ -89,7 +89,7 @@ package struct SSDPMessage: Hashable, Sendable {
             if line.isEmpty { break }
             guard let colon = line.firstIndex(of: UInt8(ascii: ":")) else { continue }
             let name = trimmed(line[..<colon])
-            guard let known = names.first(where: { isSame($0.octets, name) })?.text, fields[known] == nil else {
+            guard let known = names.first(where: { isSame($0.bytes, name) })?.text, fields[known] == nil else {
                 continue
             }
             fields[known] = String(decoding: trimmed(line[(colon + 1)...]), as: UTF8.self)
@@ -103,7 +103,7 @@ package struct SSDPMessage: Hashable, Sendable {
     }
 
     private static func trimmed(_ text: ArraySlice<UInt8>) -> ArraySlice<UInt8> {
-        func isSpace(_ octet: UInt8) -> Bool { octet == UInt8(ascii: " ") || octet == UInt8(ascii: "\t") }
+        func isSpace(_ byte: UInt8) -> Bool { byte == UInt8(ascii: " ") || byte == UInt8(ascii: "\t") }
         var rest = text.drop(while: isSpace)
         while let last = rest.last, isSpace(last) { rest.removeLast() }
         return rest

@@ -5,16 +5,16 @@ import RegistryStore
 /// The URNs to register and their tags: `ssdp.tags` in RackHD's `registry.json`.
 package struct SSDPNames: Hashable, Sendable {
     /// An invalid URN list. The reason is printed after the list's name.
-    package struct Fault: Error, Hashable, Sendable {
+    package struct ParseError: Error, Hashable, Sendable {
         package let reason: String
     }
 
     /// The tag of each URN.
     package private(set) var tags: [String: String] = [:]
 
-    /// The maximum number of URNs in a list. `tagMax` is the maximum length of a tag in bytes.
-    package static let countMax = 1_000
-    private static let tagMax = 64
+    /// The maximum number of URNs in a list. `maxTagLength` is the maximum length of a tag in bytes.
+    package static let maxCount = 1_000
+    private static let maxTagLength = 64
 
     package init() {}
 
@@ -32,51 +32,54 @@ package struct SSDPNames: Hashable, Sendable {
     }()
 
     /// Parses `{"ssdp": {"tags": {"RackHD": ["urn:…", …]}}}`. Other fields are ignored.
-    package init(parsing json: [UInt8]) throws(Fault) {
+    package init(parsing json: [UInt8]) throws(ParseError) {
         let value: JSONValue
         do throws(JSONError) {
             value = try JSONValue.parse(json)
         } catch {
-            var place = TextLocation(json)
-            place.move(to: error.offset)
-            throw Fault(reason: "is not valid JSON (at \(place.text): expected \(error.expected))")
+            var location = TextLocation(json)
+            location.move(to: error.offset)
+            throw ParseError(reason: "is not valid JSON (at \(location.text): expected \(error.expected))")
         }
         guard case .object(let tags)? = value.member("ssdp")?.member("tags") else {
-            throw Fault(reason: #"is missing "ssdp": {"tags": {…}}"#)
+            throw ParseError(reason: #"is missing "ssdp": {"tags": {…}}"#)
         }
         if String(validating: json, as: UTF8.self) == nil, JSONValue.object(tags).hasReplacementCharacter {
-            throw Fault(reason: "has a tag or URN that is not valid UTF-8")
+            throw ParseError(reason: "has a tag or URN that is not valid UTF-8")
         }
         for (tag, urns) in tags {
             guard let urns = urns.arrayValue?.map(\.stringValue) else {
-                throw Fault(reason: "does not have a list of URNs under the tag \"\(tag)\"")
+                throw ParseError(reason: "does not have a list of URNs under the tag \"\(tag)\"")
             }
             for urn in urns {
-                guard let urn else { throw Fault(reason: "has a URN that is not a string under the tag \"\(tag)\"") }
+                guard let urn else {
+                    throw ParseError(reason: "has a URN that is not a string under the tag \"\(tag)\"")
+                }
                 try add(urn, tag: tag)
             }
         }
     }
 
     /// Adds a URN. A URN can have only one tag, or its devices would have two names.
-    package mutating func add(_ urn: String, tag: String) throws(Fault) {
+    package mutating func add(_ urn: String, tag: String) throws(ParseError) {
         func isWord(_ text: String, max: Int) -> Bool {
             (1...max).contains(text.utf8.count) && text.utf8.allSatisfy { $0 > 0x20 && $0 != 0x7f }
         }
-        guard isWord(tag, max: Self.tagMax) else {
-            throw Fault(
-                reason: "has the invalid tag \"\(tag.prefix(80))\" (expected 1 to \(Self.tagMax) bytes, no spaces)")
+        guard isWord(tag, max: Self.maxTagLength) else {
+            throw ParseError(
+                reason:
+                    "has the invalid tag \"\(tag.prefix(80))\" (expected 1 to \(Self.maxTagLength) bytes, no spaces)")
         }
         guard isWord(urn, max: SSDPMessage.urnMax) else {
-            throw Fault(
+            throw ParseError(
                 reason: "has the invalid URN \"\(urn.prefix(80))\" "
                     + "(expected 1 to \(SSDPMessage.urnMax) bytes, no spaces)")
         }
         if let other = tags[urn], other != tag {
-            throw Fault(reason: "lists \(urn) under two tags, \(other) and \(tag)")
+            throw ParseError(reason: "lists \(urn) under two tags, \(other) and \(tag)")
         }
-        guard tags[urn] != nil || tags.count < Self.countMax else {
-            throw Fault(reason: "has more than \(Self.countMax) URNs")
+        guard tags[urn] != nil || tags.count < Self.maxCount else {
+            throw ParseError(reason: "has more than \(Self.maxCount) URNs")
         }
         tags[urn] = tag
     }

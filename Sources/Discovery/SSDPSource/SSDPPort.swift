@@ -9,19 +9,19 @@ import NIOPosix
 /// port.
 final class SSDPPort: Sendable {
     /// An interface and one of its addresses. If the address changes, the sockets are reopened.
-    struct Place: Hashable, Sendable {
+    struct Binding: Hashable, Sendable {
         let name: String
         let index: Int
         let address: SocketAddress
         var isIPv6: Bool { address.protocol == .inet6 }
 
         /// Returns the current IPv4 and IPv6 addresses of the named interface. Each is nil if the interface has none.
-        static func all(of name: String, among devices: [NIONetworkDevice]) -> (ipv4: Place?, ipv6: Place?) {
+        static func all(of name: String, among devices: [NIONetworkDevice]) -> (ipv4: Binding?, ipv6: Binding?) {
             let devices = devices.filter { $0.name == name }
-            func first(_ family: NIOBSDSocket.ProtocolFamily, where isWanted: (SocketAddress) -> Bool) -> Place? {
+            func first(_ family: NIOBSDSocket.ProtocolFamily, where isWanted: (SocketAddress) -> Bool) -> Binding? {
                 devices.lazy.compactMap { device in device.address.map { (device, $0) } }
                     .first { $1.protocol == family && isWanted($1) }
-                    .map { Place(name: name, index: $0.interfaceIndex, address: $1) }
+                    .map { Binding(name: name, index: $0.interfaceIndex, address: $1) }
             }
             let isLocal = { (address: SocketAddress) in address.ipAddress?.hasPrefix("fe80:") == true }
             return (first(.inet) { _ in true }, first(.inet6, where: isLocal) ?? first(.inet6) { _ in true })
@@ -37,40 +37,40 @@ final class SSDPPort: Sendable {
     private static let receiveBuffer: ChannelOptions.Types.SocketOption.Value = 2_097_152
     private static let messagesPerRead: UInt = 64
     /// The `MX` value of a search: devices respond after a random delay of up to this many seconds.
-    static let answerTime = 2
+    static let discoveryTime = 2
 
-    let place: Place
+    let binding: Binding
     private let groups: [SocketAddress]
     private let listeners: [any Channel]
     private let searcher: any Channel
 
-    private init(_ place: Place, _ groups: [SocketAddress], _ listeners: [any Channel], _ searcher: any Channel) {
-        self.place = place
+    private init(_ binding: Binding, _ groups: [SocketAddress], _ listeners: [any Channel], _ searcher: any Channel) {
+        self.binding = binding
         self.groups = groups
         self.listeners = listeners
         self.searcher = searcher
     }
 
-    /// - Parameter hear: Called on the event loop with each datagram.
+    /// - Parameter receive: Called on the event loop with each datagram.
     static func open(
-        _ place: Place, on loop: any EventLoop, hear: @escaping @Sendable (ByteBuffer) -> Void
+        _ binding: Binding, on loop: any EventLoop, receive: @escaping @Sendable (ByteBuffer) -> Void
     ) async throws -> SSDPPort {
-        let groups = try (place.isIPv6 ? Self.groups.ipv6 : Self.groups.ipv4).map { try group($0, at: place) }
+        let groups = try (binding.isIPv6 ? Self.groups.ipv6 : Self.groups.ipv4).map { try group($0, at: binding) }
         var channels: [any Channel] = []
         do {
             for group in groups {
-                let channel = try await bind(group, place, on: loop, hear: hear)
+                let channel = try await bind(group, binding, on: loop, receive: receive)
                 channels.append(channel)
                 guard let member = channel as? any MulticastChannel else { throw ChannelError.operationUnsupported }
                 let device = try System.enumerateDevices()
-                    .first { $0.name == place.name && $0.address == place.address }
+                    .first { $0.name == binding.name && $0.address == binding.address }
                 guard let device else { throw ChannelError.unknownLocalAddress }
                 try await member.joinGroup(group, device: device).get()
             }
-            let searcher = try await bind(place.address, place, on: loop, hear: hear)
+            let searcher = try await bind(binding.address, binding, on: loop, receive: receive)
             channels.append(searcher)
-            try await configureMulticast(searcher, at: place)
-            return SSDPPort(place, groups, channels.dropLast(), searcher)
+            try await configureMulticast(searcher, at: binding)
+            return SSDPPort(binding, groups, channels.dropLast(), searcher)
         } catch {
             for channel in channels { channel.close(promise: nil) }
             throw error
@@ -86,10 +86,10 @@ final class SSDPPort: Sendable {
     /// versions.
     func search() {
         for group in groups {
-            let host = place.isIPv6 ? "[\(group.ipAddress ?? "")]" : group.ipAddress ?? ""
+            let host = binding.isIPv6 ? "[\(group.ipAddress ?? "")]" : group.ipAddress ?? ""
             let text =
                 "M-SEARCH * HTTP/1.1\r\nHOST: \(host):\(Self.number)\r\nMAN: \"ssdp:discover\"\r\n"
-                + "MX: \(Self.answerTime)\r\nST: ssdp:all\r\n\r\n"
+                + "MX: \(Self.discoveryTime)\r\nST: ssdp:all\r\n\r\n"
             // If the datagram is lost, the next search makes up for it.
             searcher.writeAndFlush(
                 AddressedEnvelope(remoteAddress: group, data: searcher.allocator.buffer(string: text)), promise: nil)
@@ -100,13 +100,13 @@ final class SSDPPort: Sendable {
 
     /// Returns a group's address, with the zone index that link-local groups need (RFC 4007). `text` is numeric, so
     /// there is no DNS lookup.
-    private static func group(_ text: String, at place: Place) throws -> SocketAddress {
-        try .makeAddressResolvingHost(text.hasPrefix("ff02:") ? "\(text)%\(place.name)" : text, port: number)
+    private static func group(_ text: String, at binding: Binding) throws -> SocketAddress {
+        try .makeAddressResolvingHost(text.hasPrefix("ff02:") ? "\(text)%\(binding.name)" : text, port: number)
     }
 
     private static func bind(
-        _ address: SocketAddress, _ place: Place, on loop: any EventLoop,
-        hear: @escaping @Sendable (ByteBuffer) -> Void
+        _ address: SocketAddress, _ binding: Binding, on loop: any EventLoop,
+        receive: @escaping @Sendable (ByteBuffer) -> Void
     ) async throws -> any Channel {
         try await DatagramBootstrap(group: loop)
             .channelOption(.socketOption(.so_reuseaddr), value: 1)
@@ -114,11 +114,12 @@ final class SSDPPort: Sendable {
             .channelOption(.socketOption(.so_rcvbuf), value: receiveBuffer)
             .channelOption(.maxMessagesPerRead, value: messagesPerRead)
             .channelOption(
-                .recvAllocator, value: FixedSizeRecvByteBufferAllocator(capacity: SSDPMessage.octetsMax + 1)
+                .recvAllocator, value: FixedSizeRecvByteBufferAllocator(capacity: SSDPMessage.maxBytes + 1)
             )
             .channelInitializer { channel in
                 channel.eventLoop.makeCompletedFuture {
-                    try channel.pipeline.syncOperations.addHandler(InterfaceFilter(index: place.index, hear: hear))
+                    try channel.pipeline.syncOperations.addHandler(
+                        InterfaceFilter(index: binding.index, receive: receive))
                 }
             }
             .bind(to: address).get()
@@ -126,13 +127,13 @@ final class SSDPPort: Sendable {
 
     /// Sets the hop limit and the outgoing multicast interface. For IPv4, the bound address already selects the
     /// interface.
-    private static func configureMulticast(_ channel: any Channel, at place: Place) async throws {
+    private static func configureMulticast(_ channel: any Channel, at binding: Binding) async throws {
         func set(_ level: NIOBSDSocket.OptionLevel, _ name: NIOBSDSocket.Option, _ value: Int) async throws {
             let option = ChannelOptions.Types.SocketOption(level: level, name: name)
             try await channel.setOption(option, value: ChannelOptions.Types.SocketOption.Value(value)).get()
         }
-        if place.isIPv6 {
-            try await set(.ipv6, .ipv6_multicast_if, place.index)
+        if binding.isIPv6 {
+            try await set(.ipv6, .ipv6_multicast_if, binding.index)
             try await set(.ipv6, .ipv6_multicast_hops, hops)
         } else {
             try await set(.ip, .ip_multicast_ttl, hops)
@@ -145,16 +146,16 @@ final class SSDPPort: Sendable {
         typealias InboundIn = AddressedEnvelope<ByteBuffer>
 
         private let index: Int
-        private let hear: @Sendable (ByteBuffer) -> Void
+        private let receive: @Sendable (ByteBuffer) -> Void
 
-        init(index: Int, hear: @escaping @Sendable (ByteBuffer) -> Void) {
+        init(index: Int, receive: @escaping @Sendable (ByteBuffer) -> Void) {
             self.index = index
-            self.hear = hear
+            self.receive = receive
         }
 
         func channelRead(context: ChannelHandlerContext, data: NIOAny) {
             let datagram = unwrapInboundIn(data)
-            if datagram.metadata?.packetInfo?.interfaceIndex == index { hear(datagram.data) }
+            if datagram.metadata?.packetInfo?.interfaceIndex == index { receive(datagram.data) }
         }
 
         /// Ignores errors, such as an ICMP port unreachable, because they affect only one datagram.

@@ -46,7 +46,7 @@ final class SSDPPorts: Sendable {
     }
 
     /// The reason why no port is open, or nil if at least one is.
-    var silence: String? {
+    var unavailableReason: String? {
         state.withLock { state in
             guard state.open.isEmpty else { return nil }
             let reasons = state.missing + state.failures.sorted { $0.key < $1.key }.map(\.value.reason)
@@ -55,41 +55,42 @@ final class SSDPPorts: Sendable {
     }
 
     /// Opens and closes ports to match the current interfaces. Returns whether a new port was opened.
-    func update(hear: @escaping DatagramHandler) async -> Bool {
+    func update(receive: @escaping DatagramHandler) async -> Bool {
         let devices = (try? System.enumerateDevices()) ?? []
         var missing: [String] = []
         var isNew = false
         for (order, name) in names(devices).enumerated() {
-            let places = SSDPPort.Place.all(of: name, among: devices)
-            if places.ipv4 == nil, places.ipv6 == nil, !wantsAll {
+            let bindings = SSDPPort.Binding.all(of: name, among: devices)
+            if bindings.ipv4 == nil, bindings.ipv6 == nil, !wantsAll {
                 missing.append("interface \(name) does not exist or has no address; waiting for it")
             }
-            for (number, place) in [(order * 2, places.ipv4), (order * 2 + 1, places.ipv6)] {
-                isNew = await open(place, as: number, hear) || isNew
+            for (number, binding) in [(order * 2, bindings.ipv4), (order * 2 + 1, bindings.ipv6)] {
+                isNew = await open(binding, as: number, receive) || isNew
             }
         }
         state.withLock { $0.missing = missing }
         return isNew
     }
 
-    /// Moves port `number` to `place`, or closes it if `place` is nil. Returns whether it was newly opened.
-    private func open(_ place: SSDPPort.Place?, as number: Int, _ hear: @escaping DatagramHandler) async -> Bool {
+    /// Moves port `number` to `binding`, or closes it if `binding` is nil. Returns whether it was newly opened.
+    private func open(_ binding: SSDPPort.Binding?, as number: Int, _ receive: @escaping DatagramHandler) async -> Bool
+    {
         let known = state.withLock { $0.open[number] }
-        guard known?.place != place else { return false }
+        guard known?.binding != binding else { return false }
         await known?.close()
         state.withLock { $0.open[number] = nil }
-        guard let place else {
+        guard let binding else {
             state.withLock { $0.failures[number] = nil }
             return false
         }
         do {
-            let port = try await SSDPPort.open(place, on: loop) { hear($0, number) }
+            let port = try await SSDPPort.open(binding, on: loop) { receive($0, number) }
             state.withLock { ($0.open[number], $0.failures[number]) = (port, nil) }
             return true
         } catch {
-            let address = place.address.ipAddress ?? ""
+            let address = binding.address.ipAddress ?? ""
             let cause = error is NIOMulticastNotSupportedError ? "the interface does not support multicast" : "\(error)"
-            let reason = "failed to listen for SSDP on \(place.name) at \(address): \(cause); retrying"
+            let reason = "failed to listen for SSDP on \(binding.name) at \(address): \(cause); retrying"
             state.withLock { $0.failures[number] = (($0.failures[number]?.count ?? 0) + 1, reason) }
             return false
         }
@@ -101,8 +102,8 @@ final class SSDPPorts: Sendable {
             let present = Set(devices.filter { $0.multicastSupported && $0.address != nil }.map(\.name))
             state.names = state.names.map { present.contains($0) ? $0 : "" }
             for name in present.sorted() where !state.names.contains(name) {
-                if let place = state.names.firstIndex(of: "") {
-                    state.names[place] = name
+                if let binding = state.names.firstIndex(of: "") {
+                    state.names[binding] = name
                 } else if state.names.count < SSDPConfiguration.maxInterfaces {
                     state.names.append(name)
                 }

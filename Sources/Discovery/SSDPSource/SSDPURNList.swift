@@ -9,13 +9,13 @@ import Synchronization
 /// The operators' list is a registry entry, so it is persisted and replicated like any other.
 package final class SSDPURNList: Sendable {
     /// The namespace and key of the operators' list.
-    package static let place = (namespace: Namespace.default.with(.settings), key: Array("ssdp/urns".utf8))
+    package static let storeLocation = (namespace: Namespace.default.with(.settings), key: Array("ssdp/urns".utf8))
 
     private struct State: Sendable {
         var files = WatchedFiles()
         /// The last valid list read from the file.
         var fileList = SSDPNames()
-        var fileFault: String?
+        var fileError: String?
         /// The parsed registry entry, cached by revision. `names` is nil if the entry is invalid.
         var registryList: (revision: Int64, names: SSDPNames?)?
     }
@@ -36,9 +36,9 @@ package final class SSDPURNList: Sendable {
         if isOfRackHD { state.withLock { $0.fileList = .ofRackHD } }
         guard let file = self.file else { return }
         readFile(file)
-        if let fault = state.withLock({ $0.fileFault }) {
+        if let problem = state.withLock({ $0.fileError }) {
             throw UserError(
-                what: "--catalog-ssdp-urns \(file)", why: fault,
+                what: "--catalog-ssdp-urns \(file)", why: problem,
                 remedy: #"expected a JSON file such as {"ssdp": {"tags": {"RackHD": ["urn:…"]}}}"#)
         }
     }
@@ -46,15 +46,15 @@ package final class SSDPURNList: Sendable {
     private func readFile(_ path: String) {
         state.withLock { state in
             do throws(TextFile.ReadError) {
-                let octets = try state.files.readText(path, maxBytes: Self.maxFileBytes)
-                do throws(SSDPNames.Fault) {
-                    state.fileList = try SSDPNames(parsing: octets)
-                    state.fileFault = nil
+                let bytes = try state.files.readText(path, maxBytes: Self.maxFileBytes)
+                do throws(SSDPNames.ParseError) {
+                    state.fileList = try SSDPNames(parsing: bytes)
+                    state.fileError = nil
                 } catch {
-                    state.fileFault = error.reason
+                    state.fileError = error.reason
                 }
             } catch {
-                state.fileFault = error.why
+                state.fileError = error.why
             }
         }
     }
@@ -62,7 +62,7 @@ package final class SSDPURNList: Sendable {
     /// Returns the current list and any problem with it. Reloads the file if it has changed.
     package func look() -> (names: SSDPNames, problem: String?) {
         if let file, state.withLock({ $0.files.haveChanged }) { readFile(file) }
-        let entry = registry?.entry(namespace: Self.place.namespace, key: Self.place.key)
+        let entry = registry?.entry(namespace: Self.storeLocation.namespace, key: Self.storeLocation.key)
         return state.withLock { state in
             if let entry {
                 if state.registryList?.revision != entry.modRevision {
@@ -71,8 +71,8 @@ package final class SSDPURNList: Sendable {
                 if let names = state.registryList?.names { return (names, nil) }
                 return (state.fileList, "the URN list stored in the registry is invalid; using the list from the file")
             }
-            let fault = state.fileFault.map { "\(file ?? "") \($0); still using the previous URN list" }
-            return (state.fileList, fault)
+            let problem = state.fileError.map { "\(file ?? "") \($0); still using the previous URN list" }
+            return (state.fileList, problem)
         }
     }
 }

@@ -38,27 +38,27 @@ package struct CatalogsPart: Service, ServerPart {
 
     // MARK: Status and metrics
 
-    private var accounts: [(source: RunningSource, account: CatalogStatus)] {
-        sources.map { ($0, $0.follower.account) }
+    private var statuses: [(source: RunningSource, status: CatalogStatus)] {
+        sources.map { ($0, $0.follower.status) }
     }
 
     package var notReady: String? {
-        let names = accounts.filter { !$0.account.isSettled }.map(\.account.source)
+        let names = statuses.filter { !$0.status.isSettled }.map(\.status.source)
         return names.isEmpty ? nil : "waiting for the first listing from \(names.joined(separator: ", "))"
     }
 
     package var statusFields: [StatusField] {
-        accounts.map { _, account in
-            (name: "catalog_\(account.source)", value: "\(account.state), \(account.entries) instances")
+        statuses.map { _, status in
+            (name: "catalog_\(status.source)", value: "\(status.state), \(status.entries) instances")
         }
     }
 
     package var degradations: [Degradation] {
-        accounts.flatMap { source, account in
-            let what = "catalog \(account.source)"
-            let problem = account.problem.isEmpty ? [] : ["\(account.problem); keeping the last known instances"]
-            let unread = account.awaitsInitialLoad ? ["no node has read it yet, so missing names get SERVFAIL"] : []
-            return (problem + unread + Self.shown(source.warnings() + account.complaints)).map {
+        statuses.flatMap { source, status in
+            let what = "catalog \(status.source)"
+            let problem = status.problem.isEmpty ? [] : ["\(status.problem); keeping the last known instances"]
+            let unread = status.awaitsInitialLoad ? ["no node has read it yet, so missing names get SERVFAIL"] : []
+            return (problem + unread + Self.shown(source.warnings() + status.warnings)).map {
                 Degradation(what: what, why: $0)
             }
         }
@@ -66,30 +66,30 @@ package struct CatalogsPart: Service, ServerPart {
 
     /// The status of each source, for `/api/v1/sources`.
     package var sourceStatuses: [OperationsAPI.Catalog] {
-        accounts.map { source, account in
+        statuses.map { source, status in
             OperationsAPI.Catalog(
-                source: account.source, place: source.location, state: account.state, problem: account.problem,
-                isWriter: account.isWriter, listedAt: account.listedAt, things: account.things,
-                registrations: account.registrations, entries: account.entries,
-                complaints: Self.shown(account.complaints),
-                counters: account.counters.map { ($0.name, $0.value) })
+                source: status.source, place: source.location, state: status.state, problem: status.problem,
+                isWriter: status.isWriter, listedAt: status.listedAt, things: status.sourceObjects,
+                registrations: status.registrations, entries: status.entries,
+                complaints: Self.shown(status.warnings),
+                counters: status.counters.map { ($0.name, $0.value) })
         }
     }
 
     private static let maxShownWarnings = 20
 
-    private static func shown(_ complaints: [String]) -> [String] {
-        let more = complaints.count - maxShownWarnings
-        return complaints.prefix(maxShownWarnings) + (more > 0 ? ["\(more) more"] : [])
+    private static func shown(_ warnings: [String]) -> [String] {
+        let more = warnings.count - maxShownWarnings
+        return warnings.prefix(maxShownWarnings) + (more > 0 ? ["\(more) more"] : [])
     }
 
     package func metrics() -> [MetricFamily] {
-        let accounts = accounts.map(\.account)
+        let statuses = statuses.map(\.status)
         func family(
             _ name: String, _ kind: MetricFamily.Kind, _ help: String, _ value: (CatalogStatus) -> Int?
         ) -> MetricFamily {
-            let samples = accounts.compactMap { account in
-                value(account).map { MetricSample($0, labels: [("source", account.source)]) }
+            let samples = statuses.compactMap { status in
+                value(status).map { MetricSample($0, labels: [("source", status.source)]) }
             }
             return MetricFamily("regdns_catalog_\(name)", kind, help: help, samples: samples)
         }
@@ -103,16 +103,16 @@ package struct CatalogsPart: Service, ServerPart {
             family("last_list_timestamp_seconds", .gauge, "Unix time of the last full listing.") {
                 $0.listedAt.map { Int($0 / 1000) }
             },
-            family("things", .gauge, "Objects in the source, such as files or containers.") { $0.things },
+            family("things", .gauge, "Objects in the source, such as files or containers.") { $0.sourceObjects },
             family("registrations", .gauge, "Instances derived from the source's objects.") { $0.registrations },
             family("entries", .gauge, "Registry entries that this node holds for the source.") { $0.entries },
             family("complaints", .gauge, "Warnings about skipped, rejected or overridden instances.") {
-                $0.complaints.count
+                $0.warnings.count
             },
         ]
-        let counters = (accounts.first?.counters ?? []).map { counter in
-            family("\(counter.name)_total", .counter, counter.help) { account in
-                account.counters.first { $0.name == counter.name }?.value
+        let counters = (statuses.first?.counters ?? []).map { counter in
+            family("\(counter.name)_total", .counter, counter.help) { status in
+                status.counters.first { $0.name == counter.name }?.value
             }
         }
         return gauges + counters + sources.flatMap { $0.metrics() }
