@@ -32,12 +32,12 @@ struct SSDPListTests {
         let text = Self.list(#""Box":["urn:a"]"#) + "\r\n"
         let file = try place.write("registry.json", "\u{feff}" + text)
         if isUTF16 { try text.write(toFile: file, atomically: false, encoding: .utf16) }
-        #expect(try SSDPURNList(file: file, registry: nil).look().names.tags == ["urn:a": "Box"])
+        #expect(try SSDPURNList(file: file, registry: nil).current().names.tags == ["urn:a": "Box"])
     }
 
     @Test("RackHD's default list is built in")
     func ofRackHD() throws {
-        let list = try SSDPURNList(file: "rackhd", registry: nil).look()
+        let list = try SSDPURNList(file: "rackhd", registry: nil).current()
         #expect(list.problem == nil && list.names.tags.count == 8)
         for (urn, service) in [
             ("urn:schemas-upnp-org:service:api:2.0", "RackHD-service:api:2.0"),

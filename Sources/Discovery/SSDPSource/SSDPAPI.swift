@@ -24,7 +24,7 @@ struct SSDPAPI: Sendable {
         ) {
             routes.add(method, Self.path + more, Operation(name, access: .tenant, handle: handle).forOperators)
         }
-        add(.get, "", "SSDPURNs") { _ throws(APIError) in response(list.look().names) }
+        add(.get, "", "SSDPURNs") { _ throws(APIError) in response(list.current().names) }
         add(.put, "", "SetSSDPURNs") { invocation throws(APIError) in
             let names = try Self.names(invocation.call.body)
             return try await change { (known) throws(APIError) in known = names }
@@ -51,7 +51,7 @@ struct SSDPAPI: Sendable {
             try await apply([
                 .delete(namespace: SSDPURNList.storeLocation.namespace, key: SSDPURNList.storeLocation.key)
             ])
-            return response(list.look().names)
+            return response(list.current().names)
         }
     }
 
@@ -72,7 +72,7 @@ struct SSDPAPI: Sendable {
         let (namespace, key) = SSDPURNList.storeLocation
         for _ in 0..<Self.maxAttempts {
             let entry = registry.entry(namespace: namespace, key: key)
-            var names = list.look().names
+            var names = list.current().names
             try body(&names)
             let condition = entry.map { Precondition.modRevision($0.modRevision) } ?? .absent
             do throws(RegistryError) {

@@ -77,7 +77,7 @@ package final class SSDPCatalog: CatalogSource {
         while !Task.isCancelled {
             let hasNewPort = await ports.update { [self] in receive($0, at: $1) }
             let now = clock.monotonicMilliseconds()
-            let (names, problem) = list.look()
+            let (names, problem) = list.current()
             if let unavailableReason = ports.unavailableReason { return CatalogError(unavailableReason) }
             let hasNewNames = state.withLock { state in
                 state.devices.close(ports.closed, now: now, searchTime: discoveryTime)

@@ -60,7 +60,7 @@ package final class SSDPURNList: Sendable {
     }
 
     /// Returns the current list and any problem with it. Reloads the file if it has changed.
-    package func look() -> (names: SSDPNames, problem: String?) {
+    package func current() -> (names: SSDPNames, problem: String?) {
         if let file, state.withLock({ $0.files.haveChanged }) { readFile(file) }
         let entry = registry?.entry(namespace: Self.storeLocation.namespace, key: Self.storeLocation.key)
         return state.withLock { state in
