@@ -36,7 +36,7 @@ struct SSDPListTests {
     }
 
     @Test("RackHD's default list is built in")
-    func ofRackHD() throws {
+    func rackHD() throws {
         let list = try SSDPURNList(file: "rackhd", registry: nil).current()
         #expect(list.problem == nil && list.names.tags.count == 8)
         for (urn, service) in [

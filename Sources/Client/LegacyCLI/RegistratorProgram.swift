@@ -143,7 +143,7 @@ struct RegistratorProgram {
                     what: "DOCKER_HOST", why: "does not select an engine",
                     remedy: "use an address such as unix:///var/run/docker.sock")
             }
-            configuration.containers.flagStart = "-"
+            configuration.containers.flagPrefix = "-"
             return configuration
         } catch {
             throw error.naming(settings.map { ($0.setting, "-" + $0.flag) } + places)

@@ -51,7 +51,7 @@ struct RegistryProgram {
         let parsed = try read(line)
         let variables = ProcessEnvironment.environment
         let given = variables[SSDPSettings.urns.spec.environmentName].flatMap { $0.isEmpty ? nil : $0 }
-        let urns = given ?? file(beside: program, variables) ?? SSDPSettings.ofRackHD
+        let urns = given ?? file(beside: program, variables) ?? SSDPSettings.rackHD
         let defaults = [
             SSDPSettings.interfaces.spec.environmentName: "all", SSDPSettings.urns.spec.environmentName: urns,
         ]

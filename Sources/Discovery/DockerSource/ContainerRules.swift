@@ -36,7 +36,7 @@ package struct ContainerRules: Hashable, Sendable {
     /// The DNS TTL of the instances, in seconds. A shorter health check interval overrides it.
     package var dnsTTL = CatalogItem.defaultDNSTTL
     /// The prefix of these flags' names, for use in warnings.
-    package var flagStart = "--catalog-docker-"
+    package var flagPrefix = "--catalog-docker-"
 
     package init(hostName: String) { self.hostName = hostName }
 
@@ -191,12 +191,12 @@ package struct ContainerRules: Hashable, Sendable {
                 "registered the container's address with host port \(port.binding.port), as Registrator does"
             return (
                 container.networkAddresses[container.networkMode] ?? "",
-                isRemapped ? addressWarning + "; set \(flagStart)ip or \(flagStart)internal" : nil
+                isRemapped ? addressWarning + "; set \(flagPrefix)ip or \(flagPrefix)internal" : nil
             )
         }
         guard ["", "0.0.0.0"].contains(port.binding.address) else { return (port.binding.address, nil) }
         guard let hostAddress = seen.hostAddress else {
-            return ("0.0.0.0", "host name \(hostName) does not resolve; set \(flagStart)ip")
+            return ("0.0.0.0", "host name \(hostName) does not resolve; set \(flagPrefix)ip")
         }
         return (hostAddress, nil)
     }

@@ -19,7 +19,7 @@ package struct SSDPNames: Hashable, Sendable {
     package init() {}
 
     /// The defaults that RackHD's `registry` uses without a file.
-    package static let ofRackHD: SSDPNames = {
+    package static let rackHD: SSDPNames = {
         var names = SSDPNames()
         let upnp = "urn:schemas-upnp-org:"
         for urn in ["service:agent:0.1", "service:lldp:0.1", "service:catalog-compute:0.1"] {

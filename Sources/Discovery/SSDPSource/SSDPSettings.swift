@@ -13,7 +13,7 @@ package enum SSDPSettings: SettingSection {
         "catalog-ssdp-urns", "FILE|rackhd", .path,
         help: "File of URNs to register, in RackHD's registry.json format, or rackhd for the built-in list.")
     /// The value of `--catalog-ssdp-urns` that selects RackHD's built-in list.
-    package static let ofRackHD = "rackhd"
+    package static let rackHD = "rackhd"
     package static let search = Setting(
         "catalog-ssdp-search", "DURATION", .duration, default: "10m",
         help: "Interval between SSDP searches; 0s disables searching.")

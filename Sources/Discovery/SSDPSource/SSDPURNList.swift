@@ -30,10 +30,10 @@ package final class SSDPURNList: Sendable {
     ///
     /// - Parameter registry: The registry that holds the operators' list, or nil to use only the file.
     package init(file: String?, registry: Registry?) throws(UserError) {
-        let isOfRackHD = file == SSDPSettings.ofRackHD
-        self.file = isOfRackHD ? nil : file
+        let usesRackHDList = file == SSDPSettings.rackHD
+        self.file = usesRackHDList ? nil : file
         self.registry = registry
-        if isOfRackHD { state.withLock { $0.fileList = .ofRackHD } }
+        if usesRackHDList { state.withLock { $0.fileList = .rackHD } }
         guard let file = self.file else { return }
         readFile(file)
         if let problem = state.withLock({ $0.fileError }) {
