@@ -67,7 +67,7 @@ struct TargetTests {
     func requests(_ known: Case) async throws {
         try await RecordingServer.run([known.list: (200, known.content)]) { server, origin in
             let target = try TargetAddress(known.address).at(origin).target()
-            try await target.greet()
+            try await target.checkConnection()
             _ = try await target.register(Self.web)
             try await target.refresh(Self.web)
             #expect(try await target.registered() == [Self.web.key])

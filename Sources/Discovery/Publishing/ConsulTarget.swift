@@ -11,7 +11,7 @@ package struct ConsulTarget: RegistryTarget {
 
     package var hasGlobalIDs: Bool { true }
 
-    package func greet() async throws(TargetError) { _ = try await server.send(.GET, "/v1/status/leader") }
+    package func checkConnection() async throws(TargetError) { _ = try await server.send(.GET, "/v1/status/leader") }
 
     package func register(_ service: PublishedService) async throws(TargetError) -> Int? {
         var members: [(String, JSONValue)] = [
@@ -93,7 +93,7 @@ package struct ConsulKeyTarget: RegistryTarget {
         self.path = path
     }
 
-    package func greet() async throws(TargetError) { _ = try await server.send(.GET, "/v1/status/leader") }
+    package func checkConnection() async throws(TargetError) { _ = try await server.send(.GET, "/v1/status/leader") }
 
     package func register(_ service: PublishedService) async throws(TargetError) -> Int? {
         _ = try await server.send(.PUT, place(service.key), .text(service.endpoint))

@@ -18,7 +18,7 @@ package final class DeviceTarget: RegistryTarget {
     /// IDs include the device, so they are unique.
     package var hasGlobalIDs: Bool { true }
 
-    package func greet() async throws(TargetError) { try await consul.greet() }
+    package func checkConnection() async throws(TargetError) { try await consul.checkConnection() }
 
     package func register(_ service: PublishedService) async throws(TargetError) -> Int? {
         _ = try await consul.register(onNode(service))

@@ -23,7 +23,7 @@ package struct EtcdTarget: RegistryTarget {
         isForSkyDNS = true
     }
 
-    package func greet() async throws(TargetError) { _ = try await server.send(.GET, "/version") }
+    package func checkConnection() async throws(TargetError) { _ = try await server.send(.GET, "/version") }
 
     package func register(_ service: PublishedService) async throws(TargetError) -> Int? {
         let record = JSONValue.object([("host", .string(service.address)), ("port", .number("\(service.port)"))])

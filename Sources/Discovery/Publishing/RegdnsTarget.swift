@@ -14,7 +14,7 @@ package struct RegdnsTarget: RegistryTarget {
     package var supportsOutOfService: Bool { true }
     package var defaultLease: Int? { 60 }
 
-    package func greet() async throws(TargetError) { _ = try await server.send(.GET, "/uptime") }
+    package func checkConnection() async throws(TargetError) { _ = try await server.send(.GET, "/uptime") }
 
     package func register(_ service: PublishedService) async throws(TargetError) -> Int? {
         let attributes = service.attributes.sorted { $0.key < $1.key }

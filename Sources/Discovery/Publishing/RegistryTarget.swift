@@ -4,7 +4,7 @@
 /// `TargetError`.
 package protocol RegistryTarget: Sendable {
     /// Checks that the registry responds.
-    func greet() async throws(TargetError)
+    func checkConnection() async throws(TargetError)
 
     /// Creates or replaces an instance.
     ///
