@@ -212,7 +212,7 @@ struct RegistratorProgram {
         var failures = 0
         while !Task.isCancelled {
             do throws(TargetError) {
-                return try await target.greet()
+                return try await target.checkConnection()
             } catch {
                 failures += 1
                 let advice = address.settingOfRegdns.map { "start regdns there with 'regdns serve \($0)'" }
