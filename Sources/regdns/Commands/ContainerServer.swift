@@ -1,6 +1,9 @@
+import APISupport
 import ArgumentParser
 import Files
 import FoundationEssentials
+import LegacyCLI
+import Settings
 
 /// Locates the HTTP listener of the regdns server that runs as PID 1 of a container.
 enum ContainerServer: Equatable {
@@ -26,26 +29,26 @@ enum ContainerServer: Equatable {
         // `docker run --init` prepends an init program that forwards signals.
         if let end = line.firstIndex(of: "--"), line.first?.hasSuffix("init") == true { line.removeFirst(end + 1) }
         guard let program = line.first?.split(separator: "/").last else { return nil }
-        var own = Array(line.dropFirst())
-        if let (replaced, arguments) = ReplacedProgram.called(by: line) {
-            guard let settings = try replaced.settings(arguments) else { return ContainerServer.none }
-            own = settings
+        var arguments = Array(line.dropFirst())
+        if let (replaced, programArguments) = ReplacedProgram.called(by: line) {
+            guard let settings = try replaced.settings(programArguments) else { return ContainerServer.none }
+            arguments = settings
         } else if program != "regdns" {
             return nil
         }
-        guard own.first == "serve", let command = try? ServeCommand.parse(Array(own.dropFirst())) else {
+        guard arguments.first == "serve", let command = try? ServeCommand.parse(Array(arguments.dropFirst())) else {
             return ContainerServer.none
         }
         return .at(url: try url(command.options.resolve(environment: ProcessEnvironment.environment)))
     }
 
     static func url(_ values: SettingValues) throws(UserError) -> String {
-        let listeners = values.list(ListenerSettings.http).compactMap { choice -> SocketEndpoint? in
-            if case .endpoint(let endpoint) = choice, endpoint.port != 0 { endpoint } else { nil }
+        let listeners = values.list(HTTPSettings.http).compactMap { listener -> SocketEndpoint? in
+            if case .endpoint(let endpoint) = listener, endpoint.port != 0 { endpoint } else { nil }
         }
         guard let listener = listeners.first(where: \.isLoopback) ?? listeners.first else {
             throw UserError(
-                what: values.place(ListenerSettings.http.spec.name), why: "has no fixed port to check",
+                what: values.place(HTTPSettings.http.spec.name), why: "has no fixed port to check",
                 remedy: "select the server with --server, or set a port in --http")
         }
         let host =
@@ -54,7 +57,7 @@ enum ContainerServer: Equatable {
             case "::": "[::1]"
             default: listener.isIPv6 ? "[\(listener.host)]" : listener.host
             }
-        let isSecure = values.value(ListenerSettings.tlsCertificate) != nil
+        let isSecure = values.value(HTTPSettings.tlsCertificate) != nil
         return "\(isSecure ? "https" : "http")://\(host):\(listener.port)"
     }
 }

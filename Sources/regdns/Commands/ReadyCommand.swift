@@ -1,8 +1,11 @@
 import ArgumentParser
 import Basics
+import CLI
 import HTTPClient
 import JSON
 import NIOHTTP1
+import ServerRuntime
+import Settings
 
 /// `regdns ready`: checks whether a server is ready for traffic. The container images use it as their health check.
 struct ReadyCommand: AsyncParsableCommand {
@@ -21,10 +24,10 @@ struct ReadyCommand: AsyncParsableCommand {
 
     @OptionGroup(title: "Server") var client: ClientOptions
 
-    private static let pause: Duration = .milliseconds(200)
+    private static let retryInterval: Duration = .milliseconds(200)
 
     func run() async throws {
-        guard let patience = DurationText.parse(wait ?? "0s") else {
+        guard let timeout = DurationText.parse(wait ?? "0s") else {
             throw UserError(
                 what: "--wait", why: "\(PlainText.quoted(wait ?? "")) is not a valid duration",
                 remedy: "use a value such as 30s")
@@ -38,14 +41,14 @@ struct ReadyCommand: AsyncParsableCommand {
             }
         }
         let api = try client.nodeAPI(command: "ready")
-        let end = ContinuousClock.now + patience
+        let deadline = ContinuousClock.now + timeout
         while true {
             do throws(UserError) {
-                let answer = try await api.readiness()
-                return StandardStreams.print(client.format == .json ? answer.line : "ready")
+                let report = try await api.readiness()
+                return StandardStreams.print(client.format == .json ? report.line : "ready")
             } catch {
-                guard .now + Self.pause < end else { throw error }
-                try await Task.sleep(for: Self.pause)
+                guard .now + Self.retryInterval < deadline else { throw error }
+                try await Task.sleep(for: Self.retryInterval)
             }
         }
     }
@@ -55,13 +58,13 @@ extension APIClient {
     /// Returns the readiness report of a ready server. Otherwise throws an error that lists why it is not ready.
     func readiness() async throws(UserError) -> JSONValue {
         let reply = try await http.send(.GET, "/readyz")
-        let answer = try? JSONValue.parse(reply.body)
-        if reply.status == 200, let answer, answer.member("ready")?.boolValue == true { return answer }
+        let report = try? JSONValue.parse(reply.body)
+        if reply.status == 200, let report, report.member("ready")?.boolValue == true { return report }
         // Any other response comes from a TLS listener, a proxy or another program, and says nothing about readiness.
-        guard reply.status == 503 || answer?.member("ready") != nil else {
+        guard reply.status == 503 || report?.member("ready") != nil else {
             throw unexpected(try accepted(reply), "is not a readiness report")
         }
-        let reasons = answer?.member("reasons")?.arrayValue?.compactMap(\.stringValue) ?? []
+        let reasons = report?.member("reasons")?.arrayValue?.compactMap(\.stringValue) ?? []
         throw UserError(
             .refused, what: "server \(http.server)",
             why: "is not ready: " + (reasons.isEmpty ? "status \(reply.status)" : reasons.joined(separator: ", ")),

@@ -1,9 +1,12 @@
 import AccessControl
 import ArgumentParser
 import Basics
+import CLI
 import Cryptography
 import Files
 import RegistryStore
+import ServerRuntime
+import Settings
 
 /// `regdns token`: issues a JSON Web Token for one namespace, without contacting a server.
 struct TokenCommand: ParsableCommand {
@@ -73,7 +76,7 @@ struct TokenCommand: ParsableCommand {
 
     /// Only an empty file or an earlier token is replaced, so that a mistyped `--out` cannot destroy a key.
     private static func isReplaceable(_ path: String) -> Bool {
-        guard let content = try? TextFile.read(path, maxBytes: 2 * TokenKeys.octetsMax) else { return false }
+        guard let content = try? TextFile.read(path, maxBytes: 2 * TokenKeys.maxTokenBytes) else { return false }
         return content.isEmpty || content.starts(with: "eyJ".utf8) && content.contains(UInt8(ascii: "."))
     }
 
@@ -86,7 +89,7 @@ struct TokenCommand: ParsableCommand {
             AccessSettings.jwtAudience.spec.name: jwtAudience,
         ]
         let path = config ?? environment[ClientVariables.config].flatMap { $0.isEmpty ? nil : $0 }
-        let file = try path.map { path throws(UserError) in try SettingsFile(path: path) }
+        let file = try path.map { path throws(UserError) in try SettingsFile(path: path, table: .server) }
         return try SettingValues(
             .server, flags: flags.filter { !$0.value.isEmpty }, environment: environment, file: file)
     }
@@ -110,7 +113,7 @@ struct TokenCommand: ParsableCommand {
             _ = try serverKeys?.claims(of: token, at: Double(now), requiring: requirements)
         } catch {
             var remedy = "shorten --jwt-audience or --jwt-issuer"
-            if token.utf8.count <= TokenKeys.octetsMax {
+            if token.utf8.count <= TokenKeys.maxTokenBytes {
                 remedy = "set --jwt-key-file to the public key that matches --signing-key"
             }
             throw UserError(what: "token", why: "the server would reject it: \(error)", remedy: remedy)
