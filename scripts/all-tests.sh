@@ -9,7 +9,8 @@ source scripts/lanes.sh
 
 skip='^TidyTests\.'
 if [ "${2:-}" != long ]; then
-    skip+='|/planted(Bugs|Faults)\(|ClusterSimulationTests/shrinking|ViewFillingTests|OrderedTreeTests/runs|SerfTests'
+    skip+='|/planted(Bugs|Faults)\(|ClusterSimulationTests/shrinking|ViewFillingTests/filling|OrderedTreeTests/runs'
+    skip+='|SerfTests'
     export REGDNS_VIEW_STEPS=${REGDNS_VIEW_STEPS:-20000}
     if [ -z "${REGDNS_SEED:-}" ]; then export REGDNS_SIM_SEEDS=${REGDNS_SIM_SEEDS:-10}; fi
 fi

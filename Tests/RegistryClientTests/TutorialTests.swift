@@ -1,9 +1,11 @@
 import DNSWire
 import Foundation
+import Logging
 import RegistryClient
 import ServiceLifecycle
 import Synchronization
 import Testing
+import UnixSignals
 
 @Suite("docs/guides/swift-client.md", .timeLimit(.minutes(1)))
 struct TutorialTests {

@@ -83,6 +83,7 @@ struct ModuleGraphTests {
     func coreIsIndependent() {
         let core = graph.names(below: "Sources/Support/", "Sources/Networking/").union([
             "DNSServer", "DNSWire", "Metrics", "RegistryStore", "Replication", "ServerRuntime", "Settings",
+            "SourceAttributes",
         ])
         let features = graph.names(below: "Sources/").subtracting(core)
         for name in core { expect(name, doesNotDependOn: features) }
