@@ -10,6 +10,7 @@ import JSON
 import RegistryStore
 
 @testable import SSDPSource
+@testable import Transfer
 @testable import regdns
 
 /// Builds a route table with every API on the HTTP port.

@@ -4,6 +4,8 @@ import NIOHTTP1
 import RegistryStore
 import Testing
 
+@testable import CLI
+@testable import LegacyCLI
 @testable import regdns
 
 @Suite("a8registry emulation")

@@ -5,6 +5,7 @@ import NIOHTTP1
 import RegdnsTestKit
 import Testing
 
+@testable import CLI
 @testable import regdns
 
 extension RunningServer {

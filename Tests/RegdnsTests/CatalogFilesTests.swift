@@ -7,6 +7,7 @@ import RegdnsTestKit
 import RegistryStore
 import Testing
 
+@testable import CLI
 @testable import regdns
 
 /// Tests the file source end to end as its files are edited, replaced, corrupted and removed.

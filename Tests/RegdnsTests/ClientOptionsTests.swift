@@ -3,6 +3,7 @@ import HTTPServer
 import RegdnsTestKit
 import Testing
 
+@testable import CLI
 @testable import regdns
 
 @Suite("Tokens, namespaces and TLS on the command line", .timeLimit(.minutes(3)))

@@ -2,6 +2,7 @@ import Foundation
 import Logging
 import Testing
 
+@testable import CLI
 @testable import regdns
 
 @Suite("Client input parsing and output formatting")

@@ -6,6 +6,7 @@ import RegdnsTestKit
 import RegistryStore
 import Testing
 
+@testable import CLI
 @testable import regdns
 
 /// The error thrown when a condition is not met before its timeout.

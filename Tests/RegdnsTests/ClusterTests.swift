@@ -10,6 +10,7 @@ import RegistryClient
 import RegistryStore
 import Testing
 
+@testable import CLI
 @testable import regdns
 
 @Suite("A cluster of real processes", .serialized)

@@ -2,6 +2,7 @@ import ArgumentParser
 import RegdnsTestKit
 import Testing
 
+@testable import LegacyCLI
 @testable import regdns
 
 @Suite("Command help")

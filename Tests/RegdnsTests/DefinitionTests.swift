@@ -6,6 +6,7 @@ import RegdnsTestKit
 import RegistryStore
 import Testing
 
+@testable import CLI
 @testable import regdns
 
 @Suite("Service definitions, end to end", .timeLimit(.minutes(3)))

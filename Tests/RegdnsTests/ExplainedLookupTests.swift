@@ -4,6 +4,7 @@ import NIOHTTP1
 import RegdnsTestKit
 import Testing
 
+@testable import CLI
 @testable import regdns
 
 @Suite("lookup --explain", .timeLimit(.minutes(2)))

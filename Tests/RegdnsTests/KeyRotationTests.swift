@@ -7,6 +7,7 @@ import RegistryStore
 import Replication
 import Testing
 
+@testable import CLI
 @testable import regdns
 
 @Suite("regdns keys rotate", .serialized)

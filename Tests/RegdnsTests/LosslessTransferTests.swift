@@ -6,6 +6,7 @@ import NIOHTTP1
 import RegdnsTestKit
 import Testing
 
+@testable import CLI
 @testable import regdns
 
 @Suite("export and import lose nothing", .timeLimit(.minutes(3)))

@@ -3,6 +3,7 @@ import NIOHTTP1
 import NIOPosix
 import Testing
 
+@testable import CLI
 @testable import regdns
 
 @Suite("Client commands against an older server")

@@ -5,6 +5,7 @@ import RegdnsTestKit
 import RegistryStore
 import Testing
 
+@testable import CLI
 @testable import regdns
 
 @Suite("Messages for operators")

@@ -5,6 +5,7 @@ import NIOHTTP1
 import RegdnsTestKit
 import Testing
 
+@testable import CLI
 @testable import Telemetry
 @testable import regdns
 
@@ -14,7 +15,7 @@ struct OperatorMetricsTests {
     func boundedFile() throws {
         let folder = try TemporaryFolder()
         let path = folder.path + "/questions.log"
-        let file = RotatingFile(path: path, octetsMax: 100)
+        let file = RotatingFile(path: path, maxBytes: 100)
         func size(_ path: String) -> Int { (try? Data(contentsOf: URL(filePath: path)).count) ?? 0 }
         for _ in 0..<7 { try file.append([UInt8](repeating: 0x61, count: 40)) }
         #expect(size(path) == 40 && size(path + ".1") == 80)
@@ -30,7 +31,7 @@ struct OperatorMetricsTests {
         let path = try folder.write("output", "")
         let output = try FileHandle(forWritingTo: URL(filePath: path))
         defer { try? output.close() }
-        let file = RotatingFile(path: "/dev/fd/\(output.fileDescriptor)", octetsMax: 10)
+        let file = RotatingFile(path: "/dev/fd/\(output.fileDescriptor)", maxBytes: 10)
         for _ in 0..<3 { try file.append([UInt8](repeating: 0x61, count: 8)) }
         #expect(try Data(contentsOf: URL(filePath: path)).count == 24)
     }

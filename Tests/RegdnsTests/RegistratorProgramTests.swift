@@ -3,6 +3,7 @@ import Publishing
 import Testing
 
 @testable import DockerSource
+@testable import LegacyCLI
 @testable import regdns
 
 @Suite("Registrator emulation")

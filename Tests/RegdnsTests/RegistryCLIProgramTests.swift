@@ -9,6 +9,7 @@ import RegistryStore
 import Synchronization
 import Testing
 
+@testable import CLI
 @testable import DockerSource
 @testable import regdns
 

@@ -2,6 +2,7 @@ import HTTPClient
 import RegdnsTestKit
 import Testing
 
+@testable import LegacyCLI
 @testable import regdns
 
 @Suite("RackHD registry emulation")

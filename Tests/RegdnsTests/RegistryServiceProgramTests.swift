@@ -5,6 +5,8 @@ import RegdnsTestKit
 import Replication
 import Testing
 
+@testable import CLI
+@testable import LegacyCLI
 @testable import regdns
 
 @Suite("registry-service emulation")

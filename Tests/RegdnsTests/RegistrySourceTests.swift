@@ -6,6 +6,7 @@ import RegdnsTestKit
 import RegistryStore
 import Testing
 
+@testable import CLI
 @testable import RegistryMirrors
 @testable import regdns
 

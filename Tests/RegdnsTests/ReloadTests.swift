@@ -9,6 +9,7 @@ import NIOHTTP1
 import RegdnsTestKit
 import Testing
 
+@testable import CLI
 @testable import regdns
 
 @Suite("Reloading settings on SIGHUP", .timeLimit(.minutes(2)))

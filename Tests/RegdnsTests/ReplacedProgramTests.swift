@@ -1,5 +1,6 @@
 import Testing
 
+@testable import LegacyCLI
 @testable import regdns
 
 @Suite("Programs that regdns replaces")

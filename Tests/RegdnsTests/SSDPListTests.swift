@@ -7,6 +7,7 @@ import RegdnsTestKit
 import RegistryStore
 import Testing
 
+@testable import CLI
 @testable import SSDPSource
 @testable import regdns
 

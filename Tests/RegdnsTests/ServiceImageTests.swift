@@ -4,7 +4,9 @@ import RegdnsTestKit
 import RegistryStore
 import Testing
 
+@testable import CLI
 @testable import DockerSource
+@testable import LegacyCLI
 @testable import regdns
 
 @Suite("Service images")

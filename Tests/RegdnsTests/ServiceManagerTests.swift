@@ -9,6 +9,7 @@ import RegdnsTestKit
 import Synchronization
 import Testing
 
+@testable import CLI
 @testable import regdns
 
 @Suite("systemd integration", .timeLimit(.minutes(2)))

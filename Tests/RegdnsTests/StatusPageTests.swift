@@ -1,6 +1,7 @@
 import JSON
 import Testing
 
+@testable import CLI
 @testable import regdns
 
 @Suite("The status page for a terminal")

@@ -3,6 +3,7 @@ import JSON
 import RegdnsTestKit
 import Testing
 
+@testable import CLI
 @testable import regdns
 
 @Suite("The command line on a terminal", .timeLimit(.minutes(3)))

@@ -1,5 +1,6 @@
 import Testing
 
+@testable import CLI
 @testable import regdns
 
 @Suite("Text on a terminal")

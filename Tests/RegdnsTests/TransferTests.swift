@@ -5,6 +5,7 @@ import NIOHTTP1
 import RegdnsTestKit
 import Testing
 
+@testable import CLI
 @testable import regdns
 
 @Suite("regdns export and import", .timeLimit(.minutes(3)))

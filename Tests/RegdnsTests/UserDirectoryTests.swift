@@ -4,8 +4,9 @@ import HTTPClient
 import NIOHTTP1
 import RegdnsTestKit
 import Testing
-import AccessControl
 
+@testable import AccessControl
+@testable import CLI
 @testable import regdns
 
 @Suite("etcd user directory")
