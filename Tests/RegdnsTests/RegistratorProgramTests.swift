@@ -12,7 +12,7 @@ struct RegistratorProgramTests {
 
     private func read(_ line: String, _ environment: [String: String] = socket) throws(UserError) -> RegistratorProgram
     {
-        try .read(line.split(separator: " ").map(String.init), environment: environment)
+        try .read(line.split(separator: " ").map(String.init), environment: environment, table: .server)
     }
 
     @Test("Registrator's flags map to the server's settings")
