@@ -16,8 +16,8 @@ import Testing
     @Test func behavesLikeAListInOrderOfUse() {
         var random = SeededRandom.fromEnvironment()
         var capacity = 8
-        let octetsMax = 400
-        var cache = LRUAnswerCache<Int>(capacity: capacity, octetsMax: octetsMax)
+        let maxBytes = 400
+        var cache = LRUAnswerCache<Int>(capacity: capacity, maxBytes: maxBytes)
         // Newest first.
         var model: [(key: Int, value: Int, octets: Int)] = []
         var evictions = 0
@@ -43,8 +43,8 @@ import Testing
                 let octets = 1 + random.below(60)
                 cache.insert(step, octets: octets, for: Self.key(key))
                 model.removeAll { $0.key == key }
-                guard capacity > 0, octets <= octetsMax / 8 else { break }
-                while model.count >= capacity || model.reduce(octets, { $0 + $1.octets }) > octetsMax {
+                guard capacity > 0, octets <= maxBytes / 8 else { break }
+                while model.count >= capacity || model.reduce(octets, { $0 + $1.octets }) > maxBytes {
                     model.removeLast()
                     evictions += 1
                 }

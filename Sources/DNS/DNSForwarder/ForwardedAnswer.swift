@@ -5,7 +5,7 @@ import DNSWire
 /// case, TTLs and OPT record differ per client.
 struct ForwardedAnswer: Sendable {
     /// The offsets of a record's TTL and of its end.
-    private struct Place: Sendable {
+    private struct RecordLayout: Sendable {
         let ttl: Int
         let end: Int
         /// The range of the record's RDATA.
@@ -14,7 +14,7 @@ struct ForwardedAnswer: Sendable {
 
     /// The message with ID 0 and its question, answer and authority sections, without OPT.
     private let octets: [UInt8]
-    private let records: [Place]
+    private let records: [RecordLayout]
     private let answerCount: Int
     /// The indices of the trailing address records in the answer section, which differ only in RDATA.
     private let addresses: Range<Int>
@@ -23,7 +23,7 @@ struct ForwardedAnswer: Sendable {
     let lifetime: UInt32
 
     /// The approximate size in bytes when cached, including the copy in `ForwardCache`.
-    var cacheCost: Int { 2 * octets.count + records.count * (MemoryLayout<Place>.stride + 4) + 384 }
+    var cacheCost: Int { 2 * octets.count + records.count * (MemoryLayout<RecordLayout>.stride + 4) + 384 }
 
     /// The minimum and maximum TTL for cached records.
     struct TTLBounds: Sendable {
@@ -63,10 +63,10 @@ struct ForwardedAnswer: Sendable {
                 && record.rdata.count == last?.rdata.count
         }
         addresses = others.count..<relevant.answers.count
-        var records: [Place] = []
+        var records: [RecordLayout] = []
         guard var reader = try? MessageReader(octets) else { return nil }
         while let found = try? reader.nextRecord() {
-            records.append(Place(ttl: found.ttlOffset, end: found.rdataRange.upperBound))
+            records.append(RecordLayout(ttl: found.ttlOffset, end: found.rdataRange.upperBound))
         }
         self.records = records
         switch relevant.meaning {
@@ -97,8 +97,8 @@ struct ForwardedAnswer: Sendable {
         let optLength = request.hasEDNS ? OPTRecord.fixedLength + (extendedError == nil ? 0 : 6) : 0
         let questionEnd = QueryParser.nameOffset + request.questionBytes.count
         let limit = max(request.limit, questionEnd + optLength) - optLength
-        let kept = records.prefix { $0.end <= limit }
-        let end = kept.last?.end ?? questionEnd
+        let fitting = records.prefix { $0.end <= limit }
+        let end = fitting.last?.end ?? questionEnd
 
         var result: [UInt8] = []
         result.reserveCapacity(end + optLength)
@@ -106,24 +106,24 @@ struct ForwardedAnswer: Sendable {
         var flags = MessageFlags(rawValue: octets.span.octets.uint16(at: 2))
         if request.recursionDesired { flags.insert(.recursionDesired) }
         if request.checkingDisabled { flags.insert(.checkingDisabled) }
-        if kept.count < records.count { flags.insert(.truncated) }
-        let answers = min(kept.count, answerCount)
+        if fitting.count < records.count { flags.insert(.truncated) }
+        let answers = min(fitting.count, answerCount)
         result.put(request.id, at: 0)
         result.put(flags.rawValue, at: 2)
         result.put(UInt16(answers), at: 6)
-        result.put(UInt16(kept.count - answers), at: 8)
+        result.put(UInt16(fitting.count - answers), at: 8)
         result.put(request.hasEDNS ? 1 : 0, at: 10)
         result.replaceSubrange(QueryParser.nameOffset..<questionEnd, with: request.questionBytes)
-        for place in kept {
-            let ttl = age.apply(to: octets.span.octets.uint32(at: place.ttl))
-            result.put(UInt16(ttl >> 16), at: place.ttl)
-            result.put(UInt16(ttl & 0xffff), at: place.ttl + 2)
+        for record in fitting {
+            let ttl = age.apply(to: octets.span.octets.uint32(at: record.ttl))
+            result.put(UInt16(ttl >> 16), at: record.ttl)
+            result.put(UInt16(ttl & 0xffff), at: record.ttl + 2)
         }
         if request.rotatesAddresses, addresses.count > 1 {
             let first = Int.random(in: 0..<addresses.count)
-            for place in addresses.clamped(to: 0..<kept.count) {
-                let from = addresses.lowerBound + (place - addresses.lowerBound + first) % addresses.count
-                result.replaceSubrange(records[place].data, with: octets[records[from].data])
+            for index in addresses.clamped(to: 0..<fitting.count) {
+                let from = addresses.lowerBound + (index - addresses.lowerBound + first) % addresses.count
+                result.replaceSubrange(records[index].data, with: octets[records[from].data])
             }
         }
         if request.hasEDNS { result.appendOPT(dnssecOK: request.dnssecOK, extendedError: extendedError) }
@@ -161,9 +161,9 @@ struct ForwardedAnswer: Sendable {
 
 extension [UInt8] {
     /// Overwrites two bytes with `value` in network byte order.
-    fileprivate mutating func put(_ value: UInt16, at place: Int) {
-        self[place] = UInt8(value >> 8)
-        self[place + 1] = UInt8(value & 0xff)
+    fileprivate mutating func put(_ value: UInt16, at offset: Int) {
+        self[offset] = UInt8(value >> 8)
+        self[offset + 1] = UInt8(value & 0xff)
     }
 
     /// Appends an OPT record (RFC 6891 §6.1.2) with an optional extended error (RFC 8914).

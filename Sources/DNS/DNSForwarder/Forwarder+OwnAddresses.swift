@@ -8,9 +8,9 @@ extension Forwarder {
     package static func excluding(
         _ upstreams: [SocketAddress], listeners: [SocketAddress], localAddresses: [SocketAddress]? = nil
     ) -> [SocketAddress] {
-        let own = listeners.compactMap(Host.init)
+        let listenHosts = listeners.compactMap(Host.init)
         var local: Set<String> = []
-        if own.contains(where: \.isWildcard) {
+        if listenHosts.contains(where: \.isWildcard) {
             let addresses = localAddresses ?? (try? System.enumerateDevices().compactMap(\.address)) ?? []
             local = Set(addresses.compactMap(Host.init).map(\.text))
         }
@@ -18,7 +18,7 @@ extension Forwarder {
             guard let host = Host(upstream) else { return false }
             // Sending to the wildcard address reaches this machine.
             let target = host.text == "0.0.0.0" ? "127.0.0.1" : host.text == "::" ? "::1" : host.text
-            return !own.contains { listener in
+            return !listenHosts.contains { listener in
                 guard listener.port == host.port else { return false }
                 guard listener.isWildcard else { return listener.text == target }
                 let isIPv6 = target.contains(":")

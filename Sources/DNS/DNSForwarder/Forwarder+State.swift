@@ -20,10 +20,11 @@ extension Forwarder {
     /// What a caller must do after submitting a query. Unless the result is known, its continuation is resumed later.
     enum Admission: Sendable {
         /// The query is new, and the caller must send it.
-        case begins(Flight)
+        case started(Flight)
         /// An identical query is already in flight.
-        case waits
-        case isTold(Resolution)
+        case joined
+        /// The result is known without querying upstream.
+        case resolved(Resolution)
     }
 
     /// The forwarder's mutable state, protected by its lock. Times are in milliseconds on the forwarder's clock.
@@ -59,28 +60,28 @@ extension Forwarder {
         private var configuration: ForwarderConfiguration
         private var cache: LRUAnswerCache<CacheEntry>
         private var flights: [Flight: Waiters] = [:]
-        private var joined = 0
+        private var coalescedWaiters = 0
         private(set) var upstreams: Upstreams
         private var generation = 0
         private var order: UpstreamOrder
         var counters = ForwarderCounters()
 
-        private let kept: ForwardCache
+        private let sharedCache: ForwardCache
 
-        init(_ configuration: ForwarderConfiguration, _ kept: ForwardCache) {
+        init(_ configuration: ForwarderConfiguration, _ sharedCache: ForwardCache) {
             self.configuration = configuration
-            self.kept = kept
+            self.sharedCache = sharedCache
             cache = LRUAnswerCache(
-                capacity: configuration.cacheSize, octetsMax: configuration.maxCacheBytes, wasUsed: kept.wasUsed,
-                didRemove: kept.remove)
+                capacity: configuration.cacheSize, maxBytes: configuration.maxCacheBytes, wasUsed: sharedCache.wasUsed,
+                didRemove: sharedCache.remove)
             upstreams = configuration.upstreams
             order = UpstreamOrder(upstreams, holdDown: configuration.holdDown)
         }
 
         func snapshot() -> ForwarderCounters {
             var result = counters
-            result.queries += kept.answeredCount
-            result.cacheHits += kept.answeredCount
+            result.queries += sharedCache.answeredCount
+            result.cacheHits += sharedCache.answeredCount
             result.cacheEntries = cache.count
             result.cacheEvictions = cache.evictions
             result.inFlight = flights.count
@@ -122,24 +123,24 @@ extension Forwarder {
 
         /// Returns a fresh cached result, or a stale one that is on hold after an upstream failure.
         mutating func cached(_ key: QuestionKey, now: Int64) -> Resolution? {
-            guard let kept = cache.value(for: key) else { return nil }
-            switch kept.result {
+            guard let entry = cache.value(for: key) else { return nil }
+            switch entry.result {
             case .failed(let rcode, let reason):
-                guard now < kept.freshUntil, kept.generation == generation else { return nil }
+                guard now < entry.freshUntil, entry.generation == generation else { return nil }
                 counters.cacheHits += 1
                 return .failed(rcode, reason ?? .cachedError)
             case .answer(let answer):
-                if now < kept.freshUntil {
+                if now < entry.freshUntil {
                     counters.cacheHits += 1
-                    return .answer(answer, .seconds(UInt32(clamping: max(0, now &- kept.since) / 1000)))
+                    return .answer(answer, .seconds(UInt32(clamping: max(0, now &- entry.since) / 1000)))
                 }
-                return now < kept.heldUntil && kept.generation == generation ? stale(key, now: now) : nil
+                return now < entry.heldUntil && entry.generation == generation ? stale(key, now: now) : nil
             }
         }
 
         /// Returns an expired response that may still be served as a fallback.
         private mutating func stale(_ key: QuestionKey, now: Int64) -> Resolution? {
-            guard let kept = cache.value(for: key), case .answer(let answer) = kept.result, now < kept.staleUntil
+            guard let entry = cache.value(for: key), case .answer(let answer) = entry.result, now < entry.staleUntil
             else { return nil }
             counters.cacheStale += 1
             return .answer(answer, .stale(ttl: configuration.staleTTL.ttlSeconds))
@@ -151,34 +152,34 @@ extension Forwarder {
             if let known = cached(key, now: now) { return known }
             guard let expired = stale(key, now: now) else { return nil }
             let (end, generation) = (now &+ configuration.staleTTL.milliseconds, generation)
-            cache.update(key) { kept in
-                kept.heldUntil = end
-                kept.generation = generation
+            cache.update(key) { entry in
+                entry.heldUntil = end
+                entry.generation = generation
             }
             return expired
         }
 
         /// Returns the origin of the result that `cached` would return.
         mutating func origin(_ key: QuestionKey, now: Int64) -> ForwardOrigin? {
-            guard let kept = cache.value(for: key) else { return nil }
-            let isHeld = now < kept.heldUntil && kept.generation == generation && now < kept.staleUntil
-            guard now < kept.freshUntil || isHeld else { return nil }
-            if case .failed = kept.result, kept.generation != generation { return nil }
-            let place = kept.generation == generation ? kept.server : nil
-            return .kept(
-                server: place.flatMap { upstreams.servers.indices.contains($0) ? upstreams.servers[$0] : nil },
-                seconds: max(0, now &- kept.since) / 1000, isExpired: now >= kept.freshUntil)
+            guard let entry = cache.value(for: key) else { return nil }
+            let isHeld = now < entry.heldUntil && entry.generation == generation && now < entry.staleUntil
+            guard now < entry.freshUntil || isHeld else { return nil }
+            if case .failed = entry.result, entry.generation != generation { return nil }
+            let index = entry.generation == generation ? entry.server : nil
+            return .cached(
+                server: index.flatMap { upstreams.servers.indices.contains($0) ? upstreams.servers[$0] : nil },
+                seconds: max(0, now &- entry.since) / 1000, isExpired: now >= entry.freshUntil)
         }
 
         /// Whether there is an expired answer to fall back on.
         mutating func hasStale(_ key: QuestionKey, now: Int64) -> Bool {
-            guard let kept = cache.value(for: key), case .answer = kept.result else { return false }
-            return now < kept.staleUntil
+            guard let entry = cache.value(for: key), case .answer = entry.result else { return false }
+            return now < entry.staleUntil
         }
 
         /// Caches an upstream result and returns what to send to clients. After a failure, that is the stale response
         /// if there is one (RFC 8767 §5).
-        private mutating func keep(
+        private mutating func store(
             _ result: Resolution, from server: Int?, of flight: Flight, now: Int64
         ) -> Resolution {
             switch result {
@@ -188,13 +189,13 @@ extension Forwarder {
                     return result
                 }
                 let end = now &+ Int64(answer.lifetime) &* 1000
-                let kept = CacheEntry(
+                let entry = CacheEntry(
                     result: .answer(answer), since: now, freshUntil: end,
                     staleUntil: end &+ configuration.serveStale.milliseconds, generation: flight.generation,
                     server: server)
-                cache.insert(kept, octets: answer.cacheCost, for: flight.key)
+                cache.insert(entry, octets: answer.cacheCost, for: flight.key)
                 if cache.has(flight.key), let copy = answer.composed(for: flight.key, since: now, until: end) {
-                    self.kept.publish(copy, for: flight.key)
+                    sharedCache.publish(copy, for: flight.key)
                 }
                 return result
             case .failed(let rcode, let reason):
@@ -205,10 +206,10 @@ extension Forwarder {
                 if let expired = hold(flight.key, now: now) { return expired }
                 counters.failures += 1
                 let end = now &+ configuration.failureTTL.milliseconds
-                let kept = CacheEntry(
+                let entry = CacheEntry(
                     result: .failed(rcode, reason), since: now, freshUntil: end, staleUntil: end,
                     generation: generation)
-                cache.insert(kept, octets: MemoryLayout<CacheEntry>.size, for: flight.key)
+                cache.insert(entry, octets: MemoryLayout<CacheEntry>.size, for: flight.key)
                 return result
             }
         }
@@ -218,18 +219,18 @@ extension Forwarder {
         /// Starts a query or joins an identical one. Rechecks the cache first, because an identical query may just have
         /// finished.
         mutating func enter(_ key: QuestionKey, _ zone: StubZone?, waiter: Waiter, now: Int64) -> Admission {
-            if zone == nil, let known = cached(key, now: now) { return .isTold(known) }
+            if zone == nil, let known = cached(key, now: now) { return .resolved(known) }
             let flight = Flight(key: key, zone: zone, generation: generation)
             if flights[flight] != nil {
-                guard joined < configuration.maxWaiters else { return .isTold(refuse(flight, now: now)) }
+                guard coalescedWaiters < configuration.maxWaiters else { return .resolved(refuse(flight, now: now)) }
                 flights[flight]?.others.append(waiter)
-                joined += 1
+                coalescedWaiters += 1
                 counters.coalesced += 1
-                return .waits
+                return .joined
             }
-            guard flights.count < configuration.maxInFlight else { return .isTold(refuse(flight, now: now)) }
+            guard flights.count < configuration.maxInFlight else { return .resolved(refuse(flight, now: now)) }
             flights[flight] = Waiters(first: waiter)
-            return .begins(flight)
+            return .started(flight)
         }
 
         /// Returns the result for a query that is rejected because too many are in flight.
@@ -247,10 +248,10 @@ extension Forwarder {
 
         /// Finishes a query and returns the result and the waiters to resume.
         ///
-        /// - Parameter places: The upstream indices in the order that `report` uses. The health of stub zone servers is
-        ///   not tracked.
+        /// - Parameter indices: The upstream indices in the order that `report` uses. The health of stub zone servers
+        ///   is not tracked.
         mutating func end(
-            _ flight: Flight, _ report: UpstreamRound.Report, places: [Int], now: Int64
+            _ flight: Flight, _ report: UpstreamRound.Report, indices: [Int], now: Int64
         ) -> (result: Resolution, waiters: [Waiter]) {
             counters.add(report)
             defer { flights[flight] = nil }
@@ -260,17 +261,17 @@ extension Forwarder {
                 return (report.result, waiters)
             }
             if flight.generation == generation {
-                for place in report.answering { order.noteAnswer(from: places[place]) }
-                for place in report.silent { order.noteSilence(of: places[place], now: now) }
+                for index in report.answering { order.noteAnswer(from: indices[index]) }
+                for index in report.silent { order.noteSilence(of: indices[index], now: now) }
             }
-            let server = report.answeredLast.flatMap { places.indices.contains($0) ? places[$0] : nil }
-            return (keep(report.result, from: server, of: flight, now: now), waiters)
+            let server = report.answeredLast.flatMap { indices.indices.contains($0) ? indices[$0] : nil }
+            return (store(report.result, from: server, of: flight, now: now), waiters)
         }
 
         private mutating func takeWaiters(of flight: Flight) -> [Waiter] {
             guard let waiters = flights[flight] else { return [] }
             flights[flight] = Waiters()
-            joined -= waiters.others.count
+            coalescedWaiters -= waiters.others.count
             return (waiters.first.map { [$0] } ?? []) + waiters.others
         }
     }

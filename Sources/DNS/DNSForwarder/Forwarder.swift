@@ -169,20 +169,20 @@ package final class Forwarder: QueryForwarder {
         await withCheckedContinuation { continuation in
             let time = now()
             switch state.withLock({ $0.enter(request.key, zone, waiter: continuation, now: time) }) {
-            case .waits: break
-            case .isTold(let known): continuation.resume(returning: known)
+            case .joined: break
+            case .resolved(let known): continuation.resume(returning: known)
             // Use a separate task, because the clients may get a stale response before it finishes.
-            case .begins(let flight): Task { await ask(request, flight) }
+            case .started(let flight): Task { await queryUpstreams(request, flight) }
             }
         }
     }
 
     /// Queries the servers, caches the result and resumes the waiters.
-    private func ask(_ request: ForwardRequest, _ flight: Flight) async {
-        let (upstreams, places, hasStale) = plan(request, flight)
-        var patience: Scheduled<Void>?
+    private func queryUpstreams(_ request: ForwardRequest, _ flight: Flight) async {
+        let (upstreams, indices, hasStale) = plan(request, flight)
+        var staleTimer: Scheduled<Void>?
         if hasStale {
-            patience = group.next().scheduleTask(in: TimeAmount(configuration.staleResponseTimeout)) {
+            staleTimer = group.next().scheduleTask(in: TimeAmount(configuration.staleResponseTimeout)) {
                 self.endWaiting(for: flight)
             }
         }
@@ -191,27 +191,27 @@ package final class Forwarder: QueryForwarder {
             bounds: flight.zone == nil ? state.withLock { $0.bounds } : ForwardedAnswer.TTLBounds(),
             exchange: UpstreamExchange(group: group, tap: tap) { self.count(\.unsuitablePackets) }, random: random)
         let report = await round.run()
-        patience?.cancel()
+        staleTimer?.cancel()
         let time = now()
-        let (result, waiters) = state.withLock { $0.end(flight, report, places: places, now: time) }
+        let (result, waiters) = state.withLock { $0.end(flight, report, indices: indices, now: time) }
         for waiter in waiters { waiter.resume(returning: result) }
     }
 
     /// Returns the servers to try in order, their indices in the full list, and whether a stale response is available.
-    func plan(_ request: ForwardRequest, _ flight: Flight) -> (upstreams: Upstreams, places: [Int], hasStale: Bool) {
+    func plan(_ request: ForwardRequest, _ flight: Flight) -> (upstreams: Upstreams, indices: [Int], hasStale: Bool) {
         let time = now()
         return state.withLock { state in
             var upstreams = state.upstreams
             if let zone = flight.zone {
                 let start = Int(random.next() % UInt64(max(1, zone.servers.count)))
-                let places = UpstreamOrder.rotated(count: zone.servers.count, start: start)
-                upstreams.servers = places.map { zone.servers[$0] }
-                return (upstreams, places, false)
+                let indices = UpstreamOrder.rotated(count: zone.servers.count, start: start)
+                upstreams.servers = indices.map { zone.servers[$0] }
+                return (upstreams, indices, false)
             }
-            var places = state.nextOrder(now: time, random: random)
-            if request.specialName == .siteLocal { places.removeAll { !upstreams.servers[$0].isPrivateUse } }
-            upstreams.servers = places.map { upstreams.servers[$0] }
-            return (upstreams, places, state.hasStale(request.key, now: time))
+            var indices = state.nextOrder(now: time, random: random)
+            if request.specialName == .siteLocal { indices.removeAll { !upstreams.servers[$0].isPrivateUse } }
+            upstreams.servers = indices.map { upstreams.servers[$0] }
+            return (upstreams, indices, state.hasStale(request.key, now: time))
         }
     }
 

@@ -20,11 +20,11 @@ struct LRUAnswerCache<Value> {
     private static var maxSkipped: Int { 16 }
 
     private var capacity: Int
-    private let octetsMax: Int
+    private let maxBytes: Int
     private let wasUsed: @Sendable (QuestionKey) -> Bool
     private let didRemove: @Sendable (QuestionKey) -> Void
     private var slots: [Slot] = []
-    private var places: [QuestionKey: Int] = [:]
+    private var indices: [QuestionKey: Int] = [:]
     private var newest = Self.none
     private var oldest = Self.none
 
@@ -32,15 +32,15 @@ struct LRUAnswerCache<Value> {
     private(set) var octets = 0
     /// The number of entries evicted to stay within the limits.
     private(set) var evictions = 0
-    var count: Int { places.count }
+    var count: Int { indices.count }
 
     /// A `capacity` of 0 disables the cache.
     init(
-        capacity: Int, octetsMax: Int, wasUsed: @escaping @Sendable (QuestionKey) -> Bool = { _ in false },
+        capacity: Int, maxBytes: Int, wasUsed: @escaping @Sendable (QuestionKey) -> Bool = { _ in false },
         didRemove: @escaping @Sendable (QuestionKey) -> Void = { _ in }
     ) {
         self.capacity = max(0, capacity)
-        self.octetsMax = octetsMax
+        self.maxBytes = maxBytes
         self.wasUsed = wasUsed
         self.didRemove = didRemove
     }
@@ -49,9 +49,9 @@ struct LRUAnswerCache<Value> {
     private mutating func evict() {
         var passedOver = 0
         while passedOver < Self.maxSkipped, oldest != newest, wasUsed(slots[oldest].key) {
-            let place = oldest
-            unlink(place)
-            linkAsNewest(place)
+            let index = oldest
+            unlink(index)
+            linkAsNewest(index)
             passedOver += 1
         }
         remove(slots[oldest].key)
@@ -66,49 +66,49 @@ struct LRUAnswerCache<Value> {
 
     /// Returns the value for `key` and marks it as the most recently used.
     mutating func value(for key: QuestionKey) -> Value? {
-        guard let place = places[key] else { return nil }
-        if place != newest {
-            unlink(place)
-            linkAsNewest(place)
+        guard let index = indices[key] else { return nil }
+        if index != newest {
+            unlink(index)
+            linkAsNewest(index)
         }
-        return slots[place].value
+        return slots[index].value
     }
 
     /// Inserts or replaces the value for `key`. A value larger than an eighth of the size limit is not cached, so that
     /// one response cannot flush the others.
     mutating func insert(_ value: Value, octets size: Int, for key: QuestionKey) {
         remove(key)
-        guard capacity > 0, size <= octetsMax / 8 else { return }
-        while count >= capacity || octets + size > octetsMax, oldest != Self.none { evict() }
-        let place = slots.count
+        guard capacity > 0, size <= maxBytes / 8 else { return }
+        while count >= capacity || octets + size > maxBytes, oldest != Self.none { evict() }
+        let index = slots.count
         slots.append(Slot(key: key, value: value, octets: size, newer: Self.none, older: Self.none))
-        places[key] = place
+        indices[key] = index
         octets += size
-        linkAsNewest(place)
+        linkAsNewest(index)
     }
 
-    func has(_ key: QuestionKey) -> Bool { places[key] != nil }
+    func has(_ key: QuestionKey) -> Bool { indices[key] != nil }
 
     /// Modifies a value in place without changing its size or LRU position.
     mutating func update(_ key: QuestionKey, _ change: (inout Value) -> Void) {
-        guard let place = places[key] else { return }
-        change(&slots[place].value)
+        guard let index = indices[key] else { return }
+        change(&slots[index].value)
     }
 
     /// Drops the entry, if there is one.
     mutating func remove(_ key: QuestionKey) {
-        guard let place = places.removeValue(forKey: key) else { return }
+        guard let index = indices.removeValue(forKey: key) else { return }
         didRemove(key)
-        unlink(place)
-        octets -= slots[place].octets
+        unlink(index)
+        octets -= slots[index].octets
         // Move the last slot into the gap to keep the array dense.
         let last = slots.count - 1
-        if place != last {
+        if index != last {
             let moved = slots[last]
-            slots[place] = moved
-            places[moved.key] = place
-            if moved.newer == Self.none { newest = place } else { slots[moved.newer].older = place }
-            if moved.older == Self.none { oldest = place } else { slots[moved.older].newer = place }
+            slots[index] = moved
+            indices[moved.key] = index
+            if moved.newer == Self.none { newest = index } else { slots[moved.newer].older = index }
+            if moved.older == Self.none { oldest = index } else { slots[moved.older].newer = index }
         }
         slots.removeLast()
     }
@@ -116,24 +116,24 @@ struct LRUAnswerCache<Value> {
     /// The keys from most to least recently used.
     var keysByUse: [QuestionKey] {
         var keys: [QuestionKey] = []
-        var place = newest
-        while place != Self.none {
-            keys.append(slots[place].key)
-            place = slots[place].older
+        var index = newest
+        while index != Self.none {
+            keys.append(slots[index].key)
+            index = slots[index].older
         }
         return keys
     }
 
-    private mutating func unlink(_ place: Int) {
-        let (newer, older) = (slots[place].newer, slots[place].older)
+    private mutating func unlink(_ index: Int) {
+        let (newer, older) = (slots[index].newer, slots[index].older)
         if newer == Self.none { newest = older } else { slots[newer].older = older }
         if older == Self.none { oldest = newer } else { slots[older].newer = newer }
     }
 
-    private mutating func linkAsNewest(_ place: Int) {
-        slots[place].newer = Self.none
-        slots[place].older = newest
-        if newest == Self.none { oldest = place } else { slots[newest].newer = place }
-        newest = place
+    private mutating func linkAsNewest(_ index: Int) {
+        slots[index].newer = Self.none
+        slots[index].older = newest
+        if newest == Self.none { oldest = index } else { slots[newest].newer = index }
+        newest = index
     }
 }

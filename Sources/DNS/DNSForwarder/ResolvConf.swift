@@ -37,25 +37,25 @@ package struct ResolvConf: Sendable {
         var result = ResolvConf()
         let plain = text.drop { $0 == "\u{feff}" }
         let lines = plain.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)
-        for (place, line) in lines.enumerated() {
+        for (index, line) in lines.enumerated() {
             let words = line.split(whereSeparator: \.isWhitespace)
             guard let keyword = words.first, !keyword.hasPrefix("#"), !keyword.hasPrefix(";") else { continue }
             if otherKeywords.contains(keyword) { continue }
             if keyword == "options" {
-                for option in words.dropFirst() { result.take(option, line: place + 1) }
+                for option in words.dropFirst() { result.take(option, line: index + 1) }
                 continue
             }
             guard keyword == "nameserver" else {
-                result.ignore(line: place + 1, "unknown keyword '\(keyword)'")
+                result.ignore(line: index + 1, "unknown keyword '\(keyword)'")
                 continue
             }
             guard words.count > 1 else {
-                result.ignore(line: place + 1, "nameserver without an address")
+                result.ignore(line: index + 1, "nameserver without an address")
                 continue
             }
             switch address(words[1]) {
-            case .success(let address): result.add(address, line: place + 1)
-            case .failure(let reason): result.ignore(line: place + 1, reason.text)
+            case .success(let address): result.add(address, line: index + 1)
+            case .failure(let reason): result.ignore(line: index + 1, reason.text)
             }
         }
         return result
@@ -65,9 +65,9 @@ package struct ResolvConf: Sendable {
     ///
     /// - Parameter policy: Overrides the file's policy.
     package func upstreams(policy: ForwardPolicy?) -> Upstreams {
-        let own = (try? SocketAddress(ipAddress: "127.0.0.1", port: 53)).map { [$0] } ?? []
+        let loopback = (try? SocketAddress(ipAddress: "127.0.0.1", port: 53)).map { [$0] } ?? []
         var upstreams = Upstreams(
-            servers: nameservers.isEmpty ? own : nameservers, policy: policy ?? (rotates ? .rotate : .sequential))
+            servers: nameservers.isEmpty ? loopback : nameservers, policy: policy ?? (rotates ? .rotate : .sequential))
         guard timeout != nil || attempts != nil else { return upstreams }
         if let timeout { upstreams.queryTimeout = timeout }
         upstreams.attempts = attempts

@@ -27,7 +27,7 @@ struct UpstreamExchange: Sendable {
     let noteUnsuitable: @Sendable () -> Void
 
     /// Sends `query` and waits for its response until `deadline`.
-    func ask(
+    func send(
         _ query: UpstreamQuery, at server: SocketAddress, over transport: DNSTransport, until deadline: NIODeadline
     ) async -> ExchangeOutcome {
         let note = noteUnsuitable

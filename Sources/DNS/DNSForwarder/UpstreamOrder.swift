@@ -4,7 +4,7 @@
 struct UpstreamOrder {
     private let policy: ForwardPolicy
     private let holdDownMilliseconds: Int64
-    private var turn = 0
+    private var nextStart = 0
     /// For each server, the time until which it is tried last, in monotonic milliseconds.
     private var heldUntil: [Int64]
 
@@ -27,8 +27,8 @@ struct UpstreamOrder {
         case .sequential: break
         case .random: order.shuffle(using: &generator)
         case .rotate:
-            order = Self.rotated(count: order.count, start: turn)
-            turn = (turn + 1) % order.count
+            order = Self.rotated(count: order.count, start: nextStart)
+            nextStart = (nextStart + 1) % order.count
         }
         return order.filter { heldUntil[$0] <= now } + order.filter { heldUntil[$0] > now }
     }
@@ -39,15 +39,15 @@ struct UpstreamOrder {
     }
 
     /// Records that a server responded, with any RCODE.
-    mutating func noteAnswer(from place: Int) {
-        guard heldUntil.indices.contains(place) else { return }
-        heldUntil[place] = .min
+    mutating func noteAnswer(from index: Int) {
+        guard heldUntil.indices.contains(index) else { return }
+        heldUntil[index] = .min
     }
 
     /// Records that a server timed out or was unreachable.
-    mutating func noteSilence(of place: Int, now: Int64) {
-        guard heldUntil.indices.contains(place) else { return }
-        heldUntil[place] = now &+ holdDownMilliseconds
+    mutating func noteSilence(of index: Int, now: Int64) {
+        guard heldUntil.indices.contains(index) else { return }
+        heldUntil[index] = now &+ holdDownMilliseconds
     }
 
     /// Returns the indices of the servers that are currently tried last.

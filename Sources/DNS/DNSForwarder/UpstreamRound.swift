@@ -38,8 +38,8 @@ struct UpstreamRound {
         /// SERVFAIL. The server may be retried once.
         case failing(ExtendedErrorCode?)
         /// Try another server, and return this error if none is left.
-        case useless(RCODE, ExtendedErrorCode?)
-        case nothing
+        case unusable(RCODE, ExtendedErrorCode?)
+        case noResponse
     }
 
     /// Tries servers until one gives a usable response, all attempts are used, or the total timeout expires.
@@ -48,34 +48,35 @@ struct UpstreamRound {
         let servers = upstreams.servers
         var queue = (0..<max(1, upstreams.attempts ?? 1)).flatMap { _ in servers.indices }
         var hasSpareTry = upstreams.attempts == nil
-        var said: (rcode: RCODE, reason: ExtendedErrorCode?)?
+        var lastError: (rcode: RCODE, reason: ExtendedErrorCode?)?
         let end = NIODeadline.now() + TimeAmount(upstreams.totalTimeout)
         while !queue.isEmpty, NIODeadline.now() < end {
-            let place = queue.removeFirst()
+            let index = queue.removeFirst()
             let triesLeft = queue.count + (hasSpareTry ? 2 : 1)
             report.tries += 1
-            switch await ask(place, until: .now() + share(of: end - .now(), triesLeft: triesLeft), report: &report) {
+            switch await attempt(index, until: .now() + share(of: end - .now(), triesLeft: triesLeft), report: &report)
+            {
             case .answer(let answer):
                 report.result = .answer(answer, .seconds(0))
-                report.answeredLast = place
+                report.answeredLast = index
                 return report
             case .failing(let reason):
-                said = (.servFail, reason)
+                lastError = (.servFail, reason)
                 guard hasSpareTry else { break }
                 hasSpareTry = false
-                queue.insert(place, at: 0)
-            case .useless(let rcode, let reason):
-                if said?.rcode != .servFail { said = (rcode, reason) }
-                queue.removeAll { $0 == place }
-            case .nothing: break
+                queue.insert(index, at: 0)
+            case .unusable(let rcode, let reason):
+                if lastError?.rcode != .servFail { lastError = (rcode, reason) }
+                queue.removeAll { $0 == index }
+            case .noResponse: break
             }
             if queue.isEmpty, hasSpareTry, let silent = servers.indices.first(where: report.silent.contains) {
                 hasSpareTry = false
                 queue.append(silent)
             }
         }
-        if let said {
-            report.result = .failed(said.rcode, said.reason)
+        if let lastError {
+            report.result = .failed(lastError.rcode, lastError.reason)
         } else if report.timeouts == 0, report.networkErrors > 0 {
             report.result = .failed(.servFail, .networkError)
         }
@@ -88,18 +89,18 @@ struct UpstreamRound {
     }
 
     /// Queries one server, retrying over TCP or without EDNS if its response requires it.
-    private func ask(_ place: Int, until deadline: NIODeadline, report: inout Report) async -> Evaluation {
+    private func attempt(_ index: Int, until deadline: NIODeadline, report: inout Report) async -> Evaluation {
         var transport = request.transport
         var withEDNS = true
         while true {
             let id = UInt16(truncatingIfNeeded: random.next())
             let query = UpstreamQuery(request, id: id, isStub: isStub, withEDNS: withEDNS)
             report.sent += 1
-            switch await exchange.ask(query, at: upstreams.servers[place], over: transport, until: deadline) {
+            switch await exchange.send(query, at: upstreams.servers[index], over: transport, until: deadline) {
             case .answer(let message):
-                report.silent.remove(place)
-                report.answering.insert(place)
-                return evaluate(of: message)
+                report.silent.remove(index)
+                report.answering.insert(index)
+                return evaluate(message)
             case .needsTCP where transport == .udp:
                 transport = .tcp
                 report.tcpFallbacks += 1
@@ -108,29 +109,29 @@ struct UpstreamRound {
                 report.ednsFallbacks += 1
             case .silence:
                 report.timeouts += 1
-                report.silent.insert(place)
-                return .nothing
+                report.silent.insert(index)
+                return .noResponse
             case .unreachable, .needsTCP, .withoutEDNS:
                 report.networkErrors += 1
-                report.silent.insert(place)
-                return .nothing
+                report.silent.insert(index)
+                return .noResponse
             }
         }
     }
 
-    private func evaluate(of message: Message) -> Evaluation {
+    private func evaluate(_ message: Message) -> Evaluation {
         let reason = message.edns?.options.first { $0.code == .extendedError && $0.data.count >= 2 }
             .map { ExtendedErrorCode(rawValue: $0.data.span.octets.uint16(at: 0)) }
         switch message.rcode {
         case .noError, .nxDomain, .yxDomain:
             let relevant = RelevantRecords(message, question: request.question, dnssecOK: request.dnssecOK)
-            guard relevant.meaning != .lame else { return .useless(.servFail, .noReachableAuthority) }
+            guard relevant.meaning != .lame else { return .unusable(.servFail, .noReachableAuthority) }
             let answer = ForwardedAnswer(
                 message, relevant: relevant, question: request.question, bounds: bounds, keepsAA: isStub)
-            return answer.map { .answer($0) } ?? .useless(.servFail, .other)
+            return answer.map { .answer($0) } ?? .unusable(.servFail, .other)
         case .servFail: return .failing(reason)
-        case let rcode where rcode.rawValue > 15: return .useless(.servFail, reason)
-        case let rcode: return .useless(rcode, reason)
+        case let rcode where rcode.rawValue > 15: return .unusable(.servFail, reason)
+        case let rcode: return .unusable(rcode, reason)
         }
     }
 }

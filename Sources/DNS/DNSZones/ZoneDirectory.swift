@@ -8,23 +8,23 @@ import Settings
 struct ZoneDirectory: Sendable {
     let path: String
     /// The flag or variable that configured the directory, for error messages.
-    private let place: String
+    private let settingName: String
     /// The identity of the directory, after resolving symbolic links.
-    private let trace: FileStatus?
+    private let identity: FileStatus?
     private(set) var sources: [ZoneSource] = []
     /// The sorted names of skipped files. Hidden files are omitted, because ConfigMap volumes contain some.
     private(set) var others: [String] = []
     /// Whether `--zone` refers to any file in this directory.
     private let hasNamed: Bool
 
-    /// - Parameter places: The zone settings. Files listed in `--zone` are excluded, so that they are not loaded twice.
-    init(_ path: String, _ places: ZoneLocations) throws(UserError) {
+    /// - Parameter locations: The zone settings. Files listed in `--zone` are excluded, so that none is loaded twice.
+    init(_ path: String, _ locations: ZoneLocations) throws(UserError) {
         self.path = path
-        place = places.folderPlace
-        let trace = FileStatus(path)
-        self.trace = trace
-        let names = try Self.names(path, places.folderPlace).sorted()
-        let taken = Set(places.named.compactMap { Self.name(of: $0.file, in: trace) })
+        settingName = locations.directorySetting
+        let identity = FileStatus(path)
+        self.identity = identity
+        let names = try Self.names(path, locations.directorySetting).sorted()
+        let taken = Set(locations.named.compactMap { Self.name(of: $0.file, in: identity) })
         hasNamed = !taken.isEmpty
         let kinds = names.filter { !taken.contains($0) }.map { (name: $0, kind: ZoneFileName($0)) }
         let zones = kinds.compactMap { _, kind -> OwnerName? in
@@ -34,7 +34,7 @@ struct ZoneDirectory: Sendable {
         for (name, kind) in kinds {
             switch kind {
             // A name like `registry.db` is more likely to be a database than a zone file, so check the content.
-            case .zone(let zone, _) where zone.labelCount == 1 && name.hasSuffix(".db") && !holdsZone(file(name)):
+            case .zone(let zone, _) where zone.labelCount == 1 && name.hasSuffix(".db") && !containsZone(file(name)):
                 others.append(name)
             case .zone(let zone, let second):
                 let isSecond = second != nil && firsts.contains(zone)
@@ -45,50 +45,51 @@ struct ZoneDirectory: Sendable {
         }
     }
 
-    private static func names(_ path: String, _ place: String) throws(UserError) -> [String] {
+    private static func names(_ path: String, _ settingName: String) throws(UserError) -> [String] {
         if let kind = FileStatus(path)?.kind, kind != .folder {
             throw UserError(
-                what: "\(place) \(path)", why: "is not a directory",
+                what: "\(settingName) \(path)", why: "is not a directory",
                 remedy: "pass a directory, or use --zone NAME=\(path) for a single file")
         }
         do {
             return try FileManager.default.contentsOfDirectory(atPath: path)
         } catch {
             throw UserError(
-                what: "\(place) \(path)", why: TextFile.reason(of: error),
+                what: "\(settingName) \(path)", why: TextFile.reason(of: error),
                 remedy: "pass a readable directory")
         }
     }
 
     private func file(_ name: String) -> String { path.hasSuffix("/") ? path + name : path + "/" + name }
 
-    /// Returns the name of `file` within `folder`, or nil if it is in another directory.
-    private static func name(of file: String, in folder: FileStatus?) -> String? {
+    /// Returns the name of `file` within `directory`, or nil if it is in another directory.
+    private static func name(of file: String, in directory: FileStatus?) -> String? {
         let start = file.lastIndex(of: "/").map(file.index(after:)) ?? file.startIndex
         let parent = FileStatus(start == file.startIndex ? "." : String(file[..<start]))
-        guard let folder, let parent, folder.isSame(as: parent) else { return nil }
+        guard let directory, let parent, directory.isSame(as: parent) else { return nil }
         return String(file[start...])
     }
 
     /// Returns whether a directory with zones was replaced by one without, as happens when a volume is unmounted.
-    func isEmptied(_ before: ZoneDirectory) -> Bool {
-        guard sources.isEmpty, !before.sources.isEmpty, let trace, let old = before.trace else { return false }
-        return !trace.isSame(as: old)
+    func wasEmptied(since before: ZoneDirectory) -> Bool {
+        guard sources.isEmpty, !before.sources.isEmpty, let identity, let old = before.identity else { return false }
+        return !identity.isSame(as: old)
     }
 
     /// Returns whether both listings have the same file names.
-    func isLike(_ other: ZoneDirectory) -> Bool { sources == other.sources && others == other.others }
+    func hasSameNames(as other: ZoneDirectory) -> Bool { sources == other.sources && others == other.others }
 
     // MARK: Skipped files
 
-    /// The maximum number of skipped files to inspect and, below, the number of bytes read from each.
+    /// The maximum number of skipped files to inspect.
     private static let maxInspectedFiles = 100
+    /// The number of bytes read from each inspected file.
     private static let inspectedBytes = 1 << 16
 
     /// Warnings about skipped files that look like zone files, and about a directory without any.
-    var complaints: [UserError] {
+    var warnings: [UserError] {
         var list = others.filter { ZoneFileName($0) == .other }.prefix(Self.maxInspectedFiles).filter {
-            holdsZone(file($0))
+            containsZone(file($0))
         }
         .map { name in
             UserError(
@@ -98,13 +99,13 @@ struct ZoneDirectory: Sendable {
         if sources.isEmpty && !hasNamed {
             list.append(
                 UserError(
-                    what: "\(place) \(path)", why: "contains no zone files",
+                    what: "\(settingName) \(path)", why: "contains no zone files",
                     remedy: "name the files NAME.zone, db.NAME or NAME.db, or use --zone NAME=FILE"))
         }
         return list
     }
 
-    private func holdsZone(_ file: String) -> Bool {
+    private func containsZone(_ file: String) -> Bool {
         guard FileStatus(file)?.kind == .file, let file = OpenFile(file, creating: false) else { return false }
         var decoder = TextDecoder(invalidBytes: .keep)
         guard let text = try? decoder.decode(chunk: file.beginning(octets: Self.inspectedBytes), isLast: false) else {

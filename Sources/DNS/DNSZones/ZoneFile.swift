@@ -28,27 +28,27 @@ struct ZoneLoadResult: Sendable {
     let apex: OwnerName?
     /// Whether the file was missing in the last scan. It is dropped only if it is still missing in the next one,
     /// because some editors delete a file before writing the new version.
-    var isGone = false
+    var isMissing = false
 
-    /// Reads and parses the files, or reuses the zone in `known` if their content is unchanged.
-    init(_ source: ZoneSource, _ view: DNSView, after known: ZoneLoadResult? = nil) {
-        if let known, case .success = known.zone,
-            let files = known.files.withSameContent(maxBytes: ZoneFileParser.maxFileBytes)
+    /// Reads and parses the files, or reuses the zone in `cached` if their content is unchanged.
+    init(_ source: ZoneSource, _ view: DNSView, after cached: ZoneLoadResult? = nil) {
+        if let cached, case .success = cached.zone,
+            let files = cached.files.withSameContent(maxBytes: ZoneFileParser.maxFileBytes)
         {
-            self = known
+            self = cached
             self.files = files
-            isGone = false
+            isMissing = false
             return
         }
-        var octets: [UInt8] = []
+        var bytes: [UInt8] = []
         do throws(UserError) {
-            octets = try source.read(&files)
-            let zone = ZoneFile(try source.parse(octets, &files), view)
+            bytes = try source.read(&files)
+            let zone = ZoneFile(try source.parse(bytes, &files), view)
             self.zone = .success(zone)
             apex = zone.origin
         } catch {
             zone = .failure(error)
-            apex = source.zone(ofBroken: octets)
+            apex = source.zone(ofBroken: bytes)
         }
     }
 }

@@ -4,26 +4,26 @@ package import Settings
 /// Where zone files are read from, according to `--zones` and `--zone`.
 package struct ZoneLocations: Sendable {
     /// The directory of zone files, if there is one.
-    let folder: String?
-    /// The flag or variable that set `folder`, for error messages.
-    let folderPlace: String
+    let directory: String?
+    /// The flag or variable that set `directory`, for error messages.
+    let directorySetting: String
     /// The zones listed individually in `--zone`, whose files may have any name.
     let named: [NamedZone]
 
     package init(_ values: SettingValues) throws(UserError) {
-        folder = values.value(ZoneSettings.zones)
-        folderPlace = values.place("zones")
+        directory = values.value(ZoneSettings.zones)
+        directorySetting = values.place("zones")
         named = values.list(ZoneSettings.zone)
         var files: [OwnerName: String] = [:]
-        for one in named {
-            guard let other = files.updateValue(one.file, forKey: one.zone) else { continue }
+        for entry in named {
+            guard let other = files.updateValue(entry.file, forKey: entry.zone) else { continue }
             throw UserError(
-                what: values.place("zone"), why: "zone \(one.zone) has two files, \(other) and \(one.file)",
+                what: values.place("zone"), why: "zone \(entry.zone) has two files, \(other) and \(entry.file)",
                 remedy: "pass one file per zone")
         }
     }
 
-    var isEmpty: Bool { folder == nil && named.isEmpty }
+    var isEmpty: Bool { directory == nil && named.isEmpty }
 }
 
 /// One value of `--zone`.

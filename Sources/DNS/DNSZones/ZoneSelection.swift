@@ -31,21 +31,21 @@ struct ZoneSelection: Sendable {
     ///   - previous: The previous selection, or nil at startup.
     ///   - checksAll: Whether zones that are already served are checked again for conflicts with instances.
     init(
-        _ readings: [ZoneSource: ZoneLoadResult], after previous: ZoneSelection?, checksAll: Bool, _ view: DNSView
+        _ results: [ZoneSource: ZoneLoadResult], after previous: ZoneSelection?, checksAll: Bool, _ view: DNSView
     ) {
         var owners: [OwnerName: ZoneSource] = [:]
-        for (source, reading) in Self.inOrder(readings, previous) {
+        for (source, result) in Self.inOrder(results, previous) {
             let old = previous?.zones[source]
             var chosen = old
-            switch reading.zone {
+            switch result.zone {
             case .failure(let error): problems[source] = Problem(error: error, effect: "")
             case .success(let new):
                 if let owner = owners[new.origin] {
-                    problems[source] = Problem(error: source.clash(over: new.origin, with: owner), effect: "")
+                    problems[source] = Problem(error: source.duplicateError(zone: new.origin, owner: owner), effect: "")
                     break
                 }
-                let isKnown = new.served === old?.served && previous?.conflicts.contains(source) != true
-                guard checksAll || !isKnown, let name = view.conflict(of: new.served) else {
+                let wasChecked = new.served === old?.served && previous?.conflicts.contains(source) != true
+                guard checksAll || !wasChecked, let name = view.conflict(of: new.served) else {
                     chosen = new
                     break
                 }
@@ -60,9 +60,9 @@ struct ZoneSelection: Sendable {
                 owners[chosen.origin] = source
             }
         }
-        problems = problems.filter { readings[$0.key]?.isGone == false }
+        problems = problems.filter { results[$0.key]?.isMissing == false }
         for source in problems.keys.sorted() {
-            let effect = effect(of: source, readings[source], owners, previous, view)
+            let effect = effect(of: source, results[source], owners, previous, view)
             problems[source]?.effect = effect
         }
     }
@@ -70,14 +70,14 @@ struct ZoneSelection: Sendable {
     /// Orders files by priority: those that already serve their zone, then new claimants, then files that have
     /// disappeared.
     private static func inOrder(
-        _ readings: [ZoneSource: ZoneLoadResult], _ previous: ZoneSelection?
-    ) -> [(source: ZoneSource, reading: ZoneLoadResult)] {
-        var ranks: [[(source: ZoneSource, reading: ZoneLoadResult)]] = [[], [], []]
-        for source in readings.keys.sorted() {
-            guard let reading = readings[source] else { continue }
+        _ results: [ZoneSource: ZoneLoadResult], _ previous: ZoneSelection?
+    ) -> [(source: ZoneSource, result: ZoneLoadResult)] {
+        var ranks: [[(source: ZoneSource, result: ZoneLoadResult)]] = [[], [], []]
+        for source in results.keys.sorted() {
+            guard let result = results[source] else { continue }
             var rank = previous?.zones[source] == nil ? 1 : 0
-            if case .success(let new) = reading.zone, new.origin != previous?.zones[source]?.origin { rank = 1 }
-            ranks[reading.isGone ? 2 : rank].append((source, reading))
+            if case .success(let new) = result.zone, new.origin != previous?.zones[source]?.origin { rank = 1 }
+            ranks[result.isMissing ? 2 : rank].append((source, result))
         }
         return Array(ranks.joined())
     }
@@ -90,17 +90,17 @@ struct ZoneSelection: Sendable {
 
     /// Describes the consequence of a file's problem, and adds a SERVFAIL placeholder if no file can serve its zone.
     private mutating func effect(
-        of source: ZoneSource, _ reading: ZoneLoadResult?, _ owners: [OwnerName: ZoneSource],
+        of source: ZoneSource, _ result: ZoneLoadResult?, _ owners: [OwnerName: ZoneSource],
         _ previous: ZoneSelection?,
         _ view: DNSView
     ) -> String {
         if let zone = zones[source] {
-            guard case .success(let new) = reading?.zone, new.served === zone.served else {
+            guard case .success(let new) = result?.zone, new.served === zone.served else {
                 return "still serving the previous version of the zone"
             }
             return "serving the zone anyway"
         }
-        guard let apex = reading?.apex, owners[apex] == nil else { return "the file is not loaded" }
+        guard let apex = result?.apex, owners[apex] == nil else { return "the file is not loaded" }
         if unknown[apex] == nil { unknown[apex] = previous?.unknown[apex] ?? view.prepareUnknown(apex) }
         return "the file is not loaded, so queries for \(apex) get SERVFAIL"
     }

@@ -37,14 +37,14 @@ struct ZoneSource: Hashable, Sendable {
         }
     }
 
-    /// Parses the zone in `octets`, reading any files that it includes.
-    func parse(_ octets: [UInt8], _ files: inout WatchedFiles) throws(UserError) -> Zone {
+    /// Parses the zone in `bytes`, reading any files that it includes.
+    func parse(_ bytes: [UInt8], _ files: inout WatchedFiles) throws(UserError) -> Zone {
         let found: Zone
         do {
-            found = try ZoneFileParser.parse(octets, file: file, origin: zone ?? .root) {
-                path, octetsMax throws(IncludedFile.Unreadable) in
+            found = try ZoneFileParser.parse(bytes, file: file, origin: zone ?? .root) {
+                path, maxBytes throws(IncludedFile.Unreadable) in
                 do throws(TextFile.ReadError) {
-                    return try files.readText(path, maxBytes: octetsMax)
+                    return try files.readText(path, maxBytes: maxBytes)
                 } catch {
                     throw IncludedFile.Unreadable(why: error.why)
                 }
@@ -67,16 +67,16 @@ struct ZoneSource: Hashable, Sendable {
     }
 
     /// Returns the zone that an invalid file was meant for, or nil if that cannot be determined.
-    func zone(ofBroken octets: [UInt8]) -> OwnerName? {
+    func zone(ofBroken bytes: [UInt8]) -> OwnerName? {
         if isNamed { return zone }
-        let apex = ZoneFileParser.apex(octets, origin: zone ?? .root)
+        let apex = ZoneFileParser.apex(bytes, origin: zone ?? .root)
         return apex == .root && zone == nil ? nil : apex ?? zone
     }
 
     /// Returns the error for a zone that another file already defines.
-    func clash(over zone: OwnerName, with other: ZoneSource) -> UserError {
+    func duplicateError(zone: OwnerName, owner: ZoneSource) -> UserError {
         UserError(
-            what: file, why: "zone \(zone) is already defined in \(other.file)", remedy: "remove one of the files")
+            what: file, why: "zone \(zone) is already defined in \(owner.file)", remedy: "remove one of the files")
     }
 }
 

@@ -4,7 +4,7 @@ import SystemPackage
 /// An append-only file that is rotated to `<path>.1` when it is full, so that at most twice the size limit is used.
 struct RotatingFile: Sendable {
     let path: String
-    var octetsMax: Int64 = 64 << 20
+    var maxBytes: Int64 = 64 << 20
 
     /// Appends `bytes`. The file is opened for each call, so other programs may move or delete it.
     func append(_ bytes: [UInt8]) throws {
@@ -12,16 +12,16 @@ struct RotatingFile: Sendable {
         defer { try? file.close() }
         // Pipes and other special files cannot seek, and never count as full.
         let size = (try? file.seek(offset: 0, from: .end)) ?? 0
-        if size > 0, size + Int64(bytes.count) > octetsMax, !isSystemPath {
+        if size > 0, size + Int64(bytes.count) > maxBytes, !isSystemPath {
             try file.close()
-            try makeRoom()
+            try rotate()
             file = try open()
         }
         _ = try file.writeAll(bytes)
     }
 
     /// Rotates the file to `<path>.1`, unless it is empty.
-    func makeRoom() throws {
+    func rotate() throws {
         guard !isSystemPath, FileManager.default.fileExists(atPath: path) else { return }
         let file = try open()
         let size = (try? file.seek(offset: 0, from: .end)) ?? 0

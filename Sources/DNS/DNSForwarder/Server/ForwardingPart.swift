@@ -10,7 +10,7 @@ package struct ForwardingPart: ServerPart, ForwardingProvider {
     package let initialRecursion: RecursionPolicy
     private let forwarder: Forwarder
     /// Supplies the forwarder's upstream servers.
-    private let source: UpstreamProvider
+    private let provider: UpstreamProvider
     /// Whether the upstreams come from the host's resolv.conf, and were not configured for regdns.
     private let usesSystemResolvers: Bool
 
@@ -24,7 +24,7 @@ package struct ForwardingPart: ServerPart, ForwardingProvider {
         var configuration = Self.configuration(settings)
         configuration.taps = taps
         forwarder = Forwarder(configuration: configuration, group: MultiThreadedEventLoopGroup.singleton)
-        source = UpstreamProvider(settings, forwarder: forwarder, logger: context.logs.logger("forward"))
+        provider = UpstreamProvider(settings, forwarder: forwarder, logger: context.logs.logger("forward"))
         initialRecursion = settings.recursion
         usesSystemResolvers = settings.target == .file(ForwardingConfiguration.resolverFile)
     }
@@ -59,7 +59,7 @@ package struct ForwardingPart: ServerPart, ForwardingProvider {
             steps.append { [forwarder] in forwarder.use(Self.configuration(next)) }
         }
         if change.concerns(ForwardSettings.forward.spec, ForwardSettings.policy.spec) {
-            steps.append(try source.prepare(next))
+            steps.append(try provider.prepare(next))
         }
         return { [steps] in for step in steps { step() } }
     }
@@ -68,15 +68,15 @@ package struct ForwardingPart: ServerPart, ForwardingProvider {
     package func loadUpstreams() throws(UserError) {
         // An unreadable system resolv.conf may be fixed later, but an unreadable file in `--forward` is a configuration
         // error.
-        if usesSystemResolvers { source.reload(acceptsEmptyFile: true) } else { try source.load() }
+        if usesSystemResolvers { provider.reload(acceptsEmptyFile: true) } else { try provider.load() }
     }
 
-    package var service: (any Service)? { source }
-    package func reload() async { source.reload(acceptsEmptyFile: true) }
+    package var service: (any Service)? { provider }
+    package func reload() async { provider.reload(acceptsEmptyFile: true) }
 
     package var degradations: [Degradation] {
         let silent = forwarder.silentUpstreams.map { "upstream \(SocketEndpoint.text(of: $0)) is not responding" }
-        return ([source.degradation].compactMap { $0 } + silent).map { .init(what: "forwarding", why: $0) }
+        return ([provider.degradation].compactMap { $0 } + silent).map { .init(what: "forwarding", why: $0) }
     }
 
     package func metrics() -> [MetricFamily] { forwarder.counters.metrics }

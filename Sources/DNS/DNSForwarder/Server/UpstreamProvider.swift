@@ -82,11 +82,11 @@ final class UpstreamProvider: Service {
     /// Reads the configured upstream servers and passes them to the forwarder if they have changed.
     func load(acceptsEmptyFile: Bool = true) throws(UserError) {
         let configuration = state.withLock { $0.configuration }
-        guard let (wanted, file) = try Self.readUpstreams(configuration) else { return }
-        var upstreams = wanted
+        guard let (configured, file) = try Self.readUpstreams(configuration) else { return }
+        var upstreams = configured
         // A listener on port 0 needs no special handling, because no configured upstream has its ephemeral port.
         upstreams.servers = Forwarder.excluding(
-            wanted.servers, listeners: configuration.listeners.compactMap(\.socketAddress))
+            configured.servers, listeners: configuration.listeners.compactMap(\.socketAddress))
         let isEmpty = file?.nameservers.isEmpty ?? false
         let isNew = state.withLock { state in
             defer { state.wasEmpty = isEmpty }
@@ -95,7 +95,9 @@ final class UpstreamProvider: Service {
             forwarder.use(upstreams)
             return true
         }
-        if isNew { logUpstreams(upstreams, skipped: wanted.servers.filter { !upstreams.servers.contains($0) }, file) }
+        if isNew {
+            logUpstreams(upstreams, skipped: configured.servers.filter { !upstreams.servers.contains($0) }, file)
+        }
     }
 
     /// Reads the resolv.conf file as the server does, and returns warnings about it.

@@ -61,13 +61,13 @@ final class Explainer: Sendable {
             .finish()
         var known: [ExternalQuestion: ExternalAnswer] = [:]
         for _ in 0...DeferredAnswers.maxRounds {
-            let (answer, deferral) = compose(query, known, notes)
-            switch deferral {
-            case nil: return answer
-            case .external(let missing): known.merge(await deferred.answers(to: missing)) { $1 }
-            case .forward, .stub: return await ask(query, notes, client)
-            // This engine has no step budget.
-            case .slow: return deferred.failure(.servFail, nil, Self.deferred(query))
+            switch compose(query, known, notes) {
+            case .response(let bytes): return bytes
+            case .drop: return []
+            case .deferred(.external(let missing)): known.merge(await deferred.answers(to: missing)) { $1 }
+            case .deferred(.forward), .deferred(.stub): return await ask(query, notes, client)
+            // This engine has no step budget, and explanations do not use handlers.
+            case .deferred(.slow), .deferred(.handler): return deferred.failure(.servFail, nil, Self.deferred(query))
             }
         }
         return deferred.failure(.servFail, nil, Self.deferred(query))
@@ -75,14 +75,13 @@ final class Explainer: Sendable {
 
     private func compose(
         _ query: [UInt8], _ known: [ExternalQuestion: ExternalAnswer], _ notes: AnswerNotes
-    ) -> ([UInt8], AnswerEngine.Deferral?) {
+    ) -> EngineBox.Outcome {
         let now = clock.monotonicMilliseconds()
         let seconds = clock.unixMilliseconds() / 1000
         return engine.withLock { engine in
             engine.value.enter(now: now, unixSeconds: seconds)
             defer { engine.value.leave() }
-            let length = engine.explain(query, externals: known, notes: notes)
-            return (engine.answerBytes(length), length < 0 ? engine.value.deferral : nil)
+            return engine.explain(query, externals: known, notes: notes)
         }
     }
 
@@ -137,14 +136,14 @@ final class Explainer: Sendable {
                 isShort
                     ? "\(name) has too few labels to be forwarded (--ndots)."
                     : "\(name) is a special-use name that is never forwarded.")
-        case .kept(let server, let seconds, let isExpired):
+        case .cached(let server, let seconds, let isExpired):
             notes.settle(.cache)
             let origin = server.map { " from \(Self.text([$0]))" } ?? ""
             let state = isExpired ? "; it has expired, but no upstream provided a newer one" : ""
             notes.note(.forward, "This response\(origin) was cached \(seconds) s ago\(state).")
         case nil:
             notes.settle(.forward)
-            if case .kept(let server?, _, _) = after {
+            if case .cached(let server?, _, _) = after {
                 notes.note(.forward, "The query was forwarded to \(Self.text([server])).")
             } else {
                 notes.note(.forward, "The query was forwarded to \(Self.text(forwarder.upstreamServers)).")

@@ -128,10 +128,10 @@ struct ForwardCacheReader {
 
     /// Whether a client is allowed recursion.
     func allows(_ client: ClientAddress) -> Bool {
-        var place = 0
-        while place < clients.count {
-            if clients[place].contains(client) { return true }
-            place += 1
+        var index = 0
+        while index < clients.count {
+            if clients[index].contains(client) { return true }
+            index += 1
         }
         return false
     }

@@ -33,7 +33,7 @@ package struct ForwardRequest: Sendable {
         }
         var octets: [UInt8] = []
         octets.reserveCapacity(parsed.questionEnd - QueryParser.nameOffset)
-        for place in QueryParser.nameOffset..<parsed.questionEnd { octets.append(message.octet(at: place)) }
+        for offset in QueryParser.nameOffset..<parsed.questionEnd { octets.append(message.octet(at: offset)) }
         guard let name = try? DomainName(wire: Array(octets.dropLast(4))) else { return nil }
         self.init(
             id: parsed.id, question: Question(name: name, type: parsed.qtype, rrClass: parsed.qclass),
@@ -93,7 +93,7 @@ package enum ForwardOrigin: Sendable {
     /// The name is never forwarded. `isShort` is true if that is because it has too few labels.
     case name(isShort: Bool)
     /// The response has been in the cache for `seconds`.
-    case kept(server: SocketAddress?, seconds: Int64, isExpired: Bool)
+    case cached(server: SocketAddress?, seconds: Int64, isExpired: Bool)
 }
 
 /// The result of an internal upstream lookup.

@@ -23,10 +23,10 @@ package final class ForwarderTap: Sendable {
     ) -> @Sendable (_ answer: [UInt8]) -> Void {
         let queryTime = SystemTime.unixNanoseconds()
         return { answer in
-            let facts = QueryMetadata(
+            let metadata = QueryMetadata(
                 ends: MessageEndpoints(client: nil, server: server), isTCP: transport == .tcp, isForwarded: true,
                 queryTime: queryTime, answeredAt: SystemTime.unixNanoseconds())
-            self.rings.withLock { for ring in $0 { ring.note(facts, query, answer, now: 0) } }
+            self.rings.withLock { for ring in $0 { ring.note(metadata, query, answer, now: 0) } }
         }
     }
 }

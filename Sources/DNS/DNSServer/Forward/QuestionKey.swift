@@ -25,7 +25,7 @@ package struct QuestionKey: Hashable, Sendable {
     /// `question` is one uncompressed question in wire format.
     init(question: [UInt8], dnssecOK: Bool, checkingDisabled: Bool) {
         var octets = question
-        for place in 0..<max(0, question.count - 4) where octets[place] &- 0x41 < 26 { octets[place] |= 0x20 }
+        for index in 0..<max(0, question.count - 4) where octets[index] &- 0x41 < 26 { octets[index] |= 0x20 }
         octets.append(Self.flags(dnssecOK: dnssecOK, checkingDisabled: checkingDisabled))
         self.octets = octets
     }

@@ -77,15 +77,15 @@ package struct DNSConfiguration: Sendable {
     /// Converts the SOA email address to a domain name: the first `@` becomes a dot, and dots before it are escaped.
     private static func hostmaster(_ values: SettingValues) throws(UserError) -> OwnerName? {
         let setting = DNSSettings.hostmaster
-        guard let given = values.value(setting) else { return nil }
-        let parts = given.split(separator: "@", maxSplits: 1, omittingEmptySubsequences: false)
+        guard let address = values.value(setting) else { return nil }
+        let parts = address.split(separator: "@", maxSplits: 1, omittingEmptySubsequences: false)
         let local = parts.count == 2 ? parts[0].replacing(".", with: "\\.") + "." : ""
         do {
             return try OwnerName(local + (parts.last ?? ""))
         } catch {
             throw UserError(
                 what: values.place(setting.spec.name),
-                why: "\(PlainText.quoted(given)) is not a valid email address for the SOA record: \(error)",
+                why: "\(PlainText.quoted(address)) is not a valid email address for the SOA record: \(error)",
                 remedy: "use an address such as hostmaster@skydns.local")
         }
     }

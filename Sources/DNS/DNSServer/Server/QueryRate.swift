@@ -87,14 +87,14 @@ extension LatencyCounts {
     ///
     /// - Parameter answers: The number of responses in each bucket of `bounds`.
     static func milliseconds(of share: Double, among answers: [UInt64]) -> Double? {
-        let wanted = Double(answers.reduce(0, &+)) * share
-        guard wanted > 0 else { return nil }
+        let rank = Double(answers.reduce(0, &+)) * share
+        guard rank > 0 else { return nil }
         var passed = 0.0
         var lower = 0.0
         for (count, bound) in zip(answers, bounds) {
             let upper = bound / .milliseconds(1)
-            if count > 0, passed + Double(count) >= wanted {
-                return lower + (upper - lower) * (wanted - passed) / Double(count)
+            if count > 0, passed + Double(count) >= rank {
+                return lower + (upper - lower) * (rank - passed) / Double(count)
             }
             passed += Double(count)
             lower = upper

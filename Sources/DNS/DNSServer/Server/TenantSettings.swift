@@ -15,24 +15,25 @@ package struct TenantSettings: Sendable {
     package var all: [Tenant] { [own] + others }
 
     init(_ values: SettingValues) throws(UserError) {
-        let place = values.place(DNSSettings.domain.spec.name)
+        let location = values.place(DNSSettings.domain.spec.name)
         let domains = try values.list(DNSSettings.domain).map { text throws(UserError) in
-            try Self.domain(text, place)
+            try Self.domain(text, location)
         }
         guard let first = domains.first else {
-            throw UserError(what: place, why: "is empty", remedy: "use a name such as skydns.local")
+            throw UserError(what: location, why: "is empty", remedy: "use a name such as skydns.local")
         }
         own = Tenant(.default, domain: first)
         for domain in domains { Self.add(domain, to: &own) }
-        for given in values.list(DNSSettings.namespaceDomain) { try add(given, values) }
-        for given in values.list(DNSSettings.namespaceClients) { try add(given, values) }
+        for entry in values.list(DNSSettings.namespaceDomain) { try add(entry, values) }
+        for entry in values.list(DNSSettings.namespaceClients) { try add(entry, values) }
     }
 
-    private static func domain(_ text: String, _ place: String) throws(UserError) -> OwnerName {
-        let domain = try SettingValues.domainName(text, location: place)
+    private static func domain(_ text: String, _ location: String) throws(UserError) -> OwnerName {
+        let domain = try SettingValues.domainName(text, location: location)
         guard !domain.isRoot else {
             throw UserError(
-                what: place, why: "the DNS root cannot be used as a domain", remedy: "use a name such as skydns.local")
+                what: location, why: "the DNS root cannot be used as a domain",
+                remedy: "use a name such as skydns.local")
         }
         return domain
     }
@@ -40,11 +41,11 @@ package struct TenantSettings: Sendable {
     /// Parses `--consul-domain`, which must not be the domain of any namespace.
     func consulDomain(_ values: SettingValues) throws(UserError) -> OwnerName? {
         guard let text = values.value(DNSSettings.consulDomain), text != "off" else { return nil }
-        let place = values.place(DNSSettings.consulDomain.spec.name)
-        let domain = try Self.domain(text, place)
+        let location = values.place(DNSSettings.consulDomain.spec.name)
+        let domain = try Self.domain(text, location)
         guard let owner = all.first(where: { $0.domains.contains(domain) }) else { return domain }
         throw UserError(
-            what: place, why: "\(domain) is already a domain of the namespace \(owner.namespace)",
+            what: location, why: "\(domain) is already a domain of the namespace \(owner.namespace)",
             remedy: "use a separate domain, such as consul")
     }
 
@@ -52,46 +53,47 @@ package struct TenantSettings: Sendable {
         if !tenant.domains.contains(domain) { tenant.otherDomains.append(domain) }
     }
 
-    private mutating func add(_ given: NamespaceDomain, _ values: SettingValues) throws(UserError) {
-        let place = values.place(DNSSettings.namespaceDomain.spec.name)
-        let domain = try Self.domain(given.domain, place)
-        let namespace = given.namespace
+    private mutating func add(_ entry: NamespaceDomain, _ values: SettingValues) throws(UserError) {
+        let location = values.place(DNSSettings.namespaceDomain.spec.name)
+        let domain = try Self.domain(entry.domain, location)
+        let namespace = entry.namespace
         do throws(RegistryError) {
             try namespace.checkName()
         } catch {
             throw UserError(
-                what: place, why: "\(PlainText.quoted(namespace.tenant)) is not a valid namespace name",
+                what: location, why: "\(PlainText.quoted(namespace.tenant)) is not a valid namespace name",
                 remedy: "use at most 1024 bytes and no control characters")
         }
         if namespace == .default {
             guard !own.domains.contains(domain) else { return }
             throw UserError(
-                what: place,
+                what: location,
                 why: "\(domain) is assigned to the default namespace, which takes its domains from --domain",
                 remedy: "use --domain \(domain.textWithoutFinalDot)")
         }
         if let owner = all.first(where: { $0.namespace != namespace && $0.domains.contains(domain) }) {
             throw UserError(
-                what: place, why: "\(domain) is assigned to both of the namespaces \(owner.namespace) and \(namespace)",
+                what: location,
+                why: "\(domain) is assigned to both of the namespaces \(owner.namespace) and \(namespace)",
                 remedy: "give each namespace its own domain")
         }
-        if let number = others.firstIndex(where: { $0.namespace == namespace }) {
-            Self.add(domain, to: &others[number])
+        if let index = others.firstIndex(where: { $0.namespace == namespace }) {
+            Self.add(domain, to: &others[index])
         } else {
             others.append(Tenant(namespace, domain: domain))
         }
     }
 
-    private mutating func add(_ given: NamespaceClients, _ values: SettingValues) throws(UserError) {
-        if given.namespace == .default {
-            own.clients.append(given.network)
-        } else if let number = others.firstIndex(where: { $0.namespace == given.namespace }) {
-            others[number].clients.append(given.network)
+    private mutating func add(_ entry: NamespaceClients, _ values: SettingValues) throws(UserError) {
+        if entry.namespace == .default {
+            own.clients.append(entry.network)
+        } else if let index = others.firstIndex(where: { $0.namespace == entry.namespace }) {
+            others[index].clients.append(entry.network)
         } else {
             throw UserError(
                 what: values.place(DNSSettings.namespaceClients.spec.name),
-                why: "the namespace \(PlainText.quoted(given.namespace.tenant)) has no DNS domain",
-                remedy: "add --namespace-domain \(given.namespace)=NAME")
+                why: "the namespace \(PlainText.quoted(entry.namespace.tenant)) has no DNS domain",
+                remedy: "add --namespace-domain \(entry.namespace)=NAME")
         }
     }
 }
@@ -130,11 +132,11 @@ extension ValueParser {
     /// Splits `text` at the last `=`, because a namespace name may contain one. Returns nil if either side is empty.
     fileprivate static func parts(_ text: String) -> (String, String)? {
         guard let sign = text.lastIndex(of: "=") else { return nil }
-        let (before, behind) = (text[..<sign], text[text.index(after: sign)...])
+        let (before, after) = (text[..<sign], text[text.index(after: sign)...])
         // "a=a.test b=b.test" is a list without its comma, not a namespace called "a=a.test b".
         if let first = before.firstIndex(of: "="), before[first...].contains(where: { $0.isWhitespace || $0 == ";" }) {
             return nil
         }
-        return before.isEmpty || behind.isEmpty ? nil : (String(before), String(behind))
+        return before.isEmpty || after.isEmpty ? nil : (String(before), String(after))
     }
 }

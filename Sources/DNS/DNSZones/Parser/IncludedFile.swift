@@ -7,9 +7,9 @@ package enum IncludedFile {
         package init(why: String) { self.why = why }
     }
 
-    /// Reads a file of at most `octetsMax` bytes. It is called for every included file, even a missing one, so that the
+    /// Reads a file of at most `maxBytes` bytes. It is called for every included file, even a missing one, so that the
     /// caller can watch them all for changes.
-    package typealias Reader = (_ path: String, _ octetsMax: Int) throws(Unreadable) -> [UInt8]
+    package typealias Reader = (_ path: String, _ maxBytes: Int) throws(Unreadable) -> [UInt8]
 
     /// A reader that rejects all includes.
     package static let none: @Sendable (String, Int) throws(Unreadable) -> [UInt8] = { _, _ throws(Unreadable) in

@@ -7,7 +7,7 @@ struct ZoneFileContents {
     struct Records {
         let type: RRType
         /// The line of the first record.
-        let place: ZoneFileParser.Place
+        let location: ZoneFileParser.Location
         var ttl: UInt32
         var ttlsDiffer = false
         var rdata: [[UInt8]]
@@ -38,10 +38,10 @@ struct ZoneFileContents {
         return owners.count - 1
     }
 
-    mutating func add(owner: Int, type: RRType, ttl: UInt32, rdata: [UInt8], at place: ZoneFileParser.Place) {
+    mutating func add(owner: Int, type: RRType, ttl: UInt32, rdata: [UInt8], at location: ZoneFileParser.Location) {
         recordCount += 1
         guard let set = owners[owner].sets.firstIndex(where: { $0.type == type }) else {
-            owners[owner].sets.append(Records(type: type, place: place, ttl: ttl, rdata: [rdata]))
+            owners[owner].sets.append(Records(type: type, location: location, ttl: ttl, rdata: [rdata]))
             return
         }
         if owners[owner].sets[set].ttl != ttl {
@@ -55,7 +55,7 @@ struct ZoneFileContents {
 extension ZoneFileParser {
     /// Validates the collected records and builds the zone.
     mutating func finish() throws(ZoneFileProblem) -> Zone {
-        let start = Place(file: 0, line: 1)
+        let start = Location(file: 0, line: 1)
         guard let (origin, soa, _) = contents.soa else {
             throw problem("SOA record", "", "an SOA record at the start of the zone", at: start)
         }
@@ -67,24 +67,24 @@ extension ZoneFileParser {
             guard owner.name.isSubdomain(of: origin) else {
                 if let first = owner.sets.first {
                     let expected = "a name in the zone \(origin); skipping its records"
-                    warn("owner", owner.name.description, expected, at: first.place)
+                    warn("owner", owner.name.description, expected, at: first.location)
                 }
                 continue
             }
             if let doubledOrigin, owner.name.isSubdomain(of: doubledOrigin), let first = owner.sets.first {
                 let expected = "a name that does not repeat the zone name; a trailing dot may be missing"
-                warn("owner", owner.name.description, expected, at: first.place)
+                warn("owner", owner.name.description, expected, at: first.location)
             }
             try checkAliases(owner, origin: origin)
             for set in owner.sets {
                 if set.type == .ns, owner.name == origin { hasServers = true }
                 if set.ttlsDiffer {
                     warn(
-                        "TTL", "\(owner.name) \(set.type)", "one TTL per RRset; using \(set.ttl)", at: set.place)
+                        "TTL", "\(owner.name) \(set.type)", "one TTL per RRset; using \(set.ttl)", at: set.location)
                 }
                 var rdata = Self.distinct(set.rdata, type: set.type)
                 if set.type == .dname, rdata.count > 1 {
-                    warn("type", "DNAME", "only one DNAME record at \(owner.name); using the first", at: set.place)
+                    warn("type", "DNAME", "only one DNAME record at \(owner.name); using the first", at: set.location)
                     rdata.removeSubrange(1...)
                 }
                 rrsets.append(Zone.RRset(owner: owner.name, type: set.type, ttl: set.ttl, rdata: rdata))
@@ -98,16 +98,16 @@ extension ZoneFileParser {
     private func checkAliases(_ owner: ZoneFileContents.Owner, origin: OwnerName) throws(ZoneFileProblem) {
         guard let alias = owner.sets.first(where: { $0.type == .cname }) else { return }
         guard owner.name != origin else {
-            throw problem("type", "CNAME", "no CNAME at the zone apex", at: alias.place)
+            throw problem("type", "CNAME", "no CNAME at the zone apex", at: alias.location)
         }
         guard Self.distinct(alias.rdata, type: .cname).count == 1 else {
-            throw problem("type", "CNAME", "only one CNAME record at \(owner.name)", at: alias.place)
+            throw problem("type", "CNAME", "only one CNAME record at \(owner.name)", at: alias.location)
         }
         for other in owner.sets where ![.cname, .rrsig, .nsec, .key].contains(other.type) {
-            let isLater = (other.place.file, other.place.line) > (alias.place.file, alias.place.line)
+            let isLater = (other.location.file, other.location.line) > (alias.location.file, alias.location.line)
             throw problem(
                 "type", "\(other.type)", "no other records at \(owner.name), which has a CNAME",
-                at: isLater ? other.place : alias.place)
+                at: isLater ? other.location : alias.location)
         }
     }
 

@@ -37,7 +37,7 @@ extension ZoneFileParser {
             throw problem("$INCLUDE", tokens[1].text, "at most \(IncludedFile.maxCount) files")
         }
         let path = IncludedFile.path(String(decoding: tokens[1].octets, as: UTF8.self), zoneFile: files[0])
-        let before = (origin, lastOwner, place)
+        let before = (origin, lastOwner, location)
         if tokens.count == 3 { origin = try readName(tokens[2], field: "$INCLUDE") }
         let octets: [UInt8]
         do {
@@ -46,11 +46,11 @@ extension ZoneFileParser {
             throw problem("$INCLUDE", path, "a readable file, but it \(error.why)")
         }
         files.append(path)
-        place = Place(file: files.count - 1, line: 1)
+        location = Location(file: files.count - 1, line: 1)
         depth += 1
         try read(octets, open)
         depth -= 1
-        (origin, lastOwner, place) = before
+        (origin, lastOwner, location) = before
     }
 
     /// Handles BIND's `$GENERATE range owner [ttl] [class] type data`, which adds one record per number in the range.

@@ -17,7 +17,7 @@ package struct ZoneFileParser {
     static let maxTTL: UInt32 = 0x7fff_ffff
 
     /// A source location.
-    struct Place: Hashable {
+    struct Location: Hashable {
         /// The index in `files`.
         var file: Int
         /// The one-based line number.
@@ -27,7 +27,7 @@ package struct ZoneFileParser {
     /// The paths of all opened files, starting with the zone file.
     var files: [String]
     /// The location of the current entry.
-    var place = Place(file: 0, line: 1)
+    var location = Location(file: 0, line: 1)
     var contents = ZoneFileContents()
     var warnings: [ZoneFileProblem] = []
     var origin: OwnerName
@@ -64,14 +64,14 @@ package struct ZoneFileParser {
         return .root
     }
 
-    /// Parses the entries of the file that `place` refers to.
+    /// Parses the entries of the file that `location` refers to.
     mutating func read(_ octets: [UInt8], _ open: IncludedFile.Reader) throws(ZoneFileProblem) {
         try count(octets: octets.count)
-        let file = place.file
+        let file = location.file
         var lexer = MasterFileLexer(octets)
         var tokens: [TextToken] = []
         while try next(&lexer, into: &tokens) {
-            place = Place(file: file, line: lexer.line)
+            location = Location(file: file, line: lexer.line)
             try readEntry(tokens, startsWithBlank: lexer.startsWithBlank, open)
         }
     }
@@ -201,7 +201,7 @@ package struct ZoneFileParser {
         if type == .soa {
             try addSOA(owner: contents.owners[owner].name, ttl: ttl, rdata: rdata)
         } else {
-            contents.add(owner: owner, type: type, ttl: ttl, rdata: rdata, at: place)
+            contents.add(owner: owner, type: type, ttl: ttl, rdata: rdata, at: location)
         }
     }
 
@@ -225,20 +225,20 @@ package struct ZoneFileParser {
 extension ZoneFileParser {
     /// Creates a problem in the current file, at `line` or else at the current entry.
     func problem(_ field: String, _ value: String, _ expected: String, line: Int? = nil) -> ZoneFileProblem {
-        problem(field, value, expected, at: Place(file: place.file, line: line ?? place.line))
+        problem(field, value, expected, at: Location(file: location.file, line: line ?? location.line))
     }
 
-    func problem(_ field: String, _ value: String, _ expected: String, at place: Place) -> ZoneFileProblem {
-        let file = files[place.file]
+    func problem(_ field: String, _ value: String, _ expected: String, at location: Location) -> ZoneFileProblem {
+        let file = files[location.file]
         // A zone can include any file that the server can read, so don't leak text from outside its folder into logs or
         // status.
-        let isShown = place.file == 0 || value.isEmpty || IncludedFile.isBeside(files[0], file)
+        let isShown = location.file == 0 || value.isEmpty || IncludedFile.isBeside(files[0], file)
         return ZoneFileProblem(
-            file: file, line: place.line, field: field, value: isShown ? value : "…", expected: expected)
+            file: file, line: location.line, field: field, value: isShown ? value : "…", expected: expected)
     }
 
-    mutating func warn(_ field: String, _ value: String, _ expected: String, at place: Place? = nil) {
+    mutating func warn(_ field: String, _ value: String, _ expected: String, at location: Location? = nil) {
         guard warnings.count < Self.maxWarnings else { return }
-        warnings.append(problem(field, value, expected, at: place ?? self.place))
+        warnings.append(problem(field, value, expected, at: location ?? self.location))
     }
 }

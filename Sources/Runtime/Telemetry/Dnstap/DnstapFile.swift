@@ -14,13 +14,13 @@ final class DnstapFile: Sendable {
         var size = 0
     }
 
-    private let place: RotatingFile
+    private let output: RotatingFile
     /// Runs the writes, which may block on the disk or on a pipe's reader.
     private let queue = DispatchQueue(label: "dnstap")
     private let state = Mutex(State())
 
-    init(_ path: String, octetsMax: Int64 = 256 << 20) throws(UserError) {
-        place = RotatingFile(path: path, octetsMax: octetsMax)
+    init(_ path: String, maxBytes: Int64 = 256 << 20) throws(UserError) {
+        output = RotatingFile(path: path, maxBytes: maxBytes)
         do {
             try state.withLock { try begin(&$0) }
         } catch {
@@ -31,8 +31,8 @@ final class DnstapFile: Sendable {
     }
 
     private func begin(_ state: inout State) throws {
-        try place.makeRoom()
-        let file = try place.open()
+        try output.rotate()
+        let file = try output.open()
         state.file = file
         let start = DnstapFrames.control(.start)
         try file.writeAll(start)
@@ -52,7 +52,7 @@ final class DnstapFile: Sendable {
     func append(_ frames: [UInt8]) async -> String? {
         await onQueue { [self] state in
             do {
-                if state.size + frames.count > place.octetsMax { try end(&state) }
+                if state.size + frames.count > output.maxBytes { try end(&state) }
                 if state.file == nil { try begin(&state) }
                 try state.file?.writeAll(frames)
                 state.size += frames.count

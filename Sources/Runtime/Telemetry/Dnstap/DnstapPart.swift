@@ -13,10 +13,10 @@ import Synchronization
 /// those are full.
 package final class DnstapPart: Service, ServerPart {
     /// The interval between batches, which is short enough that a flood does not fill the ring buffers.
-    private static let pause: Duration = .milliseconds(20)
+    private static let batchInterval: Duration = .milliseconds(20)
 
     package let tap = QueryTap(.all, of: .messages)
-    private let place: DnstapDestination
+    private let destination: DnstapDestination
     /// Nil if the destination is a collector.
     private let file: DnstapFile?
     private let frames: DnstapFrames
@@ -29,8 +29,8 @@ package final class DnstapPart: Service, ServerPart {
 
     /// Returns nil if dnstap is disabled. Throws if the file cannot be written.
     package init?(_ configuration: TelemetryConfiguration, context: ServerContext) throws(UserError) {
-        place = configuration.dnstap
-        switch place {
+        destination = configuration.dnstap
+        switch destination {
         case .off: return nil
         case .file(let path): file = try DnstapFile(path)
         case .socket, .network: file = nil
@@ -45,14 +45,14 @@ package final class DnstapPart: Service, ServerPart {
     }
 
     /// Drains the tap and returns its queries encoded as frames.
-    private func batch() -> (frames: [UInt8], questions: Int) {
-        var octets: [UInt8] = []
-        var questions = 0
-        tap.take { question in
-            frames.append(question, to: &octets)
-            questions += 1
+    private func batch() -> (frames: [UInt8], queries: Int) {
+        var bytes: [UInt8] = []
+        var queries = 0
+        tap.take { query in
+            frames.append(query, to: &bytes)
+            queries += 1
         }
-        return (octets, questions)
+        return (bytes, queries)
     }
 
     /// Sleeps for `time`, or until graceful shutdown.
@@ -60,7 +60,7 @@ package final class DnstapPart: Service, ServerPart {
         await cancelWhenGracefulShutdown { _ = try? await Task.sleep(for: time) }
     }
 
-    private var isEnding: Bool { Task.isShuttingDownGracefully || Task.isCancelled }
+    private var isStopping: Bool { Task.isShuttingDownGracefully || Task.isCancelled }
 
     /// Records the current problem, or nil for none, and logs it if it has changed.
     private func setProblem(_ reason: String?) {
@@ -70,31 +70,31 @@ package final class DnstapPart: Service, ServerPart {
         }
         guard isNew else { return }
         if let reason {
-            logger.warning("dnstap output \(place) \(reason); messages are dropped once the buffer is full")
+            logger.warning("dnstap output \(destination) \(reason); messages are dropped once the buffer is full")
         } else {
-            logger.notice("sending dnstap messages to \(place)")
+            logger.notice("sending dnstap messages to \(destination)")
         }
     }
 
     // MARK: File output
 
     private func write(to file: DnstapFile) async {
-        while !isEnding {
+        while !isStopping {
             await writeBatch(to: file)
-            await sleepUnlessStopping(Self.pause)
+            await sleepUnlessStopping(Self.batchInterval)
         }
         await writeBatch(to: file)
         await file.end()
     }
 
     private func writeBatch(to file: DnstapFile) async {
-        let (frames, questions) = batch()
+        let (frames, queries) = batch()
         guard !frames.isEmpty else { return }
         if let reason = await file.append(frames) {
-            lost.add(questions, ordering: .relaxed)
+            lost.add(queries, ordering: .relaxed)
             setProblem("cannot be written: \(reason)")
         } else {
-            written.add(questions, ordering: .relaxed)
+            written.add(queries, ordering: .relaxed)
             setProblem(nil)
         }
     }
@@ -102,15 +102,15 @@ package final class DnstapPart: Service, ServerPart {
     // MARK: Collector output
 
     private func streamToCollector() async {
-        var pauses = RetryBackoff()
+        var backoff = RetryBackoff()
         var random = SystemRandomNumberGenerator()
-        while !isEnding {
+        while !isStopping {
             let start = ContinuousClock.now
             do {
                 try await runConnection()
             } catch {
                 setProblem(FrameStreamConnection.reason(of: error))
-                let pause = pauses.next(afterUse: start.duration(to: .now).wholeMilliseconds, random: &random)
+                let pause = backoff.next(afterUse: start.duration(to: .now).wholeMilliseconds, random: &random)
                 await sleepUnlessStopping(.milliseconds(pause))
             }
         }
@@ -118,12 +118,12 @@ package final class DnstapPart: Service, ServerPart {
 
     /// Connects to the collector and sends batches until the connection fails or the server stops.
     private func runConnection() async throws {
-        let connection = try await FrameStreamConnection.open(place)
+        let connection = try await FrameStreamConnection.open(destination)
         defer { connection.close() }
         setProblem(nil)
-        while !isEnding {
+        while !isStopping {
             try await sendBatch(connection)
-            await sleepUnlessStopping(Self.pause)
+            await sleepUnlessStopping(Self.batchInterval)
         }
         try await sendBatch(connection)
         try await connection.finish()
@@ -131,13 +131,13 @@ package final class DnstapPart: Service, ServerPart {
 
     private func sendBatch(_ connection: FrameStreamConnection) async throws {
         guard connection.isOpen else { throw FrameStreamConnection.Closed() }
-        let (frames, questions) = batch()
+        let (frames, queries) = batch()
         guard !frames.isEmpty else { return }
         do {
             try await connection.send(frames)
-            written.add(questions, ordering: .relaxed)
+            written.add(queries, ordering: .relaxed)
         } catch {
-            lost.add(questions, ordering: .relaxed)
+            lost.add(queries, ordering: .relaxed)
             throw error
         }
     }
@@ -145,7 +145,7 @@ package final class DnstapPart: Service, ServerPart {
     // MARK: Status and metrics
 
     package var degradations: [Degradation] {
-        problem.withLock { $0 }.map { [.init(what: "dnstap", why: "\(place) \($0)")] } ?? []
+        problem.withLock { $0 }.map { [.init(what: "dnstap", why: "\(destination) \($0)")] } ?? []
     }
 
     package func metrics() -> [MetricFamily] {

@@ -16,10 +16,10 @@ struct FrameStreamConnection: Sendable {
     private let finished: EventLoopFuture<Void>
 
     /// Connects and returns once the handshake is complete.
-    static func open(_ place: DnstapDestination) async throws -> FrameStreamConnection {
+    static func open(_ destination: DnstapDestination) async throws -> FrameStreamConnection {
         let bootstrap = ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton).connectTimeout(timeout)
         let connection: FrameStreamConnection
-        switch place {
+        switch destination {
         case .socket(let path):
             connection = try await bootstrap.connect(unixDomainSocketPath: path, channelInitializer: prepare)
         case .network(let host, let port):

@@ -13,9 +13,9 @@ import Synchronization
 ///
 /// Writes run on a dispatch queue because they may block. Meanwhile, queries wait in the bounded buffers of `QueryTap`.
 package final class QueryLogWriter: Service, ServerPart {
-    private static let pause: Duration = .milliseconds(250)
+    private static let batchInterval: Duration = .milliseconds(250)
     /// How many times shutdown polls for a pending write, at intervals of 25 ms.
-    private static let roundsAtEnd = 20
+    private static let shutdownPolls = 20
 
     package let tap: QueryTap
     private let logs: LogFactory
@@ -25,9 +25,9 @@ package final class QueryLogWriter: Service, ServerPart {
     private let queue = DispatchQueue(label: "queries")
     private let isWriting = Atomic<Bool>(false)
     private let total = Atomic<Int>(0)
-    /// The number of queries lost to write errors. `reportedDrops` counts the buffer overflows that have already been
-    /// logged.
+    /// The number of queries lost to write errors.
     private let lost = Atomic<Int>(0)
+    /// The number of queries lost to a full buffer that have already been logged.
     private let reportedDrops = Atomic<Int>(0)
     /// Whether the last write failed, so that a run of failures is logged only once.
     private let hasFailed = Atomic<Bool>(false)
@@ -55,7 +55,7 @@ package final class QueryLogWriter: Service, ServerPart {
     }
 
     /// The number of queries written, and the number dropped because the buffer was full or a write failed.
-    var counts: (written: Int, leftOut: Int) {
+    var counts: (written: Int, dropped: Int) {
         (total.load(ordering: .relaxed), tap.leftOut + lost.load(ordering: .relaxed))
     }
 
@@ -79,19 +79,19 @@ package final class QueryLogWriter: Service, ServerPart {
             .counter(
                 "regdns_dns_query_log_left_out_total",
                 "DNS queries dropped from the query log because the buffer was full or the write failed.",
-                counts.leftOut),
+                counts.dropped),
         ]
     }
 
     package func run() async throws {
         await cancelWhenGracefulShutdown {
-            while (try? await Task.sleep(for: Self.pause)) != nil { self.write() }
+            while (try? await Task.sleep(for: Self.batchInterval)) != nil { self.write() }
         }
-        for _ in 0..<Self.roundsAtEnd where isWriting.load(ordering: .acquiring) {
+        for _ in 0..<Self.shutdownPolls where isWriting.load(ordering: .acquiring) {
             try? await Task.sleep(for: .milliseconds(25))
         }
         write()
-        for _ in 0..<Self.roundsAtEnd where isWriting.load(ordering: .acquiring) {
+        for _ in 0..<Self.shutdownPolls where isWriting.load(ordering: .acquiring) {
             try? await Task.sleep(for: .milliseconds(25))
         }
     }
@@ -111,32 +111,32 @@ package final class QueryLogWriter: Service, ServerPart {
         func mark(_ level: Logger.Level) -> [UInt8] { file == nil ? JournalPriority.mark(level) : [] }
         let queryPrefix = mark(.info)
         var lines: [UInt8] = []
-        var questions = 0
+        var queries = 0
         tap.take { question in
             lines += queryPrefix + Self.line(question, format)
-            questions += 1
+            queries += 1
         }
         let totalDropped = tap.leftOut
-        let leftOut = totalDropped - reportedDrops.exchange(totalDropped, ordering: .relaxed)
-        guard questions > 0 || leftOut > 0 else { return }
-        if leftOut > 0 {
+        let dropped = totalDropped - reportedDrops.exchange(totalDropped, ordering: .relaxed)
+        guard queries > 0 || dropped > 0 else { return }
+        if dropped > 0 {
             lines += mark(.warning)
             lines += LogLine.bytes(
                 format, time: .now, level: .warning, module: "queries",
                 message: "dropped query log entries: buffer full",
-                metadata: [("count", "\(leftOut)")])
+                metadata: [("count", "\(dropped)")])
         }
         guard let file else {
             StandardStreams.error(lines)
-            total.add(questions, ordering: .relaxed)
+            total.add(queries, ordering: .relaxed)
             return
         }
         do {
             try file.append(lines)
-            total.add(questions, ordering: .relaxed)
+            total.add(queries, ordering: .relaxed)
             hasFailed.store(false, ordering: .relaxed)
         } catch {
-            lost.add(questions, ordering: .relaxed)
+            lost.add(queries, ordering: .relaxed)
             if !hasFailed.exchange(true, ordering: .relaxed) {
                 logger.warning(
                     "failed to write the query log", metadata: ["file": "\(file.path)", "reason": "\(error)"])

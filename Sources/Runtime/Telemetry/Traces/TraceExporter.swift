@@ -15,41 +15,42 @@ import Synchronization
 ///
 /// Requests never wait for the collector. Traces are dropped while the queue is full.
 package final class TraceExporter: Service, ServerPart, RequestTracer {
-    /// The maximum number of queued requests. `maxBatchSize` limits the number in one export.
+    /// The maximum number of queued requests.
     static let maxQueuedRequests = 8192
+    /// The maximum number of requests in one export.
     private static let maxBatchSize = 512
-    private static let pause: Duration = .seconds(1)
+    private static let exportInterval: Duration = .seconds(1)
     /// The timeout for one export request.
     private static let exportTimeout: Duration = .seconds(10)
 
     /// The result of exporting a batch.
     private enum Outcome {
-        case taken
+        case accepted
         /// A permanent failure, so the batch is not retried.
         case refused(String)
         case retryLater(String)
     }
 
-    private let choice: TraceConfiguration
+    private let configuration: TraceConfiguration
     private let agents: [(agent: HTTPAgent, server: RegistryAddresses.Server)]
     private let spans: TraceSpans
     private let logger: Logger
     private let waiting = Mutex<[TraceSpans.Request]>([])
     private let exported = Atomic<Int>(0)
-    private let leftOut = Atomic<Int>(0)
+    private let dropped = Atomic<Int>(0)
     private let failures = Atomic<Int>(0)
     /// The reason why exporting is currently failing.
     private let problem = Mutex<String?>(nil)
 
-    package init(_ choice: TraceConfiguration, context: ServerContext) {
-        self.choice = choice
+    package init(_ configuration: TraceConfiguration, context: ServerContext) {
+        self.configuration = configuration
         logger = context.logs.logger("traces")
-        spans = TraceSpans(service: choice.service, node: context.node)
-        agents = choice.addresses.servers.map { server in
+        spans = TraceSpans(service: configuration.service, node: context.node)
+        agents = configuration.addresses.servers.map { server in
             (
                 HTTPAgent(
                     HTTPOrigin(host: server.host, port: server.port, isSecure: server.isSecure),
-                    tls: choice.addresses.tls?.side,
+                    tls: configuration.addresses.tls?.side,
                     settings: .init(maxIdleConnections: 1, bodyMax: 1 << 20)),
                 server
             )
@@ -65,7 +66,7 @@ package final class TraceExporter: Service, ServerPart, RequestTracer {
             let state = head.headers[.traceState].flatMap { $0.utf8.count <= 512 ? $0 : nil }
             return RequestTrace(
                 trace: parent.trace, span: span, parent: parent.span, state: state,
-                isSampled: choice.followsParent ? parent.isSampled : isSampled(parent.trace))
+                isSampled: configuration.followsParent ? parent.isSampled : isSampled(parent.trace))
         }
         let trace = UInt128.random(in: 1 ... .max, using: &random)
         return RequestTrace(trace: trace, span: span, parent: nil, state: nil, isSampled: isSampled(trace))
@@ -73,38 +74,38 @@ package final class TraceExporter: Service, ServerPart, RequestTracer {
 
     /// Decides from the random bits of the trace ID, so that other ratio samplers choose the same traces.
     private func isSampled(_ trace: UInt128) -> Bool {
-        Double(UInt64(truncatingIfNeeded: trace) >> 11) / Double(UInt64(1) << 53) < choice.sample
+        Double(UInt64(truncatingIfNeeded: trace) >> 11) / Double(UInt64(1) << 53) < configuration.sample
     }
 
     package func end(_ request: TracedRequest) {
         let ended = TraceSpans.Request(request, end: SystemTime.unixNanoseconds())
-        let isKept = waiting.withLock { waiting in
+        let isQueued = waiting.withLock { waiting in
             guard waiting.count < Self.maxQueuedRequests else { return false }
             waiting.append(ended)
             return true
         }
-        if !isKept { leftOut.add(1, ordering: .relaxed) }
+        if !isQueued { dropped.add(1, ordering: .relaxed) }
     }
 
     // MARK: Exporting
 
     package func run() async throws {
-        var pauses = RetryBackoff(first: 1_000, longest: 30_000)
+        var backoff = RetryBackoff(first: 1_000, longest: 30_000)
         var random = SystemRandomNumberGenerator()
         while !Task.isShuttingDownGracefully, !Task.isCancelled {
-            choice.addresses.tls?.look(logger)
-            var pause = Self.pause
+            configuration.addresses.tls?.look(logger)
+            var pause = Self.exportInterval
             if await !exportAll() {
-                pause = .milliseconds(1_000 + pauses.next(afterUse: 0, random: &random))
+                pause = .milliseconds(1_000 + backoff.next(afterUse: 0, random: &random))
             } else {
-                pauses = RetryBackoff(first: 1_000, longest: 30_000)
+                backoff = RetryBackoff(first: 1_000, longest: 30_000)
             }
             await cancelWhenGracefulShutdown { [pause] in _ = try? await Task.sleep(for: pause) }
         }
         _ = await exportAll()
     }
 
-    package func reload() async { choice.addresses.tls?.reload(logger) }
+    package func reload() async { configuration.addresses.tls?.reload(logger) }
 
     /// Exports everything in the queue. Returns false if the collector is temporarily unavailable.
     private func exportAll() async -> Bool {
@@ -119,7 +120,7 @@ package final class TraceExporter: Service, ServerPart, RequestTracer {
             // Only this task removes elements, so the batch is still at the front.
             waiting.withLock { $0.removeFirst(batch.count) }
             if case .refused(let reason) = outcome {
-                leftOut.add(batch.count, ordering: .relaxed)
+                dropped.add(batch.count, ordering: .relaxed)
                 setProblem(reason)
             } else {
                 exported.add(batch.count, ordering: .relaxed)
@@ -132,15 +133,15 @@ package final class TraceExporter: Service, ServerPart, RequestTracer {
         let (agent, server) = agents[failures.load(ordering: .relaxed) % agents.count]
         let headers = ["Content-Type": "application/json", "User-Agent": "regdns/\(BuildInfo.version)"]
         var request = HTTPRequest(
-            .POST, server.prefix + choice.path, headers: .init(headers.map { ($0.key, $0.value) }),
+            .POST, server.prefix + configuration.path, headers: .init(headers.map { ($0.key, $0.value) }),
             body: spans.document(batch).serialized())
         if let value = server.authorization { request.credentials = ["Authorization": value] }
-        for (name, value) in choice.headers { request.credentials.replaceOrAdd(name: name, value: value) }
+        for (name, value) in configuration.headers { request.credentials.replaceOrAdd(name: name, value: value) }
         request.waits.whole = Self.exportTimeout
         do {
             let reply = try await agent.send(request)
             switch reply.status {
-            case 200..<300: return .taken
+            case 200..<300: return .accepted
             case 429, 502, 503, 504:
                 return .retryLater("trace collector \(agent.origin) is unavailable (status \(reply.status))")
             default: return .refused("trace collector \(agent.origin) rejected the spans (status \(reply.status))")
@@ -176,7 +177,7 @@ package final class TraceExporter: Service, ServerPart, RequestTracer {
             MetricFamily(
                 "regdns_traces_left_out_total", .counter,
                 help: "Traced HTTP requests dropped because the queue was full or the collector rejected them.",
-                value: leftOut.load(ordering: .relaxed)),
+                value: dropped.load(ordering: .relaxed)),
             MetricFamily(
                 "regdns_traces_waiting", .gauge, help: "Traced HTTP requests waiting to be exported.",
                 value: waiting.withLock { $0.count }),
