@@ -42,7 +42,8 @@ func answer(_ questions: Questions, _ engine: EngineBox, _ out: RawBlock, now: I
         for slot in 0..<AnswerEngine.slots {
             octets += unsafe engine.value.answerPrepared(
                 slot, batch + slot * Questions.stride, length: questions.lengths[first + slot],
-                out: out.pointer(at: 0, count: 4096), capacity: 4096, transport: .udp, client: client)
+                out: out.pointer(at: 0, count: 4096), capacity: 4096, transport: .udp, client: client
+            ).length
         }
         engine.value.leave()
         engine.flush(to: totals)

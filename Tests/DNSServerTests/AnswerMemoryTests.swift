@@ -17,10 +17,10 @@ import Testing
         server.engine.value.enter(now: server.time.milliseconds, unixSeconds: 0)
         defer { server.engine.value.leave() }
         let client = ClientAddress(octets: [192, 0, 2, 1])
-        let length =
+        let outcome =
             notes.map { server.engine.explain(query, externals: [:], notes: $0) }
             ?? server.engine.answer(query, transport: tcp ? .tcp : .udp, client: client)
-        return Array(server.engine.answerBytes(length))
+        return outcome.bytes
     }
 
     private struct Question: Hashable {

@@ -9,11 +9,12 @@ import Testing
     private static func server() throws -> ViewHarness {
         let name = try OwnerName("consul")
         let server = try ViewHarness {
-            $0.consul = ConsulDomain(name: name, datacenter: "DC1") { node in
+            let domain = ConsulDomain(name: name, datacenter: "DC1") { node in
                 node == "far.away" ? .init(host: .ipv4(0x0A00_0909), texts: ["os=linux"]) : nil
             } nodeAlone: { entry in
                 entry.identity?.id == "alone" ? "far.away" : nil
             }
+            $0.serveConsulNames(in: domain)
         }
         try server.register("web", "i1", host: .ipv4(0x0A00_0001), port: 8001, tags: ["blue", "V1.2"])
         try server.register("web", "i2", host: .ipv4(0x0A00_0002), port: 8002)

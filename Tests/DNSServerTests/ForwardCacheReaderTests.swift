@@ -38,8 +38,8 @@ import Testing
             engine.value.enter(now: clock.now, unixSeconds: 0)
             defer { engine.value.leave() }
             let client = ClientAddress(octets: [127, 0, 0, 1])
-            let length = engine.answer(try query.octets, transport: .udp, client: client)
-            return length > 0 ? engine.answerBytes(length) : nil
+            let outcome = engine.answer(try query.octets, transport: .udp, client: client)
+            return outcome.bytes.isEmpty ? nil : outcome.bytes
         }
     }
 

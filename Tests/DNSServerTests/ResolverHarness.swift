@@ -30,15 +30,13 @@ struct ResolverHarness: Sendable {
         let octets = try query.octets
         let engine = server.engine
         engine.value.enter(now: server.time.milliseconds, unixSeconds: 1_700_000_000)
-        let length = engine.answer(octets, transport: .udp, client: ClientAddress(octets: client))
-        let (answer, deferral) = (engine.answerBytes(length), engine.value.deferral)
+        let outcome = engine.answer(octets, transport: .udp, client: ClientAddress(octets: client))
         engine.value.leave()
-        if length >= 0 { return try Message(reading: answer) }
-        let left = try #require(deferral)
+        guard case .deferred(let deferral) = outcome else { return try Message(reading: outcome.bytes) }
         let reply = await withCheckedContinuation { continuation in
             deferred.submit(
                 DeferredQuery(
-                    bytes: octets, deferral: left, transport: .udp,
+                    bytes: octets, deferral: deferral, transport: .udp,
                     path: .tcp(MessageEndpoints(client: ClientAddress(octets: client))) {
                         continuation.resume(returning: $0)
                     }))

@@ -11,11 +11,12 @@ import Testing
     private static func server(responseBytes: Int = AnswerMemory.usual) throws -> ViewHarness {
         let consul = try OwnerName("consul")
         let server = try ViewHarness(responseBytes: responseBytes) {
-            $0.consul = ConsulDomain(name: consul, datacenter: "dc1") { _ in
+            let domain = ConsulDomain(name: consul, datacenter: "dc1") { _ in
                 nil
             } nodeAlone: { entry in
                 entry.identity?.id == "alone" ? "far" : nil
             }
+            $0.serveConsulNames(in: domain)
         }
         for number in 1...3 {
             try server.register("web", "i\(number)", host: .ipv4(0x0A00_0000 + UInt32(number)), tags: ["blue"])

@@ -20,7 +20,7 @@ import Testing
     }
 
     private static func withServer(
-        forwarder: Forwarder = forwarder(to: []), idle: TimeAmount = .seconds(30),
+        forwarder: Forwarder = forwarder(to: []), idle: TimeAmount = .seconds(30), handlers: [any MessageHandler] = [],
         _ body: (Running) async throws -> Void
     ) async throws {
         let harness = try ViewHarness()
@@ -35,6 +35,7 @@ import Testing
             listen: [try SocketAddress(ipAddress: "127.0.0.1", port: 0)], threads: 1, view: view,
             allowRecursion: [try #require(IPNetwork(octets: [127, 0, 0, 0], prefixLength: 8))], version: "test")
         configuration.tcp.idle = idle
+        configuration.handlers = handlers
         let service = DNSServerService(
             configuration: configuration, registry: harness.registry, clock: .system, forwarder: forwarder, stubs: nil,
             logger: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })
@@ -128,5 +129,86 @@ import Testing
             // The channel may already be closed.
             client.close(promise: nil)
         }
+    }
+}
+
+// MARK: Message handlers
+
+extension TCPClientTests {
+    /// Responds to AXFR queries with `count` messages of `size` bytes whose IDs count up from 100.
+    private struct TransferHandler: MessageHandler {
+        struct Failure: Error {}
+
+        let count: Int
+        var size = 60_000
+        var fails = false
+        var onExit: @Sendable (_ sent: Int) -> Void = { _ in }
+
+        func accepts(_ query: ParsedQuery) -> Bool { query.qtype == .axfr }
+
+        func respond(to request: HandlerRequest, on responses: inout ResponseStream) async throws {
+            var sent = 0
+            defer { onExit(sent) }
+            while sent < count {
+                let id = UInt16(100 + sent)
+                try await responses.send([UInt8(id >> 8), UInt8(id & 255)] + [UInt8](repeating: 0, count: size - 2))
+                sent += 1
+            }
+            if fails { throw Failure() }
+        }
+    }
+
+    @Test("A handler's messages all arrive, in order", arguments: [0, 1, 200])
+    func handlerMessages(count: Int) async throws {
+        try await Self.withServer(handlers: [TransferHandler(count: count)]) { server in
+            let ids = try await Self.exchange(server, try Self.frames("skydns.local", .axfr, 1))
+            #expect(ids == (0..<count).map { UInt16(100 + $0) })
+        }
+    }
+
+    @Test("The engine responds to the messages that no handler accepts", arguments: [RRType.a, .ixfr])
+    func unhandledMessages(type: RRType) async throws {
+        try await Self.withServer(handlers: [TransferHandler(count: 3)]) { server in
+            let ids = try await Self.exchange(server, try Self.frames("small.skydns.local", type, 1))
+            #expect(ids == [0])
+        }
+    }
+
+    @Test("An error response follows the messages of a handler that throws")
+    func handlerError() async throws {
+        try await Self.withServer(handlers: [TransferHandler(count: 2, fails: true)]) { server in
+            let ids = try await Self.exchange(server, try Self.frames("skydns.local", .axfr, 1))
+            #expect(ids == [100, 101, 0])
+        }
+    }
+
+    @Test("A handler waits for a client that does not read, and ends when the connection times out")
+    func handlerBackpressure() async throws {
+        let (exits, exit) = AsyncStream.makeStream(of: Int.self)
+        let handler = TransferHandler(count: 2_000) { exit.yield($0) }
+        try await Self.withServer(idle: .milliseconds(200), handlers: [handler]) { server in
+            let client = try await ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton)
+                .channelOption(.autoRead, value: false).connect(to: server.address).get()
+            defer { client.close(promise: nil) }
+            try await client.writeAndFlush(try Self.frames("skydns.local", .axfr, 1))
+            let sent = try #require(await exits.first { _ in true })
+            #expect(sent < handler.count)
+        }
+    }
+
+    @Test("A UDP response is one message within the client's size limit")
+    func handlerOverUDP() async throws {
+        var responses = ResponseStream(maxMessageSize: 512, writer: nil)
+        var errors: [ResponseStream.SendError] = []
+        for size in [11, 513, 512, 12] {
+            do {
+                try await responses.send([UInt8](repeating: 0, count: size))
+            } catch let error as ResponseStream.SendError {
+                errors.append(error)
+            }
+        }
+        let sent = responses.first
+        #expect(errors == [.invalidSize, .invalidSize, .tooManyMessages])
+        #expect(sent?.count == 512)
     }
 }

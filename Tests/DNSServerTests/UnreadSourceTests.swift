@@ -12,7 +12,8 @@ import Testing
         let tenant = Tenant(Namespace("team"), domain: try OwnerName("team.test"))
         let server = try ViewHarness {
             $0.otherTenants = [tenant]
-            $0.consul = ConsulDomain(name: consul, datacenter: "dc1", node: { _ in nil }, nodeAlone: { _ in nil })
+            $0.serveConsulNames(
+                in: ConsulDomain(name: consul, datacenter: "dc1", node: { _ in nil }, nodeAlone: { _ in nil }))
         }
         let zone = "corp.test. 60 SOA ns h 1 1 1 1 30\nshop.corp.test. 60 CNAME cart.shop.skydns.local.\n"
         server.view.setZones([server.view.prepare(try ZoneFileParser.parse(Array(zone.utf8), file: "test.zone"))])

@@ -150,17 +150,19 @@ final class ViewHarness: @unchecked Sendable {
         engine.value.enter(now: time.milliseconds, unixSeconds: 1_700_000_000)
         defer { engine.value.leave() }
         let client = ClientAddress(octets: client)
-        var length =
+        var outcome =
             notes.map { engine.explain(query, externals: [:], notes: $0) }
             ?? engine.answer(query, transport: tcp ? .tcp : .udp, client: client)
         var known: [ExternalQuestion: ExternalAnswer] = [:]
-        while length < 0, let others, case .external(let questions) = engine.value.deferral {
+        while let others, case .deferred(.external(let questions)) = outcome {
             for question in questions { known[question] = others(question) }
-            length = engine.answer(query, externals: known, transport: tcp ? .tcp : .udp, client: client)
+            outcome = engine.answer(query, externals: known, transport: tcp ? .tcp : .udp, client: client)
         }
-        guard length != 0 else { throw HarnessError.silence }
-        guard length > 0 else { throw HarnessError.deferred }
-        return try Self.parse(engine.answerBytes(length))
+        switch outcome {
+        case .response(let bytes): return try Self.parse(bytes)
+        case .drop: throw HarnessError.silence
+        case .deferred: throw HarnessError.deferred
+        }
     }
 
     static func parse(_ octets: [UInt8]) throws -> Answer {

@@ -18,6 +18,8 @@ package struct DNSServerConfiguration: Sendable {
     package var tcp = TCPLimits()
     /// The taps that receive queries for the query log and dnstap.
     package var taps: [QueryTap] = []
+    /// The handlers for messages that the engine does not serve. The first one that accepts a message serves it.
+    package var handlers: [any MessageHandler] = []
     /// The TXT value of `version.bind`.
     package var version: String
 

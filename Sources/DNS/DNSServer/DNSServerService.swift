@@ -217,6 +217,7 @@ package final class DNSServerService: Service {
         }
         let box = EngineBox(engine, taps: configuration.taps.map { $0.makeRing() })
         box.value.stepBudget = stepBudget
+        box.value.handlers = configuration.handlers
         latencies.withLock { $0.append(box.latency) }
         return box
     }

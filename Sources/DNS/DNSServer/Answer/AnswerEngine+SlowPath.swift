@@ -4,171 +4,175 @@ import RegistryStore
 /// The slow path: composing responses, refusals and malformed queries. SAFETY: the invariants documented on
 /// `AnswerEngine` apply.
 extension AnswerEngine {
-    /// Composes the response for the lowercased name in the scratch buffer. `externals` holds upstream responses when a
-    /// deferred query is retried. `notes` collects an explanation, if requested.
+    /// Composes the response for the lowercased name in the scratch buffer.
+    ///
+    /// - Parameters:
+    ///   - externals: The upstream responses, when a deferred query is retried.
+    ///   - notes: Collects an explanation, if one was requested.
     @inline(never)
-    mutating func cold(
-        _ parsed: ParsedQuery, _ query: UnsafeRawPointer, _ length: Int, _ out: UnsafeMutableRawPointer,
-        _ capacity: Int, _ limit: Int, externals: [ExternalQuestion: ExternalAnswer] = [:], notes: AnswerNotes? = nil
-    ) -> Int {
+    mutating func compose(
+        _ request: RequestContext, externals: [ExternalQuestion: ExternalAnswer] = [:], notes: AnswerNotes? = nil
+    ) -> AnswerResult {
+        let parsed = request.parsed
         counters.composed &+= 1
         switch view.resolve(
-            foldedName(parsed), parsed.qtype, client: client, deadlines: deadlines, now: now,
-            unixSeconds: unixSeconds, externals: externals, stepBudget: stepBudget, zones: &zones, notes: notes)
+            foldedName(parsed), parsed.qtype, variant: variant(for: parsed), client: request.client,
+            deadlines: deadlines, now: now, unixSeconds: unixSeconds, externals: externals, stepBudget: stepBudget,
+            zones: &zones, notes: notes)
         {
-        case .published(let block): return unsafe write(block, parsed, query, out, capacity, limit)
+        case .published(let block): return unsafe write(block, for: request)
         case .composed(let block):
             defer { unsafe block.free() }
-            return unsafe write(block, parsed, query, out, capacity, limit)
+            return unsafe write(block, for: request)
         case .nxdomain(let zone):
-            return unsafe negative(parsed, query, out, capacity, limit, zone: zone, rcode: .nxDomain)
+            return unsafe writeNegative(.nxDomain, zone: zone, for: parsed, query: request.query, to: request.output)
         case .forward:
-            guard forwards else {
-                return unsafe failure(.refused, .notAuthoritative, parsed, query, length, out, capacity)
-            }
-            deferral = .forward
-        case .failure(let why): return unsafe failure(.servFail, why, parsed, query, length, out, capacity)
-        case .external(let missing): deferral = .external(missing)
+            guard forwards else { return unsafe writeError(.refused, extended: .notAuthoritative, for: request) }
+            return postpone(.forward)
+        case .failure(let reason): return unsafe writeError(.servFail, extended: reason, for: request)
+        case .external(let missing): return postpone(.external(missing))
         case .slow(let priority):
             counters.composed &-= 1
-            deferral = .slow(priority)
+            return postpone(.slow(priority))
         }
-        return -1
     }
 
-    /// Writes a response without caching it.
-    private mutating func write(
-        _ answer: ComposedAnswer, _ parsed: ParsedQuery, _ query: UnsafeRawPointer, _ out: UnsafeMutableRawPointer,
-        _ capacity: Int, _ limit: Int
-    ) -> Int {
-        let block = AnswerBlock.make(answer)
-        let length = unsafe write(block, parsed, query, out, capacity, limit)
-        unsafe block.free()
-        return length
+    /// Defers the current query for `reason`.
+    mutating func postpone(_ reason: Deferral) -> AnswerResult {
+        deferral = reason
+        return .deferred
     }
 
-    /// Retries a deferred query with the upstream responses it needed. Returns the same values as `answer`.
-    mutating func answer(
-        _ query: UnsafeRawPointer, length: Int, externals: [ExternalQuestion: ExternalAnswer],
-        out: UnsafeMutableRawPointer, capacity: Int, transport: Transport, client: ClientAddress
-    ) -> Int {
-        let message = unsafe RawSpan(_unsafeStart: query, byteCount: length &+ 16)
-        let parsed = QueryParser.parse(message, length: length)
-        name = 0
-        if parsed.disposition == .answerSome {
-            return unsafe answerSome(parsed, query, length, out, capacity, transport, client, externals: externals)
-        }
-        self.client = client
-        guard parsed.disposition == .answer else { return 0 }
-        let limit = transport == .tcp ? 65_535 : udpSizes.limit(parsed, client: client)
-        _ = unsafe table.fold(query + 12, parsed.nameLength, to: nameBuffer(at: name))
-        return unsafe cold(parsed, query, length, out, capacity, limit, externals: externals)
+    private mutating func write(_ block: AnswerBlock, for request: RequestContext) -> AnswerResult {
+        unsafe write(block, for: request.parsed, query: request.query, to: request.output)
     }
 
-    /// Answers like `answer` over TCP, but bypasses the response cache so that `notes` records every step. Access is
-    /// checked against the tenant in `notes`, not a client address.
-    mutating func explain(
-        _ query: UnsafeRawPointer, length: Int, externals: [ExternalQuestion: ExternalAnswer],
-        out: UnsafeMutableRawPointer, capacity: Int, notes: AnswerNotes
-    ) -> Int {
+    /// Parses a query that was not passed to `prepare`, and selects the first scratch slot for its name.
+    mutating func makeRequest(
+        _ query: UnsafeRawPointer, length: Int, out: UnsafeMutableRawPointer, capacity: Int, transport: Transport,
+        client: ClientAddress
+    ) -> RequestContext {
         let parsed = unsafe QueryParser.parse(RawSpan(_unsafeStart: query, byteCount: length &+ 16), length: length)
         name = 0
-        guard parsed.disposition.isAnswered else {
-            return unsafe failure(parsed.disposition.rcode, nil, parsed, query, length, out, capacity)
-        }
-        _ = unsafe table.fold(query + 12, parsed.nameLength, to: nameBuffer(at: name))
-        let folded = foldedName(parsed)
-        if let owner = view.domains.owner(of: folded), !notes.mayQuery(owner) {
-            return unsafe refuse(parsed, query, length, out, capacity)
-        }
-        if externals.isEmpty, stubs?.zone(for: folded, asking: notes) != nil {
-            deferral = .stub
-            return -1
-        }
-        return unsafe cold(parsed, query, length, out, capacity, 65_535, externals: externals, notes: notes)
+        let limit = sizeLimit(for: parsed, transport: transport, client: client)
+        return unsafe RequestContext(
+            parsed: parsed, query: query, length: length, transport: transport, client: client,
+            output: ResponseBuffer(bytes: out, capacity: capacity, limit: limit))
     }
 
-    /// Handles ANY queries, malformed queries, and unsupported opcodes and EDNS versions.
+    /// Copies the lowercased query name to the scratch buffer and returns its hash.
+    @discardableResult
+    private mutating func foldName(of request: RequestContext) -> UInt64 {
+        unsafe table.fold(request.query + WireFormat.headerSize, request.parsed.nameLength, to: nameBuffer(at: name))
+    }
+
+    /// Retries a deferred query with the upstream responses it needed.
+    mutating func retry(_ request: RequestContext, externals: [ExternalQuestion: ExternalAnswer]) -> AnswerResult {
+        if request.parsed.disposition == .answerSome { return unsafe answerAny(request, externals: externals) }
+        guard request.parsed.disposition == .answer else { return .drop }
+        unsafe foldName(of: request)
+        return unsafe compose(request, externals: externals)
+    }
+
+    /// Answers a query without the response cache, so that `notes` records every step. Access is checked against the
+    /// tenant in `notes`, not the client address.
+    mutating func explain(
+        _ request: RequestContext, externals: [ExternalQuestion: ExternalAnswer], notes: AnswerNotes
+    ) -> AnswerResult {
+        let parsed = request.parsed
+        guard parsed.disposition.isAnswered else { return unsafe writeError(parsed.disposition.rcode, for: request) }
+        unsafe foldName(of: request)
+        let folded = foldedName(parsed)
+        if let owner = view.domains.owner(of: folded), !notes.mayQuery(owner) { return unsafe refuse(request) }
+        if externals.isEmpty, stubs?.zone(for: folded, asking: notes) != nil { return postpone(.stub) }
+        return unsafe compose(request, externals: externals, notes: notes)
+    }
+
+    /// Handles ANY queries, malformed messages, and the opcodes, types and EDNS versions that the engine does not serve.
     @inline(never)
-    mutating func unusual(
-        _ parsed: ParsedQuery, _ query: UnsafeRawPointer, _ length: Int, _ out: UnsafeMutableRawPointer,
-        _ capacity: Int, _ transport: Transport, _ client: ClientAddress
-    ) -> Int {
+    mutating func answerUnusual(_ request: RequestContext) -> AnswerResult {
+        let parsed = request.parsed
         switch parsed.disposition {
-        case .answerSome: return unsafe answerSome(parsed, query, length, out, capacity, transport, client)
+        case .answerSome: return unsafe answerAny(request)
         case .drop:
             counters.dropped &+= 1
-            return 0
-        default: return unsafe failure(parsed.disposition.rcode, nil, parsed, query, length, out, capacity)
+            return .drop
+        case .notImp, .notAuth, .refused:
+            if let handler = handlers.first(where: { $0.accepts(parsed) }) { return postpone(.handler(handler)) }
+        case .answer, .formErr, .badVers: break
         }
+        return unsafe writeError(parsed.disposition.rcode, for: request)
     }
 
     /// Answers an ANY query.
-    private mutating func answerSome(
-        _ parsed: ParsedQuery, _ query: UnsafeRawPointer, _ length: Int, _ out: UnsafeMutableRawPointer,
-        _ capacity: Int, _ transport: Transport, _ client: ClientAddress,
-        externals: [ExternalQuestion: ExternalAnswer] = [:]
-    ) -> Int {
-        let hash = unsafe table.fold(query + 12, parsed.nameLength, to: nameBuffer(at: name))
-        let isAllowed = allows(client, parsed)
-        if isAllowed, let stubbed = stubbed(parsed) { return stubbed }
-        let limit = transport == .tcp ? 65_535 : UDPSizes.maxAnyResponse
-        let written: Int
+    private mutating func answerAny(
+        _ request: RequestContext, externals: [ExternalQuestion: ExternalAnswer] = [:]
+    ) -> AnswerResult {
+        var request = unsafe request
+        if request.transport == .udp { unsafe request.output.limit = UDPSizes.maxAnyResponse }
+        let parsed = request.parsed
+        let hash = unsafe foldName(of: request)
+        let isAllowed = allows(request.client, parsed)
+        if isAllowed, let result = deferToStubZone(parsed) { return result }
+        let result: AnswerResult
         if !isAllowed {
-            written = unsafe refuse(parsed, query, length, out, capacity)
+            result = unsafe refuse(request)
             // The forwarder does not clear the flags when it refuses an external name, and this refusal must look the
             // same.
-            if forwards { return written }
-        } else if externals.isEmpty {
-            written = unsafe answerName(parsed, hash, query, length, out, capacity, limit, client: client)
+            if forwards { return result }
+        } else if externals.isEmpty,
+            let cached = unsafe answerFromCache(
+                parsed, hash: hash, query: request.query, to: request.output, client: request.client)
+        {
+            result = cached
         } else {
-            written = unsafe cold(parsed, query, length, out, capacity, limit, externals: externals)
+            result = unsafe compose(request, externals: externals)
         }
-        if written > 3 {
-            // ANY queries get no recursion, so clear RD and RA as SkyDNS does.
-            let flags = unsafe out.loadUnaligned(fromByteOffset: 2, as: UInt16.self)
-            unsafe out.storeBytes(of: flags & UInt16(0xFE7F).bigEndian, toByteOffset: 2, as: UInt16.self)
-        }
-        return written
+        if result.length >= WireFormat.headerSize { unsafe clearRecursionFlags(in: request.output) }
+        return result
+    }
+
+    /// Clears RD and RA in a response. ANY queries get no recursion, as in SkyDNS.
+    private func clearRecursionFlags(in output: ResponseBuffer) {
+        let offset = WireFormat.Header.flagsOffset
+        let cleared = WireFormat.Header.recursionDesired | WireFormat.Header.recursionAvailable
+        let flags = unsafe output.bytes.loadUnaligned(fromByteOffset: offset, as: UInt16.self)
+        unsafe output.bytes.storeBytes(of: flags & ~cleared.bigEndian, toByteOffset: offset, as: UInt16.self)
     }
 
     /// Handles classes other than IN: answers the known CHAOS names and refuses the rest.
     @inline(never)
-    mutating func special(
-        _ parsed: ParsedQuery, _ query: UnsafeRawPointer, _ length: Int, _ out: UnsafeMutableRawPointer,
-        _ capacity: Int,
-        _ limit: Int
-    ) -> Int {
-        if parsed.qclass == .ch, parsed.qtype == .txt {
-            if let answer = ChaosAnswers.answer(
+    mutating func answerOtherClass(_ request: RequestContext) -> AnswerResult {
+        let parsed = request.parsed
+        guard parsed.qclass == .ch, parsed.qtype == .txt,
+            let answer = ChaosAnswers.answer(
                 foldedName(parsed), domain: view.configuration.domain.wire, version: version)
-            {
-                return unsafe write(answer, parsed, query, out, capacity, limit)
-            }
-        }
-        return unsafe failure(.refused, .notSupported, parsed, query, length, out, capacity)
+        else { return unsafe writeError(.refused, extended: .notSupported, for: request) }
+        let block = AnswerBlock.make(answer)
+        defer { unsafe block.free() }
+        return unsafe write(block, for: request)
     }
 
     /// Refuses a query for a domain that the client may not access. The response is the same as for an external name
     /// that the client may not have forwarded.
-    mutating func refuse(
-        _ parsed: ParsedQuery, _ query: UnsafeRawPointer, _ length: Int, _ out: UnsafeMutableRawPointer, _ capacity: Int
-    ) -> Int {
-        unsafe failure(
-            .refused, forwards ? .prohibited : .notAuthoritative, parsed, query, length, out, capacity,
-            recursionAvailable: forwards)
+    mutating func refuse(_ request: RequestContext) -> AnswerResult {
+        unsafe writeError(
+            .refused, extended: forwards ? .prohibited : .notAuthoritative, for: request, recursionAvailable: forwards)
     }
 
     /// Writes an error response with no records.
-    mutating func failure(
-        _ rcode: RCODE, _ extended: ExtendedErrorCode?, _ parsed: ParsedQuery, _ query: UnsafeRawPointer, _ length: Int,
-        _ out: UnsafeMutableRawPointer, _ capacity: Int, recursionAvailable: Bool = false
-    ) -> Int {
+    private mutating func writeError(
+        _ rcode: RCODE, extended: ExtendedErrorCode? = nil, for request: RequestContext,
+        recursionAvailable: Bool = false
+    ) -> AnswerResult {
         counters.count(rcode)
-        let message = unsafe RawSpan(_unsafeStart: query, byteCount: length)
-        var output = unsafe MutableRawSpan(_unsafeStart: out, byteCount: capacity)
-        return ErrorResponse.write(
-            parsed, message: message, rcode: rcode, extendedError: extended, recursionAvailable: recursionAvailable,
-            into: &output)
+        let (query, buffer) = unsafe (request.query, request.output)
+        let message = unsafe RawSpan(_unsafeStart: query, byteCount: request.length)
+        let bytes = unsafe buffer.bytes
+        var output = unsafe MutableRawSpan(_unsafeStart: bytes, byteCount: buffer.capacity)
+        let length = ErrorResponse.write(
+            request.parsed, message: message, rcode: rcode, extendedError: extended,
+            recursionAvailable: recursionAvailable, into: &output)
+        return length > 0 ? .response(length: length) : .drop
     }
 }

@@ -3,97 +3,101 @@ import RegistryStore
 
 /// Writes responses to the output buffer. SAFETY: the invariants documented on `AnswerEngine` apply.
 extension AnswerEngine {
+    private typealias Header = WireFormat.Header
+
     /// Copies a composed response after the question section and fills in its TTLs.
     @inline(__always)
     mutating func write(
-        _ block: AnswerBlock, _ parsed: ParsedQuery, _ query: UnsafeRawPointer, _ out: UnsafeMutableRawPointer,
-        _ capacity: Int, _ limit: Int
-    ) -> Int {
+        _ block: AnswerBlock, for parsed: ParsedQuery, query: UnsafeRawPointer, to output: ResponseBuffer
+    ) -> AnswerResult {
+        let out = unsafe output.bytes
         if block.flags & AnswerBlock.Flag.sole != 0 {
-            return unsafe write(sole: block, parsed, query, out, capacity, limit)
+            return unsafe write(sole: block, for: parsed, query: query, to: output)
         }
-        let base = 16 &+ parsed.nameLength
+        let base = parsed.bodyOffset
         let bytes = block.bodyBytes
-        let length = base &+ bytes &+ (parsed.hasEDNS ? 11 : 0)
-        guard block.flags & AnswerBlock.Flag.plain != 0, !preserves, length <= min(limit, capacity &- 64) else {
-            return unsafe writeOther(block, parsed, query, out, capacity, limit)
+        let length = base &+ bytes &+ parsed.optSize
+        guard block.flags & AnswerBlock.Flag.plain != 0, !preserves, length <= output.maxLength else {
+            return unsafe writeOther(block, for: parsed, query: query, to: output)
         }
         let body = unsafe out + base
         unsafe NameHash.copyRoughly(query, base, to: out)
         unsafe NameHash.copyExactly(block.body, bytes, to: body)
-        let most = secondsLeft(block.deadlineSlot)
+        let maxSeconds = secondsLeft(block.deadlineSlot)
         let others = block.authorityCount &+ block.additionalCount
         for record in 0..<(block.answerCount &+ others) {
             let offset = block.ttlOffset(record)
             let ttl = unsafe UInt32(bigEndian: body.loadUnaligned(fromByteOffset: offset, as: UInt32.self))
-            unsafe store(min(ttl, most), body, offset)
+            unsafe store(min(ttl, maxSeconds), in: body, at: offset)
         }
-        let authoritative: UInt8 = block.flags & AnswerBlock.Flag.authoritative != 0 ? 4 : 0
-        unsafe header(
-            out, query, rcode: UInt8(truncatingIfNeeded: block.rcode), bits: authoritative, block.answerCount,
-            block.authorityCount, block.additionalCount &+ (parsed.hasEDNS ? 1 : 0))
+        let authoritative = block.flags & AnswerBlock.Flag.authoritative != 0 ? Header.authoritative : 0
+        unsafe writeHeader(
+            to: out, query: query, rcode: UInt8(truncatingIfNeeded: block.rcode), flags: authoritative,
+            answers: block.answerCount, authorities: block.authorityCount,
+            additionals: block.additionalCount &+ parsed.optCount)
         counters.answered &+= 1
-        return unsafe finish(parsed, out, base &+ bytes)
+        return unsafe .response(length: appendOPT(for: parsed, to: out, at: base &+ bytes))
     }
 
     /// Writes the response for a `SoleRegistration`. The lowercased query name must be in the scratch buffer.
     @inline(__always)
     private mutating func write(
-        sole block: AnswerBlock, _ parsed: ParsedQuery, _ query: UnsafeRawPointer, _ out: UnsafeMutableRawPointer,
-        _ capacity: Int, _ limit: Int
-    ) -> Int {
+        sole block: AnswerBlock, for parsed: ParsedQuery, query: UnsafeRawPointer, to output: ResponseBuffer
+    ) -> AnswerResult {
+        let out = unsafe output.bytes
         let isService = parsed.qtype.rawValue == AnswerBlock.serviceType
-        let base = 16 &+ parsed.nameLength
+        let base = parsed.bodyOffset
         let service = isService ? AnswerBlock.serviceSize &+ parsed.nameLength : 0
         let end = base &+ service &+ AnswerBlock.addressSize
-        guard !preserves, end &+ (parsed.hasEDNS ? 11 : 0) <= min(limit, capacity &- 64) else {
-            return unsafe writeRecords(of: block, parsed, query, out, capacity, limit)
+        guard !preserves, end &+ parsed.optSize <= output.maxLength else {
+            return unsafe writeRecords(of: block, for: parsed, query: query, to: output)
         }
         unsafe NameHash.copyRoughly(query, base, to: out)
         let ttl = UInt64(min(block.soleTTL, secondsLeft(block.deadlineSlot)))
         // Each record starts with a name pointer, the type, class IN and the TTL. Later stores overwrite the excess
         // bytes.
-        var owner: UInt64 = 0xC00C
+        var owner = UInt64(WireFormat.queryNamePointer)
         if isService {
-            unsafe store(owner << 48 | 0x0021_0001_0000 | ttl >> 16, out, base)
-            unsafe store(ttl << 48, out, base &+ 8)
+            unsafe store(owner << 48 | WireFormat.serviceTypeAndClass << 16 | ttl >> 16, in: out, at: base)
+            unsafe store(ttl << 48, in: out, at: base &+ 8)
             unsafe out.storeBytes(of: block.serviceData, toByteOffset: base &+ 10, as: UInt64.self)
             let target = base &+ AnswerBlock.serviceSize
             unsafe NameHash.copyRoughly(foldedBytes, parsed.nameLength, to: out + target)
-            owner = 0xC000 | UInt64(truncatingIfNeeded: target)
+            owner = UInt64(WireFormat.pointerTag) | UInt64(truncatingIfNeeded: target)
         }
-        unsafe store(owner << 48 | 0x0001_0001_0000 | ttl >> 16, out, base &+ service)
-        unsafe store(ttl << 48 | 4 << 32 | UInt64(block.soleAddress), out, base &+ service &+ 8)
-        unsafe header(
-            out, query, rcode: 0, bits: 4, 1, 0, (isService ? 1 : 0) &+ (parsed.hasEDNS ? 1 : 0))
+        unsafe store(owner << 48 | WireFormat.addressTypeAndClass << 16 | ttl >> 16, in: out, at: base &+ service)
+        unsafe store(
+            ttl << 48 | WireFormat.addressDataSize << 32 | UInt64(block.soleAddress), in: out, at: base &+ service &+ 8)
+        unsafe writeHeader(
+            to: out, query: query, rcode: Header.noError, flags: Header.authoritative, answers: 1, authorities: 0,
+            additionals: (isService ? 1 : 0) &+ parsed.optCount)
         counters.answered &+= 1
-        return unsafe finish(parsed, out, end)
+        return unsafe .response(length: appendOPT(for: parsed, to: out, at: end))
     }
 
     /// Expands a `SoleRegistration` into records, for responses that may need truncation or a Stale Answer code.
     @inline(never)
     private mutating func writeRecords(
-        of block: AnswerBlock, _ parsed: ParsedQuery, _ query: UnsafeRawPointer, _ out: UnsafeMutableRawPointer,
-        _ capacity: Int, _ limit: Int
-    ) -> Int {
+        of block: AnswerBlock, for parsed: ParsedQuery, query: UnsafeRawPointer, to output: ResponseBuffer
+    ) -> AnswerResult {
         let records = AnswerBlock.make(block.sole.composed(parsed.qtype, at: foldedName(parsed)))
         defer { unsafe records.free() }
-        return unsafe writeOther(records, parsed, query, out, capacity, limit)
+        return unsafe writeOther(records, for: parsed, query: query, to: output)
     }
 
     /// Writes a response that needs more than new TTLs, or that may need truncation.
     @inline(never)
     private mutating func writeOther(
-        _ block: AnswerBlock, _ parsed: ParsedQuery, _ query: UnsafeRawPointer, _ out: UnsafeMutableRawPointer,
-        _ capacity: Int, _ limit: Int
-    ) -> Int {
+        _ block: AnswerBlock, for parsed: ParsedQuery, query: UnsafeRawPointer, to output: ResponseBuffer
+    ) -> AnswerResult {
+        let out = unsafe output.bytes
         let flags = block.flags
         if flags & AnswerBlock.Flag.noData != 0 {
-            return unsafe negative(parsed, query, out, capacity, limit, zone: block.zone, rcode: .noError)
+            return unsafe writeNegative(.noError, zone: block.zone, for: parsed, query: query, to: output)
         }
-        let base = 12 &+ parsed.nameLength &+ 4
-        let room = min(limit, capacity &- 64) &- base &- (parsed.hasEDNS ? 11 : 0)
-        guard room > 0 else { return 0 }
+        let base = parsed.bodyOffset
+        let room = output.maxLength &- base &- parsed.optSize
+        guard room > 0 else { return .drop }
         unsafe out.copyMemory(from: query, byteCount: base)
         var answers = block.answerCount
         let authorities = block.authorityCount
@@ -101,85 +105,90 @@ extension AnswerEngine {
         var truncated = flags & AnswerBlock.Flag.partial != 0
         var bytes = block.bodyBytes
         var writtenAuthorities = authorities
-        var turn = Rotation()
+        var rotation = Rotation()
         let since = block.cachedSince
         if flags & AnswerBlock.Flag.turns != 0, since == nil || rotatesAddresses {
-            turn = Rotation(block, from: block.firstTurning, end: answers, random: nextRandom())
+            rotation = Rotation(block, from: block.firstTurning, end: answers, random: nextRandom())
         }
-        let isPlain = !parsed.hasEDNS && limit <= 512
-        let most = isPlain && flags & AnswerBlock.Flag.limitsAnswerCount != 0 ? AnswerBlock.fewAnswers : answers
-        if bytes > room || answers > most {
+        let isPlain = !parsed.hasEDNS && output.limit <= WireFormat.maxClassicUDPSize
+        let maxAnswers = isPlain && flags & AnswerBlock.Flag.limitsAnswerCount != 0 ? AnswerBlock.fewAnswers : answers
+        if bytes > room || answers > maxAnswers {
             additionals = 0
             bytes = block.start(answers &+ authorities)
-            if bytes > room || answers > most {
+            if bytes > room || answers > maxAnswers {
                 truncated = true
                 writtenAuthorities = 0
-                (answers, bytes) = turn.fitting(block, answers: min(answers, most), room: room)
+                (answers, bytes) = rotation.fitting(block, answers: min(answers, maxAnswers), room: room)
             }
         }
         let source = unsafe block.body
         let body = unsafe out + base
-        if turn.isRotated {
-            unsafe body.copyMemory(from: source, byteCount: min(bytes, turn.lower))
-            unsafe copy(turn, source, body, bytes)
-            if bytes > turn.upper {
-                unsafe (body + turn.upper).copyMemory(from: source + turn.upper, byteCount: bytes &- turn.upper)
+        if rotation.isRotated {
+            unsafe body.copyMemory(from: source, byteCount: min(bytes, rotation.lower))
+            unsafe copy(rotation, from: source, to: body, upTo: bytes)
+            if bytes > rotation.upper {
+                unsafe (body + rotation.upper).copyMemory(
+                    from: source + rotation.upper, byteCount: bytes &- rotation.upper)
             }
         } else if bytes > 0 {
             unsafe body.copyMemory(from: source, byteCount: bytes)
         }
-        unsafe writeTTLs(block, body, answers, turn)
+        unsafe writeTTLs(of: block, to: body, answers: answers, rotation: rotation)
         if writtenAuthorities &+ additionals > 0 {
-            unsafe finishOthers(block, source, body, base, turn, writtenAuthorities, additionals)
+            unsafe finishOtherSections(
+                of: block, from: source, to: body, bodyOffset: base, rotation: rotation,
+                authorities: writtenAuthorities, additionals: additionals)
         }
-        if let since { unsafe countDown(block, body, UInt32(clamping: (now &- since) / 1000)) }
-        let authoritative: UInt8 = flags & AnswerBlock.Flag.authoritative != 0 ? 4 : 0
-        unsafe header(
-            out, query, rcode: UInt8(truncatingIfNeeded: block.rcode), bits: authoritative | (truncated ? 2 : 0),
-            answers,
-            writtenAuthorities, additionals &+ (parsed.hasEDNS ? 1 : 0))
+        if let since { unsafe countDownTTLs(of: block, in: body, by: UInt32(clamping: (now &- since) / 1000)) }
+        let authoritative = flags & AnswerBlock.Flag.authoritative != 0 ? Header.authoritative : 0
+        unsafe writeHeader(
+            to: out, query: query, rcode: UInt8(truncatingIfNeeded: block.rcode),
+            flags: authoritative | (truncated ? Header.truncated : 0), answers: answers,
+            authorities: writtenAuthorities, additionals: additionals &+ parsed.optCount)
         if truncated { counters.truncated &+= 1 }
         counters.answered &+= 1
-        let length = unsafe finish(parsed, out, base &+ bytes)
-        return preserves ? unsafe marked(block, parsed, out, length, min(limit, capacity &- 64)) : length
+        let length = unsafe appendOPT(for: parsed, to: out, at: base &+ bytes)
+        guard preserves else { return .response(length: length) }
+        return unsafe .response(length: markIfStale(block, for: parsed, in: output, length: length))
     }
 
     /// Adds the Stale Answer code (RFC 8914 section 4.4) if all answers come from expired, preserved leases and there
-    /// is room. The leases already limit the TTLs.
+    /// is room. The leases already limit the TTLs. Returns the new length of the response.
     @inline(never)
-    private mutating func marked(
-        _ block: AnswerBlock, _ parsed: ParsedQuery, _ out: UnsafeMutableRawPointer, _ length: Int, _ limit: Int
+    private mutating func markIfStale(
+        _ block: AnswerBlock, for parsed: ParsedQuery, in output: ResponseBuffer, length: Int
     ) -> Int {
         let answers = block.answerCount
         guard answers > 0, (0..<answers).allSatisfy({ deadlines.isPreserved(block.deadlineSlot($0)) }) else {
             return length
         }
         counters.preserved &+= 1
-        guard parsed.hasEDNS, length &+ 6 <= limit else { return length }
+        guard parsed.hasEDNS, length &+ WireFormat.extendedErrorSize <= output.maxLength else { return length }
         // The OPT record is last and has no options yet, so its RDLENGTH is the final two bytes.
         let option =
-            UInt64(6) << 48 | UInt64(EDNSOptionCode.extendedError.rawValue) << 32 | UInt64(2) << 16
+            UInt64(WireFormat.extendedErrorSize) << 48 | UInt64(EDNSOptionCode.extendedError.rawValue) << 32 | UInt64(2)
+            << 16
             | UInt64(ExtendedErrorCode.staleAnswer.rawValue)
-        unsafe out.storeBytes(of: option.bigEndian, toByteOffset: length &- 2, as: UInt64.self)
-        return length &+ 6
+        unsafe output.bytes.storeBytes(of: option.bigEndian, toByteOffset: length &- 2, as: UInt64.self)
+        return length &+ WireFormat.extendedErrorSize
     }
 
     /// Copies the rotated records, stopping at `bytes` bytes of the body.
     private mutating func copy(
-        _ turn: Rotation, _ source: UnsafeRawPointer, _ body: UnsafeMutableRawPointer, _ bytes: Int
+        _ rotation: Rotation, from source: UnsafeRawPointer, to body: UnsafeMutableRawPointer, upTo bytes: Int
     ) {
-        let first = min(turn.upper &- turn.start, bytes &- turn.lower)
+        let first = min(rotation.upper &- rotation.start, bytes &- rotation.lower)
         guard first > 0 else { return }
-        unsafe (body + turn.lower).copyMemory(from: source + turn.start, byteCount: first)
-        let rest = min(turn.start &- turn.lower, bytes &- turn.lower &- first)
+        unsafe (body + rotation.lower).copyMemory(from: source + rotation.start, byteCount: first)
+        let rest = min(rotation.start &- rotation.lower, bytes &- rotation.lower &- first)
         if rest > 0 {
-            unsafe (body + turn.lower + first).copyMemory(from: source + turn.lower, byteCount: rest)
+            unsafe (body + rotation.lower + first).copyMemory(from: source + rotation.lower, byteCount: rest)
         }
     }
 
     /// Returns a record's TTL in seconds, limited by its remaining lease.
     @inline(__always)
-    private func remaining(_ block: AnswerBlock, _ record: Int) -> UInt32 {
+    private func cappedTTL(of block: AnswerBlock, record: Int) -> UInt32 {
         min(block.ttl(record), secondsLeft(block.deadlineSlot(record)))
     }
 
@@ -195,53 +204,53 @@ extension AnswerEngine {
     }
 
     private mutating func writeTTLs(
-        _ block: AnswerBlock, _ body: UnsafeMutableRawPointer, _ answers: Int, _ turn: Rotation
+        of block: AnswerBlock, to body: UnsafeMutableRawPointer, answers: Int, rotation: Rotation
     ) {
         // The order is irrelevant when all records are included.
         let isWhole = answers == block.answerCount
         guard block.flags & AnswerBlock.Flag.uniformTTL != 0 else {
-            for place in 0..<answers {
-                let record = isWhole ? place : turn.record(at: place)
-                unsafe store(remaining(block, record), body, turn.moved(block.ttlOffset(record)))
+            for index in 0..<answers {
+                let record = isWhole ? index : rotation.record(at: index)
+                unsafe store(
+                    cappedTTL(of: block, record: record), in: body, at: rotation.moved(block.ttlOffset(record)))
             }
             return
         }
-        var least = block.ttlCap
+        var shortest = block.ttlCap
         var left = Int64.max
         let slots = block.slots
-        for place in 0..<answers {
-            let record = isWhole ? place : turn.record(at: place)
-            least = min(least, block.ttl(record))
+        for index in 0..<answers {
+            let record = isWhole ? index : rotation.record(at: index)
+            shortest = min(shortest, block.ttl(record))
             left = min(left, deadlines.answerMilliseconds(block.slot(record, in: slots), now: now))
         }
-        least = min(least, seconds(left))
-        for place in 0..<answers {
-            let record = isWhole ? place : turn.record(at: place)
-            unsafe store(least, body, turn.moved(block.ttlOffset(record)))
+        shortest = min(shortest, seconds(left))
+        for index in 0..<answers {
+            let record = isWhole ? index : rotation.record(at: index)
+            unsafe store(shortest, in: body, at: rotation.moved(block.ttlOffset(record)))
         }
     }
 
     /// Subtracts the time spent in the cache from the TTLs of a forwarded response. The response must not be truncated.
-    private mutating func countDown(_ block: AnswerBlock, _ body: UnsafeMutableRawPointer, _ seconds: UInt32) {
+    private mutating func countDownTTLs(of block: AnswerBlock, in body: UnsafeMutableRawPointer, by seconds: UInt32) {
         for record in 0..<(block.answerCount &+ block.authorityCount) {
             // Rotated records all have the same length, so their TTL offsets do not move.
             let ttl = block.ttl(record)
-            unsafe store(ttl &- min(ttl, seconds), body, block.ttlOffset(record))
+            unsafe store(ttl &- min(ttl, seconds), in: body, at: block.ttlOffset(record))
         }
     }
 
-    /// Answers a query for an external name from the forward cache. Returns 0 if `DeferredAnswers` must handle it.
+    /// Answers a query for an external name from the forward cache. Returns nil if `DeferredAnswers` must handle it.
     @inline(never)
     mutating func answerFromForwardCache(
-        _ parsed: ParsedQuery, _ query: UnsafeRawPointer, _ out: UnsafeMutableRawPointer, _ capacity: Int,
-        _ limit: Int, client: ClientAddress
-    ) -> Int {
+        _ parsed: ParsedQuery, query: UnsafeRawPointer, to output: ResponseBuffer, client: ClientAddress
+    ) -> AnswerResult? {
         // A PTR query may match a registration, and ANY responses use different flags.
         guard forwards, parsed.disposition == .answer, parsed.qtype != .ptr,
             !forwardedAnswers.isTooShort(labels: parsed.labelCount, parsed.qtype)
-        else { return 0 }
+        else { return nil }
         if !kept.isInside { kept.enter(forwardedAnswers) }
-        guard kept.allows(client) else { return 0 }
+        guard kept.allows(client) else { return nil }
         // The cache key is the name followed by a flags byte, which temporarily replaces the first padding byte.
         let end = name &+ parsed.nameLength
         unsafe scratch.store(
@@ -250,106 +259,111 @@ extension AnswerEngine {
         let key = unsafe foldedBytes
         let hash = unsafe forwardedTable.hash(key, parsed.nameLength &+ 1)
         guard let node = unsafe forwardedTable.find(key, parsed.nameLength &+ 1, hash),
-            let block = published(at: node, parsed.qtype, isKept: true),
-            12 &+ parsed.nameLength &+ 4 &+ block.bodyBytes &+ (parsed.hasEDNS ? 11 : 0) <= min(limit, capacity &- 64)
-        else { return 0 }
+            let block = published(at: node, type: parsed.qtype, variant: nil, isForwarded: true),
+            parsed.bodyOffset &+ block.bodyBytes &+ parsed.optSize <= output.maxLength
+        else { return nil }
         kept.noteAnswer()
         ForwardCache.noteUse(of: node)
-        let length = unsafe write(block, parsed, query, out, capacity, limit)
+        let result = unsafe write(block, for: parsed, query: query, to: output)
         // The forwarder's metrics count this response.
         counters.answered &-= 1
-        return length
+        return result == .drop ? nil : result
     }
 
     /// Finishes the authority and additional records: sets their TTLs, rotates the additional ones, and updates owner
     /// name pointers to targets that the answer rotation moved. `Compose.swift` ensures that those targets stay within
     /// pointer range.
-    private mutating func finishOthers(
-        _ block: AnswerBlock, _ source: UnsafeRawPointer, _ body: UnsafeMutableRawPointer, _ base: Int,
-        _ turn: Rotation,
-        _ authorities: Int, _ additionals: Int
+    private mutating func finishOtherSections(
+        of block: AnswerBlock, from source: UnsafeRawPointer, to body: UnsafeMutableRawPointer, bodyOffset base: Int,
+        rotation: Rotation, authorities: Int, additionals: Int
     ) {
         let first = block.answerCount
         let end = first &+ authorities &+ additionals
-        var own = Rotation()
+        var additionalRotation = Rotation()
         if additionals > 0, block.flags & AnswerBlock.Flag.rotatesAdditionals != 0 {
-            own = Rotation(block, from: block.firstTurningAdditional, end: end, random: nextRandom())
-            if own.isRotated { unsafe copy(own, source, body, own.upper) }
+            additionalRotation = Rotation(block, from: block.firstTurningAdditional, end: end, random: nextRandom())
+            if additionalRotation.isRotated {
+                unsafe copy(additionalRotation, from: source, to: body, upTo: additionalRotation.upper)
+            }
         }
         for record in first..<end {
-            unsafe store(remaining(block, record), body, own.moved(block.ttlOffset(record)))
-            guard turn.isRotated else { continue }
-            let owner = own.moved(block.start(record))
+            unsafe store(
+                cappedTTL(of: block, record: record), in: body, at: additionalRotation.moved(block.ttlOffset(record)))
+            guard rotation.isRotated else { continue }
+            let owner = additionalRotation.moved(block.start(record))
             let pointer = unsafe UInt16(bigEndian: body.loadUnaligned(fromByteOffset: owner, as: UInt16.self))
-            let target = Int(pointer & 0x3FFF) &- base
-            guard pointer >= 0xC000, target >= turn.lower, target < turn.upper else { continue }
-            let moved = UInt16(truncatingIfNeeded: 0xC000 | (base &+ turn.moved(target)))
+            let target = Int(pointer & WireFormat.pointerOffsetMask) &- base
+            guard pointer >= WireFormat.pointerTag, target >= rotation.lower, target < rotation.upper else { continue }
+            let moved = WireFormat.pointerTag | UInt16(truncatingIfNeeded: base &+ rotation.moved(target))
             unsafe body.storeBytes(of: moved.bigEndian, toByteOffset: owner, as: UInt16.self)
         }
     }
 
     @inline(__always)
     private func store<Number: FixedWidthInteger & BitwiseCopyable>(
-        _ number: Number, _ out: UnsafeMutableRawPointer, _ offset: Int
+        _ number: Number, in out: UnsafeMutableRawPointer, at offset: Int
     ) {
         unsafe out.storeBytes(of: number.bigEndian, toByteOffset: offset, as: Number.self)
     }
 
     /// Writes NXDOMAIN or NODATA with the zone's SOA.
-    mutating func negative(
-        _ parsed: ParsedQuery, _ query: UnsafeRawPointer, _ out: UnsafeMutableRawPointer, _ capacity: Int, _ limit: Int,
-        zone: Int, rcode: RCODE
-    ) -> Int {
-        let base = 12 &+ parsed.nameLength &+ 4
-        guard let template = zones.template(zone), template.apexLength <= parsed.nameLength else { return 0 }
+    mutating func writeNegative(
+        _ rcode: RCODE, zone: Int, for parsed: ParsedQuery, query: UnsafeRawPointer, to output: ResponseBuffer
+    ) -> AnswerResult {
+        let out = unsafe output.bytes
+        let base = parsed.bodyOffset
+        guard let template = zones.template(zone), template.apexLength <= parsed.nameLength else { return .drop }
         let bytes = template.bodyLength
-        let fits = base &+ bytes &+ (parsed.hasEDNS ? 11 : 0) <= min(limit, capacity &- 64)
+        let fits = base &+ bytes &+ parsed.optSize <= output.maxLength
         unsafe out.copyMemory(from: query, byteCount: base)
         if fits {
             let body = unsafe out + base
             unsafe body.copyMemory(from: template.body, byteCount: bytes)
-            let apex = UInt16(truncatingIfNeeded: 0xC000 | (12 &+ parsed.nameLength &- template.apexLength)).bigEndian
+            let apexOffset = WireFormat.headerSize &+ parsed.nameLength &- template.apexLength
+            let apex = (WireFormat.pointerTag | UInt16(truncatingIfNeeded: apexOffset)).bigEndian
             unsafe body.storeBytes(of: apex, as: UInt16.self)
             let (mname, rname) = (template.mnamePointer, template.rnamePointer)
             if mname > 0 { unsafe body.storeBytes(of: apex, toByteOffset: mname, as: UInt16.self) }
             if rname > 0 { unsafe body.storeBytes(of: apex, toByteOffset: rname, as: UInt16.self) }
             if template.serialOffset > 0 {
-                unsafe store(UInt32(truncatingIfNeeded: unixSeconds / 3600 * 3600), body, template.serialOffset)
+                unsafe store(UInt32(truncatingIfNeeded: unixSeconds / 3600 * 3600), in: body, at: template.serialOffset)
             }
         }
-        unsafe header(
-            out, query, rcode: UInt8(truncatingIfNeeded: rcode.rawValue), bits: 4, 0, fits ? 1 : 0,
-            parsed.hasEDNS ? 1 : 0)
+        unsafe writeHeader(
+            to: out, query: query, rcode: UInt8(truncatingIfNeeded: rcode.rawValue), flags: Header.authoritative,
+            answers: 0, authorities: fits ? 1 : 0, additionals: parsed.optCount)
         if rcode == .nxDomain { counters.nxdomain &+= 1 } else { counters.nodata &+= 1 }
-        return unsafe finish(parsed, out, base &+ (fits ? bytes : 0))
+        return unsafe .response(length: appendOPT(for: parsed, to: out, at: base &+ (fits ? bytes : 0)))
     }
 
-    /// Writes the response header. `bits` holds AA and TC. RA is set if forwarding is enabled.
+    /// Writes the response header. `flags` holds AA and TC. RA is set if forwarding is enabled.
     @inline(__always)
-    private func header(
-        _ out: UnsafeMutableRawPointer, _ query: UnsafeRawPointer, rcode: UInt8, bits: UInt8, _ answers: Int,
-        _ authorities: Int, _ additionals: Int
+    private func writeHeader(
+        to out: UnsafeMutableRawPointer, query: UnsafeRawPointer, rcode: UInt8, flags: UInt16, answers: Int,
+        authorities: Int, additionals: Int
     ) {
-        let asked = unsafe UInt32(bigEndian: query.loadUnaligned(as: UInt32.self))
-        // Copy the ID, opcode, RD and CD from the query.
-        let flags = asked & 0xffff_7910 | 0x8000 | UInt32(bits) << 8 | (forwards ? 0x80 : 0) | UInt32(rcode)
-        let first = UInt64(flags) << 32 | 1 << 16 | UInt64(truncatingIfNeeded: answers)
+        let echoed = unsafe UInt32(bigEndian: query.loadUnaligned(as: UInt32.self)) & Header.echoed
+        let recursion = forwards ? UInt32(Header.recursionAvailable) : 0
+        let idAndFlags = echoed | UInt32(Header.response) | UInt32(flags) | recursion | UInt32(rcode)
+        // The ID and flags, QDCOUNT (always 1) and ANCOUNT; then NSCOUNT and ARCOUNT.
+        let first = UInt64(idAndFlags) << 32 | 1 << 16 | UInt64(truncatingIfNeeded: answers)
         let second = UInt32(truncatingIfNeeded: authorities) << 16 | UInt32(truncatingIfNeeded: additionals)
         unsafe out.storeBytes(of: first.bigEndian, as: UInt64.self)
         unsafe out.storeBytes(of: second.bigEndian, toByteOffset: 8, as: UInt32.self)
     }
 
     /// Appends an OPT record if the query had one (RFC 6891 section 6.1.1). The header's ARCOUNT must already include
-    /// it.
+    /// it. Returns the length of the response.
     @inline(__always)
-    private func finish(_ parsed: ParsedQuery, _ out: UnsafeMutableRawPointer, _ length: Int) -> Int {
+    private func appendOPT(for parsed: ParsedQuery, to out: UnsafeMutableRawPointer, at length: Int) -> Int {
         guard parsed.hasEDNS else { return length }
         unsafe out.storeBytes(of: 0, toByteOffset: length, as: UInt8.self)
         let opt =
-            UInt64(41) << 48 | UInt64(ErrorResponse.advertisedPayloadSize) << 32 | (parsed.dnssecOK ? 0x8000 : 0)
+            WireFormat.optType << 48 | UInt64(ErrorResponse.advertisedPayloadSize) << 32
+            | (parsed.dnssecOK ? WireFormat.dnssecOK : 0)
         unsafe out.storeBytes(of: opt.bigEndian, toByteOffset: length &+ 1, as: UInt64.self)
         unsafe out.storeBytes(of: 0, toByteOffset: length &+ 9, as: UInt16.self)
-        return length &+ 11
+        return length &+ WireFormat.optSize
     }
 
     @inline(__always)
@@ -359,4 +373,15 @@ extension AnswerEngine {
         random ^= random &<< 17
         return random
     }
+}
+
+extension ParsedQuery {
+    /// The offset at which the response's records start, after the header and the question.
+    @inline(__always) fileprivate var bodyOffset: Int {
+        WireFormat.headerSize &+ WireFormat.questionFieldsSize &+ nameLength
+    }
+
+    /// The number of OPT records in the response. `optSize` is their size in bytes.
+    @inline(__always) fileprivate var optCount: Int { hasEDNS ? 1 : 0 }
+    @inline(__always) fileprivate var optSize: Int { hasEDNS ? WireFormat.optSize : 0 }
 }

@@ -16,6 +16,7 @@ struct AnswerEngine: ~Copyable {
         case stub
         /// Composing the response would exceed `stepBudget`.
         case slow(SlowQueryQueue.Priority)
+        case handler(any MessageHandler)
     }
 
     enum Transport {
@@ -54,7 +55,11 @@ struct AnswerEngine: ~Copyable {
     let version: [UInt8]
     /// How many names a query may visit before it is deferred as slow; nil for no limit.
     var stepBudget: Int?
+    /// Why the last query with the result `deferred` was deferred.
     var deferral: Deferral?
+    var handlers: [any MessageHandler] = []
+    /// Whether queries with the DO bit have their own cached responses.
+    private let hasDNSSECVariant: Bool
     var counters = EngineCounters()
     /// The time of the current batch in monotonic milliseconds.
     var now: Int64 = 0
@@ -65,8 +70,8 @@ struct AnswerEngine: ~Copyable {
     var preserves = false
     /// Whether the registry is known to be current, so that its cached responses may be served.
     private var isVouchedFor = true
-    /// Whether a cached response can be served with no further checks: there are no client restrictions, stub zones or
-    /// preserved leases.
+    /// Whether a cached response can be served with no further checks: there are no client restrictions, stub zones,
+    /// preserved leases or response variants.
     private var isSimple = false
     private var hasStubs = false
     private var clients: ClientLists
@@ -99,6 +104,7 @@ struct AnswerEngine: ~Copyable {
         self.version = Array(version.utf8)
         forwards = view.configuration.forwards
         rotatesAddresses = view.configuration.roundRobin
+        hasDNSSECVariant = view.configuration.hasDNSSECVariant
         zones = view.zones
         unsafe scratch = .allocate(Self.slotStride * Self.slots + 64)
         random = .random(in: 1 ... .max)
@@ -114,7 +120,7 @@ struct AnswerEngine: ~Copyable {
         self.unixSeconds = unixSeconds
         isVouchedFor = view.isVouchedFor(now: now)
         hasStubs = stubs?.isActive == true
-        isSimple = !isGuarded && isVouchedFor && !preserves && !hasStubs
+        isSimple = !isGuarded && isVouchedFor && !preserves && !hasStubs && !hasDNSSECVariant
         if view.configurationCount != configurationCount { reloadConfiguration() }
         view.epochs.enter(reader)
         zones = view.zones
@@ -162,7 +168,7 @@ struct AnswerEngine: ~Copyable {
             RawSpan(_unsafeStart: query, byteCount: length &+ 16), length: length)
         unsafe scratch.store(parsed, at: base &+ Self.parsedOffset)
         guard parsed.disposition == .answer else { return }
-        let hash = unsafe table.fold(query + 12, parsed.nameLength, to: nameBuffer(at: base))
+        let hash = unsafe table.fold(query + WireFormat.headerSize, parsed.nameLength, to: nameBuffer(at: base))
         unsafe scratch.store(hash, at: base &+ Self.hashOffset)
         unsafe cdatagram_prefetch(table.prefetchAddress(hash))
     }
@@ -208,12 +214,11 @@ struct AnswerEngine: ~Copyable {
 
     // MARK: Answering
 
-    /// Answers one query into `out`. Returns the response length, 0 to send nothing, or -1 if the query is deferred
-    /// (see `deferral`).
+    /// Answers one query into `out`.
     mutating func answer(
         _ query: UnsafeRawPointer, length: Int, out: UnsafeMutableRawPointer, capacity: Int, transport: Transport,
         client: ClientAddress
-    ) -> Int {
+    ) -> AnswerResult {
         unsafe prepare(0, query, length: length)
         return unsafe answerPrepared(
             0, query, length: length, out: out, capacity: capacity, transport: transport, client: client)
@@ -223,38 +228,57 @@ struct AnswerEngine: ~Copyable {
     mutating func answerPrepared(
         _ slot: Int, _ query: UnsafeRawPointer, length: Int, out: UnsafeMutableRawPointer, capacity: Int,
         transport: Transport, client: @autoclosure () -> ClientAddress
-    ) -> Int {
+    ) -> AnswerResult {
         name = slot &* Self.slotStride
         let parsed = unsafe scratch.load(name &+ Self.parsedOffset, as: ParsedQuery.self)
         counters.queries &+= 1
-        if isSimple, parsed.disposition == .answer, parsed.qclass.rawValue == 1,
-            let block = published(parsed, hash(slot))
+        if isSimple, parsed.disposition == .answer, parsed.qclass.rawValue == WireFormat.classIN,
+            let block = published(parsed, hash: hash(slot))
         {
-            let limit = transport == .tcp ? 65_535 : udpSizes.limit(parsed, client: client())
-            return unsafe write(block, parsed, query, out, capacity, limit)
+            let limit = sizeLimit(for: parsed, transport: transport, client: client())
+            return unsafe write(
+                block, for: parsed, query: query, to: ResponseBuffer(bytes: out, capacity: capacity, limit: limit))
         }
-        return unsafe answerOther(slot, parsed, query, length, out, capacity, transport, client())
+        return unsafe answerOther(
+            slot, parsed, query: query, length: length, out: out, capacity: capacity, transport: transport,
+            client: client())
     }
 
-    /// Returns the cached response for the name in the scratch buffer, if it is still valid.
+    /// Returns the size in bytes of the largest response that the client accepts.
     @inline(__always)
-    private mutating func published(_ parsed: ParsedQuery, _ hash: UInt64) -> AnswerBlock? {
+    func sizeLimit(for parsed: ParsedQuery, transport: Transport, client: @autoclosure () -> ClientAddress) -> Int {
+        transport == .tcp ? WireFormat.maxTCPSize : udpSizes.limit(parsed, client: client())
+    }
+
+    /// Returns the variant under which the response to a query is cached.
+    @inline(__always)
+    func variant(for parsed: ParsedQuery) -> ResponseVariant { hasDNSSECVariant && parsed.dnssecOK ? .dnssec : .plain }
+
+    /// Returns the cached response for the name in the scratch buffer, if it is still valid. Requires `isSimple`.
+    @inline(__always)
+    private mutating func published(_ parsed: ParsedQuery, hash: UInt64) -> AnswerBlock? {
         let folded = unsafe foldedBytes
         guard let node = unsafe table.find(folded, parsed.nameLength, hash) else { return nil }
-        return published(at: node, parsed.qtype)
+        return published(at: node, type: parsed.qtype, variant: nil)
     }
 
     /// Returns the cached response for `type` at `node`, if it is still valid.
+    ///
+    /// - Parameters:
+    ///   - variant: Nil skips the comparison, for a cache that holds only one variant.
+    ///   - isForwarded: Whether `node` is in the forward cache, whose responses belong to no zone.
     @inline(__always)
-    mutating func published(at node: NameNode, _ type: RRType, isKept: Bool = false) -> AnswerBlock? {
+    mutating func published(
+        at node: NameNode, type: RRType, variant: ResponseVariant?, isForwarded: Bool = false
+    ) -> AnswerBlock? {
         var address = node.answers
         while address != 0 {
             let block = unsafe AnswerBlock(address: address)
-            if block.isFor(type) {
-                let holds =
-                    (isKept || zones.isCurrent(zone: block.zone, stamp: block.zoneStamp))
+            if block.isFor(type), block.matches(variant) {
+                let isValid =
+                    (isForwarded || zones.isCurrent(zone: block.zone, stamp: block.zoneStamp))
                     && block.isCurrent(changes: view.changeCount, now: now)
-                return holds ? block : nil
+                return isValid ? block : nil
             }
             address = block.next
         }
@@ -262,52 +286,56 @@ struct AnswerEngine: ~Copyable {
     }
 
     /// Handles every query that the fast path does not, including malformed and refused ones.
+    ///
+    /// NXDOMAIN and forwarded responses are frequent, so a `RequestContext` is created only once the caches have missed.
     @inline(never)
     private mutating func answerOther(
-        _ slot: Int, _ parsed: ParsedQuery, _ query: UnsafeRawPointer, _ length: Int, _ out: UnsafeMutableRawPointer,
-        _ capacity: Int, _ transport: Transport, _ client: @autoclosure () -> ClientAddress
-    ) -> Int {
-        guard parsed.disposition == .answer else {
-            return unsafe unusual(parsed, query, length, out, capacity, transport, client())
+        _ slot: Int, _ parsed: ParsedQuery, query: UnsafeRawPointer, length: Int, out: UnsafeMutableRawPointer,
+        capacity: Int, transport: Transport, client: @autoclosure () -> ClientAddress
+    ) -> AnswerResult {
+        let limit = sizeLimit(for: parsed, transport: transport, client: client())
+        let output = unsafe ResponseBuffer(bytes: out, capacity: capacity, limit: limit)
+        @inline(__always) func request(from client: ClientAddress) -> RequestContext {
+            unsafe RequestContext(
+                parsed: parsed, query: query, length: length, transport: transport, client: client, output: output)
         }
-        let limit = transport == .tcp ? 65_535 : udpSizes.limit(parsed, client: client())
-        guard parsed.qclass == .in else {
-            return unsafe special(parsed, query, length, out, capacity, limit)
+        guard parsed.disposition == .answer else { return unsafe answerUnusual(request(from: client())) }
+        guard parsed.qclass.rawValue == WireFormat.classIN else {
+            return unsafe answerOtherClass(request(from: client()))
         }
-        if isGuarded, !allows(client(), parsed) {
-            return unsafe refuse(parsed, query, length, out, capacity)
+        if isGuarded, !allows(client(), parsed) { return unsafe refuse(request(from: client())) }
+        if let result = deferToStubZone(parsed) { return result }
+        if let result = unsafe answerFromCache(parsed, hash: hash(slot), query: query, to: output, client: client()) {
+            return result
         }
-        if let stubbed = stubbed(parsed) { return stubbed }
-        return unsafe answerName(parsed, hash(slot), query, length, out, capacity, limit, client: client())
+        return unsafe compose(request(from: client()))
     }
 
-    /// Answers for the name in the scratch buffer, from the cache or by composing a response.
+    /// Answers for the name in the scratch buffer from the caches. Returns nil if the response must be composed.
     @inline(__always)
-    mutating func answerName(
-        _ parsed: ParsedQuery, _ hash: UInt64, _ query: UnsafeRawPointer, _ length: Int,
-        _ out: UnsafeMutableRawPointer, _ capacity: Int, _ limit: Int, client: @autoclosure () -> ClientAddress
-    ) -> Int {
-        guard isVouchedFor else { return unsafe cold(parsed, query, length, out, capacity, limit) }
+    mutating func answerFromCache(
+        _ parsed: ParsedQuery, hash: UInt64, query: UnsafeRawPointer, to output: ResponseBuffer,
+        client: @autoclosure () -> ClientAddress
+    ) -> AnswerResult? {
+        guard isVouchedFor else { return nil }
         let folded = unsafe foldedBytes
         var node = unsafe table.find(folded, parsed.nameLength, hash)
         if node == nil {
             switch nameInFile(parsed, hash) {
-            case .there(let found): node = found
+            case .found(let found): node = found
             case .missing(let zone):
-                return unsafe negative(parsed, query, out, capacity, limit, zone: zone, rcode: .nxDomain)
-            case .outside:
-                let length = unsafe answerFromForwardCache(parsed, query, out, capacity, limit, client: client())
-                if length > 0 { return length }
+                return unsafe writeNegative(.nxDomain, zone: zone, for: parsed, query: query, to: output)
+            case .outside: return unsafe answerFromForwardCache(parsed, query: query, to: output, client: client())
             case .unsure:
                 if let block = publishedSynthesized(parsed, hash) ?? publishedWildcard(parsed) {
-                    return unsafe write(block, parsed, query, out, capacity, limit)
+                    return unsafe write(block, for: parsed, query: query, to: output)
                 }
             }
         }
-        if let node, let block = published(at: node, parsed.qtype) {
-            return unsafe write(block, parsed, query, out, capacity, limit)
+        guard let node, let block = published(at: node, type: parsed.qtype, variant: variant(for: parsed)) else {
+            return nil
         }
-        return unsafe cold(parsed, query, length, out, capacity, limit)
+        return unsafe write(block, for: parsed, query: query, to: output)
     }
 
     /// Returns the cached response for a synthesized name, if it has been queried since the last change.
@@ -317,20 +345,20 @@ struct AnswerEngine: ~Copyable {
         guard view.isFilled, let node = unsafe synthesizedTable.find(folded, parsed.nameLength, hash) else {
             return nil
         }
-        return published(at: node, parsed.qtype)
+        return published(at: node, type: parsed.qtype, variant: variant(for: parsed))
     }
 
     /// Returns the cached response for a leading wildcard (`*.name`, `any.name`), if it is still valid.
     @inline(never)
     private mutating func publishedWildcard(_ parsed: ParsedQuery) -> AnswerBlock? {
         let size = unsafe Int(scratch.load(name, as: UInt8.self))
-        guard parsed.nameLength > size &+ 1, isWildcard(name &+ 1, size),
+        guard parsed.nameLength > size &+ 1, isWildcard(at: name &+ 1, size: size),
             let type = WildcardPattern.cacheType(parsed.qtype, length: size)
         else { return nil }
         let base = unsafe foldedBytes + 1 + size
         let length = parsed.nameLength &- 1 &- size
         guard let node = unsafe table.find(base, length, table.hash(base, length)) else { return nil }
-        return published(at: node, type)
+        return published(at: node, type: type, variant: variant(for: parsed))
     }
 
     /// Whether `client` may query the name in the scratch buffer. Only the enclosing domain is examined, so the result
@@ -344,20 +372,18 @@ struct AnswerEngine: ~Copyable {
         return clients.allow(client, Int(domain.number))
     }
 
-    /// Returns the result of `answer` for a query in a stub zone, or nil if the name is not in one.
+    /// Defers a query in a stub zone, or drops it if it is looping. Returns nil if the name is not in a stub zone.
     @inline(__always)
-    mutating func stubbed(_ parsed: ParsedQuery) -> Int? {
+    mutating func deferToStubZone(_ parsed: ParsedQuery) -> AnswerResult? {
         guard hasStubs, let stubs, stubs.zone(for: foldedName(parsed), client: client) != nil else { return nil }
-        if parsed.stubLoop { return 0 }
-        deferral = .stub
-        return -1
+        return parsed.stubLoop ? .drop : postpone(.stub)
     }
 
     func foldedName(_ parsed: ParsedQuery) -> [UInt8] { unsafe scratch.bytes(name, parsed.nameLength) }
 
     /// The result of searching the zone files for a name that has no registration.
     private enum NameInFile {
-        case there(NameNode)
+        case found(NameNode)
         /// The name is in one of our zones, does not exist and cannot be synthesized.
         case missing(zone: Int)
         /// The name is outside our zones.
@@ -374,7 +400,7 @@ struct AnswerEngine: ~Copyable {
         let zone = Int(apex.number)
         if apexOffset == 0 || zones.hasNames(zone) {
             guard let (encloser, offset) = unsafe closest(in: zones.names(zone), parsed, hash) else { return .unsure }
-            if offset == 0 { return .there(encloser) }
+            if offset == 0 { return .found(encloser) }
             if encloser.flags != 0 { return .unsure }
         }
         // The file has no covering wildcard or delegation, but query wildcards and synthesized names may still match.
@@ -382,7 +408,7 @@ struct AnswerEngine: ~Copyable {
         while offset < parsed.nameLength {
             let size = unsafe Int(scratch.load(name &+ offset, as: UInt8.self))
             if size == 0 { return .missing(zone: zone) }
-            if isSpecial(name &+ offset &+ 1, size) { return .unsure }
+            if isSpecial(at: name &+ offset &+ 1, size: size) { return .unsure }
             offset &+= 1 &+ size
         }
         return .unsure
@@ -409,12 +435,12 @@ struct AnswerEngine: ~Copyable {
 
     /// Whether a label may be a wildcard (`*`, `any`) or part of a synthesized name (`_…`).
     @inline(__always)
-    private mutating func isSpecial(_ label: Int, _ size: Int) -> Bool {
-        unsafe scratch.load(label, as: UInt8.self) == UInt8(ascii: "_") || isWildcard(label, size)
+    private mutating func isSpecial(at label: Int, size: Int) -> Bool {
+        unsafe scratch.load(label, as: UInt8.self) == UInt8(ascii: "_") || isWildcard(at: label, size: size)
     }
 
     @inline(__always)
-    private mutating func isWildcard(_ label: Int, _ size: Int) -> Bool {
+    private mutating func isWildcard(at label: Int, size: Int) -> Bool {
         let first = unsafe scratch.load(label, as: UInt8.self)
         if size == 1 { return first == UInt8(ascii: "*") }
         return unsafe size == 3 && first == UInt8(ascii: "a")

@@ -33,9 +33,31 @@ package struct ConsulDomain: Sendable {
         self.node = node
         self.nodeAlone = nodeAlone
     }
+}
 
-    /// The intermediate names that exist even if nothing is registered.
-    var branches: [[UInt8]] {
+extension ViewConfiguration {
+    /// Serves Consul-style names, and adds their domain to the default namespace.
+    package mutating func serveConsulNames(in domain: ConsulDomain) { add(domain) }
+}
+
+extension ConsulDomain: NameScheme {
+    var summary: String { "Consul-style names" }
+
+    /// The Consul-compatible SOA, whose TTLs are 0.
+    var authority: ServedZone.Authority {
+        let apex = name.wire
+        let server = TreeName.make(labels: [Array("ns".utf8)], under: apex)
+        let mail = TreeName.make(labels: [Array("hostmaster".utf8)], under: apex)
+        return ServedZone.Authority(
+            apex: apex, mname: server ?? apex, rname: mail ?? apex, serial: nil,
+            timers: (3_600, 600, 86_400, 0), ttl: 0, negativeTTL: 0, isDomain: true)
+    }
+
+    func find(_ lookup: inout Lookup, zone: Int, using resolver: Resolver) -> Finding {
+        resolver.findConsul(self, zone: zone, &lookup)
+    }
+
+    var permanentNames: [[UInt8]] {
         ["service", "node", "addr"].flatMap { kind in
             [[kind], [kind, String(decoding: datacenter, as: UTF8.self)]].compactMap { labels in
                 TreeName.make(labels: labels.map { Array($0.utf8) }, under: name.wire)
@@ -100,7 +122,7 @@ enum ConsulName: Equatable {
 extension Resolver {
     /// Resolves a name in the Consul domain by Consul's rules. Responses that depend on a node are not cached, because
     /// the view is not notified when nodes change.
-    func findConsul(_ domain: ConsulDomain, zone: Int, _ lookup: inout Lookup) -> Finding {
+    fileprivate func findConsul(_ domain: ConsulDomain, zone: Int, _ lookup: inout Lookup) -> Finding {
         lookup.dependsOnOthers = true
         let owner = lookup.question
         guard let name = ConsulName(owner, in: domain) else { return .nxdomain(zone: zone) }
@@ -206,6 +228,18 @@ extension Resolver {
         case .ipv4(let address): PlainRecord(owner: owner, type: .a, ttl: 0, data: .ipv4(address))
         case .ipv6(let high, let low): PlainRecord(owner: owner, type: .aaaa, ttl: 0, data: .ipv6(high, low))
         case .none, .name: nil
+        }
+    }
+}
+
+extension AnswerNotes {
+    fileprivate func note(_ name: ConsulName) {
+        switch name {
+        case .service(let label, let tag):
+            let tag = tag.map { " with the tag \(String(decoding: $0, as: UTF8.self))" } ?? ""
+            note(.name, "This Consul name selects the service \(String(decoding: label, as: UTF8.self))\(tag).")
+        case .node(let name): note(.name, "This Consul name selects the node \(name).")
+        case .address(let host): note(.name, "This Consul name selects the address \(host.text).")
         }
     }
 }

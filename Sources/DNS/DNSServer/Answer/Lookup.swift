@@ -48,6 +48,8 @@ struct Lookup {
     let question: [UInt8]
     /// The query type. For an ANY query, this is set to each candidate type in turn.
     var type: RRType
+    /// The variant of the response to compose.
+    var variant = ResponseVariant.plain
     /// The client's address. Cached responses must not depend on it.
     let client: ClientAddress
     /// The tenant whose names the response may show. See `Domains`.

@@ -5,7 +5,7 @@ import RegistryStore
 extension Resolver {
     /// Resolves a lowercased query name. Questions that must be forwarded first end up in `lookup.missing`.
     func resolve(_ lookup: inout Lookup) -> Resolution {
-        if let plain = plainAnswer(&lookup) { return plain }
+        if lookup.variant == .plain, let plain = plainAnswer(&lookup) { return plain }
         switch lookup.type == .any ? findAny(&lookup) : find(&lookup) {
         case .sections(let sections, let place): return finish(sections, place: place, &lookup)
         case .nxdomain(let zone): return .nxdomain(zone: zone)
@@ -22,10 +22,8 @@ extension Resolver {
         if let cut = cut(above: name, types: types, in: zone) {
             return .sections(sections(beyond: cut, of: name, types: types, chain: [name], &lookup), nil)
         }
-        if zone.authority.isConsul, name != zone.authority.apex, let consul = configuration.consul,
-            exactLocation(of: name)?.file == nil
-        {
-            return findConsul(consul, zone: number, &lookup)
+        if let scheme = zone.authority.scheme, name != zone.authority.apex, exactLocation(of: name)?.file == nil {
+            return scheme.find(&lookup, zone: number, using: self)
         }
         if let local = configuration.local, isLocalAlias(name) {
             lookup.notes?.note(name, standsFor: local.wire)

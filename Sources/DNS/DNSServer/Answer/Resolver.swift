@@ -54,7 +54,8 @@ struct Resolver {
     /// Whether a missing name may belong to a source that has not been loaded yet.
     func mayBeInUnreadSource(_ name: [UInt8], _ lookup: Lookup) -> Bool {
         guard lookup.awaitsSource, let zone = zone(of: name).flatMap({ zones.zones[$0] }) else { return false }
-        return zone.authority.isConsul || zone.authority.isDomain && domains.owner(of: name) == Domains.defaultTenant
+        if zone.authority.scheme != nil { return true }
+        return zone.authority.isDomain && domains.owner(of: name) == Domains.defaultTenant
     }
 
     /// Whether a negative result may be wrong because the zone file failed to load and no registration has the name.

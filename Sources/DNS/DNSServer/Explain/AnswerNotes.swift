@@ -181,8 +181,8 @@ final class AnswerNotes: Sendable {
             return note(.domain, "\(name) always resolves to the loopback address.")
         }
         let own = name == apex ? "\(name) is" : "\(name) is in"
-        if authority.isConsul {
-            note(.domain, "\(own) the domain \(apex), which serves Consul-style names.")
+        if let scheme = authority.scheme {
+            note(.domain, "\(own) the domain \(apex), which serves \(scheme.summary).")
         } else if authority.isDomain {
             note(.domain, "\(own) the domain \(apex), which is served from the registry.")
         } else {
@@ -248,16 +248,6 @@ final class AnswerNotes: Sendable {
             note(
                 .name, "\(text(question)) selects the instance \(text(TreeName.join([label, service], under: under))).")
         case .browsing(let domain): note(.name, "\(text(question)) lists the services of \(text(domain)) (DNS-SD).")
-        }
-    }
-
-    func note(_ name: ConsulName) {
-        switch name {
-        case .service(let label, let tag):
-            let tag = tag.map { " with the tag \(String(decoding: $0, as: UTF8.self))" } ?? ""
-            note(.name, "This Consul name selects the service \(String(decoding: label, as: UTF8.self))\(tag).")
-        case .node(let name): note(.name, "This Consul name selects the node \(name).")
-        case .address(let host): note(.name, "This Consul name selects the address \(host.text).")
         }
     }
 

@@ -19,6 +19,8 @@ struct DeferredQuery: Sendable {
     let path: Path
     /// Set once the query has turned out to be slow: it is then always composed on the slow-query thread.
     var slowPriority: SlowQueryQueue.Priority?
+    /// Writes the messages of a `MessageHandler` to the TCP connection. Nil for other queries.
+    var streamWriter: ResponseStream.Writer?
     private let start = ContinuousClock.now
 
     /// The time since the query was deferred.
@@ -101,18 +103,18 @@ final class DeferredAnswers: Sendable {
     private func submitSlow(_ query: DeferredQuery, _ priority: SlowQueryQueue.Priority) {
         slowQueries.submit(priority) { engine in
             guard let engine else { return query.reply(self.failure(.servFail, nil, query)) }
-            let (answer, deferral) = self.run(engine) {
+            let outcome = self.run(engine) {
                 $0.answer(query.bytes, transport: query.transport, client: query.client)
             }
-            if let deferral {
+            if case .deferred(let deferral) = outcome {
                 var query = query
                 query.deferral = deferral
                 query.slowPriority = priority
                 return self.submit(query)
             }
-            query.reply(answer)
+            query.reply(outcome.bytes)
             engine.latency.add(query.age, answers: 1)
-            self.note(query, answer)
+            self.note(query, outcome.bytes)
         }
     }
 
@@ -127,8 +129,7 @@ final class DeferredAnswers: Sendable {
         await withDiscardingTaskGroup { group in
             for await query in stream {
                 group.addTask {
-                    let answer = await self.answer(query)
-                    query.reply(answer)
+                    let answer = await self.respond(to: query)
                     self.latency.add(query.age, answers: 1)
                     self.note(query, answer)
                     self.inFlight.subtract(1, ordering: .relaxed)
@@ -138,6 +139,32 @@ final class DeferredAnswers: Sendable {
     }
 
     func stop() { continuation.finish() }
+
+    /// Responds to a query and returns the first message of the response, for the query taps.
+    private func respond(to query: DeferredQuery) async -> [UInt8] {
+        if case .handler(let handler) = query.deferral { return await respond(to: query, using: handler) }
+        let answer = await answer(query)
+        query.reply(answer)
+        return answer
+    }
+
+    private func respond(to query: DeferredQuery, using handler: any MessageHandler) async -> [UInt8] {
+        let request = HandlerRequest(
+            bytes: query.bytes, parsed: parsed(query), client: query.client, isTCP: query.transport == .tcp)
+        var responses = ResponseStream(maxMessageSize: limit(query), writer: query.streamWriter)
+        do {
+            try await handler.respond(to: request, on: &responses)
+        } catch {
+            // SERVFAIL also ends a stream that has already begun (RFC 5936 §2.2).
+            let response = failure(.servFail, nil, query)
+            query.reply(response)
+            return response
+        }
+        let first = responses.first ?? []
+        // A stream has already been written. The empty reply notifies the connection that it is complete.
+        query.reply(query.streamWriter == nil ? first : [])
+        return first
+    }
 
     private func note(_ query: DeferredQuery, _ answer: [UInt8]) {
         guard isTapped else { return }
@@ -212,8 +239,8 @@ final class DeferredAnswers: Sendable {
         var missing = first
         for _ in 0..<Self.maxRounds {
             known.merge(await answers(to: missing)) { $1 }
-            let (answer, deferral) = await composeAgain(query, known)
-            guard case .external(let more) = deferral else { return answer }
+            let outcome = await composeAgain(query, known)
+            guard case .deferred(.external(let more)) = outcome else { return outcome.bytes }
             missing = more
         }
         return failure(.servFail, nil, query)
@@ -231,28 +258,26 @@ final class DeferredAnswers: Sendable {
         return answers
     }
 
-    /// A response, or the reason why there is none yet.
-    private typealias Outcome = (answer: [UInt8], deferral: AnswerEngine.Deferral?)
-
     /// Composes the response with the external answers that are known so far.
-    private func composeAgain(_ query: DeferredQuery, _ known: [ExternalQuestion: ExternalAnswer]) async -> Outcome {
-        @Sendable func compose(with engine: EngineBox) -> Outcome {
+    private func composeAgain(_ query: DeferredQuery, _ known: [ExternalQuestion: ExternalAnswer]) async
+        -> EngineBox.Outcome
+    {
+        @Sendable func compose(with engine: EngineBox) -> EngineBox.Outcome {
             run(engine) { $0.answer(query.bytes, externals: known, transport: query.transport, client: query.client) }
         }
         guard let priority = query.slowPriority else { return engine.withLock { compose(with: $0) } }
         return await withCheckedContinuation { continuation in
             slowQueries.submit(priority) { engine in
-                continuation.resume(returning: engine.map(compose) ?? (self.failure(.servFail, nil, query), nil))
+                continuation.resume(returning: engine.map(compose) ?? .response(self.failure(.servFail, nil, query)))
             }
         }
     }
 
     /// Calls one of an engine's `answer` methods inside an epoch.
-    private func run(_ engine: EngineBox, _ answer: (EngineBox) -> Int) -> Outcome {
+    private func run(_ engine: EngineBox, _ answer: (EngineBox) -> EngineBox.Outcome) -> EngineBox.Outcome {
         engine.value.enter(now: clock.monotonicMilliseconds(), unixSeconds: clock.unixMilliseconds() / 1000)
         defer { engine.value.leave() }
-        let length = answer(engine)
-        return (engine.answerBytes(length), length < 0 ? engine.value.deferral : nil)
+        return answer(engine)
     }
 
     private func parsed(_ query: DeferredQuery) -> ParsedQuery {
@@ -261,7 +286,7 @@ final class DeferredAnswers: Sendable {
     }
 
     private func limit(_ query: DeferredQuery) -> Int {
-        guard query.transport == .udp else { return 65_535 }
+        guard query.transport == .udp else { return WireFormat.maxTCPSize }
         let parsed = parsed(query)
         return parsed.disposition == .answerSome
             ? UDPSizes.maxAnyResponse : udpSizes.limit(parsed, client: query.client)
@@ -269,8 +294,9 @@ final class DeferredAnswers: Sendable {
 
     private func questionName(_ query: DeferredQuery) -> [UInt8]? {
         let parsed = parsed(query)
-        guard parsed.nameLength > 0, 12 + parsed.nameLength <= query.bytes.count else { return nil }
-        return TreeName.folded(Array(query.bytes[12..<(12 + parsed.nameLength)]))
+        let name = WireFormat.headerSize..<(WireFormat.headerSize + parsed.nameLength)
+        guard !name.isEmpty, name.upperBound <= query.bytes.count else { return nil }
+        return TreeName.folded(Array(query.bytes[name]))
     }
 
     func failure(_ rcode: RCODE, _ extended: ExtendedErrorCode?, _ query: DeferredQuery) -> [UInt8] {

@@ -37,20 +37,21 @@ extension EngineBox {
                 guard let query = unsafe query, let bytes = query.baseAddress else { break }
                 let queryTime = isWanted ? SystemTime.unixNanoseconds() : 0
                 let out = unsafe scratch.pointer(at: done.octets, count: 2 + Self.answerSize)
-                let length = unsafe value.answerPrepared(
+                let result = unsafe value.answerPrepared(
                     slot, bytes, length: query.count, out: out + 2, capacity: Self.answerSize, transport: .tcp,
                     client: ends.client)
                 done.taken += 2 + query.count
                 done.questions += 1
-                if isWanted, length >= 0 {
+                if isWanted, result != .deferred {
                     let facts = QueryMetadata(
                         ends: ends, isTCP: true, queryTime: queryTime, answeredAt: SystemTime.unixNanoseconds())
-                    unsafe note(facts, query, UnsafeRawBufferPointer(start: out + 2, count: length), now: value.now)
+                    unsafe note(
+                        facts, query, UnsafeRawBufferPointer(start: out + 2, count: result.length), now: value.now)
                 }
-                if length > 0 {
+                if case .response(let length) = result {
                     unsafe out.storeBytes(of: UInt16(truncatingIfNeeded: length).bigEndian, as: UInt16.self)
                     done.octets += 2 + length
-                } else if length < 0, let deferral = value.deferral, unsafe !wait([UInt8](query), deferral) {
+                } else if result == .deferred, let deferral = value.deferral, unsafe !wait([UInt8](query), deferral) {
                     return done
                 }
             }
@@ -65,7 +66,7 @@ extension EngineBox {
             guard let query = unsafe Self.message(in: stream, at: place), let bytes = query.baseAddress else {
                 return slot
             }
-            guard query.count >= 12 else {
+            guard query.count >= WireFormat.headerSize else {
                 done.isBroken = slot == 0
                 return slot
             }
@@ -80,7 +81,7 @@ extension EngineBox {
     static func message(in stream: UnsafeRawBufferPointer, at place: Int) -> UnsafeRawBufferPointer? {
         guard stream.count - place >= 2 else { return nil }
         let length = unsafe Int(UInt16(bigEndian: stream.loadUnaligned(fromByteOffset: place, as: UInt16.self)))
-        guard length < 12 || stream.count - place - 2 >= length else { return nil }
+        guard length < WireFormat.headerSize || stream.count - place - 2 >= length else { return nil }
         return unsafe UnsafeRawBufferPointer(start: stream.baseAddress.map { unsafe $0 + place + 2 }, count: length)
     }
 }

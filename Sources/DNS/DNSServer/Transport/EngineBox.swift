@@ -7,7 +7,7 @@ import DNSWire
 @safe
 final class EngineBox: @unchecked Sendable {
     /// The size of the longest response, including padding.
-    static let answerSize = 65_535 + 128
+    static let answerSize = WireFormat.maxTCPSize + 128
     /// Untouched pages use no physical memory.
     private static let scratchSize = maxStreamBytes + 2 + answerSize
 
@@ -41,29 +41,57 @@ final class EngineBox: @unchecked Sendable {
         value.counters = EngineCounters()
     }
 
-    /// Answers a query into the scratch buffer, to be read with `withAnswer`. Call this inside an epoch. Returns the
-    /// response length, 0 to send nothing, or -1 if the engine's `deferral` is set.
-    func answer(_ query: [UInt8], transport: AnswerEngine.Transport, client: ClientAddress) -> Int {
-        let padded = query + [UInt8](repeating: 0, count: 64)
-        return unsafe padded.withUnsafeBytes { bytes in
+    /// An `AnswerResult` together with its data, for callers off the hot path.
+    enum Outcome: Sendable {
+        case response([UInt8])
+        case drop
+        case deferred(AnswerEngine.Deferral)
+
+        /// The response, or an empty array if there is none.
+        var bytes: [UInt8] { if case .response(let bytes) = self { bytes } else { [] } }
+    }
+
+    /// Answers a query. Call this inside an epoch.
+    func answer(_ query: [UInt8], transport: AnswerEngine.Transport, client: ClientAddress) -> Outcome {
+        unsafe withRequest(query, transport: transport, client: client) { request in
             unsafe value.answer(
-                bytes.baseAddress.unsafelyUnwrapped, length: query.count,
-                out: scratch.pointer(at: 0, count: Self.answerSize),
-                capacity: Self.answerSize, transport: transport, client: client)
+                request.query, length: request.length, out: request.output.bytes, capacity: request.output.capacity,
+                transport: transport, client: client)
         }
     }
 
-    /// Retries a deferred query with its upstream responses. Returns the same values as `answer`.
+    /// Retries a deferred query with its upstream responses. Call this inside an epoch.
     func answer(
         _ query: [UInt8], externals: [ExternalQuestion: ExternalAnswer], transport: AnswerEngine.Transport,
         client: ClientAddress
-    ) -> Int {
+    ) -> Outcome {
+        unsafe withRequest(query, transport: transport, client: client) { unsafe value.retry($0, externals: externals) }
+    }
+
+    /// Answers a query as over TCP and records the reasons in `notes`. Call this inside an epoch.
+    func explain(_ query: [UInt8], externals: [ExternalQuestion: ExternalAnswer], notes: AnswerNotes) -> Outcome {
+        unsafe withRequest(query, transport: .tcp, client: ClientAddress(octets: [])) {
+            unsafe value.explain($0, externals: externals, notes: notes)
+        }
+    }
+
+    /// Calls `body` with a context for a padded copy of `query` whose output is the scratch buffer.
+    private func withRequest(
+        _ query: [UInt8], transport: AnswerEngine.Transport, client: ClientAddress,
+        _ body: (RequestContext) -> AnswerResult
+    ) -> Outcome {
         let padded = query + [UInt8](repeating: 0, count: 64)
-        return unsafe padded.withUnsafeBytes { bytes in
-            unsafe value.answer(
-                bytes.baseAddress.unsafelyUnwrapped, length: query.count, externals: externals,
-                out: scratch.pointer(at: 0, count: Self.answerSize),
-                capacity: Self.answerSize, transport: transport, client: client)
+        let result = unsafe padded.withUnsafeBytes { bytes in
+            let request = unsafe value.makeRequest(
+                bytes.baseAddress.unsafelyUnwrapped, length: query.count,
+                out: scratch.pointer(at: 0, count: Self.answerSize), capacity: Self.answerSize, transport: transport,
+                client: client)
+            return unsafe body(request)
+        }
+        switch result {
+        case .response(let length): return .response(unsafe withAnswer(length) { unsafe [UInt8]($0) })
+        case .drop: return .drop
+        case .deferred: return value.deferral.map(Outcome.deferred) ?? .drop
         }
     }
 
@@ -84,22 +112,9 @@ final class EngineBox: @unchecked Sendable {
         for tap in taps { tap.note(facts, query, answer, now: now) }
     }
 
-    /// Answers a query and records the reasons in `notes`. Returns the same values as `answer`.
-    func explain(_ query: [UInt8], externals: [ExternalQuestion: ExternalAnswer], notes: AnswerNotes) -> Int {
-        let padded = query + [UInt8](repeating: 0, count: 64)
-        return unsafe padded.withUnsafeBytes { bytes in
-            unsafe value.explain(
-                bytes.baseAddress.unsafelyUnwrapped, length: query.count, externals: externals,
-                out: scratch.pointer(at: 0, count: Self.answerSize),
-                capacity: Self.answerSize, notes: notes)
-        }
-    }
-
     /// Calls `body` with the first `length` bytes of the scratch buffer.
     func withAnswer<R>(_ length: Int, _ body: (UnsafeRawBufferPointer) -> R) -> R {
         let count = min(max(0, length), Self.scratchSize)
         return unsafe body(UnsafeRawBufferPointer(start: scratch.pointer(at: 0, count: count), count: count))
     }
-
-    func answerBytes(_ length: Int) -> [UInt8] { unsafe withAnswer(length) { unsafe [UInt8]($0) } }
 }

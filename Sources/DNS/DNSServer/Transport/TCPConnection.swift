@@ -31,6 +31,8 @@ final class TCPConnection: ChannelInboundHandler {
     /// Unprocessed input: a partial message, or queries held back until the client reads its responses.
     private var pending = ByteBuffer()
     private var deferredCount = 0
+    /// How many of the deferred queries have a handler that is waiting for the client to read.
+    private var blockedStreams = 0
     private var input = Input.open
     private var isReading = true
     private var isEnding = false
@@ -153,12 +155,18 @@ final class TCPConnection: ChannelInboundHandler {
         deferredCount += 1
         let loop = context.eventLoop
         let connection = NIOLoopBound(self, eventLoop: loop)
-        let place = NIOLoopBound(context, eventLoop: loop)
+        let boundContext = NIOLoopBound(context, eventLoop: loop)
         let deliver: @Sendable ([UInt8]) -> Void = { bytes in
-            loop.execute { connection.value.deliver(bytes, place.value) }
+            loop.execute { connection.value.deliver(bytes, boundContext.value) }
         }
-        deferred.submit(
-            DeferredQuery(bytes: query, deferral: deferral, transport: .tcp, path: .tcp(ends, deliver)))
+        var query = DeferredQuery(bytes: query, deferral: deferral, transport: .tcp, path: .tcp(ends, deliver))
+        if case .handler = deferral {
+            query.streamWriter = { bytes in
+                try await loop.flatSubmit { connection.value.writeStreamed(bytes, boundContext.value) }
+                    .get()
+            }
+        }
+        deferred.submit(query)
         return deferredCount < limits.deferred
     }
 
@@ -167,13 +175,30 @@ final class TCPConnection: ChannelInboundHandler {
         deferredCount -= 1
         guard context.channel.isActive else { return }
         lastProgress = context.eventLoop.now
-        if !bytes.isEmpty && bytes.count <= 65_535 {
-            var buffer = context.channel.allocator.buffer(capacity: bytes.count + 2)
-            buffer.writeInteger(UInt16(bytes.count))
-            buffer.writeBytes(bytes)
-            context.writeAndFlush(wrapOutboundOut(buffer), promise: nil)
+        if !bytes.isEmpty && bytes.count <= WireFormat.maxTCPSize {
+            context.writeAndFlush(frame(bytes, context), promise: nil)
         }
         process(context)
+    }
+
+    /// Sends one of a handler's messages. The future completes when the kernel has accepted it.
+    private func writeStreamed(_ bytes: [UInt8], _ context: ChannelHandlerContext) -> EventLoopFuture<Void> {
+        guard context.channel.isActive else {
+            return context.eventLoop.makeFailedFuture(ChannelError.ioOnClosedChannel)
+        }
+        lastProgress = context.eventLoop.now
+        blockedStreams += 1
+        let written = context.writeAndFlush(frame(bytes, context))
+        written.assumeIsolated().whenComplete { _ in self.blockedStreams -= 1 }
+        return written
+    }
+
+    /// Returns a message with its length prefix (RFC 1035 §4.2.2).
+    private func frame(_ bytes: [UInt8], _ context: ChannelHandlerContext) -> NIOAny {
+        var buffer = context.channel.allocator.buffer(capacity: bytes.count + 2)
+        buffer.writeInteger(UInt16(bytes.count))
+        buffer.writeBytes(bytes)
+        return wrapOutboundOut(buffer)
     }
 
     /// Stops reading while responses or deferred queries pile up, so that a client that never reads uses little memory.
@@ -217,8 +242,8 @@ extension TCPConnection {
     private func idleTimerFired(_ context: ChannelHandlerContext) {
         let now = context.eventLoop.now
         let waiting = (try? context.channel.syncOptions?.getOption(.bufferedWritableBytes)) ?? 0
-        // Time spent waiting for deferred queries does not count as idle.
-        if deferredCount > 0 || waiting > 0 && waiting != unsent { lastProgress = now }
+        // Time spent waiting for deferred queries does not count as idle, unless they are waiting for the client.
+        if deferredCount > blockedStreams || waiting > 0 && waiting != unsent { lastProgress = now }
         unsent = waiting
         guard now >= lastProgress + limits.idle else { return scheduleIdleTimer(context) }
         if waiting > 0 {

@@ -181,17 +181,17 @@ final class UDPWorker: @unchecked Sendable {
             let result = unsafe engine.value.answerPrepared(
                 slot, bytes, length: length, out: socket.sendBytes(staged), capacity: socket.sendSize,
                 transport: .udp, client: socket.client(slot))
-            if isWanted, result >= 0, length > 0 {
+            if isWanted, result != .deferred, length > 0 {
                 unsafe note(
                     UnsafeRawBufferPointer(start: bytes, count: length),
-                    UnsafeRawBufferPointer(start: socket.sendBytes(staged), count: result), socket.ends(slot),
+                    UnsafeRawBufferPointer(start: socket.sendBytes(staged), count: result.length), socket.ends(slot),
                     queryTime,
                     now)
             }
-            if result > 0 {
-                socket.stage(staged, answering: slot, length: result)
+            if case .response(let responseLength) = result {
+                socket.stage(staged, answering: slot, length: responseLength)
                 staged &+= 1
-            } else if result < 0, let deferral = engine.value.deferral {
+            } else if result == .deferred, let deferral = engine.value.deferral {
                 let query = unsafe [UInt8](UnsafeRawBufferPointer(start: bytes, count: length))
                 deferred.submit(
                     DeferredQuery(

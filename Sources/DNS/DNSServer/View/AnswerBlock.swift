@@ -73,6 +73,8 @@ struct AnswerBlock {
         static let plain: UInt16 = 1024
         /// The block stores a `SoleRegistration` instead of records.
         static let sole: UInt16 = 4096
+        /// The response is the `ResponseVariant.dnssec` one.
+        static let dnssec: UInt16 = 8192
     }
     /// The answer limit for UDP clients without EDNS, like Consul's `udp_answer_limit`.
     static let fewAnswers = 3
@@ -121,8 +123,10 @@ struct AnswerBlock {
             if flags & Flag.ownLeases != 0 { unsafe block.store(record.deadlineSlot, at: slots + number * slotSize) }
             // A pointer to the query name, type A, class IN, the TTL, RDLENGTH 4 and the address.
             let ttl = UInt64(record.ttl)
-            unsafe block.store((0xC00C_0001_0001_0000 | ttl >> 16).bigEndian, at: body + start)
-            unsafe block.store((ttl << 48 | 4 << 32 | UInt64(record.address)).bigEndian, at: body + start + 8)
+            let fields = UInt64(WireFormat.queryNamePointer) << 48 | WireFormat.addressTypeAndClass << 16
+            unsafe block.store((fields | ttl >> 16).bigEndian, at: body + start)
+            let data = WireFormat.addressDataSize << 32 | UInt64(record.address)
+            unsafe block.store((ttl << 48 | data).bigEndian, at: body + start + 8)
         }
         if flags & Flag.extended != 0 {
             unsafe block.store(
@@ -156,6 +160,7 @@ struct AnswerBlock {
         let others = flags & ~(Flag.extended | Flag.stamped)
         if others == 0, answer.body.count >= 16 || !answer.addresses.isEmpty { flags |= Flag.plain }
         if answer.authoritative { flags |= Flag.authoritative }
+        if answer.variant == .dnssec { flags |= Flag.dnssec }
         return flags
     }
 
@@ -243,6 +248,14 @@ struct AnswerBlock {
     /// Returns a record's TTL in seconds, before it is capped by the lease.
     @inline(__always) func ttl(_ record: Int) -> UInt32 {
         unsafe UInt32(bigEndian: block.load(bodyOffset &+ ttlOffset(record), as: UInt32.self))
+    }
+
+    @inline(__always) var variant: ResponseVariant { flags & Flag.dnssec == 0 ? .plain : .dnssec }
+
+    /// Whether the response is of the given variant. Nil matches every variant.
+    @inline(__always) func matches(_ variant: ResponseVariant?) -> Bool {
+        guard let variant else { return true }
+        return variant == self.variant
     }
 
     /// Whether the response is still valid: it has not expired and, if stamped, the view has not changed.

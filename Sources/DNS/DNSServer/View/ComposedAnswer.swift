@@ -24,6 +24,8 @@ struct ComposedAnswer: Sendable {
     }
 
     var type: RRType
+    /// Completes the cache key, together with the name and `type`. A `sole` response is always `plain`.
+    var variant = ResponseVariant.plain
     var rcode: RCODE = .noError
     var authoritative = true
     /// Whether this is a NODATA response. The SOA is added when the response is written.

@@ -23,7 +23,8 @@ extension DNSView {
     /// Call this inside an epoch, after checking that `client` may query the domain. `zones` is set to the table that
     /// the reply's zone numbers refer to.
     func resolve(
-        _ question: [UInt8], _ type: RRType, client: ClientAddress, deadlines: LeaseDeadlines, now: Int64,
+        _ question: [UInt8], _ type: RRType, variant: ResponseVariant, client: ClientAddress, deadlines: LeaseDeadlines,
+        now: Int64,
         unixSeconds: Int64, externals: [ExternalQuestion: ExternalAnswer] = [:], stepBudget: Int? = nil,
         zones: inout ZoneReader, notes: AnswerNotes? = nil
     ) -> Reply {
@@ -34,6 +35,7 @@ extension DNSView {
             var lookup = Lookup(
                 question: question, type: type, client: client, tenant: domains.tenant(ofQuestion: question),
                 deadlines: deadlines, now: now, unixSeconds: unixSeconds, externals: externals)
+            lookup.variant = variant
             lookup.stepBudget = stepBudget
             if let notes {
                 notes.begin()
@@ -75,6 +77,7 @@ extension DNSView {
         _ answer: ComposedAnswer, _ place: Resolver.Place?, zone: Int?, _ lookup: Lookup, _ base: Base
     ) -> Reply {
         var answer = answer
+        answer.variant = lookup.variant
         if let zone { answer.zone = (UInt32(truncatingIfNeeded: zone), base.zones.stamp(zone)) }
         if lookup.dependsOnOthers || place?.isAsked == true { answer.viewStamp = base.changes }
         let kept = place.flatMap { Self.cacheType(lookup, at: $0) }

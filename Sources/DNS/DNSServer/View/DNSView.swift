@@ -58,7 +58,8 @@ package final class DNSView: RegistryObserver, Sendable {
         let table = NameTable(seed: seed, answers: memory)
         synthesizedNames = SynthesizedNames(seed: seed, answers: memory)
         let domains = configuration.domains
-        let others = configuration.localAliases + domains.enclosers + (configuration.consul?.branches ?? [])
+        let others =
+            configuration.localAliases + domains.enclosers + configuration.nameSchemes.flatMap(\.permanentNames)
         current = Mutex(configuration)
         self.domains = domains
         self.table = table
@@ -141,7 +142,7 @@ package final class DNSView: RegistryObserver, Sendable {
             apex: zone.origin.wire, mname: soa.mname, rname: soa.rname, serial: soa.serial,
             timers: (soa.refresh, soa.retry, soa.expire, soa.minimum), ttl: soa.ttl,
             negativeTTL: min(soa.ttl, soa.minimum), isDomain: domains.isDomain(zone.origin.wire),
-            isConsul: zone.origin.wire == configuration.consul?.name.wire)
+            scheme: configuration.nameScheme(of: zone.origin.wire))
         return ServedZone(authority, zone.rrsets, others: permanentNames, table: table)
     }
 

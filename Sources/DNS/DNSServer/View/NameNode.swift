@@ -206,18 +206,19 @@ struct NameNode: Equatable {
         return count
     }
 
-    /// Retires the response for one type.
+    /// Retires the responses of all variants for one type.
     func dropAnswer(_ type: RRType, _ retired: inout RetiredBlocks, _ epochs: Epochs) {
-        replace(type, by: nil, &retired, epochs)
+        replace(type, variant: nil, by: nil, &retired, epochs)
     }
 
-    /// Publishes a response, replacing any of the same type. The list takes ownership of the block.
+    /// Publishes a response, replacing any of the same type and variant. The list takes ownership of the block.
     func publish(_ answer: AnswerBlock, _ retired: inout RetiredBlocks, _ epochs: Epochs) {
-        replace(RRType(rawValue: answer.type), by: answer, &retired, epochs)
+        replace(RRType(rawValue: answer.type), variant: answer.variant, by: answer, &retired, epochs)
     }
 
     private func replace(
-        _ type: RRType, by answer: AnswerBlock?, _ retired: inout RetiredBlocks, _ epochs: Epochs
+        _ type: RRType, variant: ResponseVariant?, by answer: AnswerBlock?, _ retired: inout RetiredBlocks,
+        _ epochs: Epochs
     ) {
         if let answer { retired.answers.note(kept: answer) }
         var keep: [AnswerBlock] = []
@@ -225,7 +226,7 @@ struct NameNode: Equatable {
         var address = answers
         while address != 0 {
             let old = unsafe AnswerBlock(address: address)
-            if old.type == type.rawValue { replaces = true } else { keep.append(old) }
+            if old.type == type.rawValue, old.matches(variant) { replaces = true } else { keep.append(old) }
             address = old.next
         }
         guard replaces else {

@@ -49,7 +49,7 @@ extension Resolver {
     private func plainLocation(_ lookup: Lookup) -> Place? {
         let name = lookup.question
         guard let zone = zone(of: name).flatMap({ zones.zones[$0] }), zone.authority.isDomain,
-            !zone.authority.isConsul, !zone.hasCuts, zone.find(name, table) == nil, !isLocalAlias(name)
+            zone.authority.scheme == nil, !zone.hasCuts, zone.find(name, table) == nil, !isLocalAlias(name)
         else { return nil }
         let isWildcard = Self.isWildcard(name, 0)
         var label = isWildcard ? 1 + Int(name[0]) : 0

@@ -15,13 +15,13 @@ package final class ServedZone: Sendable {
         let negativeTTL: UInt32
         /// Whether this is a registry domain, as opposed to a zone served only from a file.
         let isDomain: Bool
-        /// Whether missing names are synthesized by Consul's rules.
-        var isConsul = false
+        /// The rules by which names that the zone does not define are synthesized, if there are any.
+        var scheme: (any NameScheme)?
         /// False if the zone file could not be read, so that only the registrations are known.
         var isKnown = true
 
         /// Whether the zone can have names that neither its file nor the tree has.
-        var hasOtherNames: Bool { !isKnown || isConsul || ReverseName.mayEnclose(apex) }
+        var hasOtherNames: Bool { !isKnown || scheme != nil || ReverseName.mayEnclose(apex) }
     }
 
     /// The records of one name and type.

@@ -21,10 +21,10 @@ package struct ViewConfiguration: Sendable {
     package var ndots: Int = 2
     /// Whether the records of a response are rotated.
     package var roundRobin = true
-    /// The domain for Consul-style names. It is added to the default namespace's domains.
-    package var consul: ConsulDomain? {
-        didSet { if let consul, !tenant.domains.contains(consul.name) { tenant.otherDomains.append(consul.name) } }
-    }
+    /// The domains whose names are synthesized by a `NameScheme`.
+    private(set) var nameSchemes: [any NameScheme] = []
+    /// Whether responses to queries with the DO bit are composed and cached separately. See `ResponseVariant`.
+    package var hasDNSSECVariant = false
     /// Whether external names are forwarded, which sets RA in responses.
     package var forwards = true
 
@@ -55,7 +55,7 @@ struct RecordDefaults {
 extension ViewConfiguration {
     var defaults: RecordDefaults { RecordDefaults(ttl: ttl, priority: priority) }
 
-    /// Copies the settings that can change at run time. Domains and synthesized names cannot.
+    /// Copies the settings that can change at run time. Domains, synthesized names and variants cannot.
     mutating func take(_ other: ViewConfiguration) {
         hostmaster = other.hostmaster
         ttl = other.ttl
@@ -66,29 +66,33 @@ extension ViewConfiguration {
         forwards = other.forwards
     }
 
+    /// Serves a scheme's names, and adds its domain to the default namespace.
+    mutating func add(_ scheme: any NameScheme) {
+        nameSchemes.append(scheme)
+        if !tenant.domains.contains(scheme.name) { tenant.otherDomains.append(scheme.name) }
+    }
+
+    /// Returns the scheme that serves a domain, given in wire format.
+    func nameScheme(of domain: [UInt8]) -> (any NameScheme)? { nameSchemes.first { $0.name.wire == domain } }
+
     /// The mapping of names to tenants.
     var domains: Domains { Domains(tenants) }
 
     /// All tenants, starting with the default namespace.
     var tenants: [Tenant] { [tenant] + otherTenants }
 
-    /// Returns the SkyDNS-compatible SOA of a registry domain.
+    /// Returns the SOA of a registry domain: its name scheme's, or else the SkyDNS-compatible one.
     func authority(of domain: [UInt8]) -> ServedZone.Authority {
-        if domain == consul?.name.wire { return consulAuthority(of: domain) }
+        if let scheme = nameScheme(of: domain) {
+            var authority = scheme.authority
+            authority.scheme = scheme
+            return authority
+        }
         let server = TreeName.make(labels: [Array("ns".utf8), Array("dns".utf8)], under: domain)
         let mail = hostmaster?.wire ?? TreeName.make(labels: [Array("hostmaster".utf8)], under: domain)
         return ServedZone.Authority(
             apex: domain, mname: server ?? domain, rname: mail ?? domain, serial: nil,
             timers: (28_800, 7_200, 604_800, minTTL), ttl: ttl, negativeTTL: minTTL, isDomain: true)
-    }
-
-    /// Returns the Consul-compatible SOA, whose TTLs are 0.
-    private func consulAuthority(of domain: [UInt8]) -> ServedZone.Authority {
-        let server = TreeName.make(labels: [Array("ns".utf8)], under: domain)
-        let mail = TreeName.make(labels: [Array("hostmaster".utf8)], under: domain)
-        return ServedZone.Authority(
-            apex: domain, mname: server ?? domain, rname: mail ?? domain, serial: nil,
-            timers: (3_600, 600, 86_400, 0), ttl: 0, negativeTTL: 0, isDomain: true, isConsul: true)
     }
 
     /// `local.dns.<domain>`, the host-local alias, below each domain of the default namespace.
