@@ -96,11 +96,11 @@ struct CatalogCore: Sendable {
             if phase != .connected { connectedAt = now.monotonic }
             phase = .connected
             problem = ""
-        case .one(let id, let sourceObject):
+        case .one(let id, let object):
             counters.events += 1
             // Ignore events before the first listing, which will include them.
             guard wanted != nil else { return }
-            sourceObjects[id] = sourceObject
+            sourceObjects[id] = object
         }
         settleWanted()
     }
@@ -194,21 +194,20 @@ struct CatalogCore: Sendable {
     private mutating func settleWanted() {
         eventCount += 1
         let before = wanted ?? [:]
-        var items: [CatalogKey: (item: CatalogItem, sourceObject: String)] = [:]
+        var items: [CatalogKey: (item: CatalogItem, object: String)] = [:]
         var warnings: [String] = []
         var skipped = 0
-        for (id, sourceObject) in sourceObjects.sorted(by: { $0.key < $1.key }) {
-            warnings += sourceObject.warnings
-            for item in sourceObject.items {
+        for (id, object) in sourceObjects.sorted(by: { $0.key < $1.key }) {
+            warnings += object.warnings
+            for item in object.items {
                 var item = item
-                if let other = items[item.key], other.item != item, let marked = sourceObject.mark.flatMap(item.marked)
-                {
+                if let other = items[item.key], other.item != item, let marked = object.mark.flatMap(item.marked) {
                     item = marked
                 }
                 if let other = items[item.key] {
                     guard other.item != item else { continue }
                     warnings.append(
-                        "\(id): \(item.service)/\(item.id) is also defined in \(other.sourceObject), which takes precedence"
+                        "\(id): \(item.service)/\(item.id) is also defined in \(other.object), which takes precedence"
                     )
                 } else if items.count < rules.maxItems {
                     items[item.key] = (item, id)

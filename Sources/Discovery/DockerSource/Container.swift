@@ -1,25 +1,25 @@
 import Basics
-package import JSON
+import JSON
 import RegistryStore
 
 /// The fields of Docker's `GET /containers/{id}/json` that determine a container's registrations.
-package struct Container: Hashable, Sendable {
+struct Container: Hashable, Sendable {
     /// The host address and port at which a container port is published.
-    package struct Binding: Hashable, Sendable {
-        package let address: String
+    struct Binding: Hashable, Sendable {
+        let address: String
         /// Empty when the port is not published.
-        package let port: String
+        let port: String
 
-        package static let none = Binding(address: "", port: "")
+        static let none = Binding(address: "", port: "")
     }
 
-    package let id: String
+    let id: String
     /// The name without Docker's leading slash.
-    package let name: String
-    package let image: String
+    let name: String
+    let image: String
     /// The `NAME=VALUE` variables in their original order.
-    package let environment: [String]
-    package let labels: [String: String]
+    let environment: [String]
+    let labels: [String: String]
     /// The comma-separated tags for all containers, with the template expanded for this one.
     let commonTags: String
     /// Why the tag template failed for this container, if it did.
@@ -36,18 +36,18 @@ package struct Container: Hashable, Sendable {
     let networkAddresses: [String: String]
 
     /// True for a paused container. False while it is restarting, since it has no ports then.
-    package let isRunning: Bool
-    package let isPaused: Bool
+    let isRunning: Bool
+    let isPaused: Bool
     /// The `HEALTHCHECK` status: `healthy`, `unhealthy` or `starting`; empty without a check.
-    package let health: String
+    let health: String
     /// The interval of its `HEALTHCHECK`; nil without one.
     let healthCheckInterval: Duration?
-    package let exitCode: Int64
+    let exitCode: Int64
     /// When it last exited, in Unix milliseconds; nil if it never has.
-    package let endedAt: Int64?
+    let endedAt: Int64?
 
     /// Returns nil if `json` does not describe a container.
-    package init?(_ json: JSONValue, tags: TagTemplate = .none) {
+    init?(_ json: JSONValue, tags: TagTemplate = .none) {
         guard let id = json.member("Id")?.stringValue, let name = json.member("Name")?.stringValue, !id.isEmpty,
             let config = json.member("Config"), let network = json.member("NetworkSettings")
         else { return nil }
@@ -96,12 +96,12 @@ package struct Container: Hashable, Sendable {
     }
 
     /// The container whose network this one uses; nil when it has its own.
-    package var networkOwner: String? {
+    var networkOwner: String? {
         networkMode.hasPrefix("container:") ? String(networkMode.dropFirst("container:".count)) : nil
     }
 
     /// Whether it exited with an error code rather than because of a signal.
-    package var hasFailed: Bool { !isRunning && exitCode != 0 && exitCode & 128 == 0 }
+    var hasFailed: Bool { !isRunning && exitCode != 0 && exitCode & 128 == 0 }
 }
 
 extension JSONValue {

@@ -1,4 +1,4 @@
-package import APISupport
+import APISupport
 import HTTPServer
 import JSON
 import RegistryStore
@@ -8,7 +8,7 @@ extension ContainerChecks {
     private static let checkPathPrefix = "/v1/agent/check/"
 
     /// Wraps a Consul API operation so that heartbeats for container checks are handled here and never reach it.
-    package func interceptingHeartbeats(_ operation: APISupport.Operation, at pattern: String) -> APISupport.Operation {
+    func interceptingHeartbeats(_ operation: APISupport.Operation, at pattern: String) -> APISupport.Operation {
         guard pattern.hasPrefix(Self.checkPathPrefix), let word = pattern.split(separator: "/").dropFirst(3).first,
             ["pass", "warn", "fail", "update"].contains(word)
         else { return operation }

@@ -1,4 +1,4 @@
-package import Catalogs
+import Catalogs
 package import ConsulAPI
 import HTTPServer
 import Publishing
@@ -58,7 +58,7 @@ package final class ContainerChecks: Sendable {
     private let acceptsHeartbeats: Bool
     private let state = Mutex(State())
 
-    /// - Parameter acceptsHeartbeats: Whether heartbeats can arrive through `recordHeartbeat`. If not, TTL checks are skipped.
+    /// - Parameter acceptsHeartbeats: Whether heartbeats can reach this process. If not, TTL checks are skipped.
     package init(
         acceptsHeartbeats: Bool = true, wasHealthy: @escaping @Sendable (String) -> Bool,
         probe: @escaping @Sendable (ActiveCheck) async -> CheckOutcome = { await CheckProbe().run($0) },
@@ -76,7 +76,7 @@ package final class ContainerChecks: Sendable {
     ///
     /// - Parameter predatesStartup: Whether the container was running before this process started. If so, its checks
     ///   start with the health that the registry has.
-    package func take(_ items: [CatalogItem], of container: String, predatesStartup: Bool = false) {
+    func take(_ items: [CatalogItem], of container: String, predatesStartup: Bool = false) {
         state.withLock { state in
             var found: [String: CheckState] = [:]
             for service in items.compactMap({ PublishedService($0) }) {
@@ -94,9 +94,9 @@ package final class ContainerChecks: Sendable {
     }
 
     /// The number of active checks.
-    package var count: Int { state.withLock { $0.all.values.reduce(0) { $0 + $1.values.count { $0.check != nil } } } }
+    var count: Int { state.withLock { $0.all.values.reduce(0) { $0 + $1.values.count { $0.check != nil } } } }
 
-    package func forget(_ container: String) { take([], of: container) }
+    func forget(_ container: String) { take([], of: container) }
 
     private func make(_ definition: ServiceCheck, of service: PublishedService, _ predatesStartup: Bool) -> CheckState {
         let now = now()
@@ -137,7 +137,7 @@ package final class ContainerChecks: Sendable {
     /// Runs the checks until the task is cancelled.
     ///
     /// - Parameter emit: Called with the ID of each container whose results have changed.
-    package func run(_ emit: @escaping @Sendable (String) -> Void) async {
+    func run(_ emit: @escaping @Sendable (String) -> Void) async {
         let (signals, signal) = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
         state.withLock { $0.signal = signal }
         // Report the changes that happened while this method was not running.
@@ -153,9 +153,9 @@ package final class ContainerChecks: Sendable {
                 }
             }
             while (try? await Task.sleep(for: Self.step)) != nil {
-                for (key, question) in takeDue() {
+                for (key, request) in takeDue() {
                     group.addTask {
-                        let outcome = await self.probe(question)
+                        let outcome = await self.probe(request)
                         // A cancelled probe says nothing about the service's health.
                         self.note(Task.isCancelled ? nil : !outcome.isCritical, at: key)
                     }
@@ -171,7 +171,7 @@ package final class ContainerChecks: Sendable {
         state.withLock { state in
             let now = now()
             var probesInFlight = 0
-            var due: [(next: ContinuousClock.Instant, key: CheckKey, question: ActiveCheck)] = []
+            var due: [(next: ContinuousClock.Instant, key: CheckKey, request: ActiveCheck)] = []
             for (container, checks) in state.all {
                 for (id, one) in checks {
                     let key = CheckKey(container: container, id: id)
@@ -181,8 +181,8 @@ package final class ContainerChecks: Sendable {
                         state.all[container]?[id]?.isDeregistered = true
                         change(key, &state)
                     } else if one.next <= now, !one.isProbing {
-                        if let question = check.probe?.check {
-                            due.append((one.next, key, question))
+                        if let request = check.probe?.check {
+                            due.append((one.next, key, request))
                         } else {
                             set(false, at: key, &state)
                         }
@@ -191,16 +191,16 @@ package final class ContainerChecks: Sendable {
             }
             let next = due.sorted { $0.next < $1.next }.prefix(max(0, Self.maxConcurrentRequests - probesInFlight))
             for one in next { state.all[one.key.container]?[one.key.id]?.isProbing = true }
-            return next.map { ($0.key, $0.question) }
+            return next.map { ($0.key, $0.request) }
         }
     }
 
     /// Records a probe result and schedules the next probe. `isHealthy` is nil if the probe was cancelled.
     private func note(_ isHealthy: Bool?, at key: CheckKey) {
         state.withLock { state in
-            guard var one = state.all[key.container]?[key.id], let question = one.check?.probe else { return }
+            guard var one = state.all[key.container]?[key.id], let request = one.check?.probe else { return }
             one.isProbing = false
-            one.next = now() + question.interval
+            one.next = now() + request.interval
             state.all[key.container]?[key.id] = one
             if let isHealthy { set(isHealthy, at: key, &state) }
         }

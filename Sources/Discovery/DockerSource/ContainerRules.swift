@@ -6,17 +6,17 @@ package import RegistryStore
 package struct ContainerRules: Hashable, Sendable {
     /// A container plus the context needed to register it.
     package struct Observation: Hashable, Sendable {
-        package let container: Container
+        let container: Container
         /// The address of this machine; nil when its name does not resolve.
         let hostAddress: String?
         /// The container whose network it uses.
         let networkOwner: Container?
         /// IDs of instances whose checks are failing. `deregistered` holds those that have failed long enough to be
         /// deregistered.
-        package var unhealthy: Set<String> = []
-        package var deregistered: Set<String> = []
+        var unhealthy: Set<String> = []
+        var deregistered: Set<String> = []
 
-        package init(_ container: Container, hostAddress: String?, networkOwner: Container?) {
+        init(_ container: Container, hostAddress: String?, networkOwner: Container?) {
             self.container = container
             self.hostAddress = hostAddress
             self.networkOwner = networkOwner
@@ -26,19 +26,19 @@ package struct ContainerRules: Hashable, Sendable {
     /// The host name, used as the prefix of instance IDs.
     package var hostName: String
     /// `-ip`: the address of all published ports.
-    package var address: String?
+    var address: String?
     /// `-internal`: registers container ports instead of published ports.
-    package var isInternal = false
+    var isInternal = false
     /// `-explicit`: registers only ports that have a `SERVICE_NAME`.
-    package var isExplicit = false
+    var isExplicit = false
     /// `-useIpFromLabel`: the label that has a container's address.
-    package var addressLabel: String?
+    var addressLabel: String?
     /// The DNS TTL of the instances, in seconds. A shorter health check interval overrides it.
-    package var dnsTTL = CatalogItem.defaultDNSTTL
+    var dnsTTL = CatalogItem.defaultDNSTTL
     /// The prefix of these flags' names, for use in warnings.
     package var flagPrefix = "--catalog-docker-"
 
-    package init(hostName: String) { self.hostName = hostName }
+    init(hostName: String) { self.hostName = hostName }
 
     /// A port of a container that others can reach.
     private struct Port {
@@ -50,7 +50,7 @@ package struct ContainerRules: Hashable, Sendable {
 
     // MARK: Ports
 
-    package func read(_ seen: Observation) -> CatalogReading {
+    func read(_ seen: Observation) -> CatalogReading {
         let ports = ports(of: seen.container)
         var reading = CatalogReading()
         for port in ports { add(port, of: seen, isOneOfMany: ports.count > 1, to: &reading) }
@@ -58,7 +58,7 @@ package struct ContainerRules: Hashable, Sendable {
     }
 
     /// Returns the IDs that a stopped container may have been registered under. It no longer has published ports.
-    package func ids(of container: Container) -> Set<String> {
+    func ids(of container: Container) -> Set<String> {
         var rules = self
         rules.isInternal = true
         return Set(rules.read(Observation(container, hostAddress: nil, networkOwner: nil)).items.map(\.id))
@@ -174,7 +174,7 @@ package struct ContainerRules: Hashable, Sendable {
     // MARK: Addresses
 
     /// Whether the rules may need the host's address.
-    package var needsHostAddress: Bool { address == nil && !isInternal }
+    var needsHostAddress: Bool { address == nil && !isInternal }
 
     /// Returns the address to register for a port, and a warning if it may be wrong.
     private func address(of port: Port, _ seen: Observation) -> (address: String, addressWarning: String?) {

@@ -1,5 +1,5 @@
 import Basics
-package import Catalogs
+import Catalogs
 import HTTPClient
 import JSON
 import NIOCore
@@ -10,7 +10,7 @@ import TLS
 
 /// The container and event endpoints, which the Docker source uses.
 extension DockerClient {
-    package enum Inspection: Sendable {
+    enum Inspection: Sendable {
         case found(Container)
         /// The container no longer exists.
         case absent
@@ -26,10 +26,10 @@ extension DockerClient {
     // MARK: Containers
 
     /// Returns the IDs of all running containers, including paused ones.
-    package func running() async throws(CatalogError) -> [String] { try await list("").map(\.id) }
+    func running() async throws(CatalogError) -> [String] { try await list("").map(\.id) }
 
     /// Returns the IDs of exited and dead containers, except those that exited with status 0.
-    package func ended() async throws(CatalogError) -> [String] {
+    func ended() async throws(CatalogError) -> [String] {
         let filters = PercentEncoding.part(#"{"status":["exited","dead"]}"#)
         return try await list("?filters=\(filters)").filter { !$0.status.hasPrefix("Exited (0)") }.map(\.id)
     }
@@ -43,7 +43,7 @@ extension DockerClient {
     }
 
     /// Inspects a container. `tags` is the template that produces its tags.
-    package func container(_ id: String, tags: TagTemplate) async throws(CatalogError) -> Inspection {
+    func container(_ id: String, tags: TagTemplate) async throws(CatalogError) -> Inspection {
         let (status, json) = try await get("/containers/\(PercentEncoding.part(id))/json")
         switch status {
         case 200:
@@ -83,7 +83,7 @@ extension DockerClient {
     ///   - since: The Unix time in seconds from which past events are replayed.
     ///   - begin: Called once the stream is open. Events that occur while it runs are not lost.
     ///   - each: Called with the ID of each container that must be inspected again.
-    package func events(
+    func events(
         since: Int64, begin: () async throws -> Void, each: (String) async throws -> Void
     ) async throws {
         let names = Self.events.map { "\"\($0)\"" }.joined(separator: ",")

@@ -71,7 +71,7 @@ package struct DockerSourceConfiguration: Sendable {
     package let tls: ReloadableTLS<ClientTLS>?
     package var containers: ContainerRules
     /// The template for the tags of every container.
-    package let tags: TagTemplate
+    let tags: TagTemplate
     /// The Docker host's IP address, or nil to resolve it from the host name.
     let hostAddress: String?
     /// Whether to remove instances left behind by Registrator.

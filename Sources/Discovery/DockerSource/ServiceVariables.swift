@@ -46,7 +46,7 @@ struct ServiceVariables {
     /// The interval of the `SERVICE_CHECK_*` check, or how long its heartbeats are valid; nil without such a check.
     var checkInterval: Duration? {
         guard let check = ServiceCheck(words: values, at: "") else { return nil }
-        if case .heartbeat(let validity) = check.question { return DurationText.parse(validity) }
+        if case .heartbeat(let validity) = check.probe { return DurationText.parse(validity) }
         return DurationText.parse(check.interval)
     }
 

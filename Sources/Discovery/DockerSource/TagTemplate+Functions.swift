@@ -1,14 +1,14 @@
-package import JSON
+import JSON
 import RegistryStore
 
 extension TagTemplate {
     /// Registrator's template functions that have no side effects.
-    package enum Function: String, CaseIterable, Sendable {
+    enum Function: String, CaseIterable, Sendable {
         case strSlice, sIndex, mIndex, toUpper, toLower, replace, join, split, splitIndex
         case matchFirstElement, matchAllElements, jsonParse
 
         /// The allowed number of arguments, including the piped one.
-        package var count: ClosedRange<Int> {
+        var count: ClosedRange<Int> {
             switch self {
             case .toUpper, .toLower: 1...1
             case .sIndex, .mIndex, .join, .split, .matchFirstElement, .matchAllElements, .jsonParse: 2...2
@@ -18,7 +18,7 @@ extension TagTemplate {
             }
         }
 
-        package func apply(_ given: [JSONValue]) throws(Problem) -> JSONValue {
+        func apply(_ given: [JSONValue]) throws(Problem) -> JSONValue {
             guard count.contains(given.count) else { throw wrong("\(given.count) arguments") }
             switch self {
             case .toUpper: return .string(try text(given[0]).uppercased())

@@ -1,19 +1,19 @@
-package import JSON
+import JSON
 import RegistryStore
 
 /// A template that builds tags from a container's description, in a subset of Go's template language:
 /// `{{.Config.Hostname}}`.
 ///
 /// It supports field paths, strings, integers, pipes, parentheses and `Function`. Anything else is a parse error.
-package struct TagTemplate: Hashable, Sendable {
+struct TagTemplate: Hashable, Sendable {
     /// A template error. The message is printed after the name of the setting or container.
-    package struct Problem: Error, Hashable, Sendable {
-        package let why: String
+    struct Problem: Error, Hashable, Sendable {
+        let why: String
 
-        package init(_ why: String) { self.why = why }
+        init(_ why: String) { self.why = why }
     }
 
-    package indirect enum Term: Hashable, Sendable {
+    indirect enum Term: Hashable, Sendable {
         /// A field path such as `.Config.Env`. An empty path is the whole description.
         case path([String])
         case text(String)
@@ -22,28 +22,28 @@ package struct TagTemplate: Hashable, Sendable {
     }
 
     /// A function call, or a single term.
-    package struct Command: Hashable, Sendable {
-        package var function: Function?
+    struct Command: Hashable, Sendable {
+        var function: Function?
         var terms: [Term] = []
     }
 
-    package enum Part: Hashable, Sendable {
+    enum Part: Hashable, Sendable {
         case text(String)
         case pipeline([Command])
     }
 
     private let parts: [Part]
 
-    package static let none = TagTemplate(parts: [])
+    static let none = TagTemplate(parts: [])
 
     private init(parts: [Part]) { self.parts = parts }
 
-    package init(_ text: String) throws(Problem) { parts = try TagTemplateReader.parts(of: text) }
+    init(_ text: String) throws(Problem) { parts = try TagTemplateReader.parts(of: text) }
 
     /// Expands the template for a container.
     ///
     /// - Parameter description: Docker's description of the container.
-    package func text(for description: JSONValue) throws(Problem) -> String {
+    func text(for description: JSONValue) throws(Problem) -> String {
         var text = ""
         for part in parts {
             switch part {
@@ -92,13 +92,13 @@ package struct TagTemplate: Hashable, Sendable {
     }
 
     /// Returns a map's value for a case-sensitive key, formatted as text.
-    package static func member(_ name: String, of map: JSONValue) -> String? {
+    static func member(_ name: String, of map: JSONValue) -> String? {
         guard case .object(let members) = map else { return nil }
         return members.last { $0.0 == name }.map { shown($0.1) }
     }
 
     /// A value as Go prints it.
-    package static func shown(_ value: JSONValue) -> String {
+    static func shown(_ value: JSONValue) -> String {
         switch value {
         case .null: ""
         case .bool(let isTrue): isTrue ? "true" : "false"

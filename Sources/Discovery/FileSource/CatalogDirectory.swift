@@ -13,7 +13,7 @@ import Synchronization
 /// Paths come only from the directory listing and are never built from a namespace name.
 final class CatalogDirectory: CatalogSource {
     /// The most recently read state of one file.
-    struct SourceObject: Sendable {
+    struct FileState: Sendable {
         let path: String
         let namespace: Namespace
         /// The last content that parsed successfully.
@@ -28,7 +28,7 @@ final class CatalogDirectory: CatalogSource {
     }
 
     private struct TrackedFile: Sendable {
-        var sourceObject: SourceObject
+        var latest: FileState
         var files = WatchedFiles()
         /// The state of the file when a change was noticed. The file is parsed only once it has stayed the same until
         /// the next scan, so that a partly written file is not loaded.
@@ -109,17 +109,17 @@ final class CatalogDirectory: CatalogSource {
         } catch {
             throw UserError(what: "--catalog-files", why: error.reason, remedy: Self.directoryRemedy)
         }
-        let sourceObjects = folder.state.withLock { $0.known.values.map(\.sourceObject) }.sorted { $0.path < $1.path }
-        for sourceObject in sourceObjects {
-            guard let parseError = sourceObject.parseError else { continue }
-            throw UserError(what: sourceObject.location(of: parseError), why: parseError.reason, remedy: "fix the file")
+        let listing = folder.state.withLock { $0.known.values.map(\.latest) }.sorted { $0.path < $1.path }
+        for file in listing {
+            guard let parseError = file.parseError else { continue }
+            throw UserError(what: file.location(of: parseError), why: parseError.reason, remedy: "fix the file")
         }
-        return sourceObjects.flatMap { folder.read($0).warnings } + folder.state.withLock { $0.warnings }
+        return listing.flatMap { folder.read($0).warnings } + folder.state.withLock { $0.warnings }
     }
 
     // MARK: Watching the directory
 
-    func follow(_ emit: @escaping @Sendable (CatalogEvent<SourceObject>) -> Void) async throws(CatalogError) {
+    func follow(_ emit: @escaping @Sendable (CatalogEvent<FileState>) -> Void) async throws(CatalogError) {
         let follower = FilePoller()
         state.withLock { ($0.follower, $0.hasReported) = (follower, false) }
         let (failures, parseError) = AsyncStream<CatalogError>.makeStream(bufferingPolicy: .bufferingOldest(1))
@@ -129,7 +129,7 @@ final class CatalogDirectory: CatalogSource {
                 try? await follower.run { _ in
                     do throws(CatalogError) {
                         let (hasChanges, needsRescan) = try self.scan()
-                        if let sourceObjects = self.listingToReport(hasChanges) { emit(.all(sourceObjects)) }
+                        if let listing = self.listingToReport(hasChanges) { emit(.all(listing)) }
                         return needsRescan
                     } catch {
                         parseError.yield(error)
@@ -149,11 +149,11 @@ final class CatalogDirectory: CatalogSource {
 
     /// Returns the listing to report after a scan, or nil if nothing changed. Each call of `follow` reports at least
     /// one.
-    private func listingToReport(_ hasChanges: Bool) -> [String: SourceObject]? {
+    private func listingToReport(_ hasChanges: Bool) -> [String: FileState]? {
         state.withLock { state in
             guard hasChanges || !state.hasReported else { return nil }
             state.hasReported = true
-            return state.known.mapValues(\.sourceObject)
+            return state.known.mapValues(\.latest)
         }
     }
 
@@ -199,12 +199,12 @@ final class CatalogDirectory: CatalogSource {
             (state.known, state.directoryStatus) = (known, directoryStatus)
             if all { state.wantsAll = false }
         }
-        updateWarnings(names: names, files: known.values.map(\.sourceObject).sorted { $0.path < $1.path })
+        updateWarnings(names: names, files: known.values.map(\.latest).sorted { $0.path < $1.path })
         return (hasChanges, needsRescan)
     }
 
     /// Recomputes the warnings and logs the new ones.
-    private func updateWarnings(names: [String], files: [SourceObject]) {
+    private func updateWarnings(names: [String], files: [FileState]) {
         let nameWarnings =
             files.compactMap(checks.unreachableNamespace)
             + names.compactMap { CatalogFileWarnings.misnamed($0, path: filePath(of: $0)) }
@@ -240,33 +240,34 @@ final class CatalogDirectory: CatalogSource {
             }
         }
         var next = TrackedFile(
-            sourceObject: SourceObject(path: file, namespace: kind.namespace, content: before?.sourceObject.content))
+            latest: FileState(path: file, namespace: kind.namespace, content: before?.latest.content))
         do throws(TextFile.ReadError) {
             let bytes = try next.files.readText(file, maxBytes: Self.maxFileBytes)
             do throws(CatalogFile.ParseError) {
-                next.sourceObject.content = try CatalogFile(
+                next.latest.content = try CatalogFile(
                     parsing: bytes, namespace: kind.namespace, format: kind.format)
             } catch {
-                next.sourceObject.parseError = error
+                next.latest.parseError = error
             }
         } catch {
-            next.sourceObject.parseError = CatalogFile.ParseError(location: nil, reason: error.why)
+            next.latest.parseError = CatalogFile.ParseError(location: nil, reason: error.why)
         }
         return (next, true)
     }
 
     // MARK: Converting files to instances
 
-    func read(_ sourceObject: SourceObject) -> CatalogReading {
-        var reading = CatalogReading(items: sourceObject.content?.items ?? [])
-        reading.warnings = (sourceObject.content?.omissions ?? []).map {
-            "\(sourceObject.location(of: $0)): \($0.reason)"
+    func read(_ file: FileState) -> CatalogReading {
+        var reading = CatalogReading(items: file.content?.items ?? [])
+        reading.warnings = (file.content?.omissions ?? []).map {
+            "\(file.location(of: $0)): \($0.reason)"
         }
-        if let parseError = sourceObject.parseError {
+        if let parseError = file.parseError {
             // After a restart, the registry may still hold the file's previous instances. Leave them in place.
-            if sourceObject.content == nil { reading.unknown = sourceObject.namespace }
+            if file.content == nil { reading.unknown = file.namespace }
             reading.warnings = [
-                "\(sourceObject.location(of: parseError)): \(parseError.reason); keeping its previous instances until it is fixed"
+                "\(file.location(of: parseError)): \(parseError.reason); "
+                    + "keeping its previous instances until it is fixed"
             ]
         }
         return reading

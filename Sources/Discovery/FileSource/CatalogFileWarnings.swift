@@ -7,8 +7,8 @@ struct CatalogFileWarnings: Sendable {
     /// The namespaces that clients can reach; nil if authentication lets them reach any.
     let reachableNamespaces: Set<Namespace>?
 
-    /// Warns about a file whose name puts its instances in a namespace that nobody can query.
-    func unreachableNamespace(of file: CatalogDirectory.SourceObject) -> String? {
+    /// Warns about a file whose name puts its instances in a namespace that no client can query.
+    func unreachableNamespace(of file: CatalogDirectory.FileState) -> String? {
         guard let reachableNamespaces, !reachableNamespaces.contains(file.namespace) else { return nil }
         let suffix = file.path.split(separator: ".").last ?? ""
         let namespace = PlainText.quoted(file.namespace.tenant)
@@ -23,7 +23,7 @@ struct CatalogFileWarnings: Sendable {
         return "\(path): skipped because of the .txt extension; rename the file to \(intended)"
     }
 
-    static func ignoredFields(of file: CatalogDirectory.SourceObject) -> [String] {
+    static func ignoredFields(of file: CatalogDirectory.FileState) -> [String] {
         guard file.parseError == nil else { return [] }
         return (file.content?.ignoredFields ?? []).map { field in
             let name = PlainText.quoted(field.prefix + field.name)

@@ -3,16 +3,16 @@
 /// A device may be heard on several ports (interfaces, IPv4 and IPv6), each with a different address, so announcements
 /// are stored per port. A device is removed when it is gone from all ports, and keeps one registered address while that
 /// address is valid.
-package struct SSDPDevices: Sendable {
-    package struct Counters: Hashable, Sendable {
+struct SSDPDevices: Sendable {
+    struct Counters: Hashable, Sendable {
         /// Datagrams that are not SSDP or lack required headers.
-        package var unusable = 0
+        var unusable = 0
         /// Announcements for URNs that are not configured.
-        package var unlisted = 0
+        var unlisted = 0
         /// Announcements dropped because the table was full.
-        package var dropped = 0
+        var dropped = 0
         /// Announcements that expired without a `byebye`.
-        package var expired = 0
+        var expired = 0
     }
 
     private struct Offer: Hashable {
@@ -26,9 +26,9 @@ package struct SSDPDevices: Sendable {
         var bootID: Int64?
     }
 
-    package let maxCount: Int
-    package private(set) var names = SSDPNames()
-    package private(set) var counters = Counters()
+    let maxCount: Int
+    private(set) var names = SSDPNames()
+    private(set) var counters = Counters()
     private var offers: [Offer: [Int: PortAnnouncement]] = [:]
     /// Ports that cannot receive at the moment. Their announcements do not expire.
     private var closed: Set<Int> = []
@@ -36,12 +36,12 @@ package struct SSDPDevices: Sendable {
     private var firstEnd = Int64.max
 
     /// - Parameter maxCount: The maximum number of services across all devices. The excess is dropped and counted.
-    package init(maxCount: Int = 10_000) { self.maxCount = maxCount }
+    init(maxCount: Int = 10_000) { self.maxCount = maxCount }
 
-    package var isFull: Bool { offers.count >= maxCount }
+    var isFull: Bool { offers.count >= maxCount }
 
     /// All current services, by stable ID.
-    package var devices: [String: SSDPDevice] {
+    var devices: [String: SSDPDevice] {
         var devices: [String: SSDPDevice] = [:]
         for (offer, announcements) in offers {
             let best = announcements.min { a, b in
@@ -58,7 +58,7 @@ package struct SSDPDevices: Sendable {
 
     /// - Parameter port: The port that received the datagram. Among equally ranked addresses, the lowest port's is
     ///   used.
-    package mutating func take(_ datagram: [UInt8], at port: Int, now: Int64) -> Bool {
+    mutating func take(_ datagram: [UInt8], at port: Int, now: Int64) -> Bool {
         let message: SSDPMessage
         do throws(SSDPMessage.ParseError) {
             message = try SSDPMessage(datagram)
@@ -96,7 +96,7 @@ package struct SSDPDevices: Sendable {
     }
 
     /// Removes announcements whose `max-age` has passed.
-    package mutating func expire(now: Int64) -> Bool {
+    mutating func expire(now: Int64) -> Bool {
         guard now >= firstEnd else { return false }
         firstEnd = .max
         var hasChanged = false
@@ -121,7 +121,7 @@ package struct SSDPDevices: Sendable {
 
     /// Sets the URN list and drops services that are no longer in it. New URNs appear with the next announcement or
     /// search.
-    package mutating func use(_ names: SSDPNames) -> Bool {
+    mutating func use(_ names: SSDPNames) -> Bool {
         guard names != self.names else { return false }
         self.names = names
         offers = offers.filter { names.tags[$0.key.urn] != nil }
@@ -129,7 +129,7 @@ package struct SSDPDevices: Sendable {
     }
 
     /// Sets the ports that cannot receive. Their announcements are retained until the port reopens, plus `searchTime`.
-    package mutating func close(_ ports: Set<Int>, now: Int64, searchTime: Int64) {
+    mutating func close(_ ports: Set<Int>, now: Int64, searchTime: Int64) {
         let opened = closed.subtracting(ports)
         closed = ports
         guard !opened.isEmpty else { return }

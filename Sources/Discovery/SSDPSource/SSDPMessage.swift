@@ -1,6 +1,6 @@
 /// A parsed SSDP datagram (UPnP Device Architecture 2.0, section 1).
-package struct SSDPMessage: Hashable, Sendable {
-    package enum Kind: Hashable, Sendable {
+struct SSDPMessage: Hashable, Sendable {
+    enum Kind: Hashable, Sendable {
         /// An `ssdp:alive` announcement or a search response.
         case alive
         /// The device stays available, and its next announcements use this boot ID.
@@ -10,27 +10,27 @@ package struct SSDPMessage: Hashable, Sendable {
     }
 
     /// Why a datagram is ignored.
-    package enum ParseError: Error, Hashable, Sendable {
+    enum ParseError: Error, Hashable, Sendable {
         /// An `M-SEARCH` request, which is valid but irrelevant.
         case search
         /// The datagram is not SSDP or lacks required headers.
         case unusable
     }
 
-    package let kind: Kind
+    let kind: Kind
     /// The device ID: the text between the first two colons of `USN`.
-    package let device: String
+    let device: String
     /// The advertised device type, service type or device.
-    package let urn: String
+    let urn: String
     /// The `LOCATION` URL; empty if it is missing.
-    package let location: String
+    let location: String
     /// How long the announcement is valid, in seconds.
-    package let maxAge: Int64
+    let maxAge: Int64
     /// Increases each time the device boots; nil if the device does not send it.
-    package let bootID: Int64?
+    let bootID: Int64?
 
     /// The longest datagram that is read.
-    package static let maxBytes = 8_192
+    static let maxBytes = 8_192
     /// The maximum lengths in bytes of an ID, a URN and a URL. No real device exceeds them.
     static let (deviceMax, urnMax, locationMax) = (255, 255, 2_048)
     /// Used when `max-age` is missing. It is the minimum that the specification recommends.
@@ -40,7 +40,7 @@ package struct SSDPMessage: Hashable, Sendable {
 
     /// Parses a datagram. Case, spacing and line endings vary between devices and are tolerated; required headers must
     /// be present.
-    package init(_ datagram: [UInt8]) throws(ParseError) {
+    init(_ datagram: [UInt8]) throws(ParseError) {
         guard datagram.count <= Self.maxBytes else { throw .unusable }
         var lines = datagram.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)[...]
         // Text after the last newline is a truncated line.

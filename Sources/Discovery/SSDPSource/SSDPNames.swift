@@ -3,23 +3,23 @@ import JSON
 import RegistryStore
 
 /// The URNs to register and their tags: `ssdp.tags` in RackHD's `registry.json`.
-package struct SSDPNames: Hashable, Sendable {
+struct SSDPNames: Hashable, Sendable {
     /// An invalid URN list. The reason is printed after the list's name.
-    package struct ParseError: Error, Hashable, Sendable {
-        package let reason: String
+    struct ParseError: Error, Hashable, Sendable {
+        let reason: String
     }
 
     /// The tag of each URN.
-    package private(set) var tags: [String: String] = [:]
+    private(set) var tags: [String: String] = [:]
 
     /// The maximum number of URNs in a list. `maxTagLength` is the maximum length of a tag in bytes.
-    package static let maxCount = 1_000
+    static let maxCount = 1_000
     private static let maxTagLength = 64
 
-    package init() {}
+    init() {}
 
     /// The defaults that RackHD's `registry` uses without a file.
-    package static let rackHD: SSDPNames = {
+    static let rackHD: SSDPNames = {
         var names = SSDPNames()
         let upnp = "urn:schemas-upnp-org:"
         for urn in ["service:agent:0.1", "service:lldp:0.1", "service:catalog-compute:0.1"] {
@@ -32,7 +32,7 @@ package struct SSDPNames: Hashable, Sendable {
     }()
 
     /// Parses `{"ssdp": {"tags": {"RackHD": ["urn:…", …]}}}`. Other fields are ignored.
-    package init(parsing json: [UInt8]) throws(ParseError) {
+    init(parsing json: [UInt8]) throws(ParseError) {
         let value: JSONValue
         do throws(JSONError) {
             value = try JSONValue.parse(json)
@@ -61,7 +61,7 @@ package struct SSDPNames: Hashable, Sendable {
     }
 
     /// Adds a URN. A URN can have only one tag, or its devices would have two names.
-    package mutating func add(_ urn: String, tag: String) throws(ParseError) {
+    mutating func add(_ urn: String, tag: String) throws(ParseError) {
         func isWord(_ text: String, max: Int) -> Bool {
             (1...max).contains(text.utf8.count) && text.utf8.allSatisfy { $0 > 0x20 && $0 != 0x7f }
         }
@@ -85,10 +85,10 @@ package struct SSDPNames: Hashable, Sendable {
     }
 
     /// Removes a URN and returns whether it was present.
-    package mutating func remove(_ urn: String) -> Bool { tags.removeValue(forKey: urn) != nil }
+    mutating func remove(_ urn: String) -> Bool { tags.removeValue(forKey: urn) != nil }
 
     /// The list as deterministic JSON in the format of `init(parsing:)`.
-    package var json: [UInt8] {
+    var json: [UInt8] {
         let groups = Dictionary(grouping: tags.keys.sorted()) { tags[$0] ?? "" }
         let members = groups.sorted { $0.key < $1.key }.map { tag, urns in
             (tag, JSONValue.array(urns.map(JSONValue.string)))
@@ -97,7 +97,7 @@ package struct SSDPNames: Hashable, Sendable {
     }
 
     /// Returns the service name by RackHD's rule; nil if the URN is not listed. URNs are case-sensitive.
-    package func service(of urn: String) -> String? {
+    func service(of urn: String) -> String? {
         tags[urn].map { tag in
             // `urn:schemas-upnp-org:service:api:2.0` is `service:api:2.0`.
             let parts = urn.split(separator: ":", maxSplits: 2, omittingEmptySubsequences: false)

@@ -9,7 +9,7 @@ import Synchronization
 /// The operators' list is a registry entry, so it is persisted and replicated like any other.
 package final class SSDPURNList: Sendable {
     /// The namespace and key of the operators' list.
-    package static let storeLocation = (namespace: Namespace.default.with(.settings), key: Array("ssdp/urns".utf8))
+    static let storeLocation = (namespace: Namespace.default.with(.settings), key: Array("ssdp/urns".utf8))
 
     private struct State: Sendable {
         var files = WatchedFiles()
@@ -60,7 +60,7 @@ package final class SSDPURNList: Sendable {
     }
 
     /// Returns the current list and any problem with it. Reloads the file if it has changed.
-    package func current() -> (names: SSDPNames, problem: String?) {
+    func current() -> (names: SSDPNames, problem: String?) {
         if let file, state.withLock({ $0.files.haveChanged }) { readFile(file) }
         let entry = registry?.entry(namespace: Self.storeLocation.namespace, key: Self.storeLocation.key)
         return state.withLock { state in
