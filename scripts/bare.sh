@@ -8,7 +8,7 @@ set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 counts=${1:-/dev/null}
 roots=$(realpath --canonicalize-missing "${BARE_ROOT:-.build/bare}")
-libraries=libssl3,libsqlite3-0,libstdc++6,libyaml-0-2
+libraries=libssl3,libsqlite3-0,libstdc++6,libyaml-0-2,zlib1g
 megabytes_max=40
 passed=0 failed=0
 work=$(mktemp -d)

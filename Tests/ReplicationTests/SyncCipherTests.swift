@@ -1,3 +1,4 @@
+import Basics
 import Cryptography
 import RegdnsTestKit
 import RegistryStore
@@ -111,7 +112,7 @@ struct SyncCipherTests {
 
     @Test("The checksum is CRC-32C", arguments: [("123456789", 0xe306_9283), ("", 0), ("a", 0xc1d0_4330)])
     func checksum(text: String, value: UInt32) {
-        var sum = CRC32C()
+        var sum = CRC32(.castagnoli)
         sum.append(Array(text.utf8)[...])
         #expect(sum.value == value)
     }

@@ -24,6 +24,7 @@ struct UnsafeCodeTests {
         "FileCalls.swift",
         "FixedNames.swift",
         "ForwardCache.swift",
+        "Gzip.swift",
         "HKDF.swift",
         "HashFunction.swift",
         "InstanceRecord.swift",

@@ -1,3 +1,4 @@
+import Basics
 import Cryptography
 
 /// Protects the records in one direction of a sync stream, with AES-256-GCM and a counter nonce. Without gossip keys it
@@ -67,27 +68,9 @@ struct SyncCipher: Sendable {
     private static func nonce(_ number: UInt64) -> [UInt8] { [0, 0, 0, 0] + number.octets }
 
     private static func checksum(of text: ArraySlice<UInt8>, _ number: UInt64, _ direction: Direction) -> UInt32 {
-        var sum = CRC32C()
+        var sum = CRC32(.castagnoli)
         sum.append((number.octets + [direction.rawValue])[...])
         sum.append(text)
         return sum.value
     }
-}
-
-/// CRC-32C (Castagnoli; RFC 3720 §12.1).
-struct CRC32C {
-    private var state: UInt32 = .max
-
-    private static let table: [UInt32] = (0..<256).map { index in
-        (0..<8).reduce(UInt32(index)) { value, _ in value & 1 == 0 ? value >> 1 : value >> 1 ^ 0x82f6_3b78 }
-    }
-
-    mutating func append(_ bytes: ArraySlice<UInt8>) {
-        let table = Self.table
-        var state = state
-        for byte in bytes { state = state >> 8 ^ table[Int(UInt8(truncatingIfNeeded: state) ^ byte)] }
-        self.state = state
-    }
-
-    var value: UInt32 { ~state }
 }

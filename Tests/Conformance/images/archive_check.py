@@ -95,7 +95,8 @@ def check_files(layers, folder):
     check("a shell is not in it", not [name for name in items if name.endswith(("/sh", "/bash"))])
     fields = [dict(line.split(": ", 1) for line in one.splitlines() if ": " in line) for one in packages if one.strip()]
     known = {one.get("Package"): one.get("Version") for one in fields}
-    wanted = {"base-files", "ca-certificates", "libc6", "libssl3", "libsqlite3-0", "libstdc++6", "libyaml-0-2"}
+    wanted = {"base-files", "ca-certificates", "libc6", "libssl3", "libsqlite3-0", "libstdc++6", "libyaml-0-2",
+              "zlib1g"}
     check("scanners find its packages", wanted <= set(known) and all(known.values()), known)
     # Only root may change its root.
     if os.geteuid() == 0:

@@ -1,3 +1,5 @@
+import Basics
+
 extension UInt32 {
     var bigEndianBytes: [UInt8] { [24, 16, 8, 0].map { UInt8(truncatingIfNeeded: self >> $0) } }
 
@@ -62,17 +64,6 @@ package enum Checksum {
         guard UInt32(bigEndianBytes: bytes[1..<overhead]) == CRC32.of(rest) else { throw .badChecksum }
         guard !rest.isEmpty else { throw .empty }
         return Array(rest)
-    }
-}
-
-/// CRC-32 as in IEEE 802.3 and zlib.
-package enum CRC32 {
-    private static let table: [UInt32] = (0..<256).map { index in
-        (0..<8).reduce(UInt32(index)) { value, _ in value & 1 == 1 ? 0xedb8_8320 ^ value >> 1 : value >> 1 }
-    }
-
-    package static func of(_ bytes: ArraySlice<UInt8>) -> UInt32 {
-        ~bytes.reduce(~0) { $0 >> 8 ^ table[Int(($0 ^ UInt32($1)) & 0xff)] }
     }
 }
 
