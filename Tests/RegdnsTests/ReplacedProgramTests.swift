@@ -35,7 +35,7 @@ struct ReplacedProgramTests {
     }
 
     private static let flags = [
-        GoFlags.Flag(name: "a", meaning: "", isList: true), GoFlags.Flag(name: "on", meaning: "", isSwitch: true),
+        GoFlags.Flag(name: "a", summary: "", isList: true), GoFlags.Flag(name: "on", summary: "", isSwitch: true),
     ]
 
     @Test(
