@@ -51,6 +51,8 @@ struct ModuleGraphTests {
         for (name, module) in graph.modules {
             var allowed = module.dependencies.union(Self.systemModules)
             if !module.path.hasPrefix("Sources/") { allowed.formUnion(["Foundation", "Testing"]) }
+            // The compiler attributes the fields of C socket addresses to this part of SwiftNIO.
+            if allowed.contains("NIOCore") { allowed.insert("CNIOLinux") }
             // The executable depends on the whole `discovery` list.
             if name == "regdns" { allowed.formUnion(graph.names(below: "Sources/Discovery/")) }
             for (imported, file) in Self.imports[name] ?? [:] where !allowed.contains(imported) {
