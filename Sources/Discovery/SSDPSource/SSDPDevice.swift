@@ -34,7 +34,7 @@ package struct SSDPDevice: Hashable, Sendable {
     package static func rank(_ location: String) -> Int {
         switch EndpointAddress(withoutZone(location)) {
         case .parsed(.ipv6(let high, _), _) where high >> 54 == 0xfe80 >> 6: 1
-        case .understood: 0
+        case .parsed: 0
         case .unusable: 2
         }
     }
