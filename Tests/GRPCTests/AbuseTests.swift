@@ -21,6 +21,7 @@ struct AbuseTests {
         ("settings with values", Wire.frame(4, [0, 4, 0, 1, 0, 0])),
         ("priorities", Wire.frame(2, on: 1, [0, 0, 0, 0, 1])),
         ("window updates", Wire.frame(8, [0, 0, 0, 1])),
+        ("unknown frames", Wire.frame(99)),
         ("farewells", Wire.frame(7, [UInt8](repeating: 0, count: 8))),
     ]
 
@@ -263,6 +264,7 @@ struct AbuseTests {
         #expect(reads.count == 1)
         wire.server.isWritable = true
         wire.server.pipeline.fireChannelWritabilityChanged()
+        wire.loop.run()
         #expect(reads.count == 2)
         wire.server.isWritable = false
         wire.server.pipeline.fireChannelWritabilityChanged()

@@ -9,51 +9,8 @@ import Testing
 
 /// HTTP/2 conformance: error codes, flow control and headers.
 struct FrameTests {
-    /// Feeds raw bytes to a server and parses the frames that it sends.
-    private final class Raw {
-        struct Frame: Equatable {
-            let kind: UInt8
-            let flags: UInt8
-            let stream: UInt32
-            let payload: [UInt8]
-
-            /// The error code of an RST_STREAM or GOAWAY frame.
-            var code: Int? { kind == 3 ? Int(payload[3]) : kind == 7 ? Int(payload[7]) : nil }
-        }
-
-        let wire: Wire
-
-        /// - Parameter settings: The payload of the client's initial SETTINGS frame.
-        init(
-            settings: [UInt8] = [], heldBytes: Int = 268_435_456,
-            _ change: (inout GRPCServerConfiguration) -> Void = { _ in }
-        ) throws {
-            wire = try Wire(heldBytes: heldBytes, speaksHTTP2: false, change)
-            try say(Array(Wire.preface.dropLast(9)) + Wire.frame(4, settings))
-        }
-
-        func say(_ bytes: [UInt8]) throws { try wire.server.writeInbound(ByteBuffer(bytes: bytes)) }
-
-        /// Returns the frames sent since the last call.
-        func heard() throws -> [Frame] {
-            wire.loop.run()
-            var bytes = ByteBuffer(bytes: try wire.server.readAllOutbound())
-            var frames: [Frame] = []
-            while let head = FrameHead(bytes) {
-                let kind = bytes.getInteger(at: bytes.readerIndex + 3, as: UInt8.self) ?? 255
-                bytes.moveReaderIndex(forwardBy: FrameHead.bytes)
-                guard let payload = bytes.readBytes(length: head.length) else { break }
-                frames.append(Frame(kind: kind, flags: head.flags, stream: head.stream, payload: payload))
-            }
-            return frames
-        }
-    }
-
-    private static func block(_ fields: [(String, String)]) -> [UInt8] { HeaderBlock(fields).bytes }
-
-    private static func request(_ changes: [(String, String?)] = []) -> [UInt8] {
-        block(Wire.fields("/test.Echo/Now", changes).map { ($0.name, $0.value) })
-    }
+    private static func block(_ fields: [(String, String)]) -> [UInt8] { RawClient.block(fields) }
+    private static func request(_ changes: [(String, String?)] = []) -> [UInt8] { RawClient.request(changes) }
 
     private static let message = Wire.message([10, 1, 97])
 
@@ -67,6 +24,15 @@ struct FrameTests {
         ("more padding than there is", Wire.frame(0, flags: 8, on: 1, [9, 0]), 1),
         ("fields of no stream", Wire.frame(1, flags: 4, request()), 1),
         ("fields of a stream of the server's", Wire.frame(1, flags: 4, on: 2, request()), 1),
+        ("DATA on an idle even stream", RawClient.call(3, [1]) + Wire.frame(0, on: 2, [1]), 1),
+        ("RST_STREAM on an idle even stream", RawClient.call(3, [1]) + Wire.frame(3, on: 2, [0, 0, 0, 8]), 1),
+        ("WINDOW_UPDATE on an idle even stream", RawClient.call(3, [1]) + Wire.frame(8, on: 2, [0, 0, 0, 1]), 1),
+        ("a stream ID below an earlier one", RawClient.call(5, [1]) + RawClient.call(3, [1]), 1),
+        ("HEADERS on a closed stream", RawClient.call(1, [1]) + Wire.frame(1, flags: 5, on: 1, request()), 1),
+        ("DATA on a closed stream", RawClient.call(1, [1]) + Wire.frame(0, flags: 1, on: 1, [1]), 5),
+        ("a stream that depends on itself", Wire.frame(2, on: 1, [0, 0, 0, 1, 1]), 1),
+        ("short PRIORITY", Wire.frame(2, on: 1, [0]), 6),
+        ("an acknowledgement of no SETTINGS", Wire.frame(4, flags: 1) + Wire.frame(4, flags: 1), 1),
         ("no HPACK", Wire.frame(1, flags: 4, on: 1, [0x80]), 9),
         ("an entry of the table that is not there", Wire.frame(1, flags: 4, on: 1, [0xff, 0x20]), 9),
         ("a field without a name", Wire.frame(1, flags: 4, on: 1, request([("", "b")])), 9),
@@ -99,17 +65,20 @@ struct FrameTests {
 
     @Test(arguments: fatal)
     func connectionsEnd(name: String, bytes: [UInt8], code: Int) throws {
-        let raw = try Raw()
-        _ = try raw.heard()
-        try raw.say(bytes)
-        let last = try raw.heard().last
+        let raw = try RawClient()
+        _ = try raw.receive()
+        try raw.send(bytes)
+        let last = try raw.receive().last
         #expect(last?.code == code)
         #expect(!raw.wire.isOpen)
         #expect(raw.wire.counters.connectionsMalformed == 1)
         #expect(raw.wire.counters.callsOpen == 0)
     }
 
-    @Test(arguments: [Array("GET / HTTP/1.1\r\n".utf8), Array("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".utf8) + Wire.frame(6)])
+    @Test(arguments: [
+        Array("GET / HTTP/1.1\r\nHost: a\r\n\r\n".utf8), Wire.clientMagic + Wire.frame(6),
+        Wire.clientMagic + RawClient.call(1, [1]),
+    ])
     func invalidPrefaceClosesTheConnection(_ bytes: [UInt8]) throws {
         let wire = try Wire(speaksHTTP2: false)
         for byte in bytes where wire.isOpen { try wire.server.writeInbound(ByteBuffer(bytes: [byte])) }
@@ -142,15 +111,15 @@ struct FrameTests {
 
     @Test(arguments: malformed)
     func requestsAreReset(name: String, fields: [UInt8]) throws {
-        let raw = try Raw()
-        _ = try raw.heard()
-        try raw.say(Wire.frame(1, flags: 4, on: 1, fields) + Wire.frame(0, flags: 1, on: 1, Self.message))
-        let said1 = try raw.heard()
-        #expect(said1 == [.init(kind: 3, flags: 0, stream: 1, payload: [0, 0, 0, 1])])
+        let raw = try RawClient()
+        _ = try raw.receive()
+        try raw.send(Wire.frame(1, flags: 4, on: 1, fields) + Wire.frame(0, flags: 1, on: 1, Self.message))
+        let frames = try raw.receive()
+        #expect(frames == [.init(kind: 3, flags: 0, stream: 1, payload: [0, 0, 0, 1])])
         // The connection stays usable.
-        try raw.say(Wire.frame(1, flags: 4, on: 3, Self.request()) + Wire.frame(0, flags: 1, on: 3, Self.message))
-        let said2 = try raw.heard().map(\.kind)
-        #expect(said2 == [1, 0, 1])
+        try raw.send(Wire.frame(1, flags: 4, on: 3, Self.request()) + Wire.frame(0, flags: 1, on: 3, Self.message))
+        let kinds = try raw.receive().map(\.kind)
+        #expect(kinds == [1, 0, 1])
         #expect(raw.wire.counters.streamsReset == 1)
     }
 
@@ -161,17 +130,19 @@ struct FrameTests {
         ("no data where some was announced", "9", Wire.frame(1, flags: 5, on: 1, block([("a", "b")])), 1),
         ("fields that are no end", nil, Wire.frame(1, flags: 4, on: 1, block([("a", "b")])), 1),
         ("a path at the end", nil, Wire.frame(1, flags: 5, on: 1, block([(":path", "/")])), 1),
+        ("a capital in a trailer", nil, Wire.frame(1, flags: 5, on: 1, block([("A", "b")])), 1),
+        ("a line break in a trailer", nil, Wire.frame(1, flags: 5, on: 1, block([("a", "b\r\n")])), 1),
         ("WINDOW_UPDATE with an increment of 0", nil, Wire.frame(8, on: 1, [0, 0, 0, 0]), 1),
         ("flow-control window overflow", nil, Wire.frame(8, on: 1, [0x7f, 0xff, 0xff, 0xff]), 3),
     ]
 
     @Test(arguments: cut)
     func streamsAreReset(name: String, length: String?, rest: [UInt8], code: Int) throws {
-        let raw = try Raw()
-        _ = try raw.heard()
-        try raw.say(Wire.frame(1, flags: 4, on: 1, Self.request([("content-length", length)])) + rest)
-        let said3 = try raw.heard().compactMap(\.code)
-        #expect(said3 == [code])
+        let raw = try RawClient()
+        _ = try raw.receive()
+        try raw.send(Wire.frame(1, flags: 4, on: 1, Self.request([("content-length", length)])) + rest)
+        let codes = try raw.receive().compactMap(\.code)
+        #expect(codes == [code])
         #expect(raw.wire.isOpen)
         #expect(raw.wire.counters.callsOpen == 0)
     }
@@ -180,89 +151,82 @@ struct FrameTests {
 
     /// Padding, priorities, CONTINUATION frames and unknown frame types do not affect a call.
     @Test func framesWithMoreThanIsNeeded() throws {
-        let raw = try Raw()
-        _ = try raw.heard()
+        let raw = try RawClient()
+        _ = try raw.receive()
         let fields = Self.request([("content-length", "8")])
         let first = [2] + [0, 0, 0, 0, 16] + fields.prefix(20) + [0, 0]
-        try raw.say(
+        try raw.send(
             Wire.frame(1, flags: 0x28, on: 1, first) + Wire.frame(9, on: 1, Array(fields[20..<30]))
                 + Wire.frame(9, flags: 4, on: 1, Array(fields[30...])) + Wire.frame(99, flags: 255, on: 7, [1, 2])
                 + Wire.frame(0, flags: 9, on: 1, [3] + Self.message + [0, 0, 0]))
-        let frames = try raw.heard()
+        let frames = try raw.receive()
         #expect(frames.map(\.kind) == [1, 0, 1])
         #expect(frames[1].payload == Self.message)
-        // Frames for a closed stream are ignored.
-        try raw.say(
-            Wire.frame(0, flags: 1, on: 1, [1]) + Wire.frame(8, on: 1, [0, 0, 0, 1])
-                + Wire.frame(3, on: 1, [0, 0, 0, 8]))
-        let answers = try raw.heard()
+        // WINDOW_UPDATE and RST_STREAM for a closed stream are ignored.
+        try raw.send(Wire.frame(8, on: 1, [0, 0, 0, 1]) + Wire.frame(3, on: 1, [0, 0, 0, 8]))
+        let answers = try raw.receive()
         #expect(answers.isEmpty)
         #expect(raw.wire.isOpen)
     }
 
     /// A client that shrinks its HPACK table gets one table size update to 0 (RFC 7541 §4.2).
     @Test func tableSizeUpdateIsSentOnce() throws {
-        let raw = try Raw(settings: [0, 1, 0, 0, 0, 0])
-        _ = try raw.heard()
+        let raw = try RawClient(settings: [0, 1, 0, 0, 0, 0])
+        _ = try raw.receive()
         for stream: UInt32 in [1, 3] {
-            try raw.say(
+            try raw.send(
                 Wire.frame(1, flags: 4, on: stream, Self.request())
                     + Wire.frame(0, flags: 1, on: stream, Self.message))
-            let heads = try raw.heard().filter { $0.kind == 1 }.compactMap(\.payload.first)
-            #expect(heads == (stream == 1 ? [0x20, 0] : [0, 0]))
+            let heads = try raw.receive().filter { $0.kind == 1 }.map { $0.payload.first == 0x20 }
+            #expect(heads == [stream == 1, false])
         }
     }
 
     /// Each stream waits for its own window, and a response split across frames arrives complete.
     @Test func windowsOpenOneByOne() throws {
-        let raw = try Raw(settings: [0, 4, 0, 0, 0, 0])
-        _ = try raw.heard()
+        let raw = try RawClient(settings: [0, 4, 0, 0, 0, 0])
+        _ = try raw.receive()
         for stream: UInt32 in [1, 3] {
-            try raw.say(
+            try raw.send(
                 Wire.frame(1, flags: 4, on: stream, Self.request())
                     + Wire.frame(0, flags: 1, on: stream, Self.message))
         }
-        let said4 = try raw.heard().map(\.kind)
-        #expect(said4 == [1, 1], "heads need no window")
-        try raw.say(Wire.frame(8, on: 3, [0, 0, 0, 3]))
-        var frames = try raw.heard()
+        let first = try raw.receive().map(\.kind)
+        #expect(first == [1, 1], "heads need no window")
+        try raw.send(Wire.frame(8, on: 3, [0, 0, 0, 3]))
+        var frames = try raw.receive()
         #expect(frames == [.init(kind: 0, flags: 0, stream: 3, payload: Array(Self.message.prefix(3)))])
         // A larger initial window also applies to open streams.
-        try raw.say(Wire.frame(4, [0, 4, 0, 0, 0, 5]))
-        frames = try raw.heard().filter { $0.kind < 2 }
+        try raw.send(Wire.frame(4, [0, 4, 0, 0, 0, 5]))
+        frames = try raw.receive().filter { $0.kind < 2 }
         #expect(frames.filter { $0.stream == 3 }.map(\.payload).first == Array(Self.message.dropFirst(3)))
         #expect(frames.filter { $0.stream == 3 }.map(\.kind) == [0, 1], "the end needs no window either")
         #expect(frames.filter { $0.stream == 1 }.map(\.payload) == [Array(Self.message.prefix(5))])
-        try raw.say(Wire.frame(8, on: 1, [0, 0, 0, 100]))
-        let said5 = try raw.heard().map(\.kind)
-        #expect(said5 == [0, 1])
+        try raw.send(Wire.frame(8, on: 1, [0, 0, 0, 100]))
+        let last = try raw.receive().map(\.kind)
+        #expect(last == [0, 1])
         #expect(raw.wire.counters.callsOpen == 0)
         #expect(raw.wire.held.count == 0)
     }
 
-    /// Only the last initial window size in a SETTINGS frame is applied, because each one would visit every stream.
+    /// No data is sent between the entries of one SETTINGS frame.
     @Test func lastInitialWindowSizeWins() throws {
-        let raw = try Raw(settings: [0, 4, 0, 0, 0, 0])
-        try raw.say(Wire.frame(1, flags: 4, on: 1, Self.request()) + Wire.frame(0, flags: 1, on: 1, Self.message))
-        _ = try raw.heard()
-        try raw.say(Wire.frame(4, [0, 4, 0, 1, 0, 0, 0, 4, 0, 0, 0, 3]))
-        let data = try raw.heard().filter { $0.kind == 0 }.map(\.payload)
+        let raw = try RawClient(settings: [0, 4, 0, 0, 0, 0])
+        try raw.send(Wire.frame(1, flags: 4, on: 1, Self.request()) + Wire.frame(0, flags: 1, on: 1, Self.message))
+        _ = try raw.receive()
+        try raw.send(Wire.frame(4, [0, 4, 0, 1, 0, 0, 0, 4, 0, 0, 0, 3]))
+        let data = try raw.receive().filter { $0.kind == 0 }.map(\.payload)
         #expect(data == [Array(Self.message.prefix(3))])
     }
 
     // MARK: Resource exhaustion
 
-    private static func call(_ stream: UInt32, _ message: [UInt8], to path: String = "/test.Echo/Now") -> [UInt8] {
-        Wire.frame(1, flags: 4, on: stream, request([(":path", path)]))
-            + Wire.frame(0, flags: 1, on: stream, Wire.message(message))
-    }
-
     /// CVE-2025-8671: resets that the client provokes from the server count against the limit.
     @Test func provokedResetsAreLimited() throws {
-        let raw = try Raw { $0.maxResets = 100 }
+        let raw = try RawClient { $0.maxResets = 100 }
         var stream: UInt32 = 1
         while raw.wire.isOpen, stream < 1000 {
-            try raw.say(Self.call(stream, [1], to: "/test.Echo/Never") + Wire.frame(8, on: stream, [0, 0, 0, 0]))
+            try raw.send(RawClient.call(stream, [1], to: "/test.Echo/Never") + Wire.frame(8, on: stream, [0, 0, 0, 0]))
             stream += 2
         }
         #expect(stream == 203)
@@ -271,11 +235,11 @@ struct FrameTests {
 
     /// Empty DATA frames on a finished call count as a flood, because flow control does not limit them.
     @Test func emptyFramesAreLimited() throws {
-        let raw = try Raw(settings: [0, 4, 0, 0, 0, 0])
-        try raw.say(Wire.frame(1, flags: 4, on: 1, Self.request()) + Wire.frame(0, on: 1, Self.message))
+        let raw = try RawClient(settings: [0, 4, 0, 0, 0, 0])
+        try raw.send(Wire.frame(1, flags: 4, on: 1, Self.request()) + Wire.frame(0, on: 1, Self.message))
         var count = 0
         while raw.wire.isOpen, count < 5000 {
-            try raw.say(Wire.frame(0, on: 1))
+            try raw.send(Wire.frame(0, on: 1))
             count += 1
         }
         #expect(count < 1100)
@@ -283,65 +247,126 @@ struct FrameTests {
 
     /// Reading a response one byte at a time counts as a flood.
     @Test func tinyWindowUpdatesAreLimited() throws {
-        let raw = try Raw(settings: [0, 4, 0, 0, 0, 0])
-        try raw.say(Self.call(1, Array("10000".utf8), to: "/test.Echo/Big"))
+        let raw = try RawClient(settings: [0, 4, 0, 0, 0, 0])
+        try raw.send(RawClient.call(1, Array("10000".utf8), to: "/test.Echo/Big"))
         var count = 0
         while raw.wire.isOpen, count < 5000 {
-            try raw.say(Wire.frame(8, on: 1, [0, 0, 0, 1]))
+            try raw.send(Wire.frame(8, on: 1, [0, 0, 0, 1]))
             count += 1
         }
         #expect(count < 1100)
     }
 
-    /// Calls that are reset while waiting for the connection window do not accumulate in the send queue.
-    @Test func resetStreamsLeaveTheSendQueue() throws {
-        let raw = try Raw()
-        for stream in stride(from: UInt32(1), to: 1001, by: 2) {
-            try raw.say(Self.call(stream, Array("70000".utf8), to: "/test.Echo/Big"))
-            try raw.say(Wire.frame(3, on: stream, [0, 0, 0, 8]))
+    /// Calls that are reset while waiting for the connection window cannot accumulate in the send queue.
+    @Test func abandonedResponsesAreLimited() throws {
+        let raw = try RawClient { $0.maxResets = .max }
+        try raw.send(RawClient.call(1, Array("70000".utf8), to: "/test.Echo/Big"))
+        var count = 0
+        while raw.wire.isOpen, count < 10_000 {
+            count += 1
+            let stream = UInt32(2 * count + 1)
+            try raw.send(RawClient.call(stream, [1]) + Wire.frame(3, on: stream, [0, 0, 0, 8]))
         }
-        let connection = try raw.wire.server.pipeline.syncOperations.handler(type: ServerConnection.self)
-        #expect(connection.sendWindow == 0)
-        #expect(connection.turns.count < 50)
+        #expect(count == HTTP2Connection.maxAbandonedStreams + 1)
+        #expect(raw.wire.counters.connectionsFlooding == 1)
         #expect(raw.wire.counters.callsOpen == 0)
+    }
+
+    /// CVE-2020-11080: each entry of a SETTINGS frame can visit every stream.
+    @Test func longSettingsAreRefused() throws {
+        let raw = try RawClient()
+        try raw.send(Wire.frame(4, Array(repeatElement([0, 4, 0, 1, 0, 0], count: 33).joined())))
+        let last = try raw.receive().last
+        #expect(last?.code == 11)
+        #expect(!raw.wire.isOpen)
+    }
+
+    /// The advertised stream limit applies before the client acknowledges it.
+    @Test func streamLimitAppliesWithoutAcknowledgement() throws {
+        let raw = try RawClient { $0.maxStreams = 150 }
+        for index: UInt32 in 0..<150 { try raw.send(Wire.frame(1, flags: 4, on: 2 * index + 1, Self.request())) }
+        #expect(raw.wire.counters.callsOpen == 150)
+        try raw.send(Wire.frame(1, flags: 4, on: 301, Self.request()))
+        let last = try raw.receive().last
+        #expect(last?.code == 1)
+        #expect(raw.wire.counters.callsOpen == 0)
+    }
+
+    /// A call that crosses GOAWAY on the wire is refused, and earlier calls still finish.
+    @Test func callsAfterGoAwayDoNotAbortTheDrain() throws {
+        let raw = try RawClient()
+        try raw.send(Wire.frame(1, flags: 4, on: 1, Self.request()))
+        _ = try raw.receive()
+        raw.wire.server.pipeline.fireUserInboundEventTriggered(ChannelShouldQuiesceEvent())
+        try raw.send(RawClient.call(3, [1]) + Wire.frame(0, flags: 1, on: 1, Self.message))
+        let frames = try raw.receive()
+        #expect(frames.map(\.kind) == [7, 3, 1, 0, 1])
+        #expect(frames.compactMap(\.code) == [0, 7])
+        #expect(frames.first?.payload.prefix(4) == [0, 0, 0, 1])
+        #expect(!raw.wire.isOpen)
+    }
+
+    /// A response that ends with an empty frame while its window is negative is reset, whether the window shrinks
+    /// before the frame is written or while it is queued.
+    @Test(arguments: [true, false]) func emptyFrameWithNegativeWindow(isQueued: Bool) throws {
+        let handlers = PlainRequestTests.Answers()
+        let raw = try RawClient(requests: handlers)
+        try raw.send(Wire.frame(1, flags: 5, on: 1, Self.request([(":path", "/wait"), ("content-type", nil)])))
+        let stream = try #require(handlers.requests.first?.stream)
+        stream.send(status: 200, [], isLast: false)
+        stream.send([UInt8](repeating: 1, count: isQueued ? 65_535 : 100), isLast: false) { _ in }
+        if isQueued { stream.send([], isLast: true) { _ in } }
+        try raw.send(Wire.frame(4, [0, 4, 0, 0, 0, 0]) + Wire.frame(8, [0, 0, 1, 0]))
+        if !isQueued { stream.send([], isLast: true) { _ in } }
+        let codes = try raw.receive().compactMap(\.code)
+        #expect(codes == [3])
+        #expect(raw.wire.isOpen)
+    }
+
+    /// Small messages that wait for the window are combined, and arrive in order once it opens.
+    @Test func blockedMessagesAreCoalesced() throws {
+        let raw = try RawClient(settings: [0, 4, 0, 0, 0, 0])
+        try raw.send(Wire.frame(1, flags: 4, on: 1, Self.request([(":path", "/test.Echo/Stream")])))
+        let messages = (0..<100).flatMap { Wire.message([$0]) }
+        try raw.send(Wire.frame(0, on: 1, messages) + Wire.frame(8, on: 1, [0, 1, 0, 0]))
+        let data = try raw.receive().filter { $0.kind == 0 }
+        #expect(data.count == 2)
+        #expect(data.flatMap(\.payload) == messages)
+    }
+
+    /// A status message that would not fit into one frame is cut.
+    @Test func longStatusMessagesAreCut() throws {
+        let wire = try Wire()
+        let response = try wire.call(
+            Wire.fields("/test.Echo/Fail"), Wire.message(Array(repeating: 0x5c, count: 40_000)))
+        #expect(response.head.contains("grpc-status: 5"))
+        #expect(wire.isOpen)
     }
 
     /// Frames that arrive while the channel is unwritable are processed once it is writable again.
     @Test func framesWaitForTheSocket() throws {
-        let raw = try Raw()
-        _ = try raw.heard()
+        let raw = try RawClient()
+        _ = try raw.receive()
         raw.wire.server.isWritable = false
         raw.wire.server.pipeline.fireChannelWritabilityChanged()
-        try raw.say(Self.call(1, [1]) + Self.call(3, [1]) + Wire.frame(6, [UInt8](repeating: 0, count: 7)))
-        let before = try raw.heard()
+        try raw.send(RawClient.call(1, [1]) + RawClient.call(3, [1]) + Wire.frame(6, [UInt8](repeating: 0, count: 7)))
+        let before = try raw.receive()
         #expect(before.isEmpty)
         raw.wire.server.isWritable = true
         raw.wire.server.pipeline.fireChannelWritabilityChanged()
-        let after = try raw.heard().map(\.kind)
+        let after = try raw.receive().map(\.kind)
         #expect(after == [1, 0, 1, 1, 0, 1, 7])
     }
 
     /// The headers of pending calls are charged to the memory budget.
     @Test func headersAreChargedToTheBudget() throws {
-        let raw = try Raw(heldBytes: 20_000)
-        _ = try raw.heard()
+        let raw = try RawClient(heldBytes: 20_000)
+        _ = try raw.receive()
         let fields = Self.request([("x", String(repeating: "v", count: 10_000))])
-        for stream: UInt32 in [1, 3, 5, 7, 9, 11] { try raw.say(Wire.frame(1, flags: 4, on: stream, fields)) }
-        let refused = try raw.heard().map(\.stream)
+        for stream: UInt32 in [1, 3, 5, 7, 9, 11] { try raw.send(Wire.frame(1, flags: 4, on: stream, fields)) }
+        let refused = try raw.receive().map(\.stream)
         #expect(refused == [9, 11], "32 KiB of the connection's own and one chunk of 16 KiB")
         #expect(raw.wire.counters.memoryOverLimit == 2)
-    }
-
-    /// Headers of any length survive an HPACK round trip.
-    @Test func headersRoundTrip() throws {
-        var random = SeededRandom(test: "fields")
-        for length in [0, 1, 126, 127, 128, 254, 255, 256, 5000] {
-            let fields = [("x-\(length)", String(repeating: "v", count: length)), ("n", "\(random.below(1000))")]
-            var bytes = ByteBuffer(bytes: HeaderBlock(fields).bytes)
-            var decoder = HPACKDecoder(allocator: ByteBufferAllocator())
-            let read = try decoder.decodeHeaders(from: &bytes)
-            #expect(read == HPACKHeaders(fields))
-        }
     }
 
     // MARK: Client
@@ -369,6 +394,32 @@ struct FrameTests {
         try channel.close().wait()
     }
 
+    /// A server that advertises no stream limit has none.
+    @Test func clientAssumesNoStreamLimit() throws {
+        let channel = EmbeddedChannel()
+        let client = try GRPCClient(channel, GRPCClientConfiguration())
+        try channel.connect(to: SocketAddress(ipAddress: "127.0.0.1", port: 1)).wait()
+        try channel.writeInbound(ByteBuffer(bytes: Wire.frame(4)))
+        let streams = (0..<300).map { _ in client.stream("/a.B/C") }
+        channel.embeddedEventLoop.run()
+        let frames = RawClient.Frame.parse(try channel.readAllOutbound().dropFirst(Wire.clientMagic.count))
+        #expect(frames.filter { $0.kind == 1 }.count == streams.count)
+        try channel.close().wait()
+    }
+
+    /// GOAWAY ends the calls that are still queued, even if its last stream ID covers them.
+    @Test func goAwayEndsQueuedCalls() throws {
+        let channel = EmbeddedChannel()
+        let client = try GRPCClient(channel, GRPCClientConfiguration())
+        try channel.connect(to: SocketAddress(ipAddress: "127.0.0.1", port: 1)).wait()
+        try channel.writeInbound(ByteBuffer(bytes: Wire.frame(4, [0, 3, 0, 0, 0, 1])))
+        let streams = (0..<3).map { _ in client.stream("/a.B/C") }
+        channel.embeddedEventLoop.run()
+        try channel.writeInbound(ByteBuffer(bytes: Wire.frame(7, [0x7f, 0xff, 0xff, 0xff, 0, 0, 0, 0])))
+        #expect(streams.map(\.hasEnded) == [false, true, true])
+        try channel.close().wait()
+    }
+
     /// The client queues streams beyond the server's concurrency limit.
     @Test func clientsWaitForTheirTurn() throws {
         let channel = EmbeddedChannel()
@@ -378,16 +429,9 @@ struct FrameTests {
         let streams = (0..<4).map { _ in client.stream("/a.B/C") }
         func opened() throws -> [UInt32] {
             channel.embeddedEventLoop.run()
-            var bytes = ByteBuffer(bytes: try channel.readAllOutbound())
-            if bytes.readableBytesView.starts(with: HTTP2Connection.preface) {
-                bytes.moveReaderIndex(forwardBy: HTTP2Connection.preface.count)
-            }
-            var found: [UInt32] = []
-            while let head = FrameHead(bytes) {
-                if head.kind == .headers { found.append(head.stream) }
-                bytes.moveReaderIndex(forwardBy: FrameHead.bytes + head.length)
-            }
-            return found
+            let bytes = try channel.readAllOutbound()
+            let frames = bytes.dropFirst(bytes.starts(with: Wire.clientMagic) ? Wire.clientMagic.count : 0)
+            return RawClient.Frame.parse(frames).filter { $0.kind == 1 }.map(\.stream)
         }
         let begun1 = try opened()
         #expect(begun1 == [1, 3])

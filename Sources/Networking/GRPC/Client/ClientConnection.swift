@@ -1,5 +1,6 @@
 import NIOCore
 import NIOHPACK
+import NIOHTTP2
 
 /// The channel handler for one client connection and its calls. Confined to the connection's event loop.
 final class ClientConnection: HTTP2Connection {
@@ -11,7 +12,7 @@ final class ClientConnection: HTTP2Connection {
         var sendingFinished = false
         var deadline: Scheduled<Void>?
 
-        init(id: UInt32, stream: GRPCClientStream, reader: MessageReader) {
+        init(id: HTTP2StreamID, stream: GRPCClientStream, reader: MessageReader) {
             self.stream = stream
             self.reader = reader
             super.init(id: id)
@@ -20,8 +21,8 @@ final class ClientConnection: HTTP2Connection {
 
     private let configuration: GRPCClientConfiguration
     private let began: EventLoopPromise<Void>
-    private var ids: [ObjectIdentifier: UInt32] = [:]
-    private var nextID: UInt32 = 1
+    private var ids: [ObjectIdentifier: HTTP2StreamID] = [:]
+    private var nextID = 1
     /// The status that new calls fail with, once the connection stops accepting them.
     private var refusal: GRPCStatus?
     private var isShutDown = false
@@ -39,7 +40,7 @@ final class ClientConnection: HTTP2Connection {
         self.began = began
         super.init(
             isServer: false, streamWindow: configuration.streamWindow, connectionWindow: 16_777_216,
-            fieldBytesMax: 65_536, settings: [(.enablePush, 0)])
+            maxHeaderBytes: 65_536, settings: [HTTP2Setting(parameter: .enablePush, value: 0)])
     }
 
     var isUsable: Bool { refusal == nil && context != nil }
@@ -50,9 +51,8 @@ final class ClientConnection: HTTP2Connection {
 
     override func begun() { began.succeed() }
 
-    override func channelInactive(context: ChannelHandlerContext) {
+    override func disconnected() {
         shutDown(GRPCStatus(.unavailable, hasBegun ? "connection closed by the server" : earlyCloseMessage))
-        context.fireChannelInactive()
     }
 
     override func handlerRemoved(context: ChannelHandlerContext) {
@@ -60,13 +60,13 @@ final class ClientConnection: HTTP2Connection {
         self.context = nil
     }
 
-    override func errorCaught(context: ChannelHandlerContext, error: any Error) {
+    override func transportFailed(_ error: any Error) {
         let reason =
             hasBegun ? "connection failed: \(error)" : ClientStatus.isReset(error) ? earlyCloseMessage : "\(error)"
         fail(GRPCStatus(.unavailable, reason))
     }
 
-    override func failed(_ code: HTTP2Code, _ reason: String) {
+    override func failed(_ code: HTTP2ErrorCode, _ reason: String) {
         let text = hasBegun ? "HTTP/2 protocol error: \(reason)" : "the server does not support HTTP/2"
         fail(GRPCStatus(.unavailable, text))
     }
@@ -128,7 +128,7 @@ final class ClientConnection: HTTP2Connection {
             }
         } else if now >= lastRead + TimeAmount(interval), !streams.isEmpty || configuration.keepaliveWithoutCalls {
             pingSent = now
-            writePing(1)
+            writePing()
             flush()
         }
         scheduleTimer(context)
@@ -144,10 +144,12 @@ final class ClientConnection: HTTP2Connection {
             return stream.ended(
                 GRPCStatus(.resourceExhausted, "\(streams.count) calls are already in flight on this connection"))
         }
-        let id = nextID
+        let id = HTTP2StreamID(nextID)
         // Stream IDs run out after 2^30 calls.
         nextID += 2
-        if nextID > Self.maxWindow { refusal = GRPCStatus(.unavailable, "connection has run out of stream IDs") }
+        if nextID > Int(HTTP2StreamID.maxID) {
+            refusal = GRPCStatus(.unavailable, "connection has run out of stream IDs")
+        }
         let call = Call(
             id: id, stream: stream, reader: MessageReader(bytesMax: configuration.maxMessageBytes, encoding: nil))
         if let timeout = head.timeout {
@@ -156,7 +158,8 @@ final class ClientConnection: HTTP2Connection {
             }
         }
         ids[ObjectIdentifier(stream)] = id
-        open(call, head.fields)
+        add(call)
+        sendHeaders(head.fields, on: call)
         if let first { send(first, isLast: isLast, on: call) }
         flushSoon()
     }
@@ -194,10 +197,13 @@ final class ClientConnection: HTTP2Connection {
         flushSoon()
     }
 
-    override func closed(_ stream: ConnectionStream, _ code: HTTP2Code?) {
+    override func closed(_ stream: ConnectionStream, _ code: HTTP2ErrorCode?) {
         guard let call = stream as? Call else { return }
         call.deadline?.cancel()
         ids[ObjectIdentifier(call.stream)] = nil
+        if call.hasProtocolError, let code {
+            call.stream.ended(GRPCStatus(.internalError, "invalid HTTP/2 response: \(code.name)"))
+        }
         // A server that is shutting down refuses the streams it has not processed. A call that already has a status
         // ignores this one.
         if let code { call.stream.ended((code == .refusedStream ? refusal : nil) ?? ClientStatus.of(reset: code)) }
@@ -217,12 +223,9 @@ final class ClientConnection: HTTP2Connection {
 
     // MARK: Reading
 
-    override func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-        pingSent = nil
-        super.channelRead(context: context, data: data)
-    }
+    override func receivedBytes() { pingSent = nil }
 
-    override func received(_ kind: FrameKind?) {
+    override func receivedOverhead(isPing: Bool) {
         if unwritableSince == nil, lastRead - idleFramesSince > .seconds(1) {
             (idleFrames, idleFramesSince) = (0, lastRead)
         }
@@ -230,22 +233,22 @@ final class ClientConnection: HTTP2Connection {
         if idleFrames > Self.maxIdleFrames { goAway(.enhanceYourCalm, "too many empty frames") }
     }
 
-    override func receivedGoAway(_ code: HTTP2Code, _ text: String) {
+    override func receivedGoAway(_ code: HTTP2ErrorCode, _ text: String) {
         let reason = text.isEmpty ? "" : " \(text)"
-        refusal = refusal ?? GRPCStatus(.unavailable, "the server is closing the connection: \(code)\(reason)")
+        refusal = refusal ?? GRPCStatus(.unavailable, "the server is closing the connection: \(code.name)\(reason)")
         leaveSoon()
     }
 
     override func received(_ fields: HPACKHeaders, isLast: Bool, on stream: ConnectionStream) {
         guard let call = stream as? Call else { return }
-        if call.hasHead {
-            guard isLast else {
-                return refuse(call, GRPCStatus(.internalError, "unexpected headers in the middle of the response"))
-            }
-        } else {
+        if !call.hasHead {
             let http = fields.first(name: ":status") ?? ""
             // Skip informational responses (RFC 9110 §15.2).
-            if !isLast, http.utf8.count == 3, http.hasPrefix("1") { return received(nil) }
+            if http.utf8.count == 3, http.hasPrefix("1") {
+                guard isLast else { return receivedOverhead(isPing: false) }
+                // `NIOHTTP2Handler` ignores END_STREAM here, so only a reset closes the stream.
+                call.remoteEnded = false
+            }
             call.hasHead = true
             let type = fields.first(name: "content-type")
             if fields.first(name: "grpc-status") == nil,
@@ -262,9 +265,6 @@ final class ClientConnection: HTTP2Connection {
 
     override func received(_ data: ByteBuffer, isLast: Bool, on stream: ConnectionStream) {
         guard let call = stream as? Call else { return }
-        guard call.hasHead else {
-            return refuse(call, GRPCStatus(.internalError, "data received before the response headers"))
-        }
         call.reader.append(data)
         do {
             while let message = try call.reader.next() { call.stream.received(message) }
@@ -280,7 +280,7 @@ final class ClientConnection: HTTP2Connection {
     private func refuse(_ call: Call, _ status: GRPCStatus) { conclude(call, status, reset: .cancel) }
 
     /// - Parameter code: The RST_STREAM code to send if either direction of the stream is still open.
-    private func conclude(_ call: Call, _ status: GRPCStatus, reset code: HTTP2Code = .noError) {
+    private func conclude(_ call: Call, _ status: GRPCStatus, reset code: HTTP2ErrorCode = .noError) {
         call.stream.ended(status)
         if !call.localEnded || !call.remoteEnded { reset(call, code) }
     }

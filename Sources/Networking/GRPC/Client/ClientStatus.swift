@@ -1,5 +1,6 @@
 import NIOCore
 import NIOHPACK
+import NIOHTTP2
 import NIOPosix
 
 /// Maps trailers, HTTP statuses and transport errors to the status that the caller sees.
@@ -45,7 +46,7 @@ enum ClientStatus {
     }
 
     /// Returns the status for a reset stream (PROTOCOL-HTTP2.md of the gRPC project, "Errors").
-    static func of(reset code: HTTP2Code) -> GRPCStatus {
+    static func of(reset code: HTTP2ErrorCode) -> GRPCStatus {
         let status: GRPCStatusCode =
             switch code {
             case .refusedStream: .unavailable
@@ -54,6 +55,6 @@ enum ClientStatus {
             case .inadequateSecurity: .permissionDenied
             default: .internalError
             }
-        return GRPCStatus(status, "the server reset the call: \(code)")
+        return GRPCStatus(status, "the server reset the call: \(code.name)")
     }
 }

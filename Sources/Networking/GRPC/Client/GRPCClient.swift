@@ -74,7 +74,7 @@ package final class GRPCClient: Sendable {
         let began = channel.eventLoop.makePromise(of: Void.self)
         let connection = ClientConnection(configuration, began: began)
         do {
-            try channel.pipeline.syncOperations.addHandler(connection)
+            try connection.addHandlers(to: channel)
         } catch {
             began.fail(error)
             throw error

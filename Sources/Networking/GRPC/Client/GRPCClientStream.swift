@@ -1,21 +1,22 @@
 package import NIOCore
+import NIOHPACK
 import Synchronization
 
 /// The request headers and timeout of a call.
 struct ClientCallHead: Sendable {
-    let fields: HeaderBlock
+    let fields: HPACKHeaders
     let timeout: Duration?
 
     init(path: String, metadata: [(String, String)], timeout: Duration?, configuration: GRPCClientConfiguration) {
-        var fields = HeaderBlock([
+        var fields = HPACKHeaders([
             (":method", "POST"), (":scheme", configuration.scheme), (":path", path),
             (":authority", configuration.authority ?? ""), ("content-type", CallHeaders.contentType),
             ("te", "trailers"), ("user-agent", configuration.userAgent),
         ])
         if let timeout {
-            fields.add("grpc-timeout", CallTimeout.text(timeout))
+            fields.add(name: "grpc-timeout", value: CallTimeout.text(timeout), indexing: .nonIndexable)
         }
-        for (name, value) in metadata { fields.add(name, value) }
+        for (name, value) in metadata { fields.add(name: name, value: value, indexing: .nonIndexable) }
         self.fields = fields
         self.timeout = timeout
     }

@@ -1,117 +1,122 @@
 import NIOCore
 import NIOHPACK
+import NIOHTTP2
 
-/// Handles incoming frames (RFC 9113 §4 and §6) and stream states (§5).
+/// Dispatches the frames, events and errors of `NIOHTTP2Handler`, and replenishes the receive windows.
 extension HTTP2Connection {
-    /// Processes all complete frames and buffers the rest. A server pauses while the channel is unwritable, because a
-    /// small frame can trigger a large response.
-    func receive(_ read: ByteBuffer) {
-        var bytes = read
-        if var before = unread {
-            // Drop the second reference to avoid a copy on write.
-            unread = nil
-            before.writeBuffer(&bytes)
-            bytes = before
+    /// The maximum number of entries in a SETTINGS frame, as in nghttp2. Each entry can visit every stream
+    /// (CVE-2020-11080).
+    private static let maxSettings = 32
+    /// A discarded DATA frame below this length counts as overhead. Flow control already limits larger ones.
+    private static let minDiscardedDataBytes = 64
+
+    /// Processes one frame and charges it to the flood limits.
+    ///
+    /// - Parameter deliver: Passes the frame to `NIOHTTP2Handler`.
+    func process(_ header: FrameHeader, deliver: () -> Void) {
+        if header.type == .settings, header.length > Self.maxSettings * FrameHeader.settingSize,
+            header.length <= FrameHeader.maxLength
+        {
+            return goAway(.enhanceYourCalm, "too many settings")
         }
-        if !hasPreface {
-            let start = bytes.readableBytesView.prefix(Self.preface.count)
-            guard Self.preface.starts(with: start) else {
-                return goAway(.protocolError, "invalid HTTP/2 connection preface")
-            }
-            hasPreface = start.count == Self.preface.count
-            if hasPreface { bytes.moveReaderIndex(forwardBy: start.count) }
+        isFrameConsumed = false
+        deliver()
+        guard !isOver else { return }
+        switch header.type {
+        case .data:
+            if !isFrameConsumed, header.length < Self.minDiscardedDataBytes { receivedOverhead(isPing: false) }
+            consumeConnectionWindow(header.length)
+        case .headers, .continuation, .pushPromise:
+            isInHeaderBlock = !header.has(FrameHeader.endHeadersFlag)
+            if !isFrameConsumed, !isInHeaderBlock { receivedOverhead(isPing: false) }
+        case .rstStream:
+            receivedReset()
+        case .settings, .windowUpdate:
+            sendBlockedData()
+            receivedOverhead(isPing: false)
+        case .ping, .priority, .goAway, nil:
+            receivedOverhead(isPing: header.type == .ping)
         }
-        while hasPreface, !isOver, !isServer || context?.channel.isWritable != false, let head = FrameHead(bytes) {
-            guard head.length <= Self.maxFrameBytes else {
-                return goAway(.frameSizeError, "frame too large: \(head.length) bytes")
-            }
-            guard bytes.readableBytes >= FrameHead.bytes + head.length else { break }
-            bytes.moveReaderIndex(forwardBy: FrameHead.bytes)
-            guard let payload = bytes.readSlice(length: head.length) else { break }
-            receive(head, payload)
-            if isUnflushed { flush() }
-        }
-        // Copy the remainder so that it does not retain the whole read buffer.
-        if !isOver, bytes.readableBytes > 0 { unread = ByteBuffer(bytes: bytes.readableBytesView) }
+        if transport.needsFlush { flush() }
     }
 
-    private func receive(_ head: FrameHead, _ payload: ByteBuffer) {
-        if let block, head.kind != .continuation || head.stream != block.stream {
-            return goAway(.protocolError, "expected a CONTINUATION frame")
-        }
-        guard hasBegun || head.kind == .settings && !head.has(FrameHead.ack) else {
-            return goAway(.protocolError, "the first frame must be SETTINGS")
-        }
-        switch head.kind {
-        case .data: receiveData(head, payload)
-        case .headers: receiveHeaders(head, payload)
-        case .continuation: receiveContinuation(head, payload)
-        case .rstStream: receiveReset(head, payload)
-        case .settings: receiveSettings(head, payload)
-        case .ping: receivePing(head, payload)
-        case .goAway: receiveGoAway(head, payload)
-        case .windowUpdate: receiveWindowUpdate(head, payload)
-        case .priority:
-            guard head.stream != 0 else { return goAway(.protocolError, "PRIORITY on stream 0") }
-            if head.length != 5 { breakOff(head.stream, .frameSizeError) }
-            received(.priority)
-        case .pushPromise: goAway(.protocolError, "unexpected PUSH_PROMISE")
-        case nil: received(nil)
+    /// Handles a frame that `NIOHTTP2Handler` has accepted.
+    func receive(_ frame: HTTP2Frame) {
+        guard !isOver else { return }
+        switch frame.payload {
+        case .data(let payload):
+            receive(payload, on: frame.streamID)
+        case .headers(let payload):
+            receive(payload, on: frame.streamID)
+        case .rstStream(let code):
+            if let stream = streams[frame.streamID] { close(stream, code) }
+        case .windowUpdate(let increment):
+            streams[frame.streamID]?.sendWindowOffset += increment
+        case .settings(.settings(let settings)):
+            receive(settings)
+        case .goAway(let lastProcessedID, let code, let text):
+            receivedGoAway(code, text.map { String(buffer: $0) } ?? "")
+            if !isServer { refuseStreams(above: lastProcessedID) }
+        case .pushPromise:
+            goAway(.protocolError, "unexpected PUSH_PROMISE")
+        case .settings(.ack), .ping, .priority, .alternativeService, .origin:
+            break
         }
     }
 
-    /// Resets a stream after a protocol violation by the peer. This counts as a reset by the peer, because it wastes
-    /// the same work (CVE-2025-8671).
-    private func breakOff(_ id: UInt32, _ code: HTTP2Code) {
-        if let stream = streams[id] { reset(stream, code) } else { writeReset(id, code) }
-        received(nil)
-        receivedReset()
+    private func receive(_ payload: HTTP2Frame.FramePayload.Headers, on id: HTTP2StreamID) {
+        if let stream = streams[id] {
+            isFrameConsumed = true
+            stream.remoteEnded = payload.endStream
+            received(payload.headers, isLast: payload.endStream, on: stream)
+        } else if isServer, id > lastStreamID {
+            isFrameConsumed = true
+            lastStreamID = id
+            opened(id, payload.headers, isLast: payload.endStream)
+        }
     }
 
-    /// Returns the payload without padding (§6.1), or nil if the padding is longer than the frame.
-    private func withoutPadding(_ head: FrameHead, _ payload: ByteBuffer) -> ByteBuffer? {
-        guard head.has(FrameHead.padded) else { return payload }
-        var rest = payload
-        guard let padding = rest.readInteger(as: UInt8.self) else { return nil }
-        return rest.readSlice(length: rest.readableBytes - Int(padding))
-    }
-
-    // MARK: Data
-
-    private func receiveData(_ head: FrameHead, _ payload: ByteBuffer) {
-        guard head.stream != 0, let data = withoutPadding(head, payload) else {
-            return goAway(.protocolError, "DATA on stream 0 or with invalid padding")
-        }
-        receiveWindow -= head.length
-        guard receiveWindow >= 0 else { return goAway(.flowControlError, "connection flow-control window exceeded") }
-        // Flow control does not limit empty frames, so count them as control frames.
-        if data.readableBytes == 0, !head.has(FrameHead.endStream) { received(nil) }
-        if let stream = streams[head.stream] {
-            receive(data, isLast: head.has(FrameHead.endStream), of: head.length, on: stream)
-        } else if head.stream > lastStreamID {
-            return goAway(.protocolError, "DATA on an idle stream")
-        } else if head.length < 64 {
-            // The stream closed while this frame was in flight. Flow control already limits large frames.
-            received(nil)
-        }
-        guard !isOver, receiveWindow < connectionWindow / 2 else { return }
-        writeWindowUpdate(connectionWindow - receiveWindow, on: 0)
-        receiveWindow = connectionWindow
-    }
-
-    private func receive(_ data: ByteBuffer, isLast: Bool, of length: Int, on stream: ConnectionStream) {
-        guard !stream.remoteEnded else { return breakOff(stream.id, .streamClosed) }
-        stream.receiveWindow -= length
-        guard stream.receiveWindow >= 0 else { return breakOff(stream.id, .flowControlError) }
-        if let left = stream.bodyLeft {
-            let rest = left - data.readableBytes
-            guard rest >= 0, rest == 0 || !isLast else { return breakOff(stream.id, .protocolError) }
-            stream.bodyLeft = rest
-        }
-        stream.remoteEnded = isLast
-        received(data, isLast: isLast, on: stream)
-        closeWhenDone(stream)
+    private func receive(_ payload: HTTP2Frame.FramePayload.Data, on id: HTTP2StreamID) {
+        guard let stream = streams[id], case .byteBuffer(let data) = payload.data else { return }
+        // Flow control does not limit empty frames, so they count as overhead.
+        isFrameConsumed = data.readableBytes > 0 || payload.endStream
+        // Padding and its length byte count against the window (RFC 9113 §6.1).
+        stream.receiveWindow -= data.readableBytes + (payload.paddingBytes.map { $0 + 1 } ?? 0)
+        stream.remoteEnded = payload.endStream
+        received(data, isLast: payload.endStream, on: stream)
         replenishWindow(to: stream)
+    }
+
+    private func receive(_ settings: HTTP2Settings) {
+        if let window = settings.last(where: { $0.parameter == .initialWindowSize }) {
+            peerInitialWindow = window.value
+            for stream in streams.values.filter(cannotEnd) { reset(stream, .flowControlError) }
+        }
+        guard !hasBegun else { return }
+        hasBegun = true
+        begun()
+    }
+
+    /// Ends the streams that the server will not process after GOAWAY.
+    private func refuseStreams(above lastProcessedID: HTTP2StreamID) {
+        for stream in Array(streams.values) {
+            if stream.id > lastStreamID {
+                // The stream is still queued behind the server's concurrency limit, and a reset dequeues it.
+                reset(stream, .refusedStream)
+            } else if stream.id > lastProcessedID {
+                close(stream, .refusedStream)
+            }
+        }
+    }
+
+    // MARK: Receive windows
+
+    private func consumeConnectionWindow(_ bytes: Int) {
+        receiveWindow -= bytes
+        guard !isOver, receiveWindow < connectionWindow / 2 else { return }
+        let increment = connectionWindow - receiveWindow
+        receiveWindow = connectionWindow
+        write(.windowUpdate(windowSizeIncrement: increment), on: .rootStream)
     }
 
     /// Sends WINDOW_UPDATE for a stream once more than half of its window has been consumed.
@@ -119,188 +124,42 @@ extension HTTP2Connection {
         guard !isOver, !stream.isClosed, !stream.remoteEnded, stream.receiveWindow < streamWindow / 2,
             wantsMore(of: stream)
         else { return }
-        writeWindowUpdate(streamWindow - stream.receiveWindow, on: stream.id)
+        let increment = streamWindow - stream.receiveWindow
         stream.receiveWindow = streamWindow
+        write(.windowUpdate(windowSizeIncrement: increment), on: stream.id)
     }
 
-    func closeWhenDone(_ stream: ConnectionStream) {
-        if stream.localEnded, stream.remoteEnded { close(stream, nil) }
+    // MARK: Events and errors
+
+    func handle(event: Any, context: ChannelHandlerContext) {
+        // Each call causes several of these events, and comparing types is much cheaper than a failing cast.
+        let eventType = type(of: event)
+        if eventType == NIOHTTP2WindowUpdatedEvent.self || eventType == NIOHTTP2StreamCreatedEvent.self { return }
+        guard let event = event as? StreamClosedEvent else { return receivedEvent(event, context: context) }
+        if let stream = streams[event.streamID] { close(stream, event.reason) }
     }
 
-    // MARK: Headers
-
-    private func receiveHeaders(_ head: FrameHead, _ payload: ByteBuffer) {
-        guard head.stream != 0, var bytes = withoutPadding(head, payload),
-            !head.has(FrameHead.priority) || bytes.readSlice(length: 5) != nil
-        else { return goAway(.protocolError, "HEADERS on stream 0 or truncated") }
-        let isLast = head.has(FrameHead.endStream)
-        guard head.has(FrameHead.endHeaders) else {
-            return block = (head.stream, isLast, ByteBuffer(bytes: bytes.readableBytesView), 0)
+    func handle(error: any Error) {
+        if let code = connectionErrorCode, !isOver {
+            // Oversized headers are reported as a flood, like too many CONTINUATION frames.
+            let isFlood = error is NIOHTTP2Errors.ExcessivelyLargeHeaderBlock
+            return failAfterGoAway(isFlood ? .enhanceYourCalm : code, code.name)
         }
-        receive(&bytes, isLast: isLast, on: head.stream)
-    }
-
-    private func receiveContinuation(_ head: FrameHead, _ payload: ByteBuffer) {
-        guard var block else { return goAway(.protocolError, "CONTINUATION without HEADERS") }
-        self.block = nil
-        block.frames += 1
-        // The header list limit counts decoded size plus overhead, so it also serves as a limit on the encoded block.
-        guard block.frames <= Self.maxContinuations,
-            block.bytes.readableBytes + payload.readableBytes <= decoder.maxHeaderListSize
-        else { return goAway(.enhanceYourCalm, "too many CONTINUATION frames") }
-        block.bytes.writeImmutableBuffer(payload)
-        guard head.has(FrameHead.endHeaders) else { return self.block = block }
-        receive(&block.bytes, isLast: block.isLast, on: block.stream)
-    }
-
-    /// Handles a complete header block. Blocks for closed streams are decoded too, because they update the HPACK
-    /// dynamic table.
-    private func receive(_ bytes: inout ByteBuffer, isLast: Bool, on id: UInt32) {
-        guard let block = read(&bytes) else { return }
-        let fields = block.fields
-        if let stream = streams[id] {
-            // A second header block in a request must be trailers that end the stream (§8.1).
-            let isInOrder = !isServer || isLast && !fields.contains { $0.name.utf8.first == UInt8(ascii: ":") }
-            guard !stream.remoteEnded else { return breakOff(id, .streamClosed) }
-            guard isInOrder, !isLast || (stream.bodyLeft ?? 0) == 0 else { return breakOff(id, .protocolError) }
-            stream.remoteEnded = isLast
-            received(fields, isLast: isLast, on: stream)
-            closeWhenDone(stream)
-        } else if id <= lastStreamID {
-            // The stream closed while this block was in flight.
-            received(nil)
-        } else if isServer, id % 2 == 1 {
-            lastStreamID = id
-            opened(id, block, isLast: isLast)
-        } else {
-            goAway(.protocolError, "invalid ID for a new stream")
+        switch error {
+        case let error as NIOHTTP2Errors.StreamError:
+            // An outgoing frame was rejected. That is harmless if the stream ended while the frame was queued.
+            guard !(error.baseError is NIOHTTP2Errors.BadStreamStateTransition), let stream = streams[error.streamID]
+            else { return }
+            reset(stream, .internalError)
+        case is NIOHTTP2Errors.UnableToSerializeFrame:
+            // The HPACK encoder is now out of step with the peer.
+            goAway(.internalError, "headers do not fit into one frame")
+        case is any NIOHTTP2Error:
+            // The peer violated the protocol on one stream, which has been reset. This counts as a reset by the peer,
+            // because it wastes the same work (CVE-2025-8671).
+            if !isOver { receivedReset() }
+        default:
+            transportFailed(error)
         }
-    }
-
-    /// Decodes a header block. On failure, sends GOAWAY and returns nil.
-    private func read(_ bytes: inout ByteBuffer) -> ReceivedHeaders? {
-        if let last, last.isSame(as: bytes) { return last }
-        let octets = bytes
-        do {
-            let block = ReceivedHeaders(try decoder.decodeHeaders(from: &bytes), from: octets)
-            last = block
-            return block
-        } catch is NIOHPACKErrors.MaxHeaderListSizeViolation {
-            goAway(.enhanceYourCalm, "more than \(decoder.maxHeaderListSize) bytes of headers")
-        } catch {
-            goAway(.compressionError, "invalid HPACK header block")
-        }
-        return nil
-    }
-
-    // MARK: Control frames
-
-    private func receiveReset(_ head: FrameHead, _ payload: ByteBuffer) {
-        guard head.length == 4, let code = payload.getInteger(at: payload.readerIndex, as: UInt32.self) else {
-            return goAway(.frameSizeError, "RST_STREAM of \(head.length) bytes")
-        }
-        guard head.stream != 0, head.stream <= lastStreamID else {
-            return goAway(.protocolError, "RST_STREAM on an idle stream")
-        }
-        if let stream = streams[head.stream] { close(stream, HTTP2Code(number: code)) }
-        receivedReset()
-    }
-
-    private func receiveSettings(_ head: FrameHead, _ payload: ByteBuffer) {
-        guard head.stream == 0 else { return goAway(.protocolError, "SETTINGS on a stream other than 0") }
-        let isAck = head.has(FrameHead.ack)
-        guard isAck ? head.length == 0 : head.length % 6 == 0 else {
-            return goAway(.frameSizeError, "SETTINGS of \(head.length) bytes")
-        }
-        var rest = payload
-        let window = initialWindow
-        while let (number, value) = rest.readMultipleIntegers(as: (UInt16, UInt32).self) {
-            guard take(SettingName(rawValue: number), Int(value)) else { return }
-        }
-        // Apply only the final value, because this visits every stream.
-        if initialWindow != window { widenAll(by: initialWindow - window) }
-        guard !isOver else { return }
-        if !isAck { writeHead(.settings, flags: FrameHead.ack, length: 0) }
-        if !hasBegun {
-            hasBegun = true
-            begun()
-        }
-        received(.settings)
-    }
-
-    /// Applies one setting. Returns false if that caused a connection error.
-    private func take(_ name: SettingName?, _ value: Int) -> Bool {
-        switch name {
-        case .headerTableSize: needsTableSizeUpdate = needsTableSizeUpdate || value < HPACKDecoder.maxDynamicTableSize
-        case .enablePush where value > 1, .maxFrameSize where value < Self.maxFrameBytes || value > 0xff_ffff:
-            goAway(.protocolError, "invalid setting value \(value)")
-        case .maxConcurrentStreams:
-            maxStreams = value
-            openMore()
-        case .initialWindowSize:
-            guard value <= Self.maxWindow else {
-                goAway(.flowControlError, "invalid initial window size \(value)")
-                return false
-            }
-            initialWindow = value
-        default: break
-        }
-        return !isOver
-    }
-
-    private func receivePing(_ head: FrameHead, _ payload: ByteBuffer) {
-        guard head.stream == 0 else { return goAway(.protocolError, "PING on a stream other than 0") }
-        guard head.length == 8, let content = payload.getInteger(at: payload.readerIndex, as: UInt64.self) else {
-            return goAway(.frameSizeError, "PING of \(head.length) bytes")
-        }
-        if !head.has(FrameHead.ack) { writePing(content, isAck: true) }
-        received(.ping)
-    }
-
-    private func receiveGoAway(_ head: FrameHead, _ payload: ByteBuffer) {
-        var rest = payload
-        guard head.stream == 0, let (last, code) = rest.readMultipleIntegers(as: (UInt32, UInt32).self) else {
-            return goAway(.protocolError, "GOAWAY on a stream other than 0 or truncated")
-        }
-        received(.goAway)
-        receivedGoAway(HTTP2Code(number: code), String(buffer: rest))
-        // The server will not process streams above the last stream ID.
-        guard !isServer else { return }
-        for stream in Array(streams.values) where stream.id > last & 0x7fff_ffff { close(stream, .refusedStream) }
-    }
-
-    private func receiveWindowUpdate(_ head: FrameHead, _ payload: ByteBuffer) {
-        guard head.length == 4, let more = payload.getInteger(at: payload.readerIndex, as: UInt32.self) else {
-            return goAway(.frameSizeError, "WINDOW_UPDATE of \(head.length) bytes")
-        }
-        let bytes = Int(more & 0x7fff_ffff)
-        if head.stream == 0 {
-            guard bytes > 0 else { return goAway(.protocolError, "WINDOW_UPDATE with an increment of 0") }
-            sendWindow += bytes
-            guard sendWindow <= Self.maxWindow else { return goAway(.flowControlError, "flow-control window overflow") }
-        } else if let stream = streams[head.stream] {
-            if bytes > 0 { widen(stream, by: bytes) } else { breakOff(stream.id, .protocolError) }
-        } else if head.stream > lastStreamID {
-            return goAway(.protocolError, "WINDOW_UPDATE on an idle stream")
-        }
-        sendRoundRobin()
-        received(.windowUpdate)
-    }
-
-    private func widenAll(by bytes: Int) {
-        guard !streams.values.contains(where: { $0.sendWindow + bytes > Self.maxWindow }) else {
-            return goAway(.flowControlError, "flow-control window overflow")
-        }
-        for stream in streams.values {
-            stream.sendWindow += bytes
-            queue(stream)
-        }
-        sendRoundRobin()
-    }
-
-    private func widen(_ stream: ConnectionStream, by bytes: Int) {
-        stream.sendWindow += bytes
-        guard stream.sendWindow <= Self.maxWindow else { return breakOff(stream.id, .flowControlError) }
-        queue(stream)
     }
 }

@@ -1,39 +1,23 @@
 import NIOCore
+import NIOHPACK
+import NIOHTTP2
 
-/// Sends frames subject to the peer's flow-control windows (RFC 9113 §5.2).
+/// Writes frames to `NIOHTTP2Handler`, which applies the peer's flow-control windows and its stream limit.
 extension HTTP2Connection {
-    /// Registers a stream and initializes its windows.
+    /// The number of streams that may close with blocked data while no data is sent. `NIOHTTP2Handler` retains their
+    /// IDs until the connection window opens.
+    static let maxAbandonedStreams = 8192
+
+    /// Registers a stream and initializes its receive window.
     func add(_ stream: ConnectionStream) {
-        stream.sendWindow = initialWindow
         stream.receiveWindow = streamWindow
         streams[stream.id] = stream
     }
 
-    /// Opens a client stream, or queues it if the server's concurrent stream limit is reached.
-    func open(_ stream: ConnectionStream, _ fields: HeaderBlock) {
-        add(stream)
-        lastStreamID = stream.id
-        stream.isOpen = unopened.isEmpty && streams.count <= maxStreams
-        if !stream.isOpen { unopened.append(stream) }
-        sendFields(fields, on: stream)
-    }
-
-    func openMore() {
-        while let stream = unopened.first, streams.count - unopened.count < maxStreams {
-            unopened.removeFirst()
-            stream.isOpen = true
-            advance(stream)
-            queue(stream)
-        }
-    }
-
-    func sendFields(_ fields: HeaderBlock, isLast: Bool = false, on stream: ConnectionStream) {
-        guard !stream.isClosed else { return }
-        if stream.pieces.isEmpty, stream.isOpen {
-            write(fields, isLast: isLast, on: stream)
-        } else {
-            stream.wait(.init(fields: fields, isLast: isLast))
-        }
+    func sendHeaders(_ headers: HPACKHeaders, isLast: Bool = false, on stream: ConnectionStream) {
+        guard !stream.isClosed, !isOver else { return }
+        writeCoalescedData(of: stream)
+        write(.headers(.init(headers: headers, endStream: isLast)), on: stream.id)
     }
 
     /// - Parameter onWritten: Called with true when the data has been written to the socket, or false if it never will
@@ -41,142 +25,123 @@ extension HTTP2Connection {
     func sendData(
         _ data: ByteBuffer, isLast: Bool = false, on stream: ConnectionStream, onWritten: ((Bool) -> Void)? = nil
     ) {
-        guard !stream.isClosed, !isOver else { return onWritten?(false) ?? () }
-        if isFree(stream, for: data.readableBytes) {
-            if let onWritten { taken.append(onWritten) }
-            return write(data, isLast: isLast, on: stream)
+        guard !stream.isClosed, !isOver, let context else { return onWritten?(false) ?? () }
+        if stream.hasBlockedData, !isLast, onWritten == nil, data.readableBytes < FrameHeader.maxLength {
+            stream.coalescedData.setOrWriteImmutableBuffer(data)
+            if (stream.coalescedData?.readableBytes ?? 0) >= FrameHeader.maxLength { writeCoalescedData(of: stream) }
+            return
         }
-        stream.wait(.init(data: data, isLast: isLast, onWritten: onWritten))
-        queue(stream)
-        sendRoundRobin()
+        let promise = onWritten.map { onWritten in
+            let promise = context.eventLoop.makePromise(of: Void.self)
+            promise.futureResult.assumeIsolated().whenComplete { result in
+                if case .success = result { onWritten(true) } else { onWritten(false) }
+            }
+            return promise
+        }
+        writeCoalescedData(of: stream)
+        if data.readableBytes == 0 {
+            guard isLast else { return transport.append(data, promise: promise) }
+            stream.endsWithEmptyFrame = true
+            if cannotEnd(stream) { reset(stream, .flowControlError) }
+            guard !stream.isClosed else { return promise?.fail(ChannelError.outputClosed) ?? () }
+        }
+        stream.blockedBytes += data.readableBytes
+        write(.data(.init(data: .byteBuffer(data), endStream: isLast)), on: stream.id, promise: promise)
+        sendBlockedData()
     }
 
-    /// Writes a one-byte and a four-byte prefix and the data as one frame. Returns false without writing if the frame
-    /// would have to be queued.
-    func trySendImmediately(_ octet: UInt8, _ number: UInt32, _ data: ByteBuffer, on stream: ConnectionStream) -> Bool {
-        let count = 5 + data.readableBytes
-        guard !stream.isClosed, !isOver, isFree(stream, for: count) else { return false }
-        writeHead(.data, on: stream.id, length: count)
-        output.writeInteger(octet)
-        output.writeInteger(number)
-        output.writeImmutableBuffer(data)
-        wroteData(count, isLast: false, on: stream)
+    /// Whether the stream's next frame is an empty DATA frame while its send window is negative. swift-nio-http2 1.46
+    /// traps on such a frame, so the stream must be reset. A window becomes negative only if the peer lowers
+    /// SETTINGS_INITIAL_WINDOW_SIZE in the middle of a transfer.
+    func cannotEnd(_ stream: ConnectionStream) -> Bool {
+        stream.endsWithEmptyFrame && !stream.localEnded && stream.blockedBytes == 0
+            && peerInitialWindow + stream.sendWindowOffset < 0
+    }
+
+    private func writeCoalescedData(of stream: ConnectionStream) {
+        guard let data = stream.coalescedData.take() else { return }
+        stream.blockedBytes += data.readableBytes
+        write(.data(.init(data: .byteBuffer(data))), on: stream.id)
+    }
+
+    /// Moves as much data to the transport's buffer as flow control allows.
+    func sendBlockedData() {
+        guard !isOver else { return }
+        context?.flush()
+        while let stream = drainedStreams.popLast() {
+            writeCoalescedData(of: stream)
+            context?.flush()
+        }
+    }
+
+    func writePing() { write(.ping(HTTP2PingData(withInteger: 1), ack: false), on: .rootStream) }
+
+    func writeReset(_ id: HTTP2StreamID, _ code: HTTP2ErrorCode) { write(.rstStream(code), on: id) }
+
+    func write(_ payload: HTTP2Frame.FramePayload, on id: HTTP2StreamID, promise: EventLoopPromise<Void>? = nil) {
+        guard let context else { return promise?.fail(ChannelError.ioOnClosedChannel) ?? () }
+        context.write(wrapOutboundOut(HTTP2Frame(streamID: id, payload: payload)), promise: promise)
+    }
+
+    // MARK: Closing streams
+
+    /// Resets a stream and drops its pending writes.
+    func reset(_ stream: ConnectionStream, _ code: HTTP2ErrorCode) {
+        guard remove(stream) else { return }
+        writeReset(stream.id, code)
+        finishClosing(stream, code)
+    }
+
+    /// Handles a stream that has closed in `NIOHTTP2Handler`.
+    func close(_ stream: ConnectionStream, _ code: HTTP2ErrorCode?) {
+        if remove(stream) { finishClosing(stream, code) }
+    }
+
+    /// Returns false if the stream was already closed.
+    private func remove(_ stream: ConnectionStream) -> Bool {
+        guard !stream.isClosed else { return false }
+        stream.isClosed = true
+        stream.coalescedData = nil
+        streams[stream.id] = nil
         return true
     }
 
-    /// Whether `count` bytes can be sent immediately in one frame.
-    private func isFree(_ stream: ConnectionStream, for count: Int) -> Bool {
-        guard stream.pieces.isEmpty, stream.isOpen else { return false }
-        return count == 0
-            || turns.isEmpty && count <= min(Self.maxFrameBytes, stream.sendWindow, sendWindow)
-                && context?.channel.isWritable == true
-    }
-
-    /// Resets a stream and drops its pending writes.
-    func reset(_ stream: ConnectionStream, _ code: HTTP2Code) {
-        guard !stream.isClosed else { return }
-        // The peer does not know about a stream that is still queued.
-        if stream.isOpen { writeReset(stream.id, code) }
-        close(stream, code)
-    }
-
-    func writeReset(_ id: UInt32, _ code: HTTP2Code) {
-        writeHead(.rstStream, on: id, length: 4)
-        output.writeInteger(code.number)
-        sentReset(code)
-    }
-
-    func close(_ stream: ConnectionStream, _ code: HTTP2Code?) {
-        guard !stream.isClosed else { return }
-        streams[stream.id] = nil
-        leave(stream)
-        if !stream.isOpen { unopened.removeAll { $0 === stream } }
+    private func finishClosing(_ stream: ConnectionStream, _ code: HTTP2ErrorCode?) {
         closed(stream, code)
-        if !unopened.isEmpty { openMore() }
+        guard isServer, stream.blockedBytes > 0 || stream.endsWithEmptyFrame && !stream.localEnded else { return }
+        abandonedStreamCount += 1
+        if abandonedStreamCount > Self.maxAbandonedStreams { goAway(.enhanceYourCalm, "too many unread responses") }
     }
+}
 
-    // MARK: Round-robin scheduling
-
-    /// Adds a stream to the send queue if it has pending writes and an open window.
-    func queue(_ stream: ConnectionStream) {
-        guard !stream.isQueued, stream.isOpen, stream.sendWindow > 0, !stream.pieces.isEmpty else { return }
-        stream.isQueued = true
-        // Prune closed streams, which would otherwise accumulate while the connection window is exhausted.
-        if turns.count > 2 * streams.count + 16 { turns.removeAll { $0.isClosed } }
-        turns.append(stream)
-    }
-
-    /// Sends as much as flow control allows, one frame per stream in rotation.
-    func sendRoundRobin() {
-        while sendWindow > 0, context?.channel.isWritable == true, let stream = turns.popFirst() {
-            stream.isQueued = false
-            advance(stream)
-            queue(stream)
+extension HTTP2Connection: NIOHTTP2FrameDelegate {
+    /// Tracks the frames that are actually sent. Called while `NIOHTTP2Handler` encodes a frame, so it must not write.
+    func wroteFrame(_ frame: HTTP2Frame) {
+        guard !isOver else { return }
+        switch frame.payload {
+        case .data(let payload):
+            abandonedStreamCount = 0
+            wrote(payload.data.readableBytes, isLast: payload.endStream, on: frame.streamID)
+        case .headers(let payload):
+            if !isServer { lastStreamID = max(lastStreamID, frame.streamID) }
+            if payload.endStream { wrote(0, isLast: true, on: frame.streamID) }
+        case .rstStream(let code):
+            // `reset` removes a stream first, so this frame comes from `NIOHTTP2Handler` if the stream still exists.
+            streams[frame.streamID]?.hasProtocolError = true
+            sentReset(code)
+        case .goAway(_, let code, _):
+            connectionErrorCode = code
+        default:
+            break
         }
     }
 
-    /// Sends at most one DATA frame, along with adjacent pending writes that need no window.
-    private func advance(_ stream: ConnectionStream) {
-        var hasSentData = false
-        while let piece = stream.pieces.first, !isOver {
-            let length = piece.data.readableBytes
-            if length > 0 {
-                let count = min(length, Self.maxFrameBytes, stream.sendWindow, sendWindow)
-                guard !hasSentData, count > 0 else { return }
-                hasSentData = true
-                if count < length, let part = stream.pieces[0].data.readSlice(length: count) {
-                    write(part, isLast: false, on: stream)
-                    return
-                }
-            }
-            stream.pieces.removeFirst()
-            if let onWritten = piece.onWritten { taken.append(onWritten) }
-            if let fields = piece.fields {
-                write(fields, isLast: piece.isLast, on: stream)
-            } else {
-                write(piece.data, isLast: piece.isLast, on: stream)
-            }
-        }
-    }
-
-    // MARK: Frames
-
-    private func write(_ data: ByteBuffer, isLast: Bool, on stream: ConnectionStream) {
-        let count = data.readableBytes
-        writeHead(.data, flags: isLast ? FrameHead.endStream : 0, on: stream.id, length: count)
-        output.writeImmutableBuffer(data)
-        wroteData(count, isLast: isLast, on: stream)
-    }
-
-    private func wroteData(_ count: Int, isLast: Bool, on stream: ConnectionStream) {
-        stream.sendWindow -= count
-        sendWindow -= count
-        wrote(count, isLast: isLast, on: stream)
-    }
-
-    private func write(_ fields: HeaderBlock, isLast: Bool, on stream: ConnectionStream) {
-        var bytes = fields.bytes[...]
-        if needsTableSizeUpdate {
-            // Start the block with a dynamic table size update to 0 (RFC 7541 §4.2, §6.3).
-            bytes = [0x20] + bytes
-            needsTableSizeUpdate = false
-        }
-        var kind = FrameKind.headers
-        var flags = isLast ? FrameHead.endStream : 0
-        repeat {
-            let part = bytes.prefix(Self.maxFrameBytes)
-            bytes = bytes.dropFirst(part.count)
-            if bytes.isEmpty { flags |= FrameHead.endHeaders }
-            writeHead(kind, flags: flags, on: stream.id, length: part.count)
-            output.writeBytes(part)
-            (kind, flags) = (.continuation, 0)
-        } while !bytes.isEmpty
-        wrote(0, isLast: isLast, on: stream)
-    }
-
-    private func wrote(_ count: Int, isLast: Bool, on stream: ConnectionStream) {
+    private func wrote(_ bytes: Int, isLast: Bool, on id: HTTP2StreamID) {
+        guard let stream = streams[id] else { return }
         stream.localEnded = isLast
-        if count > 0 || isLast { sent(count, isLast: isLast, on: stream) }
-        closeWhenDone(stream)
+        stream.blockedBytes -= bytes
+        stream.sendWindowOffset -= bytes
+        if stream.blockedBytes == 0, stream.coalescedData != nil { drainedStreams.append(stream) }
+        sent(bytes, isLast: isLast, on: stream)
     }
 }

@@ -1,89 +1,96 @@
 import NIOCore
 import NIOHPACK
+import NIOHTTP2
 
-/// The base handler for either side of an HTTP/2 connection (RFC 9113). It handles frames, headers, streams and flow
-/// control; subclasses give streams their meaning. Confined to the connection's event loop.
+/// The base handler for either side of an HTTP/2 connection. It follows `NIOHTTP2Handler`, which implements the
+/// protocol, and dispatches frames to streams; subclasses give the streams their meaning. Confined to the connection's
+/// event loop.
 ///
-/// There are no child channels or frame objects. Frames are written into one buffer, which is flushed after a read has
-/// been processed or at the end of the event loop tick.
+/// There are no child channels. Output is flushed after a read has been processed or at the end of the event loop tick.
 ///
 /// Subclass hooks are called synchronously during frame processing. Anything they send is written immediately and may
 /// close the stream reentrantly.
 class HTTP2Connection: ChannelDuplexHandler {
-    typealias InboundIn = ByteBuffer
+    typealias InboundIn = HTTP2Frame
     typealias OutboundIn = Never
-    typealias OutboundOut = ByteBuffer
+    typealias OutboundOut = HTTP2Frame
 
-    static let preface = Array("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".utf8)
-    /// The protocol's default maximum frame size.
-    static let maxFrameBytes = 16_384
+    /// The protocol's initial flow-control window.
     static let defaultWindow = 65_535
-    static let maxWindow = 0x7fff_ffff
-    /// The maximum number of CONTINUATION frames in one header block.
-    static let maxContinuations = 5
-    /// The size at which the output buffer is written to the channel.
-    private static let maxBufferedOutputBytes = 65_536
 
     final let isServer: Bool
     /// The receive windows advertised to the peer.
     final let streamWindow: Int
     final let connectionWindow: Int
-    private let settings: [(SettingName, Int)]
+    private let settings: HTTP2Settings
 
+    final let transport: HTTP2Transport
     final var context: ChannelHandlerContext?
-    final var streams: [UInt32: ConnectionStream] = [:]
+    final var streams: [HTTP2StreamID: ConnectionStream] = [:]
     /// The highest stream ID opened so far.
-    final var lastStreamID: UInt32 = 0
+    final var lastStreamID = HTTP2StreamID.rootStream
     /// True after an error GOAWAY or after the channel has closed. No more frames are processed.
     final var isOver = false
+    /// The code of the GOAWAY frame that `NIOHTTP2Handler` sent for a connection error.
+    final var connectionErrorCode: HTTP2ErrorCode?
 
     // Reading.
-    final var unread: ByteBuffer?
-    final var hasPreface: Bool
-    /// Whether the peer's initial SETTINGS frame (§3.4) has arrived.
+    /// Whether the peer's initial SETTINGS frame has arrived.
     final var hasBegun = false
-    final var decoder: HPACKDecoder
-    /// The most recently decoded header block, reused if the next one is identical.
-    final var last: ReceivedHeaders?
-    /// A header block that is waiting for CONTINUATION frames.
-    final var block: (stream: UInt32, isLast: Bool, bytes: ByteBuffer, frames: Int)?
     final var receiveWindow: Int
-    final var isReading = false
+    /// Whether the frame being processed has reached a stream.
+    final var isFrameConsumed = false
+    /// Whether the next frame must be CONTINUATION.
+    final var isInHeaderBlock = false
+    private var isReading = false
     private var isReadHeldBack = false
-    final var lastRead = NIODeadline.distantPast
-    final var unwritableSince: NIODeadline?
+    final private(set) var lastRead = NIODeadline.distantPast
+    final private(set) var unwritableSince: NIODeadline?
 
     // Sending.
-    final var sendWindow = defaultWindow
-    final var initialWindow = defaultWindow
-    final var maxStreams = Int.max
-    /// Whether the peer reduced its HPACK table size, so the next header block must start with a size update.
-    final var needsTableSizeUpdate = false
-    /// The round-robin queue of streams that are ready to send.
-    final var turns = CircularBuffer<ConnectionStream>()
-    /// Streams queued behind the peer's concurrent stream limit.
-    final var unopened: [ConnectionStream] = []
-    final var output = ByteBuffer()
-    final var taken: [(Bool) -> Void] = []
+    final var peerInitialWindow = defaultWindow
+    /// Streams whose blocked data has been sent, so that their coalesced data is next.
+    final var drainedStreams: [ConnectionStream] = []
+    /// The number of streams that closed with blocked data since data was last sent.
+    final var abandonedStreamCount = 0
     /// The last stream ID sent in a GOAWAY frame.
-    private var lastTaken = UInt32.max
-    private var usualBytes = 256
-    /// Whether the channel has writes that have not been flushed.
-    final private(set) var isUnflushed = false
+    private var goAwayStreamID = HTTP2StreamID.maxID
     private var isFlushScheduled = false
     private var hasStarted = false
 
-    init(isServer: Bool, streamWindow: Int, connectionWindow: Int, fieldBytesMax: Int, settings: [(SettingName, Int)]) {
+    init(isServer: Bool, streamWindow: Int, connectionWindow: Int, maxHeaderBytes: Int, settings: HTTP2Settings) {
         self.isServer = isServer
         // The peer may use the whole default window before it receives our SETTINGS.
         self.streamWindow = max(streamWindow, Self.defaultWindow)
         self.connectionWindow = connectionWindow
-        self.settings = settings + [(.initialWindowSize, self.streamWindow), (.maxHeaderListSize, fieldBytesMax)]
-        hasPreface = !isServer
+        self.settings =
+            settings + [
+                HTTP2Setting(parameter: .initialWindowSize, value: self.streamWindow),
+                HTTP2Setting(parameter: .maxHeaderListSize, value: maxHeaderBytes),
+            ]
+        transport = HTTP2Transport(isServer: isServer)
         receiveWindow = connectionWindow
-        decoder = HPACKDecoder(
-            allocator: ByteBufferAllocator(), maxDynamicTableSize: HPACKDecoder.maxDynamicTableSize,
-            maxHeaderListSize: fieldBytesMax)
+    }
+
+    /// Appends the transport, `NIOHTTP2Handler` and this handler to a channel's pipeline.
+    final func addHandlers(to channel: any Channel) throws {
+        var configuration = NIOHTTP2Handler.Configuration()
+        configuration.connection.initialSettings = settings
+        // Frames still in flight for these streams are ignored. For older streams they are a connection error.
+        configuration.connection.maximumRecentlyResetStreams = 1023
+        // Response headers count as control frames while the channel is unwritable.
+        configuration.connection.maximumBufferedControlFrames = 65_536
+        // The subclasses limit floods themselves. SwiftNIO's fixed rates would disconnect gRPC clients, which send a
+        // ping for each response and cancel calls routinely.
+        configuration.connection.maximumSequentialEmptyDataFrames = .max
+        configuration.connection.maximumConnectionGlitches = .max
+        configuration.connection.controlFrameRateLimit.windowLength = .zero
+        configuration.stream.streamResetFrameRateLimit.windowLength = .zero
+        configuration.stream.streamErrorRateLimit.windowLength = .zero
+        let codec = NIOHTTP2Handler(
+            mode: isServer ? .server : .client, frameDelegate: self,
+            connectionConfiguration: configuration.connection, streamConfiguration: configuration.stream)
+        try channel.pipeline.syncOperations.addHandlers(transport, codec, self)
     }
 
     // MARK: For subclasses
@@ -92,34 +99,45 @@ class HTTP2Connection: ChannelDuplexHandler {
     func started(_ context: ChannelHandlerContext) {}
     /// Called when the peer's initial SETTINGS frame arrives.
     func begun() {}
+    /// Called when any bytes arrive.
+    func receivedBytes() {}
     /// Called when a client opens a stream.
-    func opened(_ id: UInt32, _ fields: ReceivedHeaders, isLast: Bool) {}
+    func opened(_ id: HTTP2StreamID, _ fields: HPACKHeaders, isLast: Bool) {}
     func received(_ fields: HPACKHeaders, isLast: Bool, on stream: ConnectionStream) {}
     func received(_ data: ByteBuffer, isLast: Bool, on stream: ConnectionStream) {}
-    /// Called for a control frame, or with nil for an unknown or useless frame.
-    func received(_ kind: FrameKind?) {}
+    /// Called for each frame that advances no stream: control frames, extension frames and discarded frames.
+    func receivedOverhead(isPing: Bool) {}
+    /// Called when the peer resets a stream or provokes a reset.
     func receivedReset() {}
-    func receivedGoAway(_ code: HTTP2Code, _ text: String) {}
+    func receivedGoAway(_ code: HTTP2ErrorCode, _ text: String) {}
+    /// Called for a user event that does not come from `NIOHTTP2Handler`.
+    func receivedEvent(_ event: Any, context: ChannelHandlerContext) { context.fireUserInboundEventTriggered(event) }
     /// Returns whether to replenish the stream's receive window.
     func wantsMore(of stream: ConnectionStream) -> Bool { true }
-    /// Called when data or END_STREAM has passed flow control.
+    /// Called when data or END_STREAM has passed flow control. Must not write.
     func sent(_ bytes: Int, isLast: Bool, on stream: ConnectionStream) {}
-    func sentReset(_ code: HTTP2Code) {}
+    /// Called when RST_STREAM is sent. Must not write.
+    func sentReset(_ code: HTTP2ErrorCode) {}
     /// Called when a stream closes.
     ///
     /// - Parameter code: The reset code, or nil if both sides sent END_STREAM.
-    func closed(_ stream: ConnectionStream, _ code: HTTP2Code?) {}
+    func closed(_ stream: ConnectionStream, _ code: HTTP2ErrorCode?) {}
     /// Called after GOAWAY has been sent for a connection error.
-    func failed(_ code: HTTP2Code, _ reason: String) {}
+    func failed(_ code: HTTP2ErrorCode, _ reason: String) {}
+    /// Called for an error of the socket or of TLS.
+    func transportFailed(_ error: any Error) { context?.close(promise: nil) }
+    /// Called when the channel becomes inactive.
+    func disconnected() {}
     /// Called when all frames of a read have been processed.
     func finishedReading() {}
     /// Called after a flush, to run work that was deferred to avoid reentrancy.
-    func settle() {}
+    func runDeferredWork() {}
 
     // MARK: Lifecycle
 
     func handlerAdded(context: ChannelHandlerContext) {
         self.context = context
+        transport.connection = self
         if context.channel.isActive { start(context) }
     }
 
@@ -134,90 +152,99 @@ class HTTP2Connection: ChannelDuplexHandler {
         guard !hasStarted else { return }
         hasStarted = true
         lastRead = context.eventLoop.now
-        if !isServer { output.writeBytes(Self.preface) }
-        writeHead(.settings, length: 6 * settings.count)
-        for (name, value) in settings {
-            output.writeMultipleIntegers(name.rawValue, UInt32(truncatingIfNeeded: value))
-        }
-        writeWindowUpdate(connectionWindow - Self.defaultWindow, on: 0)
+        write(.windowUpdate(windowSizeIncrement: connectionWindow - Self.defaultWindow), on: .rootStream)
         flush()
         started(context)
     }
 
-    func channelInactive(context: ChannelHandlerContext) { context.fireChannelInactive() }
-    func errorCaught(context: ChannelHandlerContext, error: any Error) { context.close(promise: nil) }
-
+    func channelRead(context: ChannelHandlerContext, data: NIOAny) { receive(unwrapInboundIn(data)) }
+    func errorCaught(context: ChannelHandlerContext, error: any Error) { handle(error: error) }
     func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
-        context.fireUserInboundEventTriggered(event)
+        handle(event: event, context: context)
     }
 
     func close(context: ChannelHandlerContext, mode: CloseMode, promise: EventLoopPromise<Void>?) {
         context.close(mode: mode, promise: promise)
     }
 
+    /// Writes GOAWAY. The connection stays open.
+    final func writeGoAway(_ code: HTTP2ErrorCode, _ reason: String = "") {
+        // The last stream ID must never increase (RFC 9113 §6.8).
+        goAwayStreamID = min(goAwayStreamID, isServer ? lastStreamID : .rootStream)
+        transport.appendGoAway(lastStreamID: goAwayStreamID, code: code, reason: reason)
+    }
+
     /// Sends GOAWAY and fails the connection immediately.
-    final func goAway(_ code: HTTP2Code, _ reason: String) {
+    final func goAway(_ code: HTTP2ErrorCode, _ reason: String) {
         guard !isOver else { return }
         writeGoAway(code, reason)
-        flush()
+        failAfterGoAway(code, reason)
+    }
+
+    final func failAfterGoAway(_ code: HTTP2ErrorCode, _ reason: String) {
         isOver = true
+        transport.flushToSocket()
         failed(code, reason)
     }
 
     /// Removes and returns all streams when the connection closes.
     final func takeStreams() -> [ConnectionStream] {
         isOver = true
-        unread = nil
-        block = nil
-        turns.removeAll()
-        unopened = []
+        transport.shutDown()
+        drainedStreams = []
         let all = Array(streams.values)
         streams = [:]
-        for stream in all { leave(stream) }
-        let told = taken
-        taken = []
-        for tell in told { tell(false) }
+        for stream in all { stream.isClosed = true }
+        // The channel may stay open for a while. These resets are never sent; they make `NIOHTTP2Handler` release the
+        // blocked data now.
+        for stream in all where stream.hasBlockedData {
+            stream.coalescedData = nil
+            if context?.channel.isActive == true { write(.rstStream(.cancel), on: stream.id) }
+        }
         return all
     }
 
-    /// Marks a stream as closed and fails its pending writes.
-    final func leave(_ stream: ConnectionStream) {
-        stream.isClosed = true
-        let pieces = stream.pieces
-        stream.pieces = []
-        for piece in pieces { piece.onWritten?(false) }
-    }
-
-    // MARK: Reading
+    // MARK: Backpressure
 
     /// A server stops reading while the channel is unwritable, because responses would pile up. A client always reads;
     /// otherwise the two sides could deadlock.
+    private var isReadPaused: Bool { isServer && context?.channel.isWritable == false }
+
+    /// Whether to process the next frame. A pause also applies to frames that have already been read, because a small
+    /// frame can trigger a large response.
+    final var acceptsFrames: Bool { !isOver && !isReadPaused }
+
     func read(context: ChannelHandlerContext) {
-        if !isServer || context.channel.isWritable { context.read() } else { isReadHeldBack = true }
+        if isReadPaused || transport.hasCompleteFrame && !isOver { isReadHeldBack = true } else { context.read() }
     }
 
-    func channelWritabilityChanged(context: ChannelHandlerContext) {
-        if context.channel.isWritable {
-            unwritableSince = nil
-            sendRoundRobin()
-            takeRest()
-            if isReadHeldBack {
-                isReadHeldBack = false
-                read(context: context)
-            }
-        } else {
-            unwritableSince = context.eventLoop.now
-        }
-        context.fireChannelWritabilityChanged()
+    /// Called by the transport before `NIOHTTP2Handler` sees the change, because that handler may fill the channel
+    /// again immediately.
+    final func writabilityChanged(context: ChannelHandlerContext) {
+        guard context.channel.isWritable else { return unwritableSince = context.eventLoop.now }
+        unwritableSince = nil
+        // This event usually fires during a flush, so the rest is deferred to avoid reentrancy.
+        context.eventLoop.assumeIsolated().execute { self.resumeReading() }
     }
 
-    func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-        guard !isOver else { return }
-        if !isReading {
-            isReading = true
-            lastRead = context.eventLoop.now
+    /// Sends blocked data and processes the frames that were buffered while the channel was unwritable.
+    private func resumeReading() {
+        isReading = true
+        flush()
+        transport.deliverFrames()
+        finishReading()
+        if isReadHeldBack, let context {
+            isReadHeldBack = false
+            read(context: context)
         }
-        receive(unwrapInboundIn(data))
+    }
+
+    /// Called by the transport when bytes arrive.
+    final func beginRead() {
+        receivedBytes()
+        guard !isReading, let context else { return }
+        isReading = true
+        lastRead = context.eventLoop.now
     }
 
     func channelReadComplete(context: ChannelHandlerContext) {
@@ -231,15 +258,7 @@ class HTTP2Connection: ChannelDuplexHandler {
         flushNow()
     }
 
-    /// Processes the frames that were buffered while the channel was unwritable.
-    private func takeRest() {
-        let isWithinRead = isReading
-        isReading = true
-        if unread != nil { receive(ByteBuffer()) }
-        if !isWithinRead { finishReading() }
-    }
-
-    // MARK: Writing
+    // MARK: Flushing
 
     /// Schedules a flush for the end of this event loop tick, so that writes are coalesced.
     final func flushSoon() {
@@ -253,61 +272,11 @@ class HTTP2Connection: ChannelDuplexHandler {
 
     final func flushNow() {
         flush()
-        settle()
+        runDeferredWork()
     }
 
     final func flush() {
-        handOver()
-        guard isUnflushed else { return }
-        isUnflushed = false
-        context?.flush()
-    }
-
-    /// Writes the output buffer to the channel without flushing.
-    private func handOver() {
-        guard output.readableBytes > 0, let context else { return }
-        let bytes = output
-        output = ByteBuffer()
-        usualBytes = min(4096, max(256, bytes.readableBytes))
-        isUnflushed = true
-        guard !taken.isEmpty else { return context.write(wrapOutboundOut(bytes), promise: nil) }
-        let told = taken
-        taken = []
-        let sent = context.eventLoop.makePromise(of: Void.self)
-        sent.futureResult.assumeIsolated().whenComplete { result in
-            let isSent = if case .success = result { true } else { false }
-            for tell in told { tell(isSent) }
-        }
-        context.write(wrapOutboundOut(bytes), promise: sent)
-    }
-
-    final func writeHead(_ kind: FrameKind, flags: UInt8 = 0, on stream: UInt32 = 0, length: Int) {
-        if output.readableBytes == 0 {
-            output.reserveCapacity(usualBytes)
-        } else if output.readableBytes >= Self.maxBufferedOutputBytes {
-            handOver()
-        }
-        // Two integer writes cost half as much as writing each field separately.
-        let start = UInt64(length) << 40 | UInt64(kind.rawValue) << 32 | UInt64(flags) << 24 | UInt64(stream >> 8)
-        output.writeInteger(start)
-        output.writeInteger(UInt8(truncatingIfNeeded: stream))
-    }
-
-    final func writeWindowUpdate(_ bytes: Int, on stream: UInt32) {
-        writeHead(.windowUpdate, on: stream, length: 4)
-        output.writeInteger(UInt32(truncatingIfNeeded: bytes))
-    }
-
-    final func writeGoAway(_ code: HTTP2Code, _ reason: String = "") {
-        writeHead(.goAway, length: 8 + reason.utf8.count)
-        // The last stream ID must never increase (§6.8).
-        lastTaken = min(lastTaken, isServer ? lastStreamID : 0)
-        output.writeMultipleIntegers(lastTaken, code.number)
-        output.writeString(reason)
-    }
-
-    final func writePing(_ content: UInt64, isAck: Bool = false) {
-        writeHead(.ping, flags: isAck ? FrameHead.ack : 0, length: 8)
-        output.writeInteger(content)
+        sendBlockedData()
+        transport.flushToSocket()
     }
 }

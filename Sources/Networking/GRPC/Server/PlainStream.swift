@@ -1,5 +1,6 @@
 import Basics
 import NIOCore
+import NIOHTTP2
 
 /// The stream of a plain HTTP request, as opposed to a gRPC call. Confined to the connection's event loop.
 final class PlainStream: ConnectionStream, HTTP2Stream {
@@ -19,7 +20,7 @@ final class PlainStream: ConnectionStream, HTTP2Stream {
     /// Whether the stream is being reset because the client stopped reading.
     var isUnread = false
 
-    init(id: UInt32, connection: ServerConnection, heldBytes: Int) {
+    init(id: HTTP2StreamID, connection: ServerConnection, heldBytes: Int) {
         self.connection = connection
         self.heldBytes = heldBytes
         super.init(id: id)

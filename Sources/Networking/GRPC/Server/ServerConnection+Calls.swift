@@ -1,11 +1,12 @@
 import NIOCore
 import NIOHPACK
+import NIOHTTP2
 
 extension ServerConnection {
     // MARK: Requests
 
     /// Starts a call. Invalid calls are rejected with the same messages as in grpc-go.
-    func begin(_ fields: RequestHeaders, _ headers: HPACKHeaders, isEnd: Bool, id: UInt32) {
+    func begin(_ fields: RequestHeaders, _ headers: HPACKHeaders, isEnd: Bool, id: HTTP2StreamID) {
         guard let context else { return }
         let responseContentType = CallHeaders.responseContentType(to: fields.contentType)
         if responseContentType == nil, let requests {
@@ -22,7 +23,6 @@ extension ServerConnection {
             reader: MessageReader(bytesMax: configuration.maxMessageBytes, encoding: fields.encoding),
             connection: self, eventLoop: context.eventLoop, ownBytes: ownBytes)
         stream.remoteEnded = isEnd
-        stream.bodyLeft = fields.bodyLength
         add(stream)
         if responseContentType == nil {
             let type = fields.contentType ?? ""
@@ -52,10 +52,9 @@ extension ServerConnection {
         .resourceExhausted, "etcdserver: the memory limit for in-flight requests and responses was reached")
 
     private func begin(_ stream: ServerStream, _ fields: RequestHeaders, _ headers: HPACKHeaders) {
-        guard let method = fields.handler ?? server.routes.method(fields.path) else {
+        guard let method = server.routes.method(fields.path) else {
             return finish(stream, server.routes.unknownMethodStatus(fields.path))
         }
-        fields.handler = method
         let call = GRPCCall(path: fields.path, fields: headers, peer: peer, arrival: arrival)
         switch method {
         case .immediate, .immediateOrLater, .unary:
@@ -238,7 +237,6 @@ extension ServerConnection {
         guard let context else { return }
         let length = message.readableBytes
         send(MessageFraming.prefixBytes + length, messages: 1, on: stream) {
-            guard !trySendImmediately(0, UInt32(truncatingIfNeeded: length), message, on: stream) else { return }
             let (first, rest) = MessageFraming.frames(of: message, allocator: context.channel.allocator)
             sendData(first, on: stream)
             if let rest { sendData(rest, on: stream) }
@@ -278,7 +276,7 @@ extension ServerConnection {
         }
         if !stream.headSent {
             stream.headSent = true
-            sendFields(CallHeaders.responseHead(contentType: stream.responseContentType), on: stream)
+            sendHeaders(CallHeaders.responseHead(contentType: stream.responseContentType), on: stream)
         }
         let hadNothing = stream.unsentBytes == 0
         stream.unsentBytes += count
@@ -297,7 +295,7 @@ extension ServerConnection {
             finish(stream, status, CallHeaders.trailers(status))
         } else {
             var fields = CallHeaders.trailersOnly(status, contentType: stream.responseContentType)
-            if offersEncodings { fields.add("grpc-accept-encoding", "identity") }
+            if offersEncodings { fields.add(name: "grpc-accept-encoding", value: "identity") }
             finish(stream, status, fields)
         }
     }
@@ -308,7 +306,7 @@ extension ServerConnection {
         finish(stream, status, CallHeaders.trailersOnly(status, contentType: CallHeaders.contentType, http: http))
     }
 
-    private func finish(_ stream: ServerStream, _ status: GRPCStatus, _ trailers: HeaderBlock) {
+    private func finish(_ stream: ServerStream, _ status: GRPCStatus, _ trailers: HPACKHeaders) {
         if case .answering(let task) = stream.work { task.cancel() }
         stream.work = .finished
         stream.status = status.code
@@ -319,7 +317,7 @@ extension ServerConnection {
         stream.reader.drop()
         held.letGo(stream.heldRequestBytes)
         stream.heldRequestBytes = 0
-        sendFields(trailers, isLast: true, on: stream)
+        sendHeaders(trailers, isLast: true, on: stream)
         flushSoon()
     }
 }

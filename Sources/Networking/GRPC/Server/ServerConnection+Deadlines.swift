@@ -1,4 +1,5 @@
 import NIOCore
+import NIOHTTP2
 
 /// Checks the timeouts of all calls every few seconds. A timer per call would cost more than most calls do.
 extension ServerConnection {
@@ -50,7 +51,7 @@ extension ServerConnection {
             context.close(promise: nil)
         } else if now - lastRead > TimeAmount(configuration.keepaliveInterval) {
             pingSent = now
-            writePing(1)
+            writePing()
         }
     }
 }

@@ -1,6 +1,7 @@
 import Basics
 import NIOCore
 import NIOHPACK
+import NIOHTTP2
 
 /// Plain HTTP requests: the connection manages their streams, and `requests` produces the responses.
 extension ServerConnection {
@@ -10,7 +11,7 @@ extension ServerConnection {
 
     /// Creates the stream for a plain request and passes it to `requests`.
     func begin(
-        _ fields: RequestHeaders, _ headers: HPACKHeaders, isEnd: Bool, id: UInt32,
+        _ fields: RequestHeaders, _ headers: HPACKHeaders, isEnd: Bool, id: HTTP2StreamID,
         for requests: any HTTP2RequestHandlerFactory
     ) {
         var head = HTTP2Head(
@@ -27,7 +28,6 @@ extension ServerConnection {
         }
         let stream = PlainStream(id: id, connection: self, heldBytes: bytes)
         stream.remoteEnded = isEnd
-        stream.bodyLeft = fields.bodyLength
         let request = requests.request(on: stream)
         stream.request = request
         add(stream)
@@ -46,8 +46,9 @@ extension ServerConnection {
     func send(status: Int, _ fields: [(name: String, value: String)], isLast: Bool, on stream: PlainStream) {
         guard !stream.isFinished, stream.request != nil else { return }
         stream.isFinished = isLast
-        sendFields(
-            HeaderBlock([(":status", String(status))] + fields.map { ($0.name, $0.value) }), isLast: isLast, on: stream)
+        sendHeaders(
+            HPACKHeaders(unindexed: [(":status", String(status))] + fields.map { ($0.name, $0.value) }), isLast: isLast,
+            on: stream)
         flushSoon()
     }
 
@@ -61,7 +62,7 @@ extension ServerConnection {
     }
 
     /// Resets a stream and drops the rest of its response.
-    func breakOff(_ stream: PlainStream, _ code: HTTP2Code) {
+    func breakOff(_ stream: PlainStream, _ code: HTTP2ErrorCode) {
         stream.isFinished = true
         reset(stream, code)
         flushSoon()

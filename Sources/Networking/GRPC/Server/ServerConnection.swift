@@ -1,6 +1,7 @@
 import Basics
 import NIOCore
 import NIOHPACK
+import NIOHTTP2
 
 /// The channel handler for one server connection and its calls. Confined to the connection's event loop.
 ///
@@ -65,18 +66,15 @@ final class ServerConnection: HTTP2Connection {
             now: now)
         super.init(
             isServer: true, streamWindow: 262_144, connectionWindow: 1_048_576,
-            fieldBytesMax: server.configuration.headerBytesMax,
-            settings: [(.maxConcurrentStreams, server.configuration.maxStreams)])
+            maxHeaderBytes: server.configuration.headerBytesMax,
+            settings: [HTTP2Setting(parameter: .maxConcurrentStreams, value: server.configuration.maxStreams)])
     }
 
     // MARK: Lifecycle
 
     override func started(_ context: ChannelHandlerContext) { startChecking(context) }
 
-    override func channelInactive(context: ChannelHandlerContext) {
-        end()
-        context.fireChannelInactive()
-    }
+    override func disconnected() { end() }
 
     override func handlerRemoved(context: ChannelHandlerContext) {
         end()
@@ -96,7 +94,7 @@ final class ServerConnection: HTTP2Connection {
         callClosed()
     }
 
-    override func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
+    override func receivedEvent(_ event: Any, context: ChannelHandlerContext) {
         if event is ChannelShouldQuiesceEvent {
             drain()
         } else if event as? ChannelEvent == .inputClosed {
@@ -122,7 +120,7 @@ final class ServerConnection: HTTP2Connection {
         flushNow()
     }
 
-    override func failed(_ code: HTTP2Code, _ reason: String) {
+    override func failed(_ code: HTTP2ErrorCode, _ reason: String) {
         metrics.count { counters in
             switch code {
             case .noError: break
@@ -135,16 +133,16 @@ final class ServerConnection: HTTP2Connection {
 
     private func closeGracefully() {
         guard phase != .ended, let context else { return }
+        // `NIOHTTP2Handler` releases blocked data only while the channel is writable, and `end` stops charging it to
+        // the memory budget.
+        let retainsData = !context.channel.isWritable && streams.values.contains(where: \.hasBlockedData)
         end()
-        farewell(context.channel)
+        if retainsData { context.close(promise: nil) } else { farewell(context.channel) }
     }
 
     // MARK: Reading
 
-    override func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-        pingSent = nil
-        super.channelRead(context: context, data: data)
-    }
+    override func receivedBytes() { pingSent = nil }
 
     override func finishedReading() {
         guard !ready.isEmpty else { return }
@@ -152,9 +150,9 @@ final class ServerConnection: HTTP2Connection {
         ready.removeAll(keepingCapacity: true)
     }
 
-    override func received(_ kind: FrameKind?) {
+    override func receivedOverhead(isPing: Bool) {
         // gRPC clients recognize this text and ping less often.
-        spend(kind == .ping ? "too_many_pings" : "too many control frames")
+        spend(isPing ? "too_many_pings" : "too many control frames")
     }
 
     func spend(_ reason: String) {
@@ -168,17 +166,13 @@ final class ServerConnection: HTTP2Connection {
         if resets > configuration.maxResets { goAway(.enhanceYourCalm, "too many resets") }
     }
 
-    override func opened(_ id: UInt32, _ fields: ReceivedHeaders, isLast: Bool) {
+    override func opened(_ id: HTTP2StreamID, _ fields: HPACKHeaders, isLast: Bool) {
         guard phase == .serving else { return writeReset(id, .refusedStream) }
-        guard streams.count < configuration.maxStreams else {
-            writeReset(id, .refusedStream)
-            return spend("too many streams")
-        }
-        guard let request = fields.request, !isLast || (request.bodyLength ?? 0) == 0 else {
+        guard let request = RequestHeaders(fields) else {
             writeReset(id, .protocolError)
             return spend("too many malformed requests")
         }
-        begin(request, fields.fields, isEnd: isLast, id: id)
+        begin(request, fields, isEnd: isLast, id: id)
     }
 
     override func received(_ fields: HPACKHeaders, isLast: Bool, on stream: ConnectionStream) { requestEnded(stream) }
@@ -213,7 +207,7 @@ final class ServerConnection: HTTP2Connection {
 
     override func sent(_ bytes: Int, isLast: Bool, on stream: ConnectionStream) {
         // Tiny frames forced by a small window earn no tokens, so the client pays for each window update.
-        if isLast || bytes >= Self.tinyBytes || stream.pieces.isEmpty { budget.sentFrame() }
+        if isLast || bytes >= Self.tinyBytes || !stream.hasBlockedData { budget.sentFrame() }
         guard let call = stream as? ServerStream else {
             if let request = stream as? PlainStream { sent(bytes, isLast: isLast, on: request) }
             return
@@ -227,12 +221,12 @@ final class ServerConnection: HTTP2Connection {
         if call.isBlocked, call.unsentBytes <= configuration.unsentBytesLow { unblocked.append(call) }
     }
 
-    override func sentReset(_ code: HTTP2Code) {
+    override func sentReset(_ code: HTTP2ErrorCode) {
         if code != .noError { metrics.count { $0.streamsReset += 1 } }
     }
 
     /// Runs the work that was deferred during writes.
-    override func settle() {
+    override func runDeferredWork() {
         guard phase != .ended else { return }
         if isConnectionBlocked, unsentBytes <= Self.connectionUnsentHigh / 2 {
             isConnectionBlocked = false
@@ -263,7 +257,7 @@ final class ServerConnection: HTTP2Connection {
         }
     }
 
-    override func closed(_ stream: ConnectionStream, _ code: HTTP2Code?) {
+    override func closed(_ stream: ConnectionStream, _ code: HTTP2ErrorCode?) {
         guard let stream = stream as? ServerStream else {
             if let request = stream as? PlainStream { closed(request) }
             return

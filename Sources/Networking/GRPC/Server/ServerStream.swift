@@ -1,4 +1,5 @@
 import NIOCore
+import NIOHTTP2
 
 /// The server side of one call. Confined to the connection's event loop.
 final class ServerStream: ConnectionStream, GRPCServerStream {
@@ -47,7 +48,7 @@ final class ServerStream: ConnectionStream, GRPCServerStream {
     var deadline: Scheduled<Void>?
 
     init(
-        id: UInt32, responseContentType: String, reader: MessageReader, connection: ServerConnection,
+        id: HTTP2StreamID, responseContentType: String, reader: MessageReader, connection: ServerConnection,
         eventLoop: any EventLoop, ownBytes: Int
     ) {
         self.ownBytes = ownBytes
