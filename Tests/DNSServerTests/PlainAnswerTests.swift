@@ -126,7 +126,7 @@ import Testing
         #expect(try harness.ask(name, .txt).answers.count == 1)
     }
 
-    /// Exercises the cached member lists in `KnownMembers`.
+    /// Exercises the cached member lists in `MemberCache`.
     @Test("Responses contain exactly the current members after any change")
     func changes() throws {
         var random = SeededRandom(test: "PlainAnswerTests.changes")

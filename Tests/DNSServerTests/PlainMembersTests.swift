@@ -78,7 +78,7 @@ import Testing
                     let known = server.view.look { look(&$0) }
                     let new = server.view.look { tree in
                         let kept = tree.known
-                        tree.known = KnownMembers()
+                        tree.known = MemberCache()
                         defer { tree.known = kept }
                         return look(&tree)
                     }

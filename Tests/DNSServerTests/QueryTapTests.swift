@@ -56,7 +56,7 @@ import Testing
     }
 
     @Test("A concurrent writer and reader corrupt nothing and account for every entry")
-    func atOnce() async throws {
+    func changesPerLock() async throws {
         let tap = QueryTap(.all, of: .messages)
         let ring = tap.makeRing()
         let count = 50_000

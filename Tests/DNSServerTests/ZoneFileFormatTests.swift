@@ -11,8 +11,8 @@ import Testing
     /// Parses `text` as `zones/t.test.zone`, with `files` available for inclusion.
     static func parse(_ text: String, files: [String: String] = [:]) throws -> Zone {
         try ZoneFileParser.parse(Array(text.utf8), file: "zones/t.test.zone") {
-            path, octetsMax throws(IncludedFile.Unreadable) in
-            guard let text = files[path], text.utf8.count <= octetsMax else {
+            path, maxBytes throws(IncludedFile.Unreadable) in
+            guard let text = files[path], text.utf8.count <= maxBytes else {
                 throw IncludedFile.Unreadable(why: "does not exist")
             }
             return Array(text.utf8)

@@ -61,11 +61,11 @@ extension Resolver {
         }
         if sections.answers.isEmpty, let unsure {
             if isIncomplete {
-                sections.end = knowsSome ? .notAsked : .unanswered
+                sections.end = knowsSome ? .notQueried : .unanswered
             } else if !knowsSome {
                 // Return a CNAME to one host, which the client may be able to resolve, instead of denying them all.
                 // Don't if any host is known: A and AAAA may differ, and a CNAME for one type would hide the other.
-                sections.end = mayAlias ? unsure.end : .notAsked
+                sections.end = mayAlias ? unsure.end : .notQueried
                 if mayAlias && isAsked {
                     sections.answers = [unsure.alias]
                     lookup.notes?.use(unsure.member)

@@ -11,7 +11,7 @@ enum ChainEnd {
     /// The last name is delegated, so the client gets a referral (RFC 1034 section 4.3.2, step 3b).
     case delegated(ZoneNode)
     /// The last name was not resolved: it is external and not forwarded, or it is a synthesized name.
-    case notAsked
+    case notQueried
     /// The last name is external and no upstream responded, or it belongs to the registry, which is not loaded yet.
     case unanswered
     /// The chain loops or is too long.
@@ -21,7 +21,7 @@ enum ChainEnd {
     /// cache.
     var isInconclusive: Bool {
         switch self {
-        case .delegated, .notAsked, .unanswered: true
+        case .delegated, .notQueried, .unanswered: true
         case .records, .denied, .lost: false
         }
     }
@@ -47,7 +47,7 @@ extension Resolver {
         lookup.dependsOnOthers = true
         if let from = chain.last { lookup.notes?.note(alias: from, to: folded) }
         // Don't reveal whether a name of another tenant exists.
-        guard domains.mayShow(folded, lookup.tenant) else { return Sections(end: .notAsked) }
+        guard domains.mayShow(folded, lookup.tenant) else { return Sections(end: .notQueried) }
         if !lookup.knowsRegistry, isInRegistryDomain(folded) {
             lookup.validUntil = min(lookup.validUntil, lookup.now + Self.sampleMilliseconds)
             return Sections(end: .unanswered)
@@ -58,7 +58,7 @@ extension Resolver {
         }
         let exact = zone == nil && lookup.tenant != Domains.defaultTenant ? nil : exactLocation(of: folded)
         if exact?.node == nil, exact?.file?.hasRecords != true, isSynthesized(folded, &lookup) {
-            return Sections(end: .notAsked)
+            return Sections(end: .notQueried)
         }
         guard let place = exact ?? coveringWildcard(folded) else {
             guard let zone else { return outside(target, types: types, &lookup) }
@@ -110,7 +110,7 @@ extension Resolver {
         lookup.notes?.note(cut, .dname, at: name)
         let redirection = PlainRecord(owner: cut.node.name, type: .dname, ttl: set.ttl, data: .bytes(target))
         let renamed = name.dropLast(cut.node.nameLength) + target
-        guard renamed.count <= TreeName.octetsMax else {
+        guard renamed.count <= TreeName.maxBytes else {
             return Sections(answers: [redirection], unifiesTTL: false, end: .denied(.yxDomain, zone: nil))
         }
         let alias = PlainRecord(owner: name, type: .cname, ttl: set.ttl, data: .name(Array(renamed)))
@@ -123,7 +123,7 @@ extension Resolver {
 
     /// Returns the upstream records for a name outside our zones.
     private func outside(_ name: [UInt8], types: Set<RRType>, _ lookup: inout Lookup) -> Sections {
-        var sections = Sections(end: .notAsked)
+        var sections = Sections(end: .notQueried)
         for type in types.sorted(by: { $0.rawValue < $1.rawValue }) {
             guard let answer = external(name, type, &lookup) else { continue }
             sections.answers += answer.records.map(Self.plain)
@@ -186,7 +186,7 @@ extension Resolver {
         switch end {
         case .denied(_, let zone): zone.flatMap { zones.zones[$0] }?.authority.isDomain ?? false
         case .lost: true
-        case .records, .delegated, .notAsked, .unanswered: false
+        case .records, .delegated, .notQueried, .unanswered: false
         }
     }
 

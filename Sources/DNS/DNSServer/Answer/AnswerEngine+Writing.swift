@@ -111,7 +111,7 @@ extension AnswerEngine {
             rotation = Rotation(block, from: block.firstTurning, end: answers, random: nextRandom())
         }
         let isPlain = !parsed.hasEDNS && output.limit <= WireFormat.maxClassicUDPSize
-        let maxAnswers = isPlain && flags & AnswerBlock.Flag.limitsAnswerCount != 0 ? AnswerBlock.fewAnswers : answers
+        let maxAnswers = isPlain && flags & AnswerBlock.Flag.limitsAnswerCount != 0 ? AnswerBlock.maxAnswersWithoutEDNS : answers
         if bytes > room || answers > maxAnswers {
             additionals = 0
             bytes = block.start(answers &+ authorities)

@@ -69,7 +69,7 @@ struct AnswerEngine: ~Copyable {
     /// Whether any expired leases are being preserved.
     var preserves = false
     /// Whether the registry is known to be current, so that its cached responses may be served.
-    private var isVouchedFor = true
+    private var isRegistryCurrent = true
     /// Whether a cached response can be served with no further checks: there are no client restrictions, stub zones,
     /// preserved leases or response variants.
     private var isSimple = false
@@ -118,9 +118,9 @@ struct AnswerEngine: ~Copyable {
         maxTTL = deadlines.maxAnswerSeconds
         preserves = deadlines.preservedCount > 0
         self.unixSeconds = unixSeconds
-        isVouchedFor = view.isVouchedFor(now: now)
+        isRegistryCurrent = view.isRegistryCurrent(now: now)
         hasStubs = stubs?.isActive == true
-        isSimple = !isGuarded && isVouchedFor && !preserves && !hasStubs && !hasDNSSECVariant
+        isSimple = !isGuarded && isRegistryCurrent && !preserves && !hasStubs && !hasDNSSECVariant
         if view.configurationCount != configurationCount { reloadConfiguration() }
         view.epochs.enter(reader)
         zones = view.zones
@@ -317,7 +317,7 @@ struct AnswerEngine: ~Copyable {
         _ parsed: ParsedQuery, hash: UInt64, query: UnsafeRawPointer, to output: ResponseBuffer,
         client: @autoclosure () -> ClientAddress
     ) -> AnswerResult? {
-        guard isVouchedFor else { return nil }
+        guard isRegistryCurrent else { return nil }
         let folded = unsafe foldedBytes
         var node = unsafe table.find(folded, parsed.nameLength, hash)
         if node == nil {

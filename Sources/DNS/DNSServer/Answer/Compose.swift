@@ -16,7 +16,7 @@ extension Resolver {
         let additionals = deduplicated(sections.additionals, lookup).filter { !answers.contains(shortly: $0) }
         for record in Self.aliasesFirst(additionals) {
             writer.append(record, at: places[record.owner])
-            if writer.body.count > BodyWriter.octetsMax {
+            if writer.body.count > BodyWriter.maxBytes {
                 // Drop the whole additional section if it doesn't fit, as SkyDNS does. A partial one would look
                 // complete.
                 writer.rollBack(records: answer.answerCount + answer.authorityCount)
@@ -117,7 +117,7 @@ extension Resolver {
 
 extension BodyWriter {
     /// The maximum body size that still fits in a DNS message with the longest question and an OPT record.
-    static let octetsMax = 65_000
+    static let maxBytes = 65_000
 
     /// Appends whole records while they fit, and returns false if any were omitted. If `rotating` is true the records
     /// will be rotated, so they never point to each other.
@@ -128,7 +128,7 @@ extension BodyWriter {
         for record in more {
             let before = records.count
             append(record, at: rotating ? fixed[record.owner] : places[record.owner])
-            if body.count > Self.octetsMax {
+            if body.count > Self.maxBytes {
                 rollBack(records: before)
                 return false
             }

@@ -226,7 +226,7 @@ extension Resolver {
         case .unanswered where found.answers.isEmpty:
             rcode = .servFail
             sections.isAuthoritative = false
-        case .records, .notAsked, .unanswered, .lost: break
+        case .records, .notQueried, .unanswered, .lost: break
         }
         var answer = compose(sections, &lookup)
         answer.rcode = rcode

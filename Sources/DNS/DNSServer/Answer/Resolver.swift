@@ -60,7 +60,7 @@ struct Resolver {
 
     /// Whether a negative result may be wrong because the zone file failed to load and no registration has the name.
     /// Registered names still get NODATA for missing types.
-    func isInDoubt(_ resolution: Resolution, _ lookup: inout Lookup) -> Bool {
+    func isUnreliableNegative(_ resolution: Resolution, _ lookup: inout Lookup) -> Bool {
         guard resolution.isNegative, let zone = zone(of: lookup.question).flatMap({ zones.zones[$0] }),
             !zone.authority.isKnown
         else { return false }

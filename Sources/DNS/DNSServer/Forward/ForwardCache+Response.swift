@@ -20,7 +20,7 @@ extension ForwardCache {
             type: RRType, rcode: RCODE, body: ArraySlice<UInt8>, records: [Record], answerCount: Int,
             rotating: Range<Int>, since: Int64, until end: Int64
         ) {
-            guard body.count <= BodyWriter.octetsMax else { return nil }
+            guard body.count <= BodyWriter.maxBytes else { return nil }
             var answer = ComposedAnswer(type: type, rcode: rcode, authoritative: false)
             answer.cachedSince = since
             answer.validUntil = end - 1

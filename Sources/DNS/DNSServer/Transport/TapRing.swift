@@ -17,7 +17,7 @@ final class TapRing: @unchecked Sendable {
     /// The size of a DNS header. Unless `isWhole`, only this much of a response is stored, and `questionEnd` bytes of a
     /// query.
     static let headerSize = 12
-    static let questionEnd = headerSize + TreeName.octetsMax + 4
+    static let questionEnd = headerSize + TreeName.maxBytes + 4
 
     /// Whether the ring stores complete messages, including upstream ones.
     let isWhole: Bool

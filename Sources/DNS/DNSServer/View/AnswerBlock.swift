@@ -77,7 +77,7 @@ struct AnswerBlock {
         static let dnssec: UInt16 = 8192
     }
     /// The answer limit for UDP clients without EDNS, like Consul's `udp_answer_limit`.
-    static let fewAnswers = 3
+    static let maxAnswersWithoutEDNS = 3
     private static let recordSize = 4
     private static let slotSize = 4
     private static let extensionSize = 24

@@ -38,7 +38,7 @@ struct ComposedAnswer: Sendable {
     var rotatingAdditionals = 0..<0
     /// Whether records were omitted, which sets TC.
     var isPartial = false
-    /// Whether UDP clients without EDNS get at most `AnswerBlock.fewAnswers` answers.
+    /// Whether UDP clients without EDNS get at most `AnswerBlock.maxAnswersWithoutEDNS` answers.
     var limitsAnswerCount = false
     var answerCount = 0
     var authorityCount = 0

@@ -42,7 +42,7 @@ extension DNSView {
                 lookup.notes = notes
             }
             // False if the registry is not loaded yet or may be out of date.
-            lookup.knowsRegistry = base.hasContent && isVouchedFor(now: now)
+            lookup.knowsRegistry = base.hasContent && isRegistryCurrent(now: now)
             lookup.awaitsSource = awaitsSource
             let resolver = self.resolver(base, &lookup)
             if !lookup.knowsRegistry, resolver.isInRegistryDomain(question) { return .failure(.notReady) }
@@ -53,7 +53,7 @@ extension DNSView {
                 isLast = true
                 continue
             }
-            if resolver.isInDoubt(resolution, &lookup) { return .failure(.invalidData) }
+            if resolver.isUnreliableNegative(resolution, &lookup) { return .failure(.invalidData) }
             switch resolution {
             case .nxdomain where resolver.mayBeInUnreadSource(question, lookup): return .failure(.notReady)
             case .nxdomain(let zone): return .nxdomain(zone: zone)

@@ -32,7 +32,7 @@ package final class DNSView: RegistryObserver, Sendable {
     private let sourcePending = Atomic<Bool>(false)
     /// `filled` and not `sourcePending`, so that the fast path needs only one load.
     private let complete = Atomic<Bool>(true)
-    private let vouchedUntil = Atomic<Int64>(.max)
+    private let currentUntil = Atomic<Int64>(.max)
     /// Held while the zones are replaced.
     private let parts: Mutex<Parts>
     private let current: Mutex<ViewConfiguration>
@@ -109,11 +109,11 @@ package final class DNSView: RegistryObserver, Sendable {
         // Apply a batch that adds or removes names atomically, so that a replaced registration is never seen as
         // missing. In-place updates are applied in parts to let readers take the lock. Readers may then briefly see a
         // mix of old and new data, as they would through a cache.
-        let atOnce = changes.allSatisfy(\.isInPlace) ? Self.replacementsPerLock : changes.count
+        let changesPerLock = changes.allSatisfy(\.isInPlace) ? Self.replacementsPerLock : changes.count
         var rest = changes[...]
         while !rest.isEmpty {
-            let part = rest.prefix(atOnce)
-            rest = rest.dropFirst(atOnce)
+            let part = rest.prefix(changesPerLock)
+            rest = rest.dropFirst(changesPerLock)
             state.withLock { if $0.apply(part) { noteChange(&$0) } }
         }
     }
@@ -235,7 +235,7 @@ package final class DNSView: RegistryObserver, Sendable {
     ///
     /// The component that keeps the registry in sync calls this repeatedly. After the deadline, registry domains get
     /// SERVFAIL, so that a process that was paused does not serve instances that have since expired.
-    package func vouch(until: Int64) { vouchedUntil.store(until, ordering: .relaxed) }
+    package func vouch(until: Int64) { currentUntil.store(until, ordering: .relaxed) }
 
     /// Reserves the names of the instances that were removed during the last hour, for the rest of that hour. Call this
     /// before the view observes the registry.
@@ -286,7 +286,7 @@ package final class DNSView: RegistryObserver, Sendable {
     /// Reads the state under the lock. `body` must be quick.
     func read<Result: Sendable>(_ body: (borrowing ViewState) -> Result) -> Result { state.withLock { body($0) } }
 
-    /// The numbers of names in the tree, retired blocks and entries in `KnownMembers`.
+    /// The numbers of names in the tree, retired blocks and entries in `MemberCache`.
     package var counts: (names: Int, retired: Int, known: Int) {
         state.withLock { ($0.tree.nameCount, $0.tree.retired.count, $0.tree.known.count) }
     }
@@ -356,7 +356,7 @@ package final class DNSView: RegistryObserver, Sendable {
 
     /// Whether the registry is known to be current. See `vouch(until:)`.
     @inline(__always)
-    func isVouchedFor(now: Int64) -> Bool { now <= vouchedUntil.load(ordering: .relaxed) }
+    func isRegistryCurrent(now: Int64) -> Bool { now <= currentUntil.load(ordering: .relaxed) }
 
     /// Whether the registry has been loaded.
     @inline(__always)

@@ -60,7 +60,7 @@ struct EntryNames {
     private func plainName(_ id: String, _ service: String, _ qualifier: String?, under domain: [UInt8]) -> [UInt8]? {
         let qualifierCount = qualifier.map { $0.utf8.count + 1 } ?? 0
         let count = id.utf8.count + service.utf8.count + 2 + qualifierCount + domain.count
-        guard count <= TreeName.octetsMax, Self.isLabel(id), Self.isLabel(service),
+        guard count <= TreeName.maxBytes, Self.isLabel(id), Self.isLabel(service),
             qualifier.map(Self.isLabel) ?? true
         else { return nil }
         var name: [UInt8] = []

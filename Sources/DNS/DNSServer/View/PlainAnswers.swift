@@ -100,7 +100,7 @@ extension Resolver {
                 writer.put(name)
             }
             writer.end(rdata: start)
-            guard writer.body.count <= BodyWriter.octetsMax else { return false }
+            guard writer.body.count <= BodyWriter.maxBytes else { return false }
         }
         // As in `compose`, pointers have a limited range, and the additional section is complete or absent.
         let reaches = writer.messageBytes <= 0x4000
@@ -111,7 +111,7 @@ extension Resolver {
                 deadlineSlot: member.deadlineSlot)
             writer.put32(member.address)
             writer.end(rdata: start)
-            guard writer.body.count <= BodyWriter.octetsMax else {
+            guard writer.body.count <= BodyWriter.maxBytes else {
                 writer.rollBack(records: members.count)
                 break
             }

@@ -36,7 +36,7 @@ struct PlainMember: Hashable, Sendable {
 ///
 /// Recomposing a response then visits only the changed nodes. Reading all members again would take several times as
 /// long as the rest of composing.
-struct KnownMembers {
+struct MemberCache {
     /// A changed node at or below a cached name.
     fileprivate struct ChangedNode {
         let place: ViewTree.Index
@@ -57,7 +57,7 @@ struct KnownMembers {
             guard let count = changed?.count else { return }
             if let known = changed?.firstIndex(where: { $0.place == place }) {
                 if hasMoved { changed?[known].hasMoved = true }
-            } else if count < KnownMembers.maxChanged {
+            } else if count < MemberCache.maxChanged {
                 changed?.append(ChangedNode(place: place, hasMoved: hasMoved))
             } else {
                 changed = nil
@@ -193,7 +193,7 @@ extension ViewTree {
     /// Returns the updates for members whose nodes have changed, or nil if an unchanged member has the address of a
     /// renewed or new one.
     private static func updates(
-        of members: [PlainMember], _ changed: [KnownMembers.ChangedNode], _ renewed: [PlainMember],
+        of members: [PlainMember], _ changed: [MemberCache.ChangedNode], _ renewed: [PlainMember],
         _ new: [PlainMember]
     ) -> [MemberUpdate]? {
         let places = changed.reduce(0) { $0 | bit($1.place) }
@@ -221,7 +221,7 @@ extension ViewTree {
 
     /// Returns a name's members in tree order, or nil if any is not plain. Visits every node but reads only the
     /// registrations that have changed.
-    private mutating func lookUp(below top: Index, count: Int, _ known: KnownMembers.Members) -> [PlainMember]? {
+    private mutating func lookUp(below top: Index, count: Int, _ known: MemberCache.Members) -> [PlainMember]? {
         var nextKnown = 0
         var members: [PlainMember] = []
         members.reserveCapacity(count)

@@ -5,7 +5,7 @@
 /// lowercased or written to a response.
 enum TreeName {
     static let root: [UInt8] = [0]
-    static let octetsMax = 255
+    static let maxBytes = 255
 
     /// Builds a name from labels, leaf first. Returns nil if a label is empty, or if a label or the name is too long.
     static func make(labels: [[UInt8]]) -> [UInt8]? {
@@ -16,13 +16,13 @@ enum TreeName {
             name.append(contentsOf: label)
         }
         name.append(0)
-        return name.count <= octetsMax ? name : nil
+        return name.count <= maxBytes ? name : nil
     }
 
     /// Prepends `labels` to an existing name. Returns nil if the result is invalid.
     static func make(labels: [[UInt8]], under parent: [UInt8]) -> [UInt8]? {
         let count = labels.reduce(parent.count) { $0 + 1 + $1.count }
-        guard count <= octetsMax, labels.allSatisfy({ (1...63).contains($0.count) }) else { return nil }
+        guard count <= maxBytes, labels.allSatisfy({ (1...63).contains($0.count) }) else { return nil }
         var name: [UInt8] = []
         name.reserveCapacity(count)
         for label in labels {

@@ -91,7 +91,7 @@ struct ViewTree {
     var upcomingChange: UInt64 = 0
     /// The number of names visited by the current read (`ViewTree+Reads`).
     var steps = 0
-    var known = KnownMembers()
+    var known = MemberCache()
     /// The claims on each derived name.
     var claims: [[UInt8]: Claim] = [:]
     var reserved: ReservedNames

@@ -43,8 +43,8 @@ struct ZoneReader {
             unsafe reader.block.store(zone.template.block.address, at: place + EntryOffset.template)
             unsafe reader.block.store(zone.names.slots.address, at: place + EntryOffset.names)
             unsafe reader.block.store(stamps[number], at: place + EntryOffset.stamp)
-            let saysMore = zone.names.count > 1 || zone.hasCuts || zone.authority.hasOtherNames
-            unsafe reader.block.store(UInt32(saysMore ? 1 : 0), at: place + EntryOffset.hasNames)
+            let hasNamesBelowApex = zone.names.count > 1 || zone.hasCuts || zone.authority.hasOtherNames
+            unsafe reader.block.store(UInt32(hasNamesBelowApex ? 1 : 0), at: place + EntryOffset.hasNames)
         }
         return reader
     }
