@@ -27,7 +27,7 @@ import Testing
 
     @Test("Sampling takes one query every 100 ms, and 'all' takes every query")
     func choices() throws {
-        for (choice, count) in [(QueryTap.Choice.sampled, 10), (.all, 1000)] {
+        for (choice, count) in [(QueryTap.Selection.sampled, 10), (.all, 1000)] {
             let tap = QueryTap(choice)
             let rings = [tap.makeRing(), tap.makeRing()]
             let query = try Self.query("web.skydns.local")

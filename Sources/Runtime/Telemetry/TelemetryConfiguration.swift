@@ -5,13 +5,13 @@ package import Settings
 /// The values of `TelemetrySettings`, parsed and validated.
 package struct TelemetryConfiguration: Sendable {
     /// Which queries are logged, or nil if the query log is off.
-    let queryLog: QueryTap.Choice?
+    let queryLog: QueryTap.Selection?
     /// The query log's path, or nil for standard error.
     let queryLogFile: String?
     let dnstap: DnstapDestination
 
     package init(_ values: SettingValues) {
-        queryLog = values.value(TelemetrySettings.queryLog).flatMap(QueryTap.Choice.init)
+        queryLog = values.value(TelemetrySettings.queryLog).flatMap(QueryTap.Selection.init)
         queryLogFile = values.value(TelemetrySettings.queryLogFile)
         dnstap = values.value(TelemetrySettings.dnstap) ?? .off
     }

@@ -6,7 +6,7 @@ import Synchronization
 /// Each thread writes to its own ring buffer, without blocking or allocating. Entries that don't fit are dropped and
 /// counted.
 package final class QueryTap: Sendable {
-    package enum Choice: String, Sendable {
+    package enum Selection: String, Sendable {
         /// One query every 100 ms.
         case sampled
         case all
@@ -27,13 +27,13 @@ package final class QueryTap: Sendable {
     private let rings = Mutex<[TapRing]>([])
 
     /// - Parameter choice: Which queries to collect. Nil collects none until `use` is called.
-    package init(_ choice: Choice?, of extent: Extent = .questions) {
+    package init(_ choice: Selection?, of extent: Extent = .questions) {
         self.extent = extent
         sample = choice == .all && extent == .messages ? nil : QuerySampler(choice)
     }
 
     /// Changes which queries are collected. A tap created for all messages cannot be changed.
-    package func use(_ choice: Choice?) { sample?.use(choice) }
+    package func use(_ choice: Selection?) { sample?.use(choice) }
 
     /// Whether the tap collects any queries.
     package var isOn: Bool { sample?.isOn ?? true }
@@ -62,9 +62,9 @@ final class QuerySampler: Sendable {
     /// The earliest time for the next sample, in monotonic milliseconds.
     private let next = Atomic<Int64>(.min)
 
-    init(_ choice: QueryTap.Choice?) { self.choice = Atomic(Self.number(choice)) }
+    init(_ choice: QueryTap.Selection?) { self.choice = Atomic(Self.number(choice)) }
 
-    private static func number(_ choice: QueryTap.Choice?) -> Int {
+    private static func number(_ choice: QueryTap.Selection?) -> Int {
         switch choice {
         case nil: 0
         case .sampled: 1
@@ -72,7 +72,7 @@ final class QuerySampler: Sendable {
         }
     }
 
-    func use(_ choice: QueryTap.Choice?) { self.choice.store(Self.number(choice), ordering: .relaxed) }
+    func use(_ choice: QueryTap.Selection?) { self.choice.store(Self.number(choice), ordering: .relaxed) }
 
     var isOn: Bool { choice.load(ordering: .relaxed) != 0 }
 
