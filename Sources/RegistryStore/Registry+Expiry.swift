@@ -11,7 +11,7 @@ extension Registry {
     @discardableResult
     package func expireDue(at now: Moment? = nil) -> Receipt? {
         let ids = due.withLock { due in
-            if due.isEmpty { due = takeNeighbours(at: now)[...] }
+            if due.isEmpty { due = takeDueInKeyOrder(at: now)[...] }
             let part = due.prefix(limits.expiriesPerCall)
             due = due[part.endIndex...]
             return Array(part)
@@ -28,8 +28,8 @@ extension Registry {
     ///
     /// Many leases can expire together, after a process pause or when a rack loses power. In key order, consecutive
     /// removals touch the same parts of the indexes and the DNS view, which is faster.
-    private func takeNeighbours(at now: Moment?) -> [LeaseID] {
-        let due = takeDue(limit: Self.maxDueLeases, atOnce: limits.expiriesPerCall, at: now) { state, slot in
+    private func takeDueInKeyOrder(at now: Moment?) -> [LeaseID] {
+        let due = takeDue(limit: Self.maxDueLeases, perLockHold: limits.expiriesPerCall, at: now) { state, slot in
             (key: state.core.leases.owner(slot).first?.key ?? [], id: state.core.leases.id(slot))
         }
         return due.sorted { ByteOrder.compare($0.key, $1.key) < 0 }.map(\.id)

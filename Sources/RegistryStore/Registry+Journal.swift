@@ -6,29 +6,29 @@ extension Registry {
     /// Restores persisted content and returns the number of entries that could not be restored. Call this before any
     /// other write.
     package func restore(_ content: DurableContent, isRenamed: Bool) -> Int {
-        let (told, refused) = state.withLock { state in
+        let (notifications, refused) = state.withLock { state in
             // Nothing waits for the lock during startup, so leave these steps out of the metrics.
             defer { _ = state.core.steps.take() }
             let result = state.core.restore(content, isRenamed: isRenamed, now: clock.now)
-            return (state.tell([result.outcome]), result.refused)
+            return (state.publish([result.outcome]), result.refused)
         }
-        finish(told)
-        BackgroundResult.free(consume told)
+        finish(notifications)
+        BackgroundResult.free(consume notifications)
         return refused
     }
 
     /// Starts recording changes for persistence.
     ///
     /// - Parameters:
-    ///   - countMax: The maximum number of records. After an overflow, the next group is a full snapshot.
+    ///   - maxCount: The maximum number of records. After an overflow, the next group is a full snapshot.
     ///   - isWhole: Whether the first group is a full snapshot.
-    package func startJournal(countMax: Int, isWhole: Bool) {
+    package func startJournal(maxCount: Int, isWhole: Bool) {
         state.withLock { state in
-            var journal = StoreJournal(position: position, countMax: countMax)
+            var journal = StoreJournal(position: position, maxCount: maxCount)
             if isWhole { journal.overflow() }
             state.journal = journal
             _ = state.core.feed.takeUnpersistedPuts(persistedThrough: state.core.revision)
-            state.core.tombstones.news = TombstoneUpdates()
+            state.core.tombstones.pendingUpdates = TombstoneUpdates()
             state.core.leases.touched = []
             state.core.repeatedWrites.unsaved = [:]
         }
@@ -41,11 +41,11 @@ extension Registry {
     package func takeGroup(after known: Int64? = nil) -> DurableGroup? {
         let (group, content) = locked { state -> (DurableGroup?, StoreContent?) in
             guard let journal = state.journal else { return (nil, nil) }
-            let news = state.core.tombstones.takeUpdates()
+            let pendingUpdates = state.core.tombstones.takeUpdates()
             let touched = state.core.leases.takeTouched()
             let repeatedWrites = state.core.repeatedWrites.takeUnsaved()
             let hasLostPuts = state.core.feed.hasLostPuts
-            let unkept = state.core.feed.takeUnpersistedPuts(persistedThrough: known ?? 0)
+            let unpersisted = state.core.feed.takeUnpersistedPuts(persistedThrough: known ?? 0)
             if journal.hasOverflowed || hasLostPuts {
                 _ = state.journal?.take()
                 var group = state.core.emptyGroup(now: clock.now)
@@ -56,16 +56,16 @@ extension Registry {
             var group = state.core.emptyGroup(now: clock.now)
             group.position = journalPosition
             group.notes = state.journal?.take() ?? []
-            state.core.steps.add(unkept.count)
-            for entry in unkept where state.core.entry(entry.namespace, key: entry.key) === entry {
+            state.core.steps.add(unpersisted.count)
+            for entry in unpersisted where state.core.entry(entry.namespace, key: entry.key) === entry {
                 group.notes.append(.put(entry, ownLease: state.core.leases.ownLease(of: entry)))
             }
-            group.tombstones = news.made
-            group.forgotten = news.forgotten
+            group.tombstones = pendingUpdates.made
+            group.forgotten = pendingUpdates.forgotten
             group.repeatedWrites = repeatedWrites
             for id in touched.sorted() {
                 if let slot = state.core.leases.slot(of: LeaseID(id)) {
-                    group.leases.append(state.core.leases.kept(slot))
+                    group.leases.append(state.core.leases.durableLease(slot))
                 } else {
                     group.endedLeases.append(LeaseID(id))
                 }
@@ -92,7 +92,7 @@ extension Registry {
     /// The backlog to persist: the number of pending entry records or tombstone records, whichever is larger. It is at
     /// the journal's limit while a full snapshot is due.
     package var journalCount: Int {
-        locked { max($0.journal?.count ?? 0, $0.core.tombstones.news?.count ?? 0) }
+        locked { max($0.journal?.count ?? 0, $0.core.tombstones.pendingUpdates?.count ?? 0) }
     }
 
     /// Rejects writes that need persisting with `error`, or accepts them again if it is nil. Heartbeats and equal puts
@@ -114,10 +114,11 @@ extension Registry.State {
     mutating func enforceJournalLimit() {
         guard let journal else { return }
         let waiting = max(
-            core.tombstones.news?.count ?? 0, core.leases.touched?.count ?? 0, core.repeatedWrites.unsaved?.count ?? 0)
-        if waiting > journal.countMax { self.journal?.overflow() }
+            core.tombstones.pendingUpdates?.count ?? 0, core.leases.touched?.count ?? 0,
+            core.repeatedWrites.unsaved?.count ?? 0)
+        if waiting > journal.maxCount { self.journal?.overflow() }
         guard self.journal?.hasOverflowed == true, waiting > 0 else { return }
-        core.tombstones.news = TombstoneUpdates()
+        core.tombstones.pendingUpdates = TombstoneUpdates()
         core.leases.touched = []
         core.repeatedWrites.unsaved = [:]
     }

@@ -63,13 +63,13 @@ extension Registry {
         var done = 0
         while done < ids.count {
             let rest = ids[done...].prefix(Self.expiriesPerHold)
-            let (told, count) = locked { state in
+            let (notifications, count) = locked { state in
                 let ended = state.core.expire(rest, countedBy: ownerNode, maxKeys: Self.expiriesPerHold, now: clock.now)
-                return (state.tell(ended.outcomes), ended.count)
+                return (state.publish(ended.outcomes), ended.count)
             }
-            finish(told)
-            for outcome in told.outcomes { changes += outcome.receipt.changes }
-            revision = told.revision
+            finish(notifications)
+            for outcome in notifications.outcomes { changes += outcome.receipt.changes }
+            revision = notifications.revision
             done += count
             state.yieldToWaiters()
         }
@@ -83,20 +83,20 @@ extension Registry {
     ///
     /// - Parameter now: The time to compare deadlines with, or nil for the current time.
     package func dueLeases(limit: Int, at now: Moment? = nil) -> [DueLease] {
-        takeDue(limit: limit, atOnce: Self.expiriesPerHold, at: now) { state, slot in state.core.describe(slot) }
+        takeDue(limit: limit, perLockHold: Self.expiriesPerHold, at: now) { state, slot in state.core.describe(slot) }
     }
 
     /// Maps the expired leases that this node owns through `body`.
     ///
-    /// - Parameter atOnce: The most leases to process per lock hold.
+    /// - Parameter perLockHold: The most leases to process per lock hold.
     func takeDue<Value: Sendable>(
-        limit: Int, atOnce: Int = .max, at now: Moment?, _ body: (borrowing State, UInt32) -> Value
+        limit: Int, perLockHold: Int = .max, at now: Moment?, _ body: (borrowing State, UInt32) -> Value
     ) -> [Value] {
         var due: [Value] = []
         var isAll = false
         while !isAll, due.count < limit {
             let found = locked { state -> (values: [Value], isAll: Bool) in
-                let found = state.core.takeDue(now: now ?? clock.now, limit: min(limit - due.count, atOnce))
+                let found = state.core.takeDue(now: now ?? clock.now, limit: min(limit - due.count, perLockHold))
                 return (found.slots.map { body(state, $0) }, found.isAll)
             }
             due += found.values

@@ -12,16 +12,16 @@ extension Registry {
     ///     may go backwards.
     @discardableResult
     package func mirror(spaces: [MirroredSpace], revision: Int64, restarts: Bool = false) -> MirrorReceipt {
-        let (told, receipt) = locked { state in
+        let (notifications, receipt) = locked { state in
             let result = state.core.mirror(spaces, revision: revision, restarts: restarts, now: clock.now)
-            var told = state.tell([result.outcome])
+            var notifications = state.publish([result.outcome])
             // Wake all waiters, because the revisions that they are waiting for belong to the old history.
-            if restarts { told.waiters += state.waiters.takeAll() }
+            if restarts { notifications.waiters += state.waiters.takeAll() }
             let receipt = MirrorReceipt(
                 receipt: result.outcome.receipt, newLeases: result.newLeases, refused: result.refused)
-            return (told, receipt)
+            return (notifications, receipt)
         }
-        finish(told)
+        finish(notifications)
         return receipt
     }
 

@@ -40,15 +40,15 @@ extension Registry {
         }
         var position: Dot? = .first
         while let from = position {
-            let (told, resume, reasserted) = locked { state in
+            let (notifications, resume, reasserted) = locked { state in
                 let result = state.core.drop(
                     from: from, context: context, live: live, steps: Self.discardSteps, now: clock.now)
-                return (state.tell([result.outcome]), result.resume, result.reasserted)
+                return (state.publish([result.outcome]), result.resume, result.reasserted)
             }
-            finish(told)
+            finish(notifications)
             progress.reasserted += reasserted
-            progress.dropped += told.outcomes[0].receipt.changes.count - reasserted
-            progress.receipt.add(told.outcomes[0].receipt)
+            progress.dropped += notifications.outcomes[0].receipt.changes.count - reasserted
+            progress.receipt.add(notifications.outcomes[0].receipt)
             position = resume
             state.yieldToWaiters()
         }
@@ -64,7 +64,7 @@ extension Registry {
                 let stale = state.core.staleEntries(from: from, context: context, live: live, steps: Self.discardSteps)
                 var found: [DurableEntry] = []
                 for entry in stale.entries where !state.core.isRenewedLocally(entry, now: now) {
-                    let lease = entry.lease == nil ? nil : state.core.leases.kept(entry.deadlineSlot)
+                    let lease = entry.lease == nil ? nil : state.core.leases.durableLease(entry.deadlineSlot)
                     found.append(DurableEntry(entry, ownLease: lease))
                 }
                 return (found, stale.resume)

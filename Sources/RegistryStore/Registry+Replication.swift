@@ -29,13 +29,13 @@ extension Registry {
                     WrittenBytes(namespace: operation.namespace, key: operation.key, bytes: $0)
                 }
             }, reader)
-        let told = locked { state in
+        let notifications = locked { state in
             state.core.longValues = values
             defer { state.core.longValues = LongValues() }
-            return state.tell([state.core.merge(operations, now: clock.now)])
+            return state.publish([state.core.merge(operations, now: clock.now)])
         }
-        finish(told)
-        return told.outcomes[0].mergeReceipt
+        finish(notifications)
+        return notifications.outcomes[0].mergeReceipt
     }
 
     /// Returns a key's entry or tombstone as an operation to send to peers.
@@ -81,14 +81,14 @@ extension Registry {
         locked { $0.core.openSync(to: peer, isRepair: isRepair) }
     }
 
-    /// Returns the session's next page, with at most `maxOperations` operations and about `bytesMax` bytes, or nil
+    /// Returns the session's next page, with at most `maxOperations` operations and about `maxBytes` bytes, or nil
     /// after the last page.
     package func nextPage(
-        of source: inout SyncSource, maxOperations: Int = 1024, bytesMax: Int = 256 << 10
+        of source: inout SyncSource, maxOperations: Int = 1024, maxBytes: Int = 256 << 10
     ) -> SyncPage? {
         var copy = source
         let page = locked { state in
-            state.core.nextPage(of: &copy, maxOperations: maxOperations, bytesMax: bytesMax)
+            state.core.nextPage(of: &copy, maxOperations: maxOperations, maxBytes: maxBytes)
         }
         source = copy
         return page
@@ -159,17 +159,17 @@ extension Registry {
         guard session.isRepairing, !session.isRejoining, let heard = session.resetContext else {
             return merge(page.operations)
         }
-        let told = locked { state -> PendingNotifications? in
+        let notifications = locked { state -> PendingNotifications? in
             guard page.opening == nil || state.core.remembersAll(heard) else { return nil }
             let last = state.core.clock.sequence
-            let told = state.tell([state.core.repair(page.operations, heard: heard, now: clock.now)])
+            let notifications = state.publish([state.core.repair(page.operations, heard: heard, now: clock.now)])
             // Persist a newly issued sequence number, even if no entry carries it.
             if state.core.clock.sequence != last { state.journal?.noteOther() }
-            return told
+            return notifications
         }
-        guard let told else { return nil }
-        finish(told)
-        return told.outcomes[0].mergeReceipt
+        guard let notifications else { return nil }
+        finish(notifications)
+        return notifications.outcomes[0].mergeReceipt
     }
 
     // MARK: Write restrictions

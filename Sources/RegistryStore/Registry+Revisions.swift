@@ -3,8 +3,8 @@ import Synchronization
 /// This node's revision sequence. See `RevisionSequence` for the rules.
 extension Registry {
     /// Classifies a revision supplied by a client.
-    package func meaning(ofRevision number: Int64) -> RevisionStatus {
-        state.withLock { $0.core.row.meaning(of: number, current: $0.core.revision) }
+    package func status(ofRevision number: Int64) -> RevisionStatus {
+        state.withLock { $0.core.row.status(of: number, current: $0.core.revision) }
     }
 
     /// Returns whether a watch from this revision would miss nothing, provided that the change feed goes back far
@@ -50,22 +50,24 @@ extension Registry {
     /// Moves to the revision that `choose` returns, and notifies observers with an empty batch.
     @discardableResult
     private func move(_ choose: (inout StoreCore, RegistryClock) -> Int64) -> Int64 {
-        let told = state.withLock { state -> PendingNotifications in
+        let notifications = state.withLock { state -> PendingNotifications in
             let revision = choose(&state.core, clock)
             var outcome = StoreCore.Outcome(receipt: Receipt(revision: revision, changes: []))
             if revision != state.core.revision {
                 state.core.setRevision(revision)
                 outcome.batch = ChangeBatch(revision: revision, changes: [])
             }
-            return state.tell([outcome])
+            return state.publish([outcome])
         }
-        finish(told)
-        return told.revision
+        finish(notifications)
+        return notifications.revision
     }
 
     /// Like `changes`, but also returns the revision that the batches bring the caller up to. That is the store's
     /// revision unless more changes remain.
-    package func news(after: Int64, limit: Int) throws(RegistryError) -> (batches: [ChangeBatch], through: Int64) {
+    package func changesAndRevision(after: Int64, limit: Int) throws(RegistryError) -> (
+        batches: [ChangeBatch], through: Int64
+    ) {
         let (part, current) = try locked { (state) throws(RegistryError) in
             (try state.core.part(after: after, limit: limit), state.core.revision)
         }

@@ -13,7 +13,7 @@ extension Registry {
     package func transact(_ steps: [Step]) throws(RegistryError) -> (results: [StepResult], receipt: Receipt) {
         let values = LongValues(steps.lazy.flatMap(\.written), reader)
         var findings: ConditionResults = [:]
-        var looks = 0
+        var evaluations = 0
         while true {
             let attempt = try perform(values) { (core, now) throws(RegistryError) in
                 try core.transact(steps, findings, now: now)
@@ -21,12 +21,12 @@ extension Registry {
             switch attempt {
             case .done(let readings, let receipt): return (readings.map(\.result), receipt)
             case .again: state.yieldToWaiters()
-            case .look(let look):
-                looks += 1
-                guard looks <= Self.maxEvaluations else {
-                    throw .limitExceeded(limit: "transaction_looks", value: looks, bound: Self.maxEvaluations)
+            case .evaluate(let evaluate):
+                evaluations += 1
+                guard evaluations <= Self.maxEvaluations else {
+                    throw .limitExceeded(limit: "transaction_looks", value: evaluations, bound: Self.maxEvaluations)
                 }
-                findings = try look.findings(for: steps)
+                findings = try evaluate.findings(for: steps)
             }
         }
     }

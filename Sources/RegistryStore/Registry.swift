@@ -103,7 +103,7 @@ package final class Registry: Sendable {
     package func tryRenew(namespace: Namespace, id: String) throws(RegistryError) -> Bool {
         try checkWritable()
         return try state.withLockIfFree { (state) throws(RegistryError) -> Bool in
-            try state.core.renewOwn(namespace, id: id, now: clock.now)
+            try state.core.renewOwnedLease(namespace, id: id, now: clock.now)
         } ?? false
     }
 
@@ -134,13 +134,13 @@ package final class Registry: Sendable {
         _ body: (inout StoreCore, Moment) throws(RegistryError) -> (Value, StoreCore.Outcome?)
     ) throws(RegistryError) -> Value {
         try checkWritable()
-        let (value, told) = try locked { (state) throws(RegistryError) -> (Value, PendingNotifications?) in
+        let (value, notifications) = try locked { (state) throws(RegistryError) -> (Value, PendingNotifications?) in
             state.core.longValues = values
             defer { state.core.longValues = LongValues() }
             let (value, outcome) = try body(&state.core, clock.now)
-            return (value, outcome.map { state.tell([$0]) })
+            return (value, outcome.map { state.publish([$0]) })
         }
-        if let told { finish(told) }
+        if let notifications { finish(notifications) }
         return value
     }
 
@@ -160,11 +160,11 @@ package final class Registry: Sendable {
         let revision: Int64
     }
 
-    func finish(_ told: PendingNotifications) {
-        for observer in told.observers { observer.finishLongBatch() }
-        for waiter in told.waiters { waiter.resume(returning: told.revision) }
+    func finish(_ notifications: PendingNotifications) {
+        for observer in notifications.observers { observer.finishLongBatch() }
+        for waiter in notifications.waiters { waiter.resume(returning: notifications.revision) }
         guard let onSkippedValue else { return }
-        for outcome in told.outcomes { for value in outcome.skipped { onSkippedValue(value) } }
+        for outcome in notifications.outcomes { for value in outcome.skipped { onSkippedValue(value) } }
     }
 
     // MARK: Observing
@@ -229,7 +229,7 @@ package final class Registry: Sendable {
 
 extension Registry.State {
     /// Journals the outcomes, notifies observers, and collects the waiters to resume after the lock is released.
-    mutating func tell(_ outcomes: [StoreCore.Outcome]) -> Registry.PendingNotifications {
+    mutating func publish(_ outcomes: [StoreCore.Outcome]) -> Registry.PendingNotifications {
         var hasChanged = false
         var concerned: [any RegistryObserver] = []
         for outcome in outcomes {

@@ -55,8 +55,8 @@ struct DashboardFixture {
     }
 
     /// Sends a GET request as a browser that already has the CSRF cookie.
-    func ask(_ target: String, token: String? = nil, headers: HTTPFields = [:]) async -> Page {
-        await ask(.get, target, token, headers, [])
+    func load(_ target: String, token: String? = nil, headers: HTTPFields = [:]) async -> Page {
+        await load(.get, target, token, headers, [])
     }
 
     func send(
@@ -65,10 +65,10 @@ struct DashboardFixture {
         var headers = headers
         headers[.contentType] = "application/x-www-form-urlencoded"
         let fields = form.map { "\($0.key)=\(URLText.encodePathSegment($0.value))" }
-        return await ask(.post, target, token, headers, Array(fields.joined(separator: "&").utf8))
+        return await load(.post, target, token, headers, Array(fields.joined(separator: "&").utf8))
     }
 
-    private func ask(
+    private func load(
         _ method: RequestMethod, _ target: String, _ token: String?, _ headers: HTTPFields, _ body: [UInt8]
     ) async -> Page {
         var headers = headers

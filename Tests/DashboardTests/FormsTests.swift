@@ -19,10 +19,10 @@ struct FormsTests {
         #expect(registered.headers[.location] == "/ui/instance?id=i1&done=registered")
         let entry = try #require(fixture.registry.entry(namespace: .default, id: "i1"))
         #expect(entry.lease == nil && entry.instance?.tags == ["a", "b"] && entry.registration?.weight == 5)
-        #expect(await fixture.ask("/ui/instance?id=i1&done=registered").text.contains("Instance registered."))
+        #expect(await fixture.load("/ui/instance?id=i1&done=registered").text.contains("Instance registered."))
 
         #expect(
-            await fixture.ask("/ui/change?id=i1&to=OUT_OF_SERVICE").text.contains(
+            await fixture.load("/ui/change?id=i1&to=OUT_OF_SERVICE").text.contains(
                 "Set this instance to OUT_OF_SERVICE?"))
         let changed = await fixture.send("/ui/change", ["form": "mark", "id": "i1", "to": "OUT_OF_SERVICE"])
         #expect(changed.headers[.location] == "/ui/instance?id=i1&done=changed")
@@ -93,19 +93,19 @@ struct AccessTests {
         let fixture = try DashboardFixture(hasTenants: true)
         try await fixture.register("apple", token: "mine")
         try await fixture.register("pear", "10.0.0.2:80", token: "theirs")
-        let stranger = await fixture.ask("/ui/")
+        let stranger = await fixture.load("/ui/")
         #expect(stranger.status == .unauthorized && stranger.text.contains(#"name="token""#))
-        let mine = await fixture.ask("/ui/", token: "mine").text
+        let mine = await fixture.load("/ui/", token: "mine").text
         #expect(mine.contains("apple") && !mine.contains("pear") && !mine.contains("Cluster"))
-        let foreign = await fixture.ask("/ui/service?name=pear&ns=theirs", token: "mine").text
+        let foreign = await fixture.load("/ui/service?name=pear&ns=theirs", token: "mine").text
         #expect(foreign.contains("no registered instances"))
-        #expect(await fixture.ask("/ui/cluster", token: "mine").status == .forbidden)
-        let all = await fixture.ask("/ui/", token: "operator").text
+        #expect(await fixture.load("/ui/cluster", token: "mine").status == .forbidden)
+        let all = await fixture.load("/ui/", token: "operator").text
         #expect(all.contains("apple") && all.contains("pear") && all.contains("Cluster"))
         #expect(all.contains("/ui/service?name=pear&amp;ns=theirs"))
-        let theirs = await fixture.ask("/ui/?ns=theirs", token: "operator").text
+        let theirs = await fixture.load("/ui/?ns=theirs", token: "operator").text
         #expect(!theirs.contains("apple") && theirs.contains("pear"))
-        #expect(await fixture.ask("/ui/service?name=pear&ns=theirs", token: "operator").text.contains("10.0.0.2:80"))
+        #expect(await fixture.load("/ui/service?name=pear&ns=theirs", token: "operator").text.contains("10.0.0.2:80"))
     }
 
     @Test("The operator token cannot change instances")
@@ -113,7 +113,7 @@ struct AccessTests {
         let fixture = try DashboardFixture(hasTenants: true)
         let id = try await fixture.register("apple", token: "mine")
         for path in ["/ui/register", "/ui/change?id=\(id)&to=gone&ns=mine"] {
-            #expect(await fixture.ask(path, token: "operator").status == .forbidden)
+            #expect(await fixture.load(path, token: "operator").status == .forbidden)
         }
         let form: KeyValuePairs = ["form": "mark", "id": id, "to": "gone", "ns": "mine"]
         #expect(await fixture.send("/ui/change?ns=mine", form, token: "operator").status == .forbidden)
@@ -143,7 +143,27 @@ struct AccessTests {
     @Test("The API ignores the cookie, and the dashboard ignores the Authorization header")
     func cookies() async throws {
         let fixture = try DashboardFixture(hasTenants: true)
-        #expect(await fixture.ask("/api/v1/services", token: "mine").status == .unauthorized)
-        #expect(await fixture.ask("/ui/", headers: [.authorization: "Bearer mine"]).status == .unauthorized)
+        #expect(await fixture.load("/api/v1/services", token: "mine").status == .unauthorized)
+        #expect(await fixture.load("/ui/", headers: [.authorization: "Bearer mine"]).status == .unauthorized)
+    }
+}
+
+extension FormsTests {
+    @Test("The status of a Eureka instance is changed through Eureka's override")
+    func eurekaStatus() async throws {
+        let fixture = try DashboardFixture()
+        let body =
+            #"{"instance":{"instanceId":"i/1","hostName":"h","app":"WEB","ipAddr":"10.0.0.1","status":"UP","#
+            + #""port":{"$":80,"@enabled":"true"},"dataCenterInfo":{"name":"MyOwn"}}}"#
+        let registered = await fixture.router.respond(
+            to: HTTPCall(
+                method: .post, target: "/eureka/apps/WEB", headers: [.contentType: "application/json"],
+                body: Array(body.utf8)))
+        try #require(registered.status == .noContent)
+        let id = try #require(fixture.registry.instances(namespace: .default).first?.instance?.id)
+
+        #expect(await fixture.send("/ui/change", ["form": "mark", "id": id, "to": "UNKNOWN"]).status == .conflict)
+        #expect(await fixture.send("/ui/change", ["form": "mark", "id": id, "to": "DOWN"]).status == .seeOther)
+        #expect(fixture.registry.entry(namespace: .default, id: id)?.instance?.status == "DOWN")
     }
 }

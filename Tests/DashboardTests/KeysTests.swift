@@ -25,7 +25,7 @@ struct KeysTests {
         for key in ["/app/", "/app/a", "/app/db/host", "/app/db/port", "/app/z", "/apple", "/other/x", "plain"] {
             try fixture.put(key)
         }
-        #expect(await fixture.ask("/ui/keys?prefix=" + prefix).rows.joined(separator: " ") == expected)
+        #expect(await fixture.load("/ui/keys?prefix=" + prefix).rows.joined(separator: " ") == expected)
     }
 
     @Test("A large directory is one row, and its keys are paged")
@@ -33,10 +33,10 @@ struct KeysTests {
         let fixture = try DashboardFixture()
         for number in 100..<400 { try fixture.put("/big/\(number)") }
         try fixture.put("/last")
-        let top = await fixture.ask("/ui/keys")
+        let top = await fixture.load("/ui/keys")
         #expect(top.rows == ["/big/", "/last"] && top.text.contains(">300 keys<") && top.text.contains(">301 keys<"))
         for (page, first) in [(1, 100), (2, 200), (3, 300), (99, 300)] {
-            let rows = await fixture.ask("/ui/keys?prefix=/big/&page=\(page)").rows
+            let rows = await fixture.load("/ui/keys?prefix=/big/&page=\(page)").rows
             #expect(rows == (first..<first + 100).map { "/big/\($0)" })
         }
     }
@@ -58,7 +58,7 @@ struct KeysTests {
         let fixture = try DashboardFixture()
         try fixture.put("/<img>/<img>", Array("<script>".utf8))
         for path in ["/ui/keys?prefix=/%3Cimg%3E/", "/ui/key?key=/%3Cimg%3E/%3Cimg%3E"] {
-            let text = await fixture.ask(path).text
+            let text = await fixture.load(path).text
             #expect(text.contains("&lt;script&gt;") && !text.contains("<script>") && !text.contains("<img"), "\(path)")
         }
     }
@@ -67,10 +67,10 @@ struct KeysTests {
     func binary() async throws {
         let fixture = try DashboardFixture()
         try fixture.put(#"\xff"#, [0x00, 0xfe, 0x41])
-        let list = await fixture.ask("/ui/keys").text
+        let list = await fixture.load("/ui/keys").text
         #expect(list.contains("binary data") && list.contains("/ui/key?key=%5Cxff"))
-        #expect(await fixture.ask("/ui/key?key=%5Cxff").text.contains("0000  00 fe 41"))
-        let download = await fixture.ask("/ui/key?key=%5Cxff&download=1")
+        #expect(await fixture.load("/ui/key?key=%5Cxff").text.contains("0000  00 fe 41"))
+        let download = await fixture.load("/ui/key?key=%5Cxff&download=1")
         #expect(download.bytes == [0x00, 0xfe, 0x41] && download.headers[.contentType] == "application/octet-stream")
         #expect(download.headers[HeaderName("Content-Disposition")]?.hasPrefix("attachment") == true)
     }
@@ -79,10 +79,10 @@ struct KeysTests {
     func large() async throws {
         let fixture = try DashboardFixture()
         try fixture.put("big", Array(String(repeating: "€", count: 100_000).utf8))
-        #expect(await fixture.ask("/ui/keys").bytes.count < 10_000)
-        let page = await fixture.ask("/ui/key?key=big")
+        #expect(await fixture.load("/ui/keys").bytes.count < 10_000)
+        let page = await fixture.load("/ui/key?key=big")
         #expect(page.text.contains("first 65,535 of 300,000 bytes") && page.bytes.count < 80_000)
-        #expect(await fixture.ask("/ui/key?key=big&download=1").bytes.count == 300_000)
+        #expect(await fixture.load("/ui/key?key=big&download=1").bytes.count == 300_000)
     }
 
     @Test("A token reads only its namespace's keys, and no token reads internal records")
@@ -92,14 +92,14 @@ struct KeysTests {
         try fixture.put("b", in: Namespace("theirs"))
         let internalRecords = [Namespace("mine", .consul), Namespace("mine", .settings)]
         for namespace in internalRecords { try fixture.put("hidden", in: namespace) }
-        #expect(await fixture.ask("/ui/keys").status == .unauthorized)
-        #expect(await fixture.ask("/ui/keys?ns=theirs", token: "mine").rows == ["a"])
-        #expect(await fixture.ask("/ui/key?ns=theirs&key=b&download=1", token: "mine").status == .notFound)
-        #expect(await fixture.ask("/ui/keys?ns=theirs", token: "operator").rows == ["b"])
-        #expect(await fixture.ask("/ui/keys?ns=mine", token: "operator").rows == ["a"])
+        #expect(await fixture.load("/ui/keys").status == .unauthorized)
+        #expect(await fixture.load("/ui/keys?ns=theirs", token: "mine").rows == ["a"])
+        #expect(await fixture.load("/ui/key?ns=theirs&key=b&download=1", token: "mine").status == .notFound)
+        #expect(await fixture.load("/ui/keys?ns=theirs", token: "operator").rows == ["b"])
+        #expect(await fixture.load("/ui/keys?ns=mine", token: "operator").rows == ["a"])
         for namespace in internalRecords {
             let name = URLText.encodePathSegment(namespace.text)
-            #expect(await fixture.ask("/ui/key?key=hidden&ns=\(name)", token: "operator").status == .notFound)
+            #expect(await fixture.load("/ui/key?key=hidden&ns=\(name)", token: "operator").status == .notFound)
         }
     }
 

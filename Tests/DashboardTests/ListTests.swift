@@ -20,7 +20,7 @@ struct ListTests {
         let fixture = try DashboardFixture()
         for name in ["cherry", "Banana", "apple", "mixed"] { try await fixture.register(name) }
         for name in ["mixed", "zebra"] { try await fixture.register(name, "10.0.0.2:80", Self.starting) }
-        let page = await fixture.ask("/ui/?" + query)
+        let page = await fixture.load("/ui/?" + query)
         #expect(page.rows == expected.split(separator: " ").map { "default/\($0)" })
         #expect(page.text.contains(#"data-key="default/zebra" class="outage""#))
         #expect(page.text.ranges(of: "No healthy instances").count == 1)
@@ -35,14 +35,14 @@ struct ListTests {
         try await fixture.register("web", "10.0.0.9:443", #","instance_id":"a""#)
         try await fixture.register("web", "10.0.0.10:80", #","instance_id":"B""# + Self.starting)
         try await fixture.register("web", "10.0.0.9:80", #","instance_id":"c""#)
-        #expect(await fixture.ask("/ui/service?name=web&" + query).rows.joined(separator: " ") == expected)
+        #expect(await fixture.load("/ui/service?name=web&" + query).rows.joined(separator: " ") == expected)
     }
 
     @Test("Heading and page links keep the namespace, the filter and the order")
     func links() async throws {
         let fixture = try DashboardFixture(hasTenants: true)
         for number in 100..<510 { try await fixture.register("s\(number)", token: "team") }
-        let text = await fixture.ask("/ui/?ns=team&q=s&sort=name", token: "operator").text
+        let text = await fixture.load("/ui/?ns=team&q=s&sort=name", token: "operator").text
         #expect(text.contains(#"aria-sort="ascending"><a href="/ui/?ns=team&amp;q=s&amp;sort=name&amp;order=desc""#))
         #expect(text.contains(#"href="/ui/?ns=team&amp;q=s&amp;sort=name&amp;page=5""#))
         #expect(text.contains(#"name="sort" value="name"><input type="number" name="page" min="1" max="5""#))
@@ -63,17 +63,17 @@ struct ListTests {
             try await fixture.register(
                 "web", "10.0.0.\(number):80", #","instance_id":"\#(number)","tags":["t\#(number)"]"#)
         }
-        #expect(await fixture.ask(list).text.ranges(of: #"<option value="t"#).count == FilterChoices.limit)
-        let typing = await fixture.ask(list + "tag=T24")
+        #expect(await fixture.load(list).text.ranges(of: #"<option value="t"#).count == FilterChoices.limit)
+        let typing = await fixture.load(list + "tag=T24")
         #expect(typing.text.contains(#"<option value="t249">"#) && typing.text.contains("Clear the filters"))
-        #expect(await fixture.ask(list + "tag=t249").rows.count == 1)
+        #expect(await fixture.load(list + "tag=t249").rows.count == 1)
     }
 
     @Test("An empty registry shows how to register a service")
     func emptyState() async throws {
-        let text = try await DashboardFixture().ask("/ui/").text
+        let text = try await DashboardFixture().load("/ui/").text
         #expect(text.contains("No services yet") && text.contains("--server http://regdns:8080<"))
-        #expect(try await DashboardFixture(hasTenants: true).ask("/ui/", token: "team").text.contains("--token TOKEN"))
+        #expect(try await DashboardFixture(hasTenants: true).load("/ui/", token: "team").text.contains("--token TOKEN"))
     }
 
     @Test("Counts have thousands separators", arguments: [(0, "0 keys"), (1, "1 key"), (1_002_030, "1,002,030 keys")])

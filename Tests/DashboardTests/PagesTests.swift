@@ -3,6 +3,7 @@ import HTTPAdmin
 import HTTPServer
 import RegdnsTestKit
 import RegistryStore
+import ServerRuntime
 import Testing
 
 @testable import Dashboard
@@ -21,22 +22,22 @@ struct PagesTests {
             ("?source=etcd", false, false), ("?q=nobody", false, false), ("?tag=blue&status=STARTING", false, false),
         ]
         for (query, web, db) in cases {
-            let page = await fixture.ask("/ui/" + query)
+            let page = await fixture.load("/ui/" + query)
             #expect(page.status == .ok)
             #expect(page.text.contains(#"data-key="default/web""#) == web, "\(query)")
             #expect(page.text.contains(#"data-key="default/db""#) == db, "\(query)")
         }
-        #expect(await fixture.ask("/ui/").text.contains("1 unhealthy"))
+        #expect(await fixture.load("/ui/").text.contains("1 unhealthy"))
     }
 
     @Test("Long lists are paginated")
     func parts() async throws {
         let fixture = try DashboardFixture()
         for number in 100..<350 { try await fixture.register("s\(number)") }
-        let first = await fixture.ask("/ui/").text
+        let first = await fixture.load("/ui/").text
         #expect(first.contains("1–100 of 250") && first.contains("page=2") && !first.contains("page=0"))
         #expect(first.contains(#"data-key="default/s199""#) && !first.contains(#"data-key="default/s200""#))
-        let last = await fixture.ask("/ui/?page=99").text
+        let last = await fixture.load("/ui/?page=99").text
         #expect(last.contains("201–250 of 250") && last.contains(#"data-key="default/s349""#))
     }
 
@@ -46,13 +47,13 @@ struct PagesTests {
         let id = try await fixture.register("web", "no host here", #","ttl":60,"metadata":{"a":"<b>"},"tags":["t"]"#)
         fixture.clock.advance(milliseconds: 20_000)
         for path in ["/ui/service?name=web", "/ui/instance?id=\(id)"] {
-            let page = await fixture.ask(path)
+            let page = await fixture.load(path)
             #expect(page.text.contains(#"data-left="40000""#) && page.text.contains("40 s"), "\(path)")
             #expect(page.text.contains("endpoint value:") && page.text.contains("{&quot;a&quot;:"), "\(path)")
             #expect(page.text.contains("n1") && page.text.contains("api"), "\(path)")
         }
-        #expect(await fixture.ask("/ui/instance?id=nobody").text.contains("Instance not found"))
-        #expect(await fixture.ask("/ui/service?name=nobody").text.contains("no registered instances"))
+        #expect(await fixture.load("/ui/instance?id=nobody").text.contains("Instance not found"))
+        #expect(await fixture.load("/ui/service?name=nobody").text.contains("no registered instances"))
     }
 
     @Test("A tenant's changes are listed newest first, even among many from other tenants")
@@ -66,11 +67,11 @@ struct PagesTests {
                 namespace: Namespace("mine"), key: fixture.registry.layout.primaryKey(service: "mine-first", id: id),
                 preconditions: [])
         ])
-        let page = await fixture.ask("/ui/changes", token: "mine").text
+        let page = await fixture.load("/ui/changes", token: "mine").text
         let told = page.matches(of: />(deregistered|mine-last|mine-first)</).map { String($0.output.1) }
         #expect(told == ["deregistered", "mine-first", "mine-last", "mine-first"], "\(told)")
         #expect(!page.contains("theirs"))
-        #expect(await fixture.ask("/ui/changes", token: "operator").text.contains("theirs599"))
+        #expect(await fixture.load("/ui/changes", token: "operator").text.contains("theirs599"))
     }
 
     @Test("A revision gets the time at which it was first seen")
@@ -95,7 +96,7 @@ struct PagesTests {
         providers.notReady = { ["zones: loading"] }
         let fixture = try DashboardFixture(providers: providers)
         for place in ["/ui/", "/ui/changes", "/ui/cluster", "/ui/sources", "/ui/resolve", "/ui/register"] {
-            let page = await fixture.ask(place)
+            let page = await fixture.load(place)
             #expect(page.text.contains("&lt;no&gt; forwarder answers") && page.text.contains("zones: loading"))
         }
     }
@@ -116,7 +117,7 @@ struct PagesTests {
             "/ui/resolve?name=\(name)&type=\(asked)",
         ]
         for path in showing + ["/ui/change?id=\(asked)&to=\(asked)", "/ui/cluster?x=\(asked)", "/ui/assets/\(asked)"] {
-            let page = await fixture.ask(path).text
+            let page = await fixture.load(path).text
             #expect(!page.contains("<script>") && !page.contains("<img"), "\(path)")
             #expect(page.contains("&lt;script&gt;") == showing.contains(path), "\(path)")
         }
@@ -126,12 +127,12 @@ struct PagesTests {
     func fields() async throws {
         let fixture = try DashboardFixture()
         for path in ["/ui/", "/ui/instance?id=x", "/ui/assets/none"] {
-            let headers = await fixture.ask(path).headers
+            let headers = await fixture.load(path).headers
             let policy = headers[HeaderName("Content-Security-Policy")] ?? ""
             #expect(policy.hasPrefix("default-src 'none'; script-src 'self'; ") && !policy.contains("unsafe"))
             #expect(headers[.cacheControl] == "no-store" && headers[.xContentTypeOptions] == "nosniff")
         }
-        let compressed = await fixture.ask("/ui/", headers: [.acceptEncoding: "gzip"])
+        let compressed = await fixture.load("/ui/", headers: [.acceptEncoding: "gzip"])
         #expect(compressed.headers[.contentEncoding] == "gzip")
     }
 
@@ -139,11 +140,11 @@ struct PagesTests {
     func files() async throws {
         let web = TestFiles.tests.deletingLastPathComponent().appending(path: "Sources/APIs/Dashboard/Web")
         let fixture = try DashboardFixture()
-        let page = await fixture.ask("/ui/").text
+        let page = await fixture.load("/ui/").text
         for (asset, file) in [
             (Asset.style, "dashboard.css"), (.script, "dashboard.js"), (.icon, "icon.svg"),
         ] {
-            let answer = await fixture.ask("/ui/assets/\(asset.name)")
+            let answer = await fixture.load("/ui/assets/\(asset.name)")
             let text = try String(contentsOf: web.appending(path: file), encoding: .utf8)
             #expect(answer.text == text, "run scripts/embed-dashboard.py")
             #expect(answer.headers[.cacheControl]?.contains("immutable") == true)
@@ -154,12 +155,12 @@ struct PagesTests {
     @Test("The root path redirects browsers to the dashboard and returns an empty 200 to other clients")
     func root() async throws {
         let fixture = try DashboardFixture()
-        let browser = await fixture.ask("/", headers: [.accept: "text/html,application/xhtml+xml;q=0.9"])
+        let browser = await fixture.load("/", headers: [.accept: "text/html,application/xhtml+xml;q=0.9"])
         #expect(browser.status == .seeOther && browser.headers[.location] == "/ui/")
         for accept in ["*/*", "application/json"] {
-            let other = await fixture.ask("/", headers: [.accept: accept])
+            let other = await fixture.load("/", headers: [.accept: accept])
             #expect(other.status == .ok && other.text.isEmpty)
         }
-        #expect(await fixture.ask("/ui").headers[.location] == "/ui/")
+        #expect(await fixture.load("/ui").headers[.location] == "/ui/")
     }
 }

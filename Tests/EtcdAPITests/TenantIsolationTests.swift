@@ -88,7 +88,7 @@ struct TenantIsolationTests {
         let node = try Node()
         let tenants = EtcdTenants(EtcdHTTPHandler(keyspace: node.base))
         try set("/k", bytes: 5_000, in: try tenants.use(of: Namespace("a")).handler.keyspace)
-        #expect(tenants.own.counters.historyBytes > 5_000)
+        #expect(tenants.defaultHandler.counters.historyBytes > 5_000)
     }
 
     // MARK: Revisions
@@ -127,7 +127,7 @@ struct TenantIsolationTests {
             let error = try #require(throws: V2Error.self) { try watch(target, since: requested) }
             #expect(error.index > requested)
         }
-        #expect(there.registry.meaning(ofRevision: revision) == .known)
+        #expect(there.registry.status(ofRevision: revision) == .known)
     }
 
     // MARK: Watches

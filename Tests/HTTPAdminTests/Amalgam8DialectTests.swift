@@ -1,5 +1,6 @@
 import JSON
 import Logging
+import Metrics
 import RegdnsTestKit
 import RegistryStore
 import Testing

@@ -1,6 +1,8 @@
 import JSON
+import Metrics
 import RegdnsTestKit
 import RegistryStore
+import ServerRuntime
 import Testing
 
 @testable import HTTPAdmin

@@ -1,3 +1,4 @@
+import Metrics
 import RegistryStore
 import Testing
 

@@ -1,4 +1,5 @@
 import JSON
+import Metrics
 import Testing
 
 @testable import APISupport
@@ -134,30 +135,6 @@ struct TextTests {
         var headers = HTTPFields()
         if let field { headers[.authorization] = field }
         #expect(Credentials.basic(in: headers) == credentials)
-    }
-}
-
-struct JSONOutputTests {
-    @Test func commasAndEscapes() {
-        var json = JSONWriter()
-        json.beginObject()
-        json.member("a", "<\"\n>")
-        json.member("b", ["x", "y"])
-        json.name("c")
-        json.beginArray()
-        json.beginObject()
-        json.endObject()
-        json.integer(-1)
-        json.bool(false)
-        json.number(0.5)
-        json.number(.infinity)
-        json.number(3)
-        json.raw(Array("null".utf8))
-        json.endArray()
-        json.member("d", [String]())
-        json.endObject()
-        let expected = #"{"a":"\u003c\"\n\u003e","b":["x","y"],"c":[{},-1,false,0.5,null,3,null],"d":[]}"#
-        #expect(String(decoding: json.bytes, as: UTF8.self) == expected)
     }
 }
 

@@ -82,7 +82,7 @@ struct RevisionTests {
         #expect(EntryRevisions(entry) == EntryRevisions(created: last - 1, modified: last, puts: 2))
         #expect(again.canFollow(fromRevision: last - 1) && again.canFollow(fromRevision: last + 1))
         #expect(try Self.told(again, after: last - 1).count == 1)
-        #expect(again.meaning(ofRevision: last) == .known && again.meaning(ofRevision: lost) == .unknown)
+        #expect(again.status(ofRevision: last) == .known && again.status(ofRevision: lost) == .unknown)
         #expect(!again.canFollow(fromRevision: lost + 1))
         #expect(again.revision > lost && again.canFollow(fromRevision: again.revision + 1))
     }

@@ -17,7 +17,7 @@ final class RedisFixture: Sendable {
     private let task: Task<Void, Never>
 
     static let address: StoredInstance.Address = { text in
-        if case .understood(let host, let port) = EndpointAddress(text) { (host, port) } else { (.none, 0) }
+        if case .parsed(let host, let port) = EndpointAddress(text) { (host, port) } else { (.none, 0) }
     }
 
     init(

@@ -30,7 +30,7 @@ struct EndpointAddressTests {
     ])
     func mapping(value: String, expected: String) {
         switch EndpointAddress(value) {
-        case .understood(let host, let port): #expect("\(host.text) \(port)" == expected)
+        case .parsed(let host, let port): #expect("\(host.text) \(port)" == expected)
         case .unusable(let reason):
             #expect(expected == "-")
             #expect(!reason.isEmpty)
@@ -40,7 +40,7 @@ struct EndpointAddressTests {
     @Test func longNames() {
         let label = String(repeating: "a", count: 63)
         let fits = [label, label, label, String(repeating: "a", count: 61)].joined(separator: ".")
-        #expect(EndpointAddress(fits) == .understood(host: .name(fits), port: 0))
+        #expect(EndpointAddress(fits) == .parsed(host: .name(fits), port: 0))
         for tooLong in [label + "a", fits + "a"] {
             guard case .unusable = EndpointAddress(tooLong) else {
                 Issue.record("\(tooLong.count) octets were understood")

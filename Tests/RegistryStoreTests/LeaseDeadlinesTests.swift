@@ -48,9 +48,9 @@ struct LeaseDeadlinesTests {
     @Test(
         "Another node's lease never reads as preserved, whatever its duration",
         arguments: [0, 1, 2, 10_001, 10_002, .max - 1, .max] as [Int64])
-    func elsewhere(length: Int64) {
+    func remoteValue(length: Int64) {
         let deadlines = LeaseDeadlines(capacity: 2)
-        deadlines.set(0, LeaseDeadlines.elsewhere(lengthMilliseconds: length))
+        deadlines.set(0, LeaseDeadlines.remoteValue(lengthMilliseconds: length))
         #expect(!deadlines.isPreserved(0))
         #expect(deadlines.answerMilliseconds(0, now: 7) == length / 2)
         deadlines.set(1, LeaseDeadlines.overAndPreserved)

@@ -79,7 +79,7 @@ struct LockStepsTests {
             #expect(fixture.registry.counts().feedEvents == 0)
         },
         Case("the journal of everything") { fixture in
-            fixture.registry.startJournal(countMax: 10, isWhole: true)
+            fixture.registry.startJournal(maxCount: 10, isWhole: true)
             let group = try #require(fixture.registry.takeGroup())
             #expect(group.isWhole && group.notes.count == keys)
         },

@@ -19,12 +19,12 @@ struct RevisionSequenceTests {
         let first = node.registry.revision
         #expect(String(first).count == 12)
         for step in 1...3 { #expect(try node.put(node.key("a"), "\(step)").revision == first + Int64(step)) }
-        #expect(node.registry.meaning(ofRevision: first) == .known)
-        #expect(node.registry.meaning(ofRevision: first + 3) == .known)
+        #expect(node.registry.status(ofRevision: first) == .known)
+        #expect(node.registry.status(ofRevision: first + 3) == .known)
         // As in etcd, clients may watch from a future revision.
         #expect(
-            node.registry.meaning(ofRevision: first + 9) == .future && node.registry.canFollow(fromRevision: first + 9))
-        #expect(node.registry.meaning(ofRevision: first - 1) == .unknown)
+            node.registry.status(ofRevision: first + 9) == .future && node.registry.canFollow(fromRevision: first + 9))
+        #expect(node.registry.status(ofRevision: first - 1) == .unknown)
         #expect(!node.registry.canFollow(fromRevision: first - 1))
     }
 

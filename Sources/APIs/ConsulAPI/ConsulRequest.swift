@@ -22,7 +22,7 @@ struct ConsulRequest: Sendable {
     init(_ invocation: Invocation, datacenter: String) throws(APIError) {
         self.invocation = invocation
         guard let items = URLText.queryItems(invocation.call.query ?? "") else {
-            throw APIError(.badRequest, "Malformed query", detail: URLText.fault)
+            throw APIError(.badRequest, "Malformed query", detail: URLText.invalidEncodingDetail)
         }
         self.items = items
         wait = try Self.wait(items)
@@ -43,16 +43,16 @@ struct ConsulRequest: Sendable {
 
     /// Identifies the query: its namespace, path and those parameters that affect the content, but not its token or
     /// index.
-    var question: [[UInt8]] {
+    var cacheKey: [[UInt8]] {
         let others: Set = ["index", "wait", "token", "dc", "stale", "consistent", "cached", "near"]
         let items = items.filter { !others.contains($0.name) }
         return [Array(namespace.text.utf8), Array(invocation.call.path.utf8)]
             + items.flatMap { [Array($0.name.utf8), Array($0.value.utf8)] }
     }
 
-    static func check(datacenter: String?, is own: String) throws(APIError) {
-        guard let datacenter, !datacenter.isEmpty, datacenter.lowercased() != own.lowercased() else { return }
-        throw APIError(.internalServerError, "No path to datacenter", detail: "the only datacenter is \"\(own)\"")
+    static func check(datacenter: String?, is expected: String) throws(APIError) {
+        guard let datacenter, !datacenter.isEmpty, datacenter.lowercased() != expected.lowercased() else { return }
+        throw APIError(.internalServerError, "No path to datacenter", detail: "the only datacenter is \"\(expected)\"")
     }
 
     // MARK: Query
@@ -71,7 +71,7 @@ struct ConsulRequest: Sendable {
     }
 
     /// Parses a boolean parameter as Go does. A parameter without a value is true.
-    func truth(_ name: String) throws(APIError) -> Bool? {
+    func boolean(_ name: String) throws(APIError) -> Bool? {
         guard let text = value(name) else { return nil }
         switch text {
         case "", "1", "t", "T", "TRUE", "true", "True": return true
@@ -88,20 +88,20 @@ struct ConsulRequest: Sendable {
         return number
     }
 
-    private static let waitDefault: Duration = .seconds(300)
-    private static let waitMax: Duration = .seconds(600)
+    private static let defaultWait: Duration = .seconds(300)
+    private static let maxWait: Duration = .seconds(600)
 
     private static func wait(_ items: [(name: String, value: String)]) throws(APIError) -> Wait? {
         func value(_ name: String) -> String? {
             items.first { $0.name == name }.flatMap { $0.value.isEmpty ? nil : $0.value }
         }
-        var time = waitDefault
+        var time = defaultWait
         if let text = value("wait") {
             guard let duration = DurationText.parse(text) else {
                 throw APIError(
                     .badRequest, "Invalid wait time", detail: "\"\(text)\" is not a valid duration, such as 10s")
             }
-            if duration > .zero { time = min(duration, waitMax) }
+            if duration > .zero { time = min(duration, maxWait) }
         }
         guard let text = value("index") else { return nil }
         guard let index = UInt64(text) else {

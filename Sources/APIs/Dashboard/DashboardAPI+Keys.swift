@@ -14,30 +14,31 @@ extension DashboardAPI {
         }
     }
 
-    func keys(_ visit: PageRequest) async -> HTTPResponse {
-        let prefix = KeyText.unescape(visit.exact("prefix"))
-        let (keys, error) = await tenantKeys(visit.namespace)
-        let list = await KeyList(keys, prefix: prefix, page: visit.page)
+    func keys(_ pageRequest: PageRequest) async -> HTTPResponse {
+        let prefix = KeyText.unescape(pageRequest.exact("prefix"))
+        let (keys, error) = await tenantKeys(pageRequest.namespace)
+        let list = await KeyList(keys, prefix: prefix, page: pageRequest.page)
         let content = KeysPage(
-            visit: visit, prefix: prefix, keys: keys, list: list, namespaces: namespaceSuggestions(visit),
+            pageRequest: pageRequest, prefix: prefix, keys: keys, list: list,
+            namespaces: namespaceSuggestions(pageRequest),
             problem: error.map { "Keys outside the SkyDNS prefix are not listed. \($0.message): \($0.detail)" } ?? "")
-        return await page(visit, "Keys", .keys, isLive: false).answer { content.write(into: &$0) }
+        return await page(pageRequest, "Keys", .keys, isLive: false).answer { content.write(into: &$0) }
     }
 
-    func key(_ visit: PageRequest) async throws(APIError) -> HTTPResponse {
-        let key = KeyText.unescape(visit.exact("key"))
-        let (keys, error) = await tenantKeys(visit.namespace)
+    func key(_ pageRequest: PageRequest) async throws(APIError) -> HTTPResponse {
+        let key = KeyText.unescape(pageRequest.exact("key"))
+        let (keys, error) = await tenantKeys(pageRequest.namespace)
         let item = keys.item(key)
         if item == nil, let error { throw error }
-        if let item, visit["download"] == "1" {
+        if let item, pageRequest["download"] == "1" {
             // Always an attachment, so that a browser never renders a value as a page of this origin.
             var answer = HTTPResponse(
                 status: .ok, headers: [.contentType: "application/octet-stream"], body: .bytes(item.value))
             answer.headers[HeaderName("Content-Disposition")] = #"attachment; filename="value""#
             return answer
         }
-        let content = KeyPage(visit: visit, key: key, item: item)
-        return await page(visit, KeyText.escape(key[...]), .keys, isLive: false)
+        let content = KeyPage(pageRequest: pageRequest, key: key, item: item)
+        return await page(pageRequest, KeyText.escape(key[...]), .keys, isLive: false)
             .answer(item == nil ? .notFound : .ok) { content.write(into: &$0) }
     }
 }

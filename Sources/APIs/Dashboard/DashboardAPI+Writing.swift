@@ -5,56 +5,56 @@ import RegistryStore
 
 /// The handlers for forms that register, change and deregister instances.
 extension DashboardAPI {
-    private func checkWriting(_ visit: PageRequest) throws(APIError) {
-        guard !visit.mayWrite else { return }
+    private func checkWriting(_ pageRequest: PageRequest) throws(APIError) {
+        guard !pageRequest.mayWrite else { return }
         throw APIError(
             .forbidden, "Read-only access",
             detail: "The operator token cannot change instances. Sign in with a namespace token.")
     }
 
-    func instance(_ visit: PageRequest) async throws(APIError) -> HTTPResponse {
-        let id = visit.exact("id")
-        let instance = try await ShownInstance(id, in: visit.namespace, dashboard: self)
-        return await page(visit, id, .services).answer { html in
+    func instance(_ pageRequest: PageRequest) async throws(APIError) -> HTTPResponse {
+        let id = pageRequest.exact("id")
+        let instance = try await ShownInstance(id, in: pageRequest.namespace, dashboard: self)
+        return await page(pageRequest, id, .services).answer { html in
             if let instance {
-                InstancePage(visit: visit, instance: instance).write(into: &html)
+                InstancePage(pageRequest: pageRequest, instance: instance).write(into: &html)
             } else {
                 InstanceNotFoundPage(id: id).write(into: &html)
             }
         }
     }
 
-    func registration(_ visit: PageRequest) async throws(APIError) -> HTTPResponse {
-        try checkWriting(visit)
-        return await registration(visit, problem: nil) { visit[$0] }
+    func registration(_ pageRequest: PageRequest) async throws(APIError) -> HTTPResponse {
+        try checkWriting(pageRequest)
+        return await registration(pageRequest, problem: nil) { pageRequest[$0] }
     }
 
     private func registration(
-        _ visit: PageRequest, problem: APIError?, _ value: @escaping @Sendable (String) -> String
+        _ pageRequest: PageRequest, problem: APIError?, _ value: @escaping @Sendable (String) -> String
     ) async -> HTTPResponse {
         let text = problem.map { $0.detail.isEmpty ? $0.message : "\($0.message): \($0.detail)" } ?? ""
-        let content = RegisterPage(visit: visit, value: value, problem: text)
-        return await page(visit, "Register an instance", .services, isLive: false)
+        let content = RegisterPage(pageRequest: pageRequest, value: value, problem: text)
+        return await page(pageRequest, "Register an instance", .services, isLive: false)
             .answer(problem?.status ?? .ok) { content.write(into: &$0) }
     }
 
-    func register(_ visit: PageRequest) async throws(APIError) -> HTTPResponse {
-        try checkWriting(visit)
-        let form = try PostedForm(visit.call)
+    func register(_ pageRequest: PageRequest) async throws(APIError) -> HTTPResponse {
+        try checkWriting(pageRequest)
+        let form = try PostedForm(pageRequest.call)
         do throws(APIError) {
             let body = try RegisterPage.body(of: form)
-            let answer = try await api.send(.post, "/api/v1/instances", in: visit.namespace, body: body)
+            let answer = try await api.send(.post, "/api/v1/instances", in: pageRequest.namespace, body: body)
             let id = (try? JSONValue.parse(answer.bytes))?.text("id")
-            return .see(Link(.instance, ["id": id, "done": "registered"]).text)
+            return .redirect(to: Link(.instance, ["id": id, "done": "registered"]).text)
         } catch {
-            return await registration(visit, problem: error) { form[$0] }
+            return await registration(pageRequest, problem: error) { form[$0] }
         }
     }
 
     /// Returns the instance to change. Throws if it does not exist or the user may not write.
-    private func changed(_ id: String, _ visit: PageRequest) async throws(APIError) -> ShownInstance {
-        try checkWriting(visit)
-        guard let instance = try await ShownInstance(id, in: visit.namespace, dashboard: self) else {
+    private func changed(_ id: String, _ pageRequest: PageRequest) async throws(APIError) -> ShownInstance {
+        try checkWriting(pageRequest)
+        guard let instance = try await ShownInstance(id, in: pageRequest.namespace, dashboard: self) else {
             throw APIError(.gone, "Instance not found", detail: "It may have expired or been deregistered.")
         }
         return instance
@@ -67,21 +67,22 @@ extension DashboardAPI {
             detail: page.instance.editHint ?? "Valid statuses: \(page.instance.statuses.joined(separator: ", ")).")
     }
 
-    func question(_ visit: PageRequest) async throws(APIError) -> HTTPResponse {
-        let instance = try await changed(visit.exact("id"), visit)
-        let content = try checked(ChangePage(visit: visit, instance: instance, requestedChange: visit["to"]))
-        return await page(visit, content.title, .services, isLive: false).answer { content.write(into: &$0) }
+    func confirmation(_ pageRequest: PageRequest) async throws(APIError) -> HTTPResponse {
+        let instance = try await changed(pageRequest.exact("id"), pageRequest)
+        let content = try checked(
+            ChangePage(pageRequest: pageRequest, instance: instance, requestedChange: pageRequest["to"]))
+        return await page(pageRequest, content.title, .services, isLive: false).answer { content.write(into: &$0) }
     }
 
-    func change(_ visit: PageRequest) async throws(APIError) -> HTTPResponse {
-        let form = try PostedForm(visit.call)
-        let instance = try await changed(form.exact("id"), visit)
-        let page = try checked(ChangePage(visit: visit, instance: instance, requestedChange: form["to"]))
+    func change(_ pageRequest: PageRequest) async throws(APIError) -> HTTPResponse {
+        let form = try PostedForm(pageRequest.call)
+        let instance = try await changed(form.exact("id"), pageRequest)
+        let page = try checked(ChangePage(pageRequest: pageRequest, instance: instance, requestedChange: form["to"]))
         if page.requestedChange == ChangePage.gone {
             try await instance.deregister(api)
-            return .see(Link(.service, ["name": instance.service]).text)
+            return .redirect(to: Link(.service, ["name": instance.service]).text)
         }
         try await instance.change(to: page.requestedChange, api)
-        return .see(Link(.instance, ["id": instance.id, "done": "changed"]).text)
+        return .redirect(to: Link(.instance, ["id": instance.id, "done": "changed"]).text)
     }
 }

@@ -8,6 +8,8 @@ package import RegistryStore
 /// Pages work without JavaScript. They read from the registry and the HTTP API, and all changes go through the API, so
 /// a user has the same permissions as their token has there.
 package struct DashboardAPI: Sendable {
+    package typealias Failure = APIError
+
     /// The number of recent changes shown next to the service list.
     private static let recentChangeRows = 14
 
@@ -18,7 +20,7 @@ package struct DashboardAPI: Sendable {
     private let serviceNames: @Sendable (String, Namespace) -> [String]
     private let times: RevisionTimes
     private let traffic: @Sendable () -> [TrafficSample]
-    let externalKeys: @Sendable () async throws(APIError) -> Registry?
+    let externalKeys: @Sendable () async throws(Failure) -> Registry?
 
     /// - Parameters:
     ///   - api: Calls the HTTP API in process.
@@ -32,7 +34,7 @@ package struct DashboardAPI: Sendable {
         dialect: DashboardDialect,
         serviceNames: @escaping @Sendable (String, Namespace) -> [String] = { _, _ in [] },
         times: RevisionTimes = RevisionTimes(), traffic: @escaping @Sendable () -> [TrafficSample] = { [] },
-        externalKeys: @escaping @Sendable () async throws(APIError) -> Registry? = { nil }
+        externalKeys: @escaping @Sendable () async throws(Failure) -> Registry? = { nil }
     ) {
         self.registry = registry
         self.api = api
@@ -58,23 +60,23 @@ package struct DashboardAPI: Sendable {
             }
             routes.add(method, pattern, operation)
         }
-        open(.get, "/ui", "Dashboard") { _ in .see(Link.Place.services.rawValue) }
+        open(.get, "/ui", "Dashboard") { _ in .redirect(to: Link.Destination.services.rawValue) }
         open(.get, "/ui/assets/{name}", "DashboardAsset") { invocation throws(APIError) in
             guard let asset = Asset.named(invocation.parameters[0]) else {
                 throw APIError(.notFound, "File not found", detail: "It may belong to another version of regdns.")
             }
             return asset.answer(to: invocation.call)
         }
-        open(.post, Link.Place.signIn.rawValue, "SignIn") { invocation throws(APIError) in
+        open(.post, Link.Destination.signIn.rawValue, "SignIn") { invocation throws(APIError) in
             try SignIn.answer(to: invocation.call)
         }
-        open(.post, Link.Place.signOut.rawValue, "SignOut") { invocation throws(APIError) in
+        open(.post, Link.Destination.signOut.rawValue, "SignOut") { invocation throws(APIError) in
             _ = try PostedForm(invocation.call)
             return SignIn.end(for: invocation.call)
         }
 
         func add(
-            _ method: RequestMethod, _ place: Link.Place,
+            _ method: RequestMethod, _ place: Link.Destination,
             _ handle: @escaping @Sendable (PageRequest) async throws(APIError) -> HTTPResponse
         ) {
             let requiresTokens = dialect.requiresTokens
@@ -85,107 +87,112 @@ package struct DashboardAPI: Sendable {
             let isOperational = place == .cluster || place == .sources
             routes.add(method, place.rawValue, (isOperational ? operation.operational : operation).alsoForOperators)
         }
-        add(.get, .services) { visit throws(APIError) in try await services(visit) }
-        add(.get, .service) { visit throws(APIError) in try await service(visit) }
-        add(.get, .instance) { visit throws(APIError) in try await instance(visit) }
-        add(.get, .keys) { visit in await keys(visit) }
-        add(.get, .key) { visit throws(APIError) in try await key(visit) }
-        add(.get, .changes) { visit in await changes(visit) }
-        add(.get, .resolve) { visit throws(APIError) in await resolve(visit) }
-        add(.get, .cluster) { visit throws(APIError) in try await cluster(visit) }
-        add(.get, .sources) { visit throws(APIError) in try await sources(visit) }
-        add(.get, .events) { visit throws(APIError) in try await events(visit) }
-        add(.get, .register) { visit throws(APIError) in try await registration(visit) }
-        add(.post, .register) { visit throws(APIError) in try await register(visit) }
-        add(.get, .change) { visit throws(APIError) in try await question(visit) }
-        add(.post, .change) { visit throws(APIError) in try await change(visit) }
+        add(.get, .services) { pageRequest throws(APIError) in try await services(pageRequest) }
+        add(.get, .service) { pageRequest throws(APIError) in try await service(pageRequest) }
+        add(.get, .instance) { pageRequest throws(APIError) in try await instance(pageRequest) }
+        add(.get, .keys) { pageRequest in await keys(pageRequest) }
+        add(.get, .key) { pageRequest throws(APIError) in try await key(pageRequest) }
+        add(.get, .changes) { pageRequest in await changes(pageRequest) }
+        add(.get, .resolve) { pageRequest throws(APIError) in await resolve(pageRequest) }
+        add(.get, .cluster) { pageRequest throws(APIError) in try await cluster(pageRequest) }
+        add(.get, .sources) { pageRequest throws(APIError) in try await sources(pageRequest) }
+        add(.get, .events) { pageRequest throws(APIError) in try await events(pageRequest) }
+        add(.get, .register) { pageRequest throws(APIError) in try await registration(pageRequest) }
+        add(.post, .register) { pageRequest throws(APIError) in try await register(pageRequest) }
+        add(.get, .change) { pageRequest throws(APIError) in try await confirmation(pageRequest) }
+        add(.post, .change) { pageRequest throws(APIError) in try await change(pageRequest) }
     }
 
     // MARK: Lists
 
     func page(
-        _ visit: PageRequest, _ title: String, _ place: Link.Place, isLive: Bool = true, service: String? = nil
+        _ pageRequest: PageRequest, _ title: String, _ place: Link.Destination, isLive: Bool = true,
+        service: String? = nil
     ) async -> Page {
-        let status = visit.seesServer ? try? await api.document("/api/v1/status") : nil
+        let status = pageRequest.canSeeServerData ? try? await api.document("/api/v1/status") : nil
         // An event stream covers one namespace, so operator pages poll instead.
-        let events = isLive && visit.visibility != .all ? Link(.events, ["service_name": service]) : nil
+        let events = isLive && pageRequest.visibility != .all ? Link(.events, ["service_name": service]) : nil
         return Page(
-            visit: visit, server: .init(node: registry.node, status: status), title: title, place: place,
+            pageRequest: pageRequest, server: .init(node: registry.node, status: status), title: title, place: place,
             events: events, isLive: isLive)
     }
 
-    private func namespaces(_ visit: PageRequest) -> [Namespace] {
-        guard visit.visibility == .all, visit.exact("ns").isEmpty else { return [visit.namespace] }
+    private func namespaces(_ pageRequest: PageRequest) -> [Namespace] {
+        guard pageRequest.visibility == .all, pageRequest.exact("ns").isEmpty else { return [pageRequest.namespace] }
         return registry.namespaces().filter { $0.kind == .registrations }
     }
 
     /// The namespaces that an operator's namespace field suggests. A tenant gets none.
-    func namespaceSuggestions(_ visit: PageRequest) -> [String] {
-        guard visit.visibility == .all else { return [] }
+    func namespaceSuggestions(_ pageRequest: PageRequest) -> [String] {
+        guard pageRequest.visibility == .all else { return [] }
         let tenants = Set(
             registry.namespaces().filter { $0.kind == .registrations || $0.kind == .consul }.map(\.tenant))
         return Array(tenants.sortedIgnoringCase().prefix(FilterChoices.limit))
     }
 
-    private func services(_ visit: PageRequest) async throws(APIError) -> HTTPResponse {
-        let filter = ListFilter(visit)
-        let list = await ServiceList(registry, namespaces(visit), filter)
-        let all = visit.visibility == .all && visit.exact("ns").isEmpty
+    private func services(_ pageRequest: PageRequest) async throws(APIError) -> HTTPResponse {
+        let filter = ListFilter(pageRequest)
+        let list = await ServiceList(registry, namespaces(pageRequest), filter)
+        let all = pageRequest.visibility == .all && pageRequest.exact("ns").isEmpty
         let content = ServicesPage(
-            visit: visit, filter: filter,
-            order: ListOrder(visit, default: .health, or: [.name, .instances, .source, .namespace]), list: list,
-            namespaces: namespaceSuggestions(visit),
-            changes: ShownChange.latest(registry, times, all ? nil : visit.namespace, Self.recentChangeRows),
-            traffic: visit.seesServer ? traffic() : [],
-            members: visit.seesServer ? try? await api.document("/api/v1/cluster/members").elements("members") : nil,
-            sources: visit.seesServer ? try? await api.document("/api/v1/sources").elements("sources") : nil)
-        return await page(visit, "Services", .services).answer { content.write(into: &$0) }
+            pageRequest: pageRequest, filter: filter,
+            order: ListOrder(pageRequest, default: .health, or: [.name, .instances, .source, .namespace]), list: list,
+            namespaces: namespaceSuggestions(pageRequest),
+            changes: ShownChange.latest(registry, times, all ? nil : pageRequest.namespace, Self.recentChangeRows),
+            traffic: pageRequest.canSeeServerData ? traffic() : [],
+            members: pageRequest.canSeeServerData
+                ? try? await api.document("/api/v1/cluster/members").elements("members") : nil,
+            sources: pageRequest.canSeeServerData ? try? await api.document("/api/v1/sources").elements("sources") : nil
+        )
+        return await page(pageRequest, "Services", .services).answer { content.write(into: &$0) }
     }
 
-    private func service(_ visit: PageRequest) async throws(APIError) -> HTTPResponse {
-        let name = visit.exact("name")
-        let filter = ListFilter(visit)
-        let order = ListOrder(visit, default: .id, or: [.endpoint, .status, .source])
-        let list = await InstanceList(registry, visit.namespace, service: name, filter)
-        let part = ListPart(list.matching.count, page: visit.page)
+    private func service(_ pageRequest: PageRequest) async throws(APIError) -> HTTPResponse {
+        let name = pageRequest.exact("name")
+        let filter = ListFilter(pageRequest)
+        let order = ListOrder(pageRequest, default: .id, or: [.endpoint, .status, .source])
+        let list = await InstanceList(registry, pageRequest.namespace, service: name, filter)
+        let part = ListPart(list.matching.count, page: pageRequest.page)
         var instances: [ShownInstance] = []
         for id in list.ids(part, order) {
-            if let instance = try await ShownInstance(id, in: visit.namespace, dashboard: self) {
+            if let instance = try await ShownInstance(id, in: pageRequest.namespace, dashboard: self) {
                 instances.append(instance)
             }
         }
         let content = ServicePage(
-            visit: visit, service: name, filter: filter, order: order, names: serviceNames(name, visit.namespace),
+            pageRequest: pageRequest, service: name, filter: filter, order: order,
+            names: serviceNames(name, pageRequest.namespace),
             list: list, part: part, instances: instances)
-        return await page(visit, name, .services, service: name).answer { content.write(into: &$0) }
+        return await page(pageRequest, name, .services, service: name).answer { content.write(into: &$0) }
     }
 
-    private func changes(_ visit: PageRequest) async -> HTTPResponse {
-        let all = visit.visibility == .all && visit.exact("ns").isEmpty
+    private func changes(_ pageRequest: PageRequest) async -> HTTPResponse {
+        let all = pageRequest.visibility == .all && pageRequest.exact("ns").isEmpty
         let content = ChangesPage(
-            visit: visit, changes: ShownChange.latest(registry, times, all ? nil : visit.namespace, ChangesPage.rows))
-        return await page(visit, "Changes", .changes).answer { content.write(into: &$0) }
+            pageRequest: pageRequest,
+            changes: ShownChange.latest(registry, times, all ? nil : pageRequest.namespace, ChangesPage.rows))
+        return await page(pageRequest, "Changes", .changes).answer { content.write(into: &$0) }
     }
 
     /// Serves the API's event stream, authenticated by the dashboard's cookie.
-    private func events(_ visit: PageRequest) async throws(APIError) -> HTTPResponse {
-        guard visit.visibility != .all else {
+    private func events(_ pageRequest: PageRequest) async throws(APIError) -> HTTPResponse {
+        guard pageRequest.visibility != .all else {
             throw APIError(.notFound, "No event stream", detail: "Pages opened with the operator token use polling.")
         }
-        let query = visit.call.query.map { "?" + $0 } ?? ""
+        let query = pageRequest.call.query.map { "?" + $0 } ?? ""
         var headers: HTTPFields = [:]
-        headers[.lastEventID] = visit.call.headers[.lastEventID]
-        return try await api.send(.get, "/api/v1/events" + query, in: visit.namespace, headers: headers)
+        headers[.lastEventID] = pageRequest.call.headers[.lastEventID]
+        return try await api.send(.get, "/api/v1/events" + query, in: pageRequest.namespace, headers: headers)
     }
 
     // MARK: The server
 
-    private func requireServerAccess(_ visit: PageRequest) throws(APIError) {
-        if !visit.seesServer { throw dialect.error(for: .operatorsOnly(hasToken: true)) }
+    private func requireServerAccess(_ pageRequest: PageRequest) throws(APIError) {
+        if !pageRequest.canSeeServerData { throw dialect.error(for: .operatorsOnly(hasToken: true)) }
     }
 
-    private func cluster(_ visit: PageRequest) async throws(APIError) -> HTTPResponse {
-        try requireServerAccess(visit)
+    private func cluster(_ pageRequest: PageRequest) async throws(APIError) -> HTTPResponse {
+        try requireServerAccess(pageRequest)
         var members: [JSONValue]?
         var problem = ""
         do throws(APIError) {
@@ -193,34 +200,34 @@ package struct DashboardAPI: Sendable {
         } catch {
             problem = error.message
         }
-        let page = await page(visit, "Cluster", .cluster)
+        let page = await page(pageRequest, "Cluster", .cluster)
         let content = ClusterPage(members: members, problem: problem, status: page.server.status)
         return page.answer { content.write(into: &$0) }
     }
 
-    private func sources(_ visit: PageRequest) async throws(APIError) -> HTTPResponse {
-        try requireServerAccess(visit)
+    private func sources(_ pageRequest: PageRequest) async throws(APIError) -> HTTPResponse {
+        try requireServerAccess(pageRequest)
         let content = SourcesPage(sources: try await api.document("/api/v1/sources").elements("sources"))
-        return await page(visit, "Sources", .sources).answer { content.write(into: &$0) }
+        return await page(pageRequest, "Sources", .sources).answer { content.write(into: &$0) }
     }
 
-    private func resolve(_ visit: PageRequest) async -> HTTPResponse {
-        let name = visit["name"]
-        let type = visit["type"]
+    private func resolve(_ pageRequest: PageRequest) async -> HTTPResponse {
+        let name = pageRequest["name"]
+        let type = pageRequest["type"]
         var answer: JSONValue?
         var problem = ""
         if !name.isEmpty {
             let query = Link(.resolve, ["name": name, "type": type]).query
             do throws(APIError) {
                 answer = try await api.document(
-                    "/api/v1/lookup" + query, in: visit.namespace, from: visit.call.origin)
+                    "/api/v1/lookup" + query, in: pageRequest.namespace, from: pageRequest.call.origin)
             } catch {
                 problem = "\(error.message): \(error.detail)"
             }
         }
-        let content = ResolvePage(visit: visit, name: name, type: type, answer: answer, problem: problem)
+        let content = ResolvePage(pageRequest: pageRequest, name: name, type: type, answer: answer, problem: problem)
         let title = name.isEmpty ? "Resolve" : type.isEmpty ? name : "\(name) \(type)"
         // Do not refresh: each lookup counts as a query and returns its records in a different order.
-        return await page(visit, title, .resolve, isLive: false).answer { content.write(into: &$0) }
+        return await page(pageRequest, title, .resolve, isLive: false).answer { content.write(into: &$0) }
     }
 }

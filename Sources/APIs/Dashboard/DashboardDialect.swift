@@ -54,8 +54,8 @@ package struct DashboardDialect: APIDialect {
         }
     }
 
-    package func error(for fault: RequestRejection) -> APIError {
-        switch fault {
+    package func error(for rejection: RequestRejection) -> APIError {
+        switch rejection {
         case .noCredentials: APIError(.unauthorized, "", detail: "")
         case .malformedCredentials, .refusedCredentials:
             APIError(.unauthorized, "The token is invalid or has expired.", detail: "")

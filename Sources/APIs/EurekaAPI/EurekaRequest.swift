@@ -28,7 +28,7 @@ struct EurekaRequest: Sendable {
 
     func query() throws(APIError) -> [(name: String, value: String)] {
         guard let items = URLText.queryItems(invocation.call.query ?? "") else {
-            throw APIError(.badRequest, "Malformed query", detail: "query: \(URLText.fault)")
+            throw APIError(.badRequest, "Malformed query", detail: "query: \(URLText.invalidEncodingDetail)")
         }
         return items
     }

@@ -86,9 +86,9 @@ package struct Amalgam8API: Sendable {
     private func update(_ invocation: Invocation) async throws(APIError) -> HTTPResponse {
         let body = try RegistrationBody(parsing: invocation.call.body)
         let id = invocation.parameters[0]
-        if let stated = body.instanceID, stated != id {
+        if let bodyID = body.instanceID, bodyID != id {
             throw RegistrationBody.failed.with(
-                detail: "instance_id: \"\(stated)\" does not match \"\(id)\" in the path")
+                detail: "instance_id: \"\(bodyID)\" does not match \"\(id)\" in the path")
         }
         let failure = "Failed to update instance"
         guard let entry = try await find(id, in: invocation.namespace, failing: failure) else {
@@ -231,8 +231,8 @@ package struct Amalgam8API: Sendable {
             var others: [(service: String, names: [String])] = []
             for (index, service) in services.enumerated() {
                 if Self.shouldYield(index) { await Task.yield() }
-                let answering = names.ofService(service, invocation.namespace)
-                if !DNSNames.isExpected(answering, of: service) { others.append((service, answering)) }
+                let resolvingNames = names.ofService(service, invocation.namespace)
+                if !DNSNames.isExpected(resolvingNames, of: service) { others.append((service, resolvingNames)) }
             }
             if !others.isEmpty {
                 json.name("dns_names")

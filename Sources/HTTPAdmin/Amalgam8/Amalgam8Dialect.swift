@@ -42,9 +42,9 @@ package struct Amalgam8Dialect: APIDialect {
     }
 
     // Errors never echo the path or the token, because either may contain a secret.
-    package func error(for fault: RequestRejection) -> APIError {
+    package func error(for rejection: RequestRejection) -> APIError {
         let malformed = "Malformed request"
-        return switch fault {
+        return switch rejection {
         case .malformed(let expected): APIError(.badRequest, malformed, detail: "expected \(expected)")
         case .hosts(let count): APIError(.badRequest, malformed, detail: "Host: expected one, got \(count)")
         case .expectation: APIError(.expectationFailed, malformed, detail: "Expect: only 100-continue is supported")
@@ -69,14 +69,15 @@ package struct Amalgam8Dialect: APIDialect {
             APIError(
                 .serviceUnavailable, "Too many connections",
                 detail: "the connection limit is reached; close idle connections and retry")
-        case .noMemory(let octets):
+        case .noMemory(let byteCount):
             APIError(
                 .serviceUnavailable, "Too much request and response data in flight",
-                detail: "no memory is free for another \(octets) bytes; request less data or retry later")
+                detail: "no memory is free for another \(byteCount) bytes; request less data or retry later")
         case .noRoute:
             APIError(.notFound, "Resource not found", detail: "path: no such route; /openapi.json lists the HTTP API")
         case .wrongMethod(let allowed): APIError(methods: allowed.map(\.text).joined(separator: ", "))
-        case .malformedPath: APIError(.badRequest, "Malformed request path", detail: "path: \(URLText.fault)")
+        case .malformedPath:
+            APIError(.badRequest, "Malformed request path", detail: "path: \(URLText.invalidEncodingDetail)")
         case .contentType:
             APIError(
                 .unsupportedMediaType, "Bad Content-Type or charset, expected 'application/json'",

@@ -12,7 +12,7 @@ struct BatchHeartbeatHandler: Sendable {
     /// The number of IDs processed between yields.
     private static let idsPerYield = 128
     /// The maximum number of concurrent renewals per request that wait for an external store or the registry's lock.
-    private static let lanes = 32
+    private static let maxConcurrentRenewals = 32
 
     static let failed = APIError(
         .badRequest, "Failed to renew instance registrations", detail: "ids: expected an array of instance IDs")
@@ -59,10 +59,10 @@ struct BatchHeartbeatHandler: Sendable {
         for places: [Int], of ids: [String], in namespace: Namespace
     ) async throws(RegistryError) -> [Int] {
         let outcomes = await withTaskGroup(of: (gone: [Int], failure: RegistryError?).self) { group in
-            for lane in 0..<min(Self.lanes, places.count) {
+            for lane in 0..<min(Self.maxConcurrentRenewals, places.count) {
                 group.addTask { [writer] in
                     var gone: [Int] = []
-                    for index in stride(from: lane, to: places.count, by: Self.lanes) {
+                    for index in stride(from: lane, to: places.count, by: Self.maxConcurrentRenewals) {
                         do throws(RegistryError) {
                             try await writer.renew(namespace: namespace, id: ids[places[index]])
                         } catch .notFound {

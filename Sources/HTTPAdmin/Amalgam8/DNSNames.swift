@@ -21,7 +21,7 @@ package struct DNSNames: Sendable {
 
     /// Returns whether any name starts with the lowercased service name and a dot.
     static func isExpected(_ names: [String], of service: String) -> Bool {
-        let beginning = service.lowercased() + "."
-        return names.contains { $0.hasPrefix(beginning) }
+        let prefix = service.lowercased() + "."
+        return names.contains { $0.hasPrefix(prefix) }
     }
 }

@@ -49,7 +49,7 @@ package struct EventFeed: Sendable {
                     detail: "Last-Event-ID: expected a revision, got \"\(text)\"")
             }
             // A revision lost in a crash or issued by another node cannot be resumed from; -1 forces `compacted`.
-            revision = registry.meaning(ofRevision: last) == .unknown ? -1 : last
+            revision = registry.status(ofRevision: last) == .unknown ? -1 : last
             isResumed = true
         }
         guard let slot = share.slot(for: invocation.namespace, limit: settings.streams) else {
@@ -58,14 +58,14 @@ package struct EventFeed: Sendable {
                 .serviceUnavailable, "Too many event streams",
                 detail: "this namespace has used its share of the node's \(settings.streams) streams; close one first")
         }
-        let place = try StreamSlot(counters, bound: settings.streams)
+        let streamSlot = try StreamSlot(counters, bound: settings.streams)
         let (start, resumed) = (revision, isResumed)
         return HTTPResponse(
             status: .ok,
             headers: EventEncoder.headers,
             body: .stream { send in
                 try await run(invocation.namespace, service, from: start, isResumed: resumed, send: send)
-                withExtendedLifetime((place, slot)) {}
+                withExtendedLifetime((streamSlot, slot)) {}
             })
     }
 
@@ -77,11 +77,11 @@ package struct EventFeed: Sendable {
         var lastSent = ContinuousClock.now
         while !Task.isCancelled {
             var text: [UInt8] = []
-            if let news = try? registry.news(after: revision, limit: settings.batches) {
-                for batch in news.batches { text += events(of: batch, namespace, service) }
+            if let update = try? registry.changesAndRevision(after: revision, limit: settings.batches) {
+                for batch in update.batches { text += events(of: batch, namespace, service) }
                 // The revision can advance without any events.
-                let hasMoved = news.through > revision
-                revision = news.through
+                let hasMoved = update.through > revision
+                revision = update.through
                 if !hasMoved { await waitForChange(after: revision, since: lastSent) }
             } else {
                 revision = registry.revision
@@ -148,7 +148,9 @@ package struct EventFeed: Sendable {
         guard let items, items.allSatisfy({ $0.name == "service_name" }) else {
             throw APIError(
                 .badRequest, "Malformed or invalid instance selection criteria",
-                detail: "query: \(items == nil ? URLText.fault : "the only supported parameter is service_name")")
+                detail:
+                    "query: \(items == nil ? URLText.invalidEncodingDetail : "the only supported parameter is service_name")"
+            )
         }
         return items.first?.value
     }

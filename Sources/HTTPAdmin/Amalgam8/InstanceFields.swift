@@ -28,32 +28,32 @@ enum InstanceField: String, CaseIterable {
     case ttlAnswer = "ttl_answer"
 }
 
-/// The fields to include in a response. If `chosen` is nil, the default fields are included.
+/// The fields to include in a response. If `selected` is nil, the default fields are included.
 struct InstanceFields {
-    let chosen: Set<InstanceField>?
+    let selected: Set<InstanceField>?
 
-    static let standard = InstanceFields(chosen: nil)
+    static let standard = InstanceFields(selected: nil)
 
-    init(chosen: Set<InstanceField>?) { self.chosen = chosen }
+    init(selected: Set<InstanceField>?) { self.selected = selected }
 
     /// Parses the value of `fields=`: comma-separated names without spaces. The ID and endpoint are always included.
     init(parsing text: String) throws(APIError) {
-        var chosen: Set<InstanceField> = [.id, .endpoint]
+        var selected: Set<InstanceField> = [.id, .endpoint]
         if !text.isEmpty {
             for name in text.split(separator: ",", omittingEmptySubsequences: false) {
                 guard let field = InstanceField(rawValue: String(name)) else {
                     let known = InstanceField.allCases.map(\.rawValue).joined(separator: ", ")
                     throw Self.undefined.with(detail: "fields: \"\(name)\" is not one of \(known)")
                 }
-                chosen.insert(field)
+                selected.insert(field)
             }
         }
-        self.chosen = chosen
+        self.selected = selected
     }
 
     /// Returns whether to include a field. The default is Amalgam8's fields plus the extensions that have a value.
     func wants(_ field: InstanceField) -> Bool {
-        if let chosen { return chosen.contains(field) }
+        if let selected { return selected.contains(field) }
         switch field {
         case .dns, .dnsReason, .links, .source: return false
         default: return true
@@ -75,7 +75,7 @@ struct InstanceFilter {
     init(query: String?) throws(APIError) {
         guard let query, !query.isEmpty else { return }
         guard let items = URLText.queryItems(query) else {
-            throw Self.malformed.with(detail: "query: \(URLText.fault)")
+            throw Self.malformed.with(detail: "query: \(URLText.invalidEncodingDetail)")
         }
         var seen: Set<String> = []
         for item in items where seen.insert(item.name).inserted {

@@ -69,8 +69,8 @@ struct InstanceView {
         if fields.wants(.weight), registration.weight != 0 { json.member("weight", Int64(registration.weight)) }
         if fields.wants(.text), !registration.text.isEmpty { json.member("text", registration.text) }
         if fields.wants(.ttlAnswer), registration.ttl != 0 { json.member("ttl_answer", Int64(registration.ttl)) }
-        let isKeyAsked = fields.chosen?.contains(.key) ?? isForeign
-        if isKeyAsked { json.member("key", String(decoding: entry.key, as: UTF8.self)) }
+        let includesKey = fields.selected?.contains(.key) ?? isForeign
+        if includesKey { json.member("key", String(decoding: entry.key, as: UTF8.self)) }
         if fields.wants(.source) { json.member("source", source) }
         writeDNS(fields, into: &json)
     }
@@ -82,13 +82,13 @@ struct InstanceView {
     /// Appends the `dns`, `dns_reason` and `dns_names` fields.
     private func writeDNS(_ fields: InstanceFields, into json: inout JSONWriter) {
         guard fields.wants(.dns) || fields.wants(.dnsReason) || fields.wants(.dnsNames) else { return }
-        if fields.chosen == nil, isAsExpected { return }
+        if fields.selected == nil, isAsExpected { return }
         let hasDomain = names?.hasDomain(entry.namespace) ?? true
-        let answering = hasDomain ? names?.ofEntry(entry) : nil
+        let resolvingNames = hasDomain ? names?.ofEntry(entry) : nil
         var silence = registration.silence
         if silence == nil, !hasDomain {
             silence = "the namespace has no DNS domain; assign one with --namespace-domain"
-        } else if silence == nil, answering?.isEmpty == true {
+        } else if silence == nil, resolvingNames?.isEmpty == true {
             silence = "the instance has no DNS name: its key or names are too long, or outside the served domains"
         }
         if fields.wants(.dns) {
@@ -96,13 +96,13 @@ struct InstanceView {
             json.bool(silence == nil)
         }
         if fields.wants(.dns) || fields.wants(.dnsReason), let silence { json.member("dns_reason", silence) }
-        if fields.wants(.dnsNames), let answering { json.member("dns_names", answering) }
+        if fields.wants(.dnsNames), let resolvingNames { json.member("dns_names", resolvingNames) }
     }
 
     /// Appends the DNS fields to a registration response, unless the instance resolves as expected.
     func writeUnexpectedDNS(into json: inout JSONWriter) {
         guard !isAsExpected else { return }
-        writeDNS(InstanceFields(chosen: [.dns, .dnsNames]), into: &json)
+        writeDNS(InstanceFields(selected: [.dns, .dnsNames]), into: &json)
     }
 
     /// Whether the instance resolves under its service name, or does not resolve only because of its status. In those

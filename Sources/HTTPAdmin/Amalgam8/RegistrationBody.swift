@@ -95,9 +95,9 @@ struct RegistrationBody: Sendable {
     func registration(id: String) -> Registration {
         var host = ServiceHost.none
         var port = 0
-        if case .understood(let understoodHost, let understoodPort) = EndpointAddress(endpoint) {
-            host = understoodHost
-            port = understoodPort
+        if case .parsed(let parsedHost, let parsedPort) = EndpointAddress(endpoint) {
+            host = parsedHost
+            port = parsedPort
         }
         let attributes = InstanceAttributes(
             service: service, id: id, tags: tags, status: status, endpointType: endpointType, endpoint: endpoint,

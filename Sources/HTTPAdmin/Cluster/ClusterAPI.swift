@@ -73,7 +73,7 @@ package struct ClusterAPI: Sendable {
     // MARK: Members
 
     private func members() async throws(APIError) -> HTTPResponse {
-        let members = try await ask { control throws(ClusterError) in try await control.members() }
+        let members = try await callCluster { control throws(ClusterError) in try await control.members() }
         return .json(.ok) { json in
             json.name("members")
             json.beginArray()
@@ -93,11 +93,11 @@ package struct ClusterAPI: Sendable {
             throw Self.malformed.with(
                 detail: "addresses: expected 1 to \(settings.addresses) HOST:PORT values, got \(addresses.count)")
         }
-        let end = try await ask { control throws(ClusterError) in try await control.join(addresses) }
+        let end = try await callCluster { control throws(ClusterError) in try await control.join(addresses) }
         return .json(end.joined.isEmpty ? .badGateway : .ok) { json in
             if end.joined.isEmpty {
-                let still = end.isMember ? "" : "; this node has not rejoined the cluster"
-                json.member("Error", "No node responded at these addresses" + still)
+                let suffix = end.isMember ? "" : "; this node has not rejoined the cluster"
+                json.member("Error", "No node responded at these addresses" + suffix)
             }
             json.member("dialled", Int64(end.dialled))
             json.member("joined", end.joined)
@@ -106,18 +106,18 @@ package struct ClusterAPI: Sendable {
     }
 
     private func leave() async throws(APIError) -> HTTPResponse {
-        try await ask { control throws(ClusterError) in try await control.leave() }
+        try await callCluster { control throws(ClusterError) in try await control.leave() }
         return Self.done
     }
 
     private func forceLeave(_ name: String) async throws(APIError) -> HTTPResponse {
-        try await ask { control throws(ClusterError) in try await control.forceLeave(name) }
+        try await callCluster { control throws(ClusterError) in try await control.forceLeave(name) }
         return Self.done
     }
 
     private func events() async throws(APIError) -> HTTPResponse {
-        let place = try StreamSlot(counters, bound: settings.feed.streams)
-        let events = try await ask { control throws(ClusterError) in try await control.events() }
+        let streamSlot = try StreamSlot(counters, bound: settings.feed.streams)
+        let events = try await callCluster { control throws(ClusterError) in try await control.events() }
         let heartbeat = settings.feed.heartbeat
         return HTTPResponse(
             status: .ok, headers: EventEncoder.headers,
@@ -135,7 +135,7 @@ package struct ClusterAPI: Sendable {
                     defer { group.cancelAll() }
                     try await group.next()
                 }
-                _ = place
+                _ = streamSlot
             })
     }
 
@@ -154,7 +154,7 @@ package struct ClusterAPI: Sendable {
     // MARK: Keys
 
     private func keys() async throws(APIError) -> HTTPResponse {
-        let keys = try await ask { control throws(ClusterError) in try await control.keys() }
+        let keys = try await callCluster { control throws(ClusterError) in try await control.keys() }
         return .json(.ok) { json in
             json.name("encrypted")
             json.bool(!keys.keys.isEmpty)
@@ -185,29 +185,29 @@ package struct ClusterAPI: Sendable {
     }
 
     private func change(_ change: ClusterKeyChange) async throws(APIError) -> HTTPResponse {
-        try await ask { control throws(ClusterError) in try await control.changeKeys(change) }
+        try await callCluster { control throws(ClusterError) in try await control.changeKeys(change) }
         return try await keys()
     }
 
     private func rotate() async throws(APIError) -> HTTPResponse {
-        let epoch = try await ask { control throws(ClusterError) in try await control.rotateKeys() }
+        let epoch = try await callCluster { control throws(ClusterError) in try await control.rotateKeys() }
         return .json(.ok) { $0.member("epoch", Int64(epoch)) }
     }
 
     // MARK: Replication
 
     private func sync() async throws(APIError) -> HTTPResponse {
-        let sync = try await ask { control throws(ClusterError) in try await control.sync() }
+        let sync = try await callCluster { control throws(ClusterError) in try await control.sync() }
         return .json(.ok) { sync.write(into: &$0) }
     }
 
     private func verify() async throws(APIError) -> HTTPResponse {
-        let result = try await ask { control throws(ClusterError) in try await control.verify() }
+        let result = try await callCluster { control throws(ClusterError) in try await control.verify() }
         return .json(.ok) { result.write(into: &$0) }
     }
 
     private func preserves() async throws(APIError) -> HTTPResponse {
-        let isOn = try await ask { control throws(ClusterError) in try await control.preserves() }
+        let isOn = try await callCluster { control throws(ClusterError) in try await control.preserves() }
         return .json(.ok) { json in
             json.name("on")
             json.bool(isOn)
@@ -219,7 +219,7 @@ package struct ClusterAPI: Sendable {
         guard let isOn = try body.bool("on") else {
             throw Self.malformed.with(detail: "on: missing; expected true or false")
         }
-        try await ask { control throws(ClusterError) in try await control.preserve(isOn) }
+        try await callCluster { control throws(ClusterError) in try await control.preserve(isOn) }
         return try await preserves()
     }
 
@@ -228,7 +228,7 @@ package struct ClusterAPI: Sendable {
     private static let malformed = APIError(.badRequest, "Malformed request", detail: "body: not a valid request")
     private static let done = HTTPResponse.json(.ok) { _ in }
 
-    private func ask<Value: Sendable>(
+    private func callCluster<Value: Sendable>(
         _ question: @Sendable (any ClusterControl) async throws(ClusterError) -> Value
     ) async throws(APIError) -> Value {
         do throws(ClusterError) {
@@ -251,13 +251,13 @@ extension APIError {
             self.init(
                 .conflict, "This node has left the cluster: rejoin with POST /api/v1/cluster/join",
                 detail: "the node has left")
-        case .refused(let why): self.init(.conflict, "The cluster rejected the request", detail: why)
+        case .refused(let reason): self.init(.conflict, "The cluster rejected the request", detail: reason)
         case .unknownMember(let name):
             self.init(.notFound, "Member not found", detail: "node: no member is named \"\(name)\"")
         case .invalid(let field, let value, let expected):
             let shown = value.map { "\"\($0.prefix(60))\", " } ?? ""
             self.init(.badRequest, "Malformed request", detail: "\(field): \(shown)expected \(expected)")
-        case .unavailable(let why): self.init(.serviceUnavailable, "The cluster is not available", detail: why)
+        case .unavailable(let reason): self.init(.serviceUnavailable, "The cluster is not available", detail: reason)
         }
     }
 }

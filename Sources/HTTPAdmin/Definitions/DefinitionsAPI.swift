@@ -142,7 +142,8 @@ package struct DefinitionsAPI: Sendable {
         guard let items, items.allSatisfy({ $0.name == "after" }) else {
             throw APIError(
                 .badRequest, "Failed to list definitions",
-                detail: "query: \(items == nil ? URLText.fault : "the only supported parameter is after")")
+                detail:
+                    "query: \(items == nil ? URLText.invalidEncodingDetail : "the only supported parameter is after")")
         }
         return items.last?.value
     }

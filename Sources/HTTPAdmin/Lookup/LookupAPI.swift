@@ -5,10 +5,12 @@ package import RegistryStore
 
 /// `GET /api/v1/lookup`: explains how the DNS server answers a query.
 package struct LookupAPI: Sendable {
+    package typealias Failure = APIError
+
     /// Returns the explanation for a name and record type as the client wrote them, given the namespace and the
     /// client's address. A nil type means address records.
     package typealias Explain =
-        @Sendable (_ name: String, _ type: String?, _ namespace: Namespace, _ client: String?) async throws(APIError)
+        @Sendable (_ name: String, _ type: String?, _ namespace: Namespace, _ client: String?) async throws(Failure)
         -> JSONValue
 
     private let explain: Explain
@@ -30,7 +32,9 @@ package struct LookupAPI: Sendable {
     }
 
     private static func question(_ query: String?) throws(APIError) -> (name: String, type: String?) {
-        guard let items = URLText.queryItems(query ?? "") else { throw refusal("query: \(URLText.fault)") }
+        guard let items = URLText.queryItems(query ?? "") else {
+            throw refusal("query: \(URLText.invalidEncodingDetail)")
+        }
         var name: String?
         var type: String?
         for item in items {

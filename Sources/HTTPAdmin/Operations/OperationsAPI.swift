@@ -83,7 +83,7 @@ package struct OperationsAPI: Sendable {
     /// Returns an empty 200 as Amalgam8 does, but redirects browsers to the dashboard.
     private static func root(_ call: HTTPCall) -> HTTPResponse {
         let isBrowser = call.headers[.accept]?.lowercased().contains("text/html") == true
-        return isBrowser ? .see("/ui/") : HTTPResponse(status: .ok)
+        return isBrowser ? .redirect(to: "/ui/") : HTTPResponse(status: .ok)
     }
 
     /// Returns Amalgam8's health page.
@@ -113,7 +113,7 @@ package struct OperationsAPI: Sendable {
 
     /// Returns 200 with informational facts while all components are alive, and 503 otherwise.
     private func health() -> HTTPResponse {
-        if let answer = hanging() { return answer }
+        if let answer = hangResponse() { return answer }
         return .json(.ok) { json in
             json.member("status", "alive")
             json.member("node", registry.node)
@@ -123,11 +123,11 @@ package struct OperationsAPI: Sendable {
 
     /// The fallback response that the listener sends for status requests when their handlers hang.
     package var hangReport: HangReport {
-        HangReport(paths: ["/healthz", "/readyz", "/uptime", "/metrics", "/api/v1/status"]) { hanging() }
+        HangReport(paths: ["/healthz", "/readyz", "/uptime", "/metrics", "/api/v1/status"]) { hangResponse() }
     }
 
     /// Returns a 503 that lists the hung components, or nil if all are alive. Never blocks.
-    private func hanging() -> HTTPResponse? {
+    private func hangResponse() -> HTTPResponse? {
         let reasons = providers.livenessFailures()
         if reasons.isEmpty { return nil }
         return .json(.serviceUnavailable) { json in

@@ -23,8 +23,8 @@ package struct ByteWriter: Sendable {
 
     /// Writes a ZigZag varint, which keeps small values of either sign short: 0, -1, 1, -2, …
     package mutating func signed(_ value: Int) {
-        let wide = Int64(value)
-        varint(UInt64(bitPattern: wide << 1 ^ wide >> 63))
+        let extended = Int64(value)
+        varint(UInt64(bitPattern: extended << 1 ^ extended >> 63))
     }
 
     package mutating func fixed64(_ value: UInt64) {

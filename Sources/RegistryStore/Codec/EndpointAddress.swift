@@ -4,7 +4,7 @@
 /// `scheme://host[:port]/…` are recognized. An instance with any other value stays registered but does not resolve.
 package enum EndpointAddress: Equatable, Sendable {
     /// The host and port to serve. The port is 0 if the value has none and its scheme has no default.
-    case understood(host: ServiceHost, port: Int)
+    case parsed(host: ServiceHost, port: Int)
     /// The value cannot be served in DNS, for the given reason.
     case unusable(reason: String)
 
@@ -58,9 +58,9 @@ package enum EndpointAddress: Equatable, Sendable {
             number = parsed
         }
         if host.isEmpty { return .unusable(reason: "no host before the port") }
-        if let address = address(host) { return .understood(host: address, port: number) }
-        if let fault = hostNameError(host) { return .unusable(reason: fault) }
-        return .understood(host: .name(String(host)), port: number)
+        if let address = address(host) { return .parsed(host: address, port: number) }
+        if let problem = hostNameError(host) { return .unusable(reason: problem) }
+        return .parsed(host: .name(String(host)), port: number)
     }
 
     private static func address(_ text: Substring) -> ServiceHost? {

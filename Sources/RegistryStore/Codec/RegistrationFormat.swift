@@ -117,9 +117,9 @@ extension ByteWriter {
 }
 
 extension ByteReader {
-    /// - Parameter neighbour: An instance whose common attributes are shared with the result if they are equal.
+    /// - Parameter neighbor: An instance whose common attributes are shared with the result if they are equal.
     package mutating func registration(
-        as form: RegistrationFormat, beside neighbour: InstanceAttributes? = nil
+        as form: RegistrationFormat, beside neighbor: InstanceAttributes? = nil
     ) throws(ByteError) -> Registration {
         var registration = Registration(host: .none)
         var flags: Flags = []
@@ -154,18 +154,18 @@ extension ByteReader {
         guard flags.contains(.instance) else { return registration }
         registration.instance = InstanceAttributes(
             service: service, id: id, tags: tags, status: status, endpointType: endpointType, endpoint: endpoint,
-            metadata: metadata, extra: extra, origin: origin, beside: neighbour)
+            metadata: metadata, extra: extra, origin: origin, beside: neighbor)
         return registration
     }
 
-    /// A fast path that decodes a registration differing from `neighbour` only in ID and address, as most differ from
+    /// A fast path that decodes a registration differing from `neighbor` only in ID and address, as most differ from
     /// their predecessor.
     ///
     /// Returns nil for any other registration. The reader's position is then unspecified, and it must be discarded.
     ///
-    /// - Parameter neighbour: The attributes of an instance that has an address and no other strings.
+    /// - Parameter neighbor: The attributes of an instance that has an address and no other strings.
     mutating func twin(
-        of neighbour: CommonAttributes, as form: RegistrationFormat
+        of neighbor: CommonAttributes, as form: RegistrationFormat
     ) throws(ByteError) -> (id: String, address: PackedAddress)? {
         var (host, port, id) = (ServiceHost.none, 0, "")
         var address: PackedAddress?
@@ -180,16 +180,16 @@ extension ByteReader {
                 isTwin = try hasZeros(4)
             case .texts: isTwin = try hasZeros(2)
             case .names:
-                isTwin = try has(neighbour.service)
+                isTwin = try has(neighbor.service)
                 id = try text()
             case .tags:
-                isTwin = try count() == neighbour.tags.count
-                for tag in neighbour.tags where isTwin { isTwin = try has(tag) }
+                isTwin = try count() == neighbor.tags.count
+                for tag in neighbor.tags where isTwin { isTwin = try has(tag) }
             case .state:
-                isTwin = try has(neighbour.status)
-                if isTwin { isTwin = try has(neighbour.endpointType) }
+                isTwin = try has(neighbor.status)
+                if isTwin { isTwin = try has(neighbor.endpointType) }
                 if isTwin { address = PackedAddress(try text()) }
-            case .origin: isTwin = try has(neighbour.origin)
+            case .origin: isTwin = try has(neighbor.origin)
             case .documents: isTwin = form == .row ? try hasZeros(2) : true
             }
         }

@@ -73,11 +73,11 @@ package struct CausalContext: Hashable, Sendable {
     /// Restores an origin's persisted state, dropping invalid gaps.
     mutating func restore(origin: UInt64, head: UInt64, gaps: [ClosedRange<UInt64>]) {
         guard head > 0, origins.count < maxOriginCount || origins[origin] != nil else { return }
-        var kept: [ClosedRange<UInt64>] = []
-        for gap in gaps where gap.lowerBound > (kept.last?.upperBound ?? 0) && gap.upperBound < head {
-            kept.append(gap)
+        var retained: [ClosedRange<UInt64>] = []
+        for gap in gaps where gap.lowerBound > (retained.last?.upperBound ?? 0) && gap.upperBound < head {
+            retained.append(gap)
         }
-        origins[origin] = Origin(head: head, gaps: kept)
+        origins[origin] = Origin(head: head, gaps: retained)
     }
 
     /// Records all of an origin's operations through `head`. Used for this process's own origin.

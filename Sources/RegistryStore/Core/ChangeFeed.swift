@@ -43,11 +43,11 @@ struct ChangeFeed {
     private(set) var hasLostPuts = false
     private var persistedThrough = Int64.max
     private let maxEvents: Int
-    private let bytesMax: Int
+    private let maxBytes: Int
 
     init(limits: RegistryLimits) {
         maxEvents = max(0, limits.feedEvents)
-        bytesMax = max(0, limits.feedBytes)
+        maxBytes = max(0, limits.feedBytes)
         // Untouched pages cost nothing, and reserving up front means that the ring is never copied.
         events.reserveCapacity(maxEvents)
     }
@@ -71,7 +71,7 @@ struct ChangeFeed {
             let removal = changes[index].current == nil ? Removal(changes[index].version) : nil
             let cost = 48 + (changes[index].previous?.cost ?? 0)
             // Evict first, so that the ring never grows beyond its limit.
-            drop(until: maxEvents - 1, bytesMax - cost)
+            drop(until: maxEvents - 1, maxBytes - cost)
             events.append(
                 Event(
                     revision: batch.revision, previous: changes[index].previous, current: changes[index].current,
@@ -81,7 +81,7 @@ struct ChangeFeed {
         }
         // A batch larger than the feed has evicted its own start. Drop the incomplete remainder.
         if let first = events.first, first.revision <= compactedRevision { compact(through: first.revision) }
-        drop(until: maxEvents, bytesMax)
+        drop(until: maxEvents, maxBytes)
         return gone
     }
 

@@ -24,25 +24,25 @@ struct ConditionSnapshot: Sendable {
     func findings(for steps: [Step]) throws(RegistryError) -> ConditionResults {
         var findings: ConditionResults = [:]
         var reads = 0
-        try look(at: steps, &findings, &reads)
+        try evaluate(at: steps, &findings, &reads)
         return findings
     }
 
-    private func look(
+    private func evaluate(
         at steps: [Step], _ findings: inout ConditionResults, _ reads: inout Int
     ) throws(RegistryError) {
         for case .branch(let conditions, let then, let otherwise) in steps {
             var holds = true
             for condition in conditions where holds {
-                let finding = try look(at: condition, &reads)
+                let finding = try evaluate(at: condition, &reads)
                 findings[condition.identity] = finding
                 holds = finding.holds
             }
-            try look(at: holds ? then : otherwise, &findings, &reads)
+            try evaluate(at: holds ? then : otherwise, &findings, &reads)
         }
     }
 
-    private func look(at condition: StepCondition, _ reads: inout Int) throws(RegistryError) -> ConditionResult {
+    private func evaluate(at condition: StepCondition, _ reads: inout Int) throws(RegistryError) -> ConditionResult {
         let keys = keys[condition.namespace] ?? OrderedTree()
         var lower = condition.lower
         repeat {

@@ -13,7 +13,7 @@ final class HistoryEntry: Sendable {
     /// The change's serial number in the feed, as used by `ChangeFeed.changes(from:)`.
     fileprivate let serial: Int
     /// The sort key within a namespace: by key, then oldest first.
-    let place: [UInt8]
+    let sortKey: [UInt8]
 
     fileprivate init(_ change: Change, revision: Int64, serial: Int) {
         namespace = change.namespace
@@ -22,14 +22,14 @@ final class HistoryEntry: Sendable {
         entry = change.previous
         leavesEntry = change.current != nil
         self.serial = serial
-        place = HistoryOrder.place(change.key, revision: revision, serial: serial)
+        sortKey = HistoryOrder.sortKey(change.key, revision: revision, serial: serial)
     }
 }
 
 /// Orders past entries by namespace and key, then oldest first.
 enum HistoryOrder: TreeOrder {
     static func sortBytes(of element: HistoryEntry) -> SortBytes {
-        SortBytes(element.namespace.text, then: element.place)
+        SortBytes(element.namespace.text, then: element.sortKey)
     }
 
     /// Returns a search key that sorts before all past entries of `key` and of later keys.
@@ -42,19 +42,19 @@ enum HistoryOrder: TreeOrder {
 
     /// Returns a search key that sorts just before the first change to `key` after `revision`.
     static func probe(_ namespace: Namespace, _ key: [UInt8], after revision: Int64) -> [UInt8] {
-        SortBytes(namespace.text, then: place(key, revision: revision, serial: .max)).joined
+        SortBytes(namespace.text, then: sortKey(key, revision: revision, serial: .max)).joined
     }
 
-    fileprivate static func place(_ key: [UInt8], revision: Int64, serial: Int) -> [UInt8] {
-        var place = marked(key)
-        place.reserveCapacity(place.count + 18)
-        place += [0, 0]
+    fileprivate static func sortKey(_ key: [UInt8], revision: Int64, serial: Int) -> [UInt8] {
+        var sortKey = marked(key)
+        sortKey.reserveCapacity(sortKey.count + 18)
+        sortKey += [0, 0]
         for number in [UInt64(bitPattern: revision), UInt64(serial)] {
             for shift in stride(from: 56, through: 0, by: -8) {
-                place.append(UInt8(truncatingIfNeeded: number >> UInt64(shift)))
+                sortKey.append(UInt8(truncatingIfNeeded: number >> UInt64(shift)))
             }
         }
-        return place
+        return sortKey
     }
 
     /// Escapes zero bytes in a key. Two zero bytes terminate the key in a sort key, so the changes of one key stay

@@ -48,13 +48,13 @@ package final class LeaseDeadlines: @unchecked Sendable {
     }
 
     /// The storage for `maxAnswerSeconds`. `UInt32.max` means no limit.
-    private let answerBound = Atomic<UInt32>(.max)
+    private let answerSecondsLimit = Atomic<UInt32>(.max)
 
     /// A cap on the TTL of all registry answers, in seconds. Lowered, for example, while an external store is
     /// unreachable. Thread-safe.
     package var maxAnswerSeconds: UInt32 {
-        get { answerBound.load(ordering: .relaxed) }
-        set { answerBound.store(newValue, ordering: .relaxed) }
+        get { answerSecondsLimit.load(ordering: .relaxed) }
+        set { answerSecondsLimit.store(newValue, ordering: .relaxed) }
     }
 
     private let preserved = Atomic<Int>(0)
@@ -67,7 +67,7 @@ package final class LeaseDeadlines: @unchecked Sendable {
     }
 
     /// Returns the slot value for a lease that another node owns. It limits the TTL to half the lease's duration.
-    static func elsewhere(lengthMilliseconds: Int64) -> Int64 { -(max(0, lengthMilliseconds) & ~1) - 1 }
+    static func remoteValue(lengthMilliseconds: Int64) -> Int64 { -(max(0, lengthMilliseconds) & ~1) - 1 }
 
     /// The slot value for an expired, preserved lease. It limits the TTL to 5 s, as the replication contract specifies.
     static let overAndPreserved: Int64 = -(2 * 5_000) - 2

@@ -108,8 +108,8 @@ struct LeaseTable {
         let deadline = deadlines.deadline(slot)
         let isSuspended = isSuspended(slot)
         // Only the owner knows the remaining time, so report the full duration for another node's lease.
-        let isElsewhere = deadline < 0 && !deadlines.isPreserved(slot)
-        let remaining = isElsewhere ? length(slot) : max(0, deadline &- now)
+        let isRemote = deadline < 0 && !deadlines.isPreserved(slot)
+        let remaining = isRemote ? length(slot) : max(0, deadline &- now)
         return LeaseInfo(
             id: id(slot), lengthMilliseconds: length(slot), remainingMilliseconds: isSuspended ? nil : remaining,
             renewedAt: renewals[Int(slot)], ownerNode: ownerNodeName(slot), isSuspended: isSuspended,
@@ -166,8 +166,8 @@ struct LeaseTable {
     ) -> UInt32? {
         let slot: UInt32
         let old = id.flatMap { isRestoring && !shared ? Self.ownSlot(of: $0) : nil }
-        let isOldPlace = old.map { $0 < ids.count && ids[$0] == 0 } ?? false
-        if let old, isOldPlace {
+        let isOldSlotFree = old.map { $0 < ids.count && ids[$0] == 0 } ?? false
+        if let old, isOldSlotFree {
             slot = UInt32(old)
         } else if let reused = free.popFirst() {
             slot = reused
@@ -183,7 +183,7 @@ struct LeaseTable {
         ownerNodes[index] = ownerNode | (shared ? Self.sharedMark : 0)
         if ownerNode == 0 { ownCount += 1 }
         owners[index] = .nobody
-        if shared || id != nil && !isOldPlace { granted[chosen] = slot }
+        if shared || id != nil && !isOldSlotFree { granted[chosen] = slot }
         if shared { touched?.insert(chosen) }
         if shared { tenants.insert(LeaseID(chosen), of: namespace) }
         return slot
@@ -199,7 +199,7 @@ struct LeaseTable {
     }
 
     /// Reassigns a granted lease to the tenant of `namespace`.
-    mutating func give(_ slot: UInt32, to namespace: Namespace) {
+    mutating func reassign(_ slot: UInt32, to namespace: Namespace) {
         tenants.remove(id(slot))
         tenants.insert(id(slot), of: namespace)
     }
@@ -244,7 +244,7 @@ struct LeaseTable {
         renewals[index] = now.unix &- age
         mark(slot, suspended: suspended)
         if !isOwnedLocally(slot) {
-            setDeadline(slot, LeaseDeadlines.elsewhere(lengthMilliseconds: length))
+            setDeadline(slot, LeaseDeadlines.remoteValue(lengthMilliseconds: length))
             wheel.cancel(slot)
         } else if suspended {
             setDeadline(slot, .max)
@@ -352,14 +352,14 @@ struct LeaseTable {
     }
 
     /// A read-only copy without the structures for finding and expiring leases. It is cheap to create and to retain.
-    var facts: LeaseTable {
-        var facts = self
-        facts.owners = Column()
-        facts.wheel = LeaseWheel()
-        facts.free = Deque()
-        (facts.granted, facts.ownerVersions, facts.heartbeats) = ([:], [:], [:])
-        (facts.ownPreserved, facts.othersPreserved) = ([], [])
-        return facts
+    var readOnlyCopy: LeaseTable {
+        var copy = self
+        copy.owners = Column()
+        copy.wheel = LeaseWheel()
+        copy.free = Deque()
+        (copy.granted, copy.ownerVersions, copy.heartbeats) = ([:], [:], [:])
+        (copy.ownPreserved, copy.othersPreserved) = ([], [])
+        return copy
     }
 
     // MARK: Leases mirrored from an external store
@@ -373,7 +373,7 @@ struct LeaseTable {
         guard let slot = allocate(id: id, shared: true, length: -1, ownerNode: Self.mirrorOwner, of: namespace) else {
             return nil
         }
-        setDeadline(slot, LeaseDeadlines.elsewhere(lengthMilliseconds: Self.assumedLength))
+        setDeadline(slot, LeaseDeadlines.remoteValue(lengthMilliseconds: Self.assumedLength))
         return slot
     }
 
@@ -411,7 +411,7 @@ struct LeaseTable {
 
     /// Marks a lease as tracked elsewhere, with an unknown remaining time, and removes it from the timer wheel.
     mutating func rest(_ slot: UInt32) {
-        setDeadline(slot, LeaseDeadlines.elsewhere(lengthMilliseconds: lengths[Int(slot)]))
+        setDeadline(slot, LeaseDeadlines.remoteValue(lengthMilliseconds: lengths[Int(slot)]))
         wheel.cancel(slot)
     }
 
@@ -489,7 +489,7 @@ struct LeaseTable {
     mutating func due(now: Int64, limit: Int, _ steps: StepCount) -> (slots: [UInt32], isAll: Bool) {
         let deadlines = deadlines
         let found = wheel.advance(to: now, limit: limit, maxChecks: Self.maxChecks) { deadlines.deadline($0) }
-        steps.add(found.looks)
+        steps.add(found.checks)
         let slots = found.due.sorted {
             (deadlines.deadline($0), ids[Int($0)]) < (deadlines.deadline($1), ids[Int($1)])
         }

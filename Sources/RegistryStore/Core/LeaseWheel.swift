@@ -13,7 +13,7 @@ struct LeaseWheel {
     private var buckets = [SlotList](repeating: SlotList(), count: LeaseWheel.bucketCount)
     private var links = SlotLinks()
     /// The bucket that holds each slot, or `unlinked`. The slot is checked at that bucket's next tick.
-    private var places = Column<UInt16>()
+    private var slotBuckets = Column<UInt16>()
     /// The first tick whose bucket may hold due slots. Nil until the first slot is scheduled.
     private var firstTick: Int64?
 
@@ -25,7 +25,7 @@ struct LeaseWheel {
     /// Adds capacity for one more slot.
     mutating func grow() {
         links.grow()
-        places.append(Self.unlinked)
+        slotBuckets.append(Self.unlinked)
     }
 
     /// Moves a slot to the bucket for its deadline. A slot in an earlier bucket is left there, because it will be
@@ -34,9 +34,9 @@ struct LeaseWheel {
         let current = firstTick ?? Self.tick(now)
         firstTick = current
         let wanted = min(max(Self.tick(deadline), current), current + Self.lastBucket)
-        let place = places[Int(slot)]
-        if place != Self.unlinked {
-            let next = current + ((Int64(place) - current) & Self.lastBucket)
+        let slotBucket = slotBuckets[Int(slot)]
+        if slotBucket != Self.unlinked {
+            let next = current + ((Int64(slotBucket) - current) & Self.lastBucket)
             if next <= wanted { return }
             cancel(slot)
         }
@@ -45,15 +45,15 @@ struct LeaseWheel {
 
     private mutating func link(_ slot: UInt32, tick: Int64) {
         links.append(slot, to: &buckets[Self.bucket(tick)])
-        places[Int(slot)] = UInt16(Self.bucket(tick))
+        slotBuckets[Int(slot)] = UInt16(Self.bucket(tick))
     }
 
     /// Takes a slot out of the wheel.
     mutating func cancel(_ slot: UInt32) {
-        let place = places[Int(slot)]
-        guard place != Self.unlinked else { return }
-        links.remove(slot, from: &buckets[Int(place)])
-        places[Int(slot)] = Self.unlinked
+        let slotBucket = slotBuckets[Int(slot)]
+        guard slotBucket != Self.unlinked else { return }
+        links.remove(slot, from: &buckets[Int(slotBucket)])
+        slotBuckets[Int(slot)] = Self.unlinked
     }
 
     /// The result of `advance`.
@@ -61,7 +61,7 @@ struct LeaseWheel {
         /// Slots whose deadline has passed.
         var due: [UInt32] = []
         /// The number of slots examined.
-        var looks = 0
+        var checks = 0
         /// Whether another call with the same time would find nothing more.
         var isDone = true
     }
@@ -80,7 +80,7 @@ struct LeaseWheel {
             self.firstTick = tick
             var slot = buckets[Self.bucket(tick)].first
             while slot != SlotLinks.none {
-                guard advance.looks < maxChecks, advance.due.count < limit || deadline(slot) > now else {
+                guard advance.checks < maxChecks, advance.due.count < limit || deadline(slot) > now else {
                     // Due slots are still linked here, and the caller removes them before advancing again. Slots that
                     // are due later in this tick stay at the front and are rechecked then.
                     advance.isDone = advance.due.isEmpty && !hasMoved && tick == target
@@ -88,7 +88,7 @@ struct LeaseWheel {
                 }
                 let following = links.following(slot)
                 let end = deadline(slot)
-                advance.looks += 1
+                advance.checks += 1
                 if end > now {
                     // Move it at most to the last tick before this bucket recurs, or this loop would visit it again.
                     let wanted = min(max(Self.tick(end), target), tick + Self.lastBucket)

@@ -78,7 +78,7 @@ struct RangeRead: Sendable {
     private func changed(_ past: Past) -> (entries: [HistoryEntry], difference: Int) {
         var changed: [HistoryEntry] = []
         var difference = 0
-        var isThere = false
+        var exists = false
         func add(_ item: HistoryEntry) -> Bool {
             guard item.namespace == namespace, upper.map({ ByteOrder.compare(item.key, $0) < 0 }) ?? true else {
                 return false
@@ -86,20 +86,20 @@ struct RangeRead: Sendable {
             guard item.revision > past.revision else { return true }
             // A key's first change after the revision gives its state then, and its last change gives its state now.
             if changed.last?.key != item.key {
-                if isThere { difference -= 1 }
+                if exists { difference -= 1 }
                 if item.entry != nil { difference += 1 }
                 changed.append(item)
             }
-            isThere = item.leavesEntry
+            exists = item.leavesEntry
             return true
         }
         if let recent = past.recent {
             let below = recent.filter { $0.namespace == namespace && ByteOrder.compare($0.key, lower) >= 0 }
-            for item in below.sorted(by: { ByteOrder.compare($0.place, $1.place) < 0 }) where !add(item) { break }
+            for item in below.sorted(by: { ByteOrder.compare($0.sortKey, $1.sortKey) < 0 }) where !add(item) { break }
         } else {
             past.tree.forEach(from: HistoryOrder.start(namespace, lower), add)
         }
-        return (changed, isThere ? difference - 1 : difference)
+        return (changed, exists ? difference - 1 : difference)
     }
 
     /// Returns the current entries, with changed keys reverted to their earlier state.

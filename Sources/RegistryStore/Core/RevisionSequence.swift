@@ -53,16 +53,16 @@ struct RevisionSequence: Sendable {
     }
 
     /// Classifies a client's revision, given the store's `current` revision.
-    func meaning(of number: Int64, current: Int64) -> RevisionStatus {
+    func status(of number: Int64, current: Int64) -> RevisionStatus {
         guard let last = stretches.last else { return number < 0 ? .unknown : number <= current ? .known : .future }
         guard number <= current else {
-            let isOurs =
+            let isLocal =
                 last.mark == 0
                 // Revisions from a cluster that this node was in, or from older releases that marked theirs, differ in
                 // the high bits.
                 ? number >> ClusterRevisions.markedBits == current >> ClusterRevisions.markedBits
                 : number == current + 1 && ClusterRevisions.mark(of: number) == last.mark
-            return isOurs ? .future : .unknown
+            return isLocal ? .future : .unknown
         }
         guard let stretch = stretches.last(where: { $0.first <= number }), number <= stretch.last ?? current,
             stretch.mark == 0 || ClusterRevisions.mark(of: number) == stretch.mark
@@ -73,8 +73,8 @@ struct RevisionSequence: Sendable {
     /// Returns whether a watch starting at `number` would miss nothing that this node can know of. The revision just
     /// after the end of a stretch is allowed, because such a client has seen everything before it.
     func canFollow(from number: Int64, current: Int64) -> Bool {
-        if meaning(of: number, current: current) != .unknown { return true }
-        return number > .min && number <= current && meaning(of: number - 1, current: current) == .known
+        if status(of: number, current: current) != .unknown { return true }
+        return number > .min && number <= current && status(of: number - 1, current: current) == .known
     }
 
     /// Continues the sequence from `revision` with the given mark (0 for a standalone node), and returns the new
@@ -165,12 +165,12 @@ enum ClusterRevisions {
     private static let secondBits: Int64 = 14
     private static let countBits: Int64 = 6
     private static let base: Int64 = 255 << markedBits
-    private static let secondsMax: Int64 = 1 << (markedBits - secondBits) - 1
+    private static let maxSeconds: Int64 = 1 << (markedBits - secondBits) - 1
     /// Start of 2020 in Unix milliseconds.
     private static let epoch: Int64 = 1_577_836_800_000
 
     private static func seconds(at unixMilliseconds: Int64) -> Int64 {
-        min(max(0, unixMilliseconds &- epoch) / 1000, secondsMax)
+        min(max(0, unixMilliseconds &- epoch) / 1000, maxSeconds)
     }
 
     /// Returns the first revision with the given mark in the given second.
@@ -194,7 +194,7 @@ enum ClusterRevisions {
         // number, so it must carry this node's mark.
         let count = revision & (1 << countBits - 1)
         if revision >> countBits == first >> countBits, count < 1 << countBits - 2 { return revision + 1 }
-        guard second < secondsMax else { return revision == .max ? .max : revision + 1 }
+        guard second < maxSeconds else { return revision == .max ? .max : revision + 1 }
         return start(of: second + 1, mark)
     }
 
@@ -202,19 +202,19 @@ enum ClusterRevisions {
     /// space. A higher one cannot come from this cluster, and leaping above it would exhaust the space.
     static func highestPlausible(unixMilliseconds: Int64) -> Int64 {
         let second = seconds(at: unixMilliseconds)
-        return start(of: second + (secondsMax - second) / 2, .max)
+        return start(of: second + (maxSeconds - second) / 2, .max)
     }
 
     /// The greatest revision that a tenant other than the default one can advance the counter past: one hour ahead of
     /// the clock, which covers clock skew and write bursts on other nodes.
     static func greatestForTenants(unixMilliseconds: Int64) -> Int64 {
-        start(of: min(seconds(at: unixMilliseconds) + 3_600, secondsMax), .max)
+        start(of: min(seconds(at: unixMilliseconds) + 3_600, maxSeconds), .max)
     }
 
     /// Returns a clock-based revision in the same format as `revision` (cluster or standalone) that is above those that
     /// other nodes have issued so far.
     static func byClock(like revision: Int64, unixMilliseconds: Int64) -> Int64 {
-        if revision >= base { return start(of: min(seconds(at: unixMilliseconds) + 1, secondsMax), 0) }
+        if revision >= base { return start(of: min(seconds(at: unixMilliseconds) + 1, maxSeconds), 0) }
         // A badly wrong clock must not exhaust the number space.
         return min(max(unixMilliseconds &- epoch, 1), 1 << (markedBits - 1))
     }

@@ -38,12 +38,12 @@ enum SimpleValueParser {
         else { return false }
         switch field {
         case .host, .text, .group:
-            guard let place = text(bytes, &offset) else { return false }
-            if field == .host, let address = IPAddressText.ipv4(bytes[place]) {
+            guard let range = text(bytes, &offset) else { return false }
+            if field == .host, let address = IPAddressText.ipv4(bytes[range]) {
                 registration.host = .ipv4(address)
                 return true
             }
-            let text = String(decoding: bytes[place], as: UTF8.self)
+            let text = String(decoding: bytes[range], as: UTF8.self)
             switch field {
             case .host: registration.host = ServiceHost(text: text)
             case .text: registration.text = text

@@ -18,12 +18,12 @@ struct SkippedValues {
     private(set) var count = 0
     /// The number of values skipped since startup.
     private(set) var total = 0
-    private let countMax: Int
-    private let tenantMax: Int
+    private let maxCount: Int
+    private let maxPerTenant: Int
 
     init(limits: RegistryLimits) {
-        countMax = limits.maxSkippedValues
-        tenantMax = limits.maxSkippedValuesPerTenant
+        maxCount = limits.maxSkippedValues
+        maxPerTenant = limits.maxSkippedValuesPerTenant
     }
 
     var isEmpty: Bool { reasons.isEmpty }
@@ -46,7 +46,7 @@ struct SkippedValues {
     mutating func add(_ value: SkippedValue) {
         total += 1
         let isNew = reasons[value.namespace]?[value.key] == nil
-        guard !isNew || (count < countMax && reasons[value.namespace]?.count ?? 0 < tenantMax) else { return }
+        guard !isNew || (count < maxCount && reasons[value.namespace]?.count ?? 0 < maxPerTenant) else { return }
         if isNew { count += 1 }
         reasons[value.namespace, default: [:]][value.key] = value.reason
     }

@@ -131,8 +131,8 @@ extension StoreCore {
         try Validation.check(namespace: namespace, key: key, limits: limits)
         try Validation.check(lease: request, limits: limits)
         let index = space(namespace)
-        var neighbour = index.byKey.nearest(to: key)
-        let previous = neighbour?.key == key ? neighbour : nil
+        var neighbor = index.byKey.nearest(to: key)
+        let previous = neighbor?.key == key ? neighbor : nil
         try check(preconditions, previous, at: place)
         var draft: Draft
         if let value {
@@ -144,7 +144,7 @@ extension StoreCore {
         }
         if let loser = draft.displaced {
             delete(loser, &batch, now: now)
-            if loser === neighbour { neighbour = nil }
+            if loser === neighbor { neighbor = nil }
         }
         let lease = try take(request, in: namespace, of: previous, isSameValue: draft.isSame, &batch, now: now)
         let isEqual = draft.isSame && lease.isSame && previous != nil
@@ -162,13 +162,13 @@ extension StoreCore {
             version = clock.next(.write, over: known, now: now)
             if isEqual, lease.id != nil { batch.repeats.append((EntryKey(namespace, key), version.hlc)) }
         }
-        if !draft.isSame { draft.shareStrings(in: index, beside: neighbour) }
+        if !draft.isSame { draft.shareStrings(in: index, beside: neighbor) }
         let due =
             draft.isIDFree
             ? ResolvedIdentity(isFree: true)
             : resolveIdentity(
                 of: draft.content, key: key, version: version, modRevision: batch.revision, over: previous,
-                beside: neighbour, in: index)
+                beside: neighbor, in: index)
         let current = Entry(
             in: index.space, key: previous?.key ?? key, content: draft.content,
             storedValue: draft.storedValue, lease: lease.id, deadlineSlot: lease.slot, version: version,
@@ -177,7 +177,7 @@ extension StoreCore {
             registeredAt: draft.isSame ? previous?.registeredAt ?? now.unix : now.unix,
             derivedIdentity: due.identity)
         try checkRoom(for: current, over: previous, in: index)
-        replace(previous, by: current, beside: neighbour, isFree: due.isFree, in: index, &batch)
+        replace(previous, by: current, beside: neighbor, isFree: due.isFree, in: index, &batch)
         if let reason = draft.skipReason {
             batch.skipped[batch.changes.count] = SkippedValue(namespace: namespace, key: key, reason: reason)
         }
@@ -202,8 +202,8 @@ extension StoreCore {
     /// Returns the hybrid timestamp that a write to this key must exceed.
     private func known(_ previous: Entry?, _ namespace: Namespace, _ key: [UInt8], _ batch: Batch) -> UInt64? {
         if let previous { return previous.version.hlc }
-        let buried = tombstones.find(namespace, key)?.version.hlc
-        return batch.hasRemovals ? max(clock.last, buried ?? 0) : buried
+        let deletedAt = tombstones.find(namespace, key)?.version.hlc
+        return batch.hasRemovals ? max(clock.last, deletedAt ?? 0) : deletedAt
     }
 
     private func checkRoom(
@@ -234,16 +234,16 @@ extension StoreCore {
             leave(previous, &batch)
             return (id, slot, false)
         case .own(let milliseconds):
-            if isSameValue, let same = forwardedOwn(milliseconds, of: previous, &batch) { return same }
-            return try takeOwn(milliseconds, suspended: false, of: previous, &batch, now: now)
+            if isSameValue, let same = forwardedOwnLease(milliseconds, of: previous, &batch) { return same }
+            return try takeOwnLease(milliseconds, suspended: false, of: previous, &batch, now: now)
         case .suspended(let milliseconds):
-            return try takeOwn(milliseconds, suspended: true, of: previous, &batch, now: now)
+            return try takeOwnLease(milliseconds, suspended: true, of: previous, &batch, now: now)
         }
     }
 
     /// Treats a put that repeats the existing entry as a heartbeat and forwards it to the lease's owner. Returns nil if
     /// that is not possible.
-    private func forwardedOwn(
+    private func forwardedOwnLease(
         _ length: Int64, of previous: Entry?, _ batch: inout Batch
     ) -> (id: LeaseID?, slot: UInt32, isSame: Bool)? {
         guard let previous, let lease = previous.lease else { return nil }
@@ -254,7 +254,7 @@ extension StoreCore {
         return (lease, slot, true)
     }
 
-    private mutating func takeOwn(
+    private mutating func takeOwnLease(
         _ length: Int64, suspended: Bool, of previous: Entry?, _ batch: inout Batch, now: Moment
     ) throws(RegistryError) -> (id: LeaseID?, slot: UInt32, isSame: Bool) {
         if let previous, previous.lease != nil, !leases.isShared(previous.deadlineSlot) {

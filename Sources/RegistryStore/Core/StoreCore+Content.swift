@@ -72,17 +72,17 @@ extension StoreCore.Draft {
     /// Shares equal attributes with a neighbouring entry, so that all instances of a service hold one copy of its name,
     /// tags and status.
     ///
-    /// - Parameter neighbour: An entry that may belong to the same service.
-    mutating func shareStrings(in index: NamespaceIndex, beside neighbour: Entry? = nil) {
+    /// - Parameter neighbor: An entry that may belong to the same service.
+    mutating func shareStrings(in index: NamespaceIndex, beside neighbor: Entry? = nil) {
         guard case .service(let registration) = content, let instance = registration.instance else { return }
-        let near = neighbour?.instance
+        let near = neighbor?.instance
         if let near, near.record.common.hasSameBytes(as: instance.record.common) { return shareStrings(with: near) }
-        shareStrings(with: index.listedNeighbour(ofService: instance.service)?.instance)
+        shareStrings(with: index.listedNeighbor(ofService: instance.service)?.instance)
     }
 
-    mutating func shareStrings(with neighbour: InstanceAttributes?) {
-        guard case .service(var registration) = content, let neighbour,
-            let shared = registration.instance?.sharing(with: neighbour)
+    mutating func shareStrings(with neighbor: InstanceAttributes?) {
+        guard case .service(var registration) = content, let neighbor,
+            let shared = registration.instance?.sharing(with: neighbor)
         else { return }
         registration.instance = shared
         content = .service(registration)

@@ -30,13 +30,13 @@ extension StoreCore {
 
     /// Like `identity`, but also reports whether the ID is known to be free.
     ///
-    /// - Parameter neighbour: An entry with a nearby key.
+    /// - Parameter neighbor: An entry with a nearby key.
     func resolveIdentity(
         of content: Content, key: [UInt8], version: Version, modRevision: Int64, over previous: Entry?,
-        beside neighbour: Entry? = nil, in index: NamespaceIndex
+        beside neighbor: Entry? = nil, in index: NamespaceIndex
     ) -> ResolvedIdentity {
         guard case .service(let registration) = content else { return ResolvedIdentity() }
-        if let previous, let kept = Self.unchangedIdentity(of: registration, over: previous) { return kept }
+        if let previous, let retained = Self.unchangedIdentity(of: registration, over: previous) { return retained }
         let claim = registration.claimedID
         // Fast path: most IDs are uncontested.
         if let claim, index.find(id: claim).map({ $0.key == key }) ?? true { return ResolvedIdentity(isFree: true) }
@@ -49,7 +49,7 @@ extension StoreCore {
         let isFree = index.find(id: id) == nil
         if !isFree, !mayTake(id, isClaim: false) { id = KeyID.long(key) }
         guard let instance = registration.instance else {
-            let names = names(ofKey: key, beside: neighbour, in: index)
+            let names = names(ofKey: key, beside: neighbor, in: index)
             return ResolvedIdentity(
                 identity: names.map { InstanceIdentity(service: $0.service, id: id, tags: $0.tags) }, isFree: isFree)
         }
@@ -71,10 +71,10 @@ extension StoreCore {
     /// Returns the service and tags derived from a key. They usually equal the neighbour's, in which case the strings
     /// are shared.
     private func names(
-        ofKey key: [UInt8], beside neighbour: Entry?, in index: NamespaceIndex
+        ofKey key: [UInt8], beside neighbor: Entry?, in index: NamespaceIndex
     ) -> (service: String, tags: [String])? {
-        if layout.owners.isOneDomain, let neighbour, let identity = neighbour.identityOfKeyAlone,
-            Self.differOnlyInLastPart(key, neighbour.key, service: identity.service, tags: identity.tags)
+        if layout.owners.isOneDomain, let neighbor, let identity = neighbor.identityOfKeyAlone,
+            Self.differOnlyInLastPart(key, neighbor.key, service: identity.service, tags: identity.tags)
         {
             return (identity.service, identity.tags)
         }
@@ -102,10 +102,10 @@ extension StoreCore {
     /// `current`, that entry is given a different ID first.
     ///
     /// - Parameters:
-    ///   - neighbour: Passed on to `NamespaceIndex.replace`.
+    ///   - neighbor: Passed on to `NamespaceIndex.replace`.
     ///   - isFree: Whether the ID of `current` is known not to be in use by another entry.
     mutating func replace(
-        _ previous: Entry?, by current: Entry?, beside neighbour: Entry? = nil, isFree: Bool = false,
+        _ previous: Entry?, by current: Entry?, beside neighbor: Entry? = nil, isFree: Bool = false,
         in index: NamespaceIndex, _ batch: inout Batch
     ) {
         if !isFree, let current, let id = current.indexedID, let holder = index.find(id: id), holder.key != current.key
@@ -113,7 +113,7 @@ extension StoreCore {
             // The recursion is bounded: a displaced entry always moves to the next kind of ID (claim, short, long).
             reassignID(holder, without: id, in: index, &batch)
         }
-        swap(previous, for: current, beside: neighbour, in: index)
+        swap(previous, for: current, beside: neighbor, in: index)
         if let previous { recordFollowUps(by: previous, for: current, in: index, &batch) }
     }
 

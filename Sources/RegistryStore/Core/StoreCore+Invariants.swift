@@ -38,15 +38,16 @@ extension StoreCore {
 
     /// Checks that the catalog index contains exactly the entries that came from sources.
     private func checkCatalogs() -> String? {
-        var places = 0
+        var witnessCount = 0
         for change in snapshot().changes {
             guard let entry = change.current, let origin = entry.catalogOrigin else { continue }
-            places += origin.witnesses.count
+            witnessCount += origin.witnesses.count
             let probe = LeaseKeyOrder.sortBytes(of: entry).joined
             let isFound = origin.owners.allSatisfy { catalogs.entries(ownedBy: $0).find(probe) === entry }
             if !isFound { return "an entry is not found by its witnesses" }
         }
-        return places == catalogs.places ? nil : "\(catalogs.places) places instead of \(places)"
+        return witnessCount == catalogs.witnessCount
+            ? nil : "\(catalogs.witnessCount) places instead of \(witnessCount)"
     }
 
     /// Checks the dot index and its hashes against ones rebuilt from scratch.
@@ -54,10 +55,10 @@ extension StoreCore {
         if let problem = tombstones.checkInvariants() { return problem }
         guard let replica else { return nil }
         if let problem = replica.checkInvariants() { return "dots: \(problem)" }
-        let anew = ReplicaIndex(key: replica.key)
-        for change in snapshot().changes { if let entry = change.current { anew.insert(entry) } }
-        guard anew.hash == replica.hash, anew.sums == replica.sums else { return "the hashes are wrong" }
-        guard anew.count == replica.count else { return "\(replica.count) dots instead of \(anew.count)" }
+        let rebuilt = ReplicaIndex(key: replica.key)
+        for change in snapshot().changes { if let entry = change.current { rebuilt.insert(entry) } }
+        guard rebuilt.hash == replica.hash, rebuilt.sums == replica.sums else { return "the hashes are wrong" }
+        guard rebuilt.count == replica.count else { return "\(replica.count) dots instead of \(rebuilt.count)" }
         var problem: String?
         replica.forEach(from: .first) { entry in
             if self.entry(entry.namespace, key: entry.key) !== entry { problem = "a dot leads to an old entry" }

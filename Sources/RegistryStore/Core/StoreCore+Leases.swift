@@ -12,7 +12,7 @@ extension StoreCore {
     }
 
     /// Renews an instance's lease only if this node owns it. Returns false and does nothing if another node does.
-    mutating func renewOwn(_ namespace: Namespace, id: String, now: Moment) throws(RegistryError) -> Bool {
+    mutating func renewOwnedLease(_ namespace: Namespace, id: String, now: Moment) throws(RegistryError) -> Bool {
         let entry = try client(namespace, id: id)
         guard entry.lease != nil else { return true }
         guard leases.isOwnedLocally(entry.deadlineSlot) else { return false }
@@ -52,7 +52,7 @@ extension StoreCore {
         _ id: LeaseID?, milliseconds: Int64, in namespace: Namespace, now: Moment
     ) throws(RegistryError) -> LeaseInfo {
         try checkFence()
-        try namespace.checkName(bytesMax: limits.maxNamespaceBytes)
+        try namespace.checkName(maxBytes: limits.maxNamespaceBytes)
         try Validation.check(leaseMilliseconds: milliseconds, limits: limits)
         if let id {
             guard id.rawValue != 0 else { throw .invalid(field: "lease", value: "0", expected: "an id other than 0") }

@@ -206,9 +206,9 @@ extension StoreCore {
     /// Returns whether the batch is large enough for bulk insertion to pay off, and fits within the limits even in the
     /// worst case.
     private func hasRoom(for operations: [RemoteOperation]) -> Bool {
-        let costMax = limits.maxKeyBytes + 2 * max(limits.maxRegistrationBytes, Self.maxBufferedValueBytes) + 1_024
+        let maxCost = limits.maxKeyBytes + 2 * max(limits.maxRegistrationBytes, Self.maxBufferedValueBytes) + 1_024
         return operations.count >= limits.minBulkInsertCount && operations.count <= limits.remoteEntries - entryCount
-            && operations.count <= (limits.remoteMemoryBytes - entryBytes) / costMax
+            && operations.count <= (limits.remoteMemoryBytes - entryBytes) / maxCost
     }
 
     /// The largest raw (etcd) value that is buffered for bulk insertion.

@@ -235,7 +235,7 @@ extension StoreCore {
         case .put(_, let key, let value, let lease, let preconditions):
             let before = batch.changes.count
             try perform(intent, at: place, &batch, now: now)
-            return Self.asked(Array(batch.changes[before...])).compactMap { change in
+            return Self.requestedChanges(Array(batch.changes[before...])).compactMap { change in
                 guard let current = change.current else {
                     // This deletes the ID's previous holder. Guard it, because another writer may have replaced that
                     // entry.

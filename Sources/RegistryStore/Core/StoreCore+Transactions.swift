@@ -4,7 +4,7 @@ enum TransactionAttempt: Sendable {
     /// The history index had not caught up. It has made progress; retry.
     case again
     /// The conditions cover too many keys to evaluate under the lock. Evaluate them on this snapshot and retry.
-    case look(ConditionSnapshot)
+    case evaluate(ConditionSnapshot)
 }
 
 /// The result of a step, whose ranges may still have to be read from a snapshot.
@@ -31,7 +31,7 @@ extension StoreCore {
     ) throws(RegistryError) -> (attempt: TransactionAttempt, outcome: Outcome?) {
         var sums = TransactionSums(findings: findings)
         guard let plan = try plan(steps, &sums) else {
-            return (sums.isHistoryIndexBehind ? .again : .look(conditionSnapshot(at: steps)), nil)
+            return (sums.isHistoryIndexBehind ? .again : .evaluate(conditionSnapshot(at: steps)), nil)
         }
         let intents = Self.intents(of: plan)
         var batch = beginBatch()
@@ -182,7 +182,7 @@ extension StoreCore {
                 let before = batch.changes.count
                 try perform(intent, at: place, &batch, now: now)
                 place += 1
-                results.append(.changes(Self.asked(Array(batch.changes[before...]))))
+                results.append(.changes(Self.requestedChanges(Array(batch.changes[before...]))))
             case .range(let namespace, let lower, let upper, let limit):
                 let reading = read(
                     namespace, lower: lower, upper: upper, limit: limit,

@@ -195,7 +195,7 @@ struct StoreCore: ~Copyable {
             revision: revision, changes: batch.changes, namespace: isOneRun ? batch.changes.first?.namespace : nil)
         if let gone = append(result) { batch.gone.append(gone) }
         return Outcome(
-            receipt: Receipt(revision: revision, changes: Self.asked(batch.changes)), batch: result,
+            receipt: Receipt(revision: revision, changes: Self.requestedChanges(batch.changes)), batch: result,
             skipped: notices, gone: batch.gone, restamps: restamps, hasUnseenDeletes: hasUnseenDeletes)
     }
 
@@ -233,7 +233,7 @@ struct StoreCore: ~Copyable {
     }
 
     /// Returns the changes that were requested, omitting ID reassignments that were only side effects.
-    static func asked(_ changes: [Change]) -> [Change] {
+    static func requestedChanges(_ changes: [Change]) -> [Change] {
         let span = changes.span
         return span.indices.contains { span[$0].isIDReassignment } ? changes.filter { !$0.isIDReassignment } : changes
     }
@@ -278,12 +278,12 @@ struct StoreCore: ~Copyable {
 
     /// Replaces `previous` with `current` in all indexes, totals and leases. Either may be nil.
     ///
-    /// - Parameter neighbour: Passed on to `NamespaceIndex.replace`.
+    /// - Parameter neighbor: Passed on to `NamespaceIndex.replace`.
     mutating func swap(
-        _ previous: Entry?, for current: Entry?, beside neighbour: Entry? = nil, in index: NamespaceIndex
+        _ previous: Entry?, for current: Entry?, beside neighbor: Entry? = nil, in index: NamespaceIndex
     ) {
         serviceCount -= index.serviceCount
-        index.replace(previous, by: current, beside: neighbour)
+        index.replace(previous, by: current, beside: neighbor)
         serviceCount += index.serviceCount
         if let previous, previous.lease != current?.lease { leases.detach(previous) }
         if let current { leases.attach(current) }

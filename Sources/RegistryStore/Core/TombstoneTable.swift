@@ -66,12 +66,12 @@ struct TombstoneTable: ~Copyable {
     /// this the floor.
     private(set) var floors: [UInt64: UInt64] = [:]
     /// The changes that need to be persisted. Nil if persistence is off.
-    var news: TombstoneUpdates?
+    var pendingUpdates: TombstoneUpdates?
     /// Whether a floor could not be recorded because of the origin limit. If so, no peer can be assumed to know all the
     /// removals discarded here.
     private(set) var hasLostFloors = false
 
-    private let bytesMax: Int
+    private let maxBytes: Int
     private let leasedRetention: Int64
     private let permanentRetention: Int64
     private let maxOriginCount: Int
@@ -79,7 +79,7 @@ struct TombstoneTable: ~Copyable {
     private let maxRangeSelectors: Int
 
     init(limits: RegistryLimits) {
-        bytesMax = limits.tombstoneBytes
+        maxBytes = limits.tombstoneBytes
         leasedRetention = limits.tombstoneMilliseconds
         permanentRetention = limits.permanentTombstoneMilliseconds
         maxOriginCount = limits.maxOrigins
@@ -204,7 +204,7 @@ struct TombstoneTable: ~Copyable {
             isUnseen: isUnseen, slot: slot)
         if isUnseen { track(unseen: tombstone) }
         slots[Int(slot)] = tombstone
-        news?.made.append(tombstone)
+        pendingUpdates?.made.append(tombstone)
         dots?.insert(tombstone)
         bytes += tombstone.cost
         if wasLeased { links.append(slot, to: &leased) } else { links.append(slot, to: &permanent) }
@@ -212,7 +212,7 @@ struct TombstoneTable: ~Copyable {
     }
 
     private mutating func enforceMemoryLimit() {
-        while bytes > bytesMax, let oldest = oldest() {
+        while bytes > maxBytes, let oldest = oldest() {
             forget(oldest)
             evicted += 1
         }
@@ -227,8 +227,8 @@ struct TombstoneTable: ~Copyable {
     }
 
     mutating func takeUpdates() -> TombstoneUpdates {
-        guard let taken = news else { return TombstoneUpdates() }
-        news = TombstoneUpdates()
+        guard let taken = pendingUpdates else { return TombstoneUpdates() }
+        pendingUpdates = TombstoneUpdates()
         return taken
     }
 
@@ -297,7 +297,7 @@ struct TombstoneTable: ~Copyable {
     /// Discards a tombstone whose key has not been written again, and raises its origin's floor.
     private mutating func forget(_ tombstone: Tombstone) {
         remove(tombstone)
-        news?.forgotten.append(tombstone)
+        pendingUpdates?.forgotten.append(tombstone)
         raiseFloor(of: tombstone.version.origin, to: tombstone.version.sequence)
     }
 

@@ -5,7 +5,7 @@ enum Validation {
     ) throws(RegistryError) {
         guard !key.isEmpty else { throw .invalid(field: "key", value: "", expected: "at least one byte") }
         try bound("key_bytes", key.count, limits.maxKeyBytes)
-        try namespace.checkName(bytesMax: limits.maxNamespaceBytes)
+        try namespace.checkName(maxBytes: limits.maxNamespaceBytes)
     }
 
     static func check(_ registration: Registration, limits: RegistryLimits) throws(RegistryError) {

@@ -55,21 +55,21 @@ package struct ValueReader: Sendable {
 /// The large values of a write, parsed before the store's lock is taken, because parsing a megabyte takes milliseconds.
 struct LongValues: Sendable {
     /// The size in bytes from which a value is parsed in advance.
-    static let bytesMin = 4_096
+    static let minBytes = 4_096
 
     private var drafts: [[UInt8]: [(namespace: Namespace, bytes: [UInt8], draft: StoreCore.Draft)]] = [:]
 
     init() {}
 
     init(_ values: some Sequence<WrittenBytes>, _ reader: ValueReader) {
-        for value in values where value.bytes.count >= Self.bytesMin {
+        for value in values where value.bytes.count >= Self.minBytes {
             let draft = reader.draft(value.bytes, key: value.key, in: value.namespace)
             drafts[value.key, default: []].append((value.namespace, value.bytes, draft))
         }
     }
 
     func draft(of bytes: [UInt8], key: [UInt8], in namespace: Namespace) -> StoreCore.Draft? {
-        guard !drafts.isEmpty, bytes.count >= Self.bytesMin else { return nil }
+        guard !drafts.isEmpty, bytes.count >= Self.minBytes else { return nil }
         return drafts[key]?.first { $0.namespace == namespace && $0.bytes == bytes }?.draft
     }
 }
@@ -93,7 +93,7 @@ extension [Intent] {
     /// Whether any intent writes a large value. Uses a span to avoid copying the intents.
     var haveLongValue: Bool {
         let intents = span
-        return intents.indices.contains { intents[$0].valueBytes >= LongValues.bytesMin }
+        return intents.indices.contains { intents[$0].valueBytes >= LongValues.minBytes }
     }
 }
 

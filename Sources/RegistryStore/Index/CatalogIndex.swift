@@ -19,7 +19,7 @@ struct CatalogIndex {
     func count(in namespace: Namespace) -> Int { counts[namespace] ?? 0 }
 
     /// The total number of (entry, witness) pairs.
-    var places: Int { byOwner.values.reduce(0) { $0 + $1.count } }
+    var witnessCount: Int { byOwner.values.reduce(0) { $0 + $1.count } }
 
     private mutating func insert(_ entry: Entry, _ origin: CatalogOrigin) {
         changes &+= 1

@@ -30,8 +30,8 @@ final class NamespaceIndex {
     /// Replaces `previous` with `current`. Either may be nil; if both are given, they have the same key. The ID of
     /// `current` must be free or held by `previous`.
     ///
-    /// - Parameter neighbour: An entry in this index that probably belongs to the same service.
-    func replace(_ previous: Entry?, by current: Entry?, beside neighbour: Entry? = nil) {
+    /// - Parameter neighbor: An entry in this index that probably belongs to the same service.
+    func replace(_ previous: Entry?, by current: Entry?, beside neighbor: Entry? = nil) {
         entryBytes += (current?.cost ?? 0) - (previous?.cost ?? 0)
         if let previous { stopWaiting(previous) }
         guard let current else {
@@ -43,11 +43,11 @@ final class NamespaceIndex {
         }
         wait(current)
         byKey.insert(current)
-        if let previous, Self.sharesPlaces(previous, current) {
-            place(current)
+        if let previous, Self.hasSameIndexPositions(previous, current) {
+            insertIntoLookups(current)
         } else {
             if let previous { unlist(previous) }
-            if current.isVisibleInstance { list(current, beside: previous == nil ? neighbour : nil) }
+            if current.isVisibleInstance { list(current, beside: previous == nil ? neighbor : nil) }
         }
     }
 
@@ -141,15 +141,17 @@ final class NamespaceIndex {
         byID.remove(scattered: shown)
         byService.remove(all: isInOrder ? shown : ServiceOrder.sorted(shown))
         if !isInOrder { services = services.sorted { ByteOrder.compare($0, $1) < 0 } }
-        for (place, service) in services.enumerated() where !hasInstance(of: service) {
-            if place == 0 || !ByteOrder.same(services[place - 1], service) { endService(service) }
+        for (insertIntoLookups, service) in services.enumerated() where !hasInstance(of: service) {
+            if insertIntoLookups == 0 || !ByteOrder.same(services[insertIntoLookups - 1], service) {
+                endService(service)
+            }
         }
     }
 
     /// A snapshot of all three trees. Holding it defers freeing the nodes that are removed later.
     var orders: any Sendable { (byKey, byID, byService) }
 
-    private static func sharesPlaces(_ a: Entry, _ b: Entry) -> Bool {
+    private static func hasSameIndexPositions(_ a: Entry, _ b: Entry) -> Bool {
         if let identity = a.derivedIdentity, identity === b.derivedIdentity { return true }
         guard let service = a.indexedService, let id = a.indexedID, let otherService = b.indexedService,
             let otherID = b.indexedID
@@ -186,18 +188,18 @@ final class NamespaceIndex {
         waiting.isEmpty ? nil : waiting[Array(id.utf8)]?.first
     }
 
-    private func list(_ entry: Entry, beside neighbour: Entry?) {
+    private func list(_ entry: Entry, beside neighbor: Entry?) {
         if let service = entry.indexedService,
-            !(neighbour?.indexedService.map { ByteOrder.same($0, service) } ?? false), !hasInstance(of: service)
+            !(neighbor?.indexedService.map { ByteOrder.same($0, service) } ?? false), !hasInstance(of: service)
         {
             serviceCount += 1
             spellings.insert(service)
         }
-        place(entry)
+        insertIntoLookups(entry)
     }
 
     /// Inserts an entry into the ID and service indexes, replacing any entry at the same position.
-    private func place(_ entry: Entry) {
+    private func insertIntoLookups(_ entry: Entry) {
         IDOrder.sortBytes(of: entry).write(into: &probe)
         byID.insert(entry, probe: probe)
         ServiceOrder.sortBytes(of: entry).write(into: &probe)
@@ -228,7 +230,7 @@ final class NamespaceIndex {
     func instanceCount(of service: String) -> Int { byService.instanceCount(of: service) }
 
     /// Returns an entry adjacent to where an instance of `service` would sort, whose strings a new entry may share.
-    func listedNeighbour(ofService service: String) -> Entry? {
+    func listedNeighbor(ofService service: String) -> Entry? {
         let probe = ServiceOrder.end(service)
         return byService.last(before: probe) ?? byService.first(atOrAfter: probe)
     }

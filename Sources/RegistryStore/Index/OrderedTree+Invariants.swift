@@ -8,7 +8,7 @@ extension OrderedTree {
     private func check(_ node: borrowing NodeContent<Order>, depth: Int, leafDepth: inout Int?) -> String? {
         let isRoot = depth == 0
         let count = node.elements.count
-        if count > NodeContent<Order>.countMax || (!isRoot && count < NodeContent<Order>.minCount) {
+        if count > NodeContent<Order>.maxCount || (!isRoot && count < NodeContent<Order>.minCount) {
             return "a node has \(count) elements"
         }
         let bytes = node.elements.map { Order.sortBytes(of: $0).joined }

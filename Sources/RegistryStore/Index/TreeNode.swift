@@ -9,7 +9,7 @@
 /// - Elements are in ascending order.
 /// - In an inner node, `elements[i]` is the smallest element of `children[i]`.
 /// - All leaves are at the same depth.
-/// - Every node except the root has between `minCount` and `countMax` elements.
+/// - Every node except the root has between `minCount` and `maxCount` elements.
 /// - `total` is the number of elements in the leaves below.
 /// - All elements start with `prefix`, and `digests[i]` holds the bytes of `elements[i]` that follow it.
 ///
@@ -46,7 +46,7 @@ final class TreeNode<Order: TreeOrder>: @unchecked Sendable {
 struct NodeContent<Order: TreeOrder>: ~Copyable {
     typealias Node = TreeNode<Order>
 
-    static var countMax: Int { 64 }
+    static var maxCount: Int { 64 }
     static var minCount: Int { 8 }
 
     private(set) var elements: [Order.Element]
@@ -68,7 +68,7 @@ struct NodeContent<Order: TreeOrder>: ~Copyable {
         self.elements = elements
         self.children = children
         total = children.isEmpty ? elements.count : children.reduce(0) { $0 + $1.content.total }
-        summarise()
+        updateSummary()
     }
 
     func copy() -> NodeContent {
@@ -86,7 +86,7 @@ struct NodeContent<Order: TreeOrder>: ~Copyable {
     }
 
     /// The position of a probe within a node.
-    struct Place {
+    struct Position {
         /// The index of the first element at or after the probe.
         var index: Int
         /// Whether that element equals the probe.
@@ -98,11 +98,13 @@ struct NodeContent<Order: TreeOrder>: ~Copyable {
         var child: Int? { isFound ? index : index > 0 ? index - 1 : nil }
     }
 
-    func search(_ probe: [UInt8]) -> Place {
+    func search(_ probe: [UInt8]) -> Position {
         let skipped = prefix.count
         if skipped > 0 {
             let order = ByteOrder.compare(probe.span.extracting(first: skipped), prefix.span)
-            if order != 0 { return Place(index: order < 0 ? 0 : elements.count, isFound: false, sharesPrefix: false) }
+            if order != 0 {
+                return Position(index: order < 0 ? 0 : elements.count, isFound: false, sharesPrefix: false)
+            }
         }
         let digest = ByteOrder.digest(probe, at: skipped)
         var low = 0
@@ -113,33 +115,33 @@ struct NodeContent<Order: TreeOrder>: ~Copyable {
             var order = digest < other ? -1 : 1
             if digest == other {
                 order = Order.compare(probe, with: elements[middle], skipping: skipped)
-                if order == 0 { return Place(index: middle, isFound: true, sharesPrefix: true) }
+                if order == 0 { return Position(index: middle, isFound: true, sharesPrefix: true) }
             }
             if order < 0 { high = middle } else { low = middle + 1 }
         }
-        return Place(index: low, isFound: false, sharesPrefix: true)
+        return Position(index: low, isFound: false, sharesPrefix: true)
     }
 
     func find(_ probe: [UInt8]) -> Order.Element? {
-        let place = search(probe)
+        let found = search(probe)
         // An inner node's elements are also in its leaves, so there is no need to descend.
-        if place.isFound { return elements[place.index] }
-        return isLeaf || place.index == 0 ? nil : children[place.index - 1].content.find(probe)
+        if found.isFound { return elements[found.index] }
+        return isLeaf || found.index == 0 ? nil : children[found.index - 1].content.find(probe)
     }
 
     /// Returns the element equal to the probe or, if there is none, an adjacent element.
     func nearest(to probe: [UInt8]) -> Order.Element? {
-        let place = search(probe)
-        if place.isFound { return elements[place.index] }
-        guard isLeaf else { return children[max(0, place.index - 1)].content.nearest(to: probe) }
-        return elements.isEmpty ? nil : elements[max(0, place.index - 1)]
+        let found = search(probe)
+        if found.isFound { return elements[found.index] }
+        guard isLeaf else { return children[max(0, found.index - 1)].content.nearest(to: probe) }
+        return elements.isEmpty ? nil : elements[max(0, found.index - 1)]
     }
 
     /// The number of elements before the probe.
     func rank(_ probe: [UInt8]) -> Int {
-        let place = search(probe)
-        if isLeaf { return place.index }
-        guard let child = place.child else { return 0 }
+        let found = search(probe)
+        if isLeaf { return found.index }
+        guard let child = found.child else { return 0 }
         return children[..<child].reduce(children[child].content.rank(probe)) { $0 + $1.content.total }
     }
 
@@ -157,7 +159,7 @@ struct NodeContent<Order: TreeOrder>: ~Copyable {
     ///
     /// - Parameter hasDigests: Whether the current prefix and digests are valid for all elements. They are then reused
     ///   unless the prefix can be extended.
-    private mutating func summarise(hasDigests: Bool = false) {
+    private mutating func updateSummary(hasDigests: Bool = false) {
         var shared = prefix[..<0]
         // With fewer than two elements, use no prefix: a single element would be all prefix.
         if let first = elements.first, let last = elements.last, elements.count > 1 {
@@ -172,12 +174,12 @@ struct NodeContent<Order: TreeOrder>: ~Copyable {
         digests = elements.map { Order.digest(of: $0, at: shared.count) }
     }
 
-    private mutating func insert(_ element: Order.Element, _ probe: [UInt8], at place: Place) {
-        elements.insert(element, at: place.index)
-        guard place.sharesPrefix else { return summarise() }
-        digests.insert(ByteOrder.digest(probe, at: prefix.count), at: place.index)
+    private mutating func insert(_ element: Order.Element, _ probe: [UInt8], at found: Position) {
+        elements.insert(element, at: found.index)
+        guard found.sharesPrefix else { return updateSummary() }
+        digests.insert(ByteOrder.digest(probe, at: prefix.count), at: found.index)
         // A node that grows from one element starts without a prefix, so recompute it at each power of two.
-        if elements.count & (elements.count - 1) == 0 { summarise(hasDigests: true) }
+        if elements.count & (elements.count - 1) == 0 { updateSummary(hasDigests: true) }
     }
 
     /// Updates `elements[position]` to the smallest element of its child.
@@ -189,42 +191,43 @@ struct NodeContent<Order: TreeOrder>: ~Copyable {
         if bytes.starts(with: prefix) {
             digests[position] = ByteOrder.digest(bytes, at: prefix.count)
         } else {
-            summarise()
+            updateSummary()
         }
     }
 
     // MARK: Insertion
 
     mutating func insert(_ element: Order.Element, _ probe: [UInt8]) -> (replaced: Order.Element?, split: Node?) {
-        let place = search(probe)
+        let found = search(probe)
         if isLeaf {
-            if place.isFound {
-                let replaced = elements[place.index]
-                elements[place.index] = element
+            if found.isFound {
+                let replaced = elements[found.index]
+                elements[found.index] = element
                 return (replaced, nil)
             }
-            insert(element, probe, at: place)
+            insert(element, probe, at: found)
             total += 1
-            return (nil, splitWhenFull(insertedAt: place.index))
+            return (nil, splitWhenFull(insertedAt: found.index))
         }
-        let position = place.child ?? 0
+        let position = found.child ?? 0
         own(position)
         let (replaced, split) = children[position].insert(element, probe)
-        if place.isFound { elements[position] = element }
+        if found.isFound { elements[position] = element }
         if replaced != nil { return (replaced, nil) }
         total += 1
-        if place.child == nil { refreshSmallest(position) }
+        if found.child == nil { refreshSmallest(position) }
         guard let split else { return (nil, nil) }
         children.insert(split, at: position + 1)
         let smallest = split.content.elements[0]
         let bytes = Order.sortBytes(of: smallest).joined
         insert(
-            smallest, bytes, at: Place(index: position + 1, isFound: false, sharesPrefix: bytes.starts(with: prefix)))
+            smallest, bytes, at: Position(index: position + 1, isFound: false, sharesPrefix: bytes.starts(with: prefix))
+        )
         return (nil, splitWhenFull(insertedAt: position + 1))
     }
 
     private mutating func splitWhenFull(insertedAt index: Int) -> Node? {
-        guard elements.count > Self.countMax else { return nil }
+        guard elements.count > Self.maxCount else { return nil }
         let isAppend = index == elements.count - 1
         return cut(at: isAppend ? elements.count - Self.minCount : elements.count / 2)
     }
@@ -245,8 +248,8 @@ struct NodeContent<Order: TreeOrder>: ~Copyable {
             rest.total = rest.children.reduce(0) { $0 + $1.content.total }
         }
         total -= rest.total
-        rest.summarise(hasDigests: true)
-        summarise(hasDigests: true)
+        rest.updateSummary(hasDigests: true)
+        updateSummary(hasDigests: true)
         return Node(rest)
     }
 
@@ -265,14 +268,14 @@ struct NodeContent<Order: TreeOrder>: ~Copyable {
     }
 
     mutating func remove(_ probe: [UInt8]) -> Order.Element? {
-        let place = search(probe)
+        let found = search(probe)
         if isLeaf {
-            guard place.isFound else { return nil }
+            guard found.isFound else { return nil }
             total -= 1
-            digests.remove(at: place.index)
-            return elements.remove(at: place.index)
+            digests.remove(at: found.index)
+            return elements.remove(at: found.index)
         }
-        guard let position = place.child else { return nil }
+        guard let position = found.child else { return nil }
         own(position)
         guard let removed = children[position].remove(probe) else { return nil }
         total -= 1
@@ -302,20 +305,20 @@ struct NodeContent<Order: TreeOrder>: ~Copyable {
         elements += right.elements
         children += right.children
         total += right.total
-        summarise()
-        return elements.count > Self.countMax * 3 / 4 ? cut(at: elements.count / 2) : nil
+        updateSummary()
+        return elements.count > Self.maxCount * 3 / 4 ? cut(at: elements.count / 2) : nil
     }
 
     // MARK: Iteration
 
     /// Returns false if `body` stopped the iteration.
     func forEach(from probe: [UInt8], _ body: (Order.Element) -> Bool) -> Bool {
-        let place = search(probe)
+        let found = search(probe)
         if isLeaf {
-            for position in place.index..<elements.count where !body(elements[position]) { return false }
+            for position in found.index..<elements.count where !body(elements[position]) { return false }
             return true
         }
-        let start = place.child ?? 0
+        let start = found.child ?? 0
         guard children[start].forEach(from: probe, body) else { return false }
         for child in children[(start + 1)...] where !child.forEach(body) { return false }
         return true

@@ -148,9 +148,9 @@ extension TreeNode {
 
     /// Divides `count` items among as few nodes as possible while leaving each room to grow.
     private static func parts(_ count: Int) -> [Range<Int>] {
-        let countMax = NodeContent<Order>.countMax
-        guard count > countMax else { return count == 0 ? [] : [0..<count] }
-        let wanted = countMax * 3 / 4
+        let maxCount = NodeContent<Order>.maxCount
+        guard count > maxCount else { return count == 0 ? [] : [0..<count] }
+        let wanted = maxCount * 3 / 4
         let parts = (count + wanted - 1) / wanted
         return (0..<parts).map { $0 * count / parts..<($0 + 1) * count / parts }
     }

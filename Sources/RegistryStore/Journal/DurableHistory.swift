@@ -113,7 +113,7 @@ package struct DurableHistory: Hashable, Sendable {
 }
 
 extension StoreCore {
-    private struct Place: Hashable {
+    private struct Location: Hashable {
         let namespace: Namespace
         let key: [UInt8]
     }
@@ -123,7 +123,7 @@ extension StoreCore {
     /// The history is truncated at the first change that does not match, as when an entry could not be restored because
     /// of a limit.
     mutating func remember(_ history: DurableHistory) {
-        var states: [Place: Entry?] = [:]
+        var states: [Location: Entry?] = [:]
         states.reserveCapacity(history.batches.reduce(0) { $0 + $1.changes.count })
         var batches: [ChangeBatch] = []
         // Nothing changed at the first revision of a stretch, so a watch that starts there misses nothing.
@@ -131,15 +131,15 @@ extension StoreCore {
         var through = isEmpty ? history.compacted - 1 : history.compacted
         reading: for batch in history.batches.reversed() {
             var changes: [Change] = []
-            for kept in batch.changes.reversed() {
-                let place = Place(namespace: kept.namespace, key: kept.key)
-                let after = states[place] ?? entry(kept.namespace, key: kept.key)
-                guard after.map({ EntryRevisions($0) }) == kept.after else {
+            for persisted in batch.changes.reversed() {
+                let location = Location(namespace: persisted.namespace, key: persisted.key)
+                let after = states[location] ?? entry(persisted.namespace, key: persisted.key)
+                guard after.map({ EntryRevisions($0) }) == persisted.after else {
                     through = batch.revision
                     break reading
                 }
-                let change = change(kept, after: after, at: batch.revision)
-                states[place] = .some(change.previous)
+                let change = change(persisted, after: after, at: batch.revision)
+                states[location] = .some(change.previous)
                 changes.append(change)
             }
             batches.append(ChangeBatch(revision: batch.revision, changes: changes.reversed()))
@@ -148,13 +148,14 @@ extension StoreCore {
         for batch in batches.reversed() { feed.append(batch) }
     }
 
-    private func change(_ kept: DurableChange, after: Entry?, at revision: Int64) -> Change {
-        let previous = kept.before.map { entry(before: kept, $0, after) }
+    private func change(_ persisted: DurableChange, after: Entry?, at revision: Int64) -> Change {
+        let previous = persisted.before.map { entry(before: persisted, $0, after) }
         // Historical versions are never replicated. These placeholders only need to distinguish writes.
         return Change(
-            kind: kept.kind, previous: previous, current: after, contentChanged: kept.contentChanged,
-            version: after?.version ?? Version(hlc: UInt64(max(revision, 0)), kind: kept.kind, origin: 0, sequence: 0),
-            isRenewal: kept.isRenewal)
+            kind: persisted.kind, previous: previous, current: after, contentChanged: persisted.contentChanged,
+            version: after?.version
+                ?? Version(hlc: UInt64(max(revision, 0)), kind: persisted.kind, origin: 0, sequence: 0),
+            isRenewal: persisted.isRenewal)
     }
 
     private func entry(before change: DurableChange, _ before: DurableChange.Before, _ after: Entry?) -> Entry {

@@ -3,7 +3,7 @@ extension StoreCore {
     func content() -> StoreContent {
         steps.add(namespaces.count)
         return StoreContent(
-            spaces: namespaces.values.map { ($0.namespace, $0.byKey) }, leases: leases.facts,
+            spaces: namespaces.values.map { ($0.namespace, $0.byKey) }, leases: leases.readOnlyCopy,
             tombstones: tombstones.byKey, repeatedWrites: repeatedWrites.times)
     }
 

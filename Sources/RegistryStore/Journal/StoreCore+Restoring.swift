@@ -7,23 +7,23 @@ extension StoreCore {
     ///   versions, so that peers learn the new name.
     /// - Returns: The outcome, and the number of entries that could not be restored.
     mutating func restore(_ content: DurableContent, isRenamed: Bool, now: Moment) -> (outcome: Outcome, refused: Int) {
-        if let kept = content.clock {
-            clock.restore(kept.hlc)
-            context.restore(origin: kept.origin, head: kept.sequence, gaps: [])
-            lastSync = kept.syncedAt.map { now.monotonic &- max(0, now.unix &- $0) }
+        if let retained = content.clock {
+            clock.restore(retained.hlc)
+            context.restore(origin: retained.origin, head: retained.sequence, gaps: [])
+            lastSync = retained.syncedAt.map { now.monotonic &- max(0, now.unix &- $0) }
         }
-        for (origin, kept) in content.origins.sorted(by: { $0.key < $1.key }) {
-            context.restore(origin: origin, head: kept.head, gaps: kept.gaps)
+        for (origin, retained) in content.origins.sorted(by: { $0.key < $1.key }) {
+            context.restore(origin: origin, head: retained.head, gaps: retained.gaps)
         }
         tombstones.restore(content, now: now)
         leasesExtendedAt = now.monotonic
         leases.beginRestoring(content)
         for lease in content.leases { _ = hold(lease, now: now) }
         var batch = beginBatch()
-        var (kept, place) = (0, 0)
+        var (retained, place) = (0, 0)
         batch.changes.reserveCapacity(content.entries.count)
         while place < content.entries.count {
-            kept += restoreNamespace(content.entries, from: &place, isRenamed: isRenamed, &batch, now: now)
+            retained += restoreNamespace(content.entries, from: &place, isRenamed: isRenamed, &batch, now: now)
         }
         leases.endRestoring()
         assignFreedIDs(&batch)
@@ -37,7 +37,7 @@ extension StoreCore {
             }
             leases.release(slot)
         }
-        return (finishRestore(batch), content.entries.count - kept)
+        return (finishRestore(batch), content.entries.count - retained)
     }
 
     private mutating func finishRestore(_ batch: Batch) -> Outcome {
@@ -58,8 +58,8 @@ extension StoreCore {
     private mutating func restoreNamespace(
         _ all: [DurableEntry], from place: inout Int, isRenamed: Bool, _ batch: inout Batch, now: Moment
     ) -> Int {
-        let kept = all.span
-        let namespace = kept[place].namespace
+        let retained = all.span
+        let namespace = retained[place].namespace
         let index = space(namespace)
         defer { dropEmpty(namespace) }
         let hadEntries = !index.isEmpty
@@ -67,19 +67,19 @@ extension StoreCore {
         var seen: Set<[UInt8]>?
         var entries: [Entry] = []
         // Usually one namespace has most or all of the entries.
-        if kept[kept.count - 1].isBeside(kept[place]) { entries.reserveCapacity(kept.count - place) }
+        if retained[retained.count - 1].isBeside(retained[place]) { entries.reserveCapacity(retained.count - place) }
         let start = place
-        while place < kept.count {
+        while place < retained.count {
             if place > start {
-                guard kept[place].isBeside(kept[place - 1]) else { break }
-                if seen == nil, ByteOrder.compare(kept[place - 1].key, kept[place].key) >= 0 {
-                    seen = Set((start..<place).map { kept[$0].key })
+                guard retained[place].isBeside(retained[place - 1]) else { break }
+                if seen == nil, ByteOrder.compare(retained[place - 1].key, retained[place].key) >= 0 {
+                    seen = Set((start..<place).map { retained[$0].key })
                 }
             }
             place += 1
-            guard seen?.insert(kept[place - 1].key).inserted ?? true,
-                !hadEntries || index.byKey.find(kept[place - 1].key) == nil,
-                let restored = self.entry(of: kept[place - 1], isRenamed: isRenamed, &batch, now: now)
+            guard seen?.insert(retained[place - 1].key).inserted ?? true,
+                !hadEntries || index.byKey.find(retained[place - 1].key) == nil,
+                let restored = self.entry(of: retained[place - 1], isRenamed: isRenamed, &batch, now: now)
             else { continue }
             entries.append(restored)
         }
@@ -89,30 +89,32 @@ extension StoreCore {
 
     /// Restores one entry and its lease. Returns nil if the key is invalid or the lease cannot be restored.
     private mutating func entry(
-        of kept: borrowing DurableEntry, isRenamed: Bool, _ batch: inout Batch, now: Moment
+        of retained: borrowing DurableEntry, isRenamed: Bool, _ batch: inout Batch, now: Moment
     ) -> Entry? {
-        guard kept.isRead else {
-            return entry(of: kept.read(by: SharedReader(reader)), isRenamed: isRenamed, &batch, now: now)
+        guard retained.isRead else {
+            return entry(of: retained.read(by: SharedReader(reader)), isRenamed: isRenamed, &batch, now: now)
         }
-        let entry = kept.entry
+        let entry = retained.entry
         guard !entry.key.isEmpty, entry.key.count <= limits.maxKeyBytes else { return nil }
         var slot = LeaseDeadlines.none
         var version = entry.version
         if let lease = entry.lease {
-            guard let found = kept.ownLease.map({ hold($0, now: now) }) ?? leases.slot(of: lease) else { return nil }
+            guard let found = retained.ownLease.map({ hold($0, now: now) }) ?? leases.slot(of: lease) else {
+                return nil
+            }
             slot = found
             // A granted lease's first key also determines its tenant.
-            if leases.isShared(slot), leases.owner(slot).isEmpty { leases.give(slot, to: entry.namespace) }
+            if leases.isShared(slot), leases.owner(slot).isEmpty { leases.reassign(slot, to: entry.namespace) }
             _ = leases.claimOwnership(slot, of: version)
             if isRenamed, leases.isOwnedLocally(slot) { version = clock.next(.write, over: version.hlc, now: now) }
         }
-        if let reason = kept.skipReason {
+        if let reason = retained.skipReason {
             batch.skipped[batch.skipped.count] = SkippedValue(
                 namespace: entry.namespace, key: entry.key, reason: reason)
         }
-        if slot == entry.deadlineSlot, version == entry.version, kept.isNumbered { return entry }
+        if slot == entry.deadlineSlot, version == entry.version, retained.isNumbered { return entry }
         return entry.moved(
-            to: slot, version: version, kept.revisions ?? EntryRevisions(firstPutAt: batch.revision))
+            to: slot, version: version, retained.revisions ?? EntryRevisions(firstPutAt: batch.revision))
     }
 
     /// Creates and starts a persisted lease. Returns nil if the lease is invalid, its ID is in use or the table is
@@ -133,13 +135,14 @@ extension StoreCore {
 extension TombstoneTable {
     /// Restores persisted tombstones and floors. A tombstone's age includes the time that the node was down.
     fileprivate mutating func restore(_ content: DurableContent, now: Moment) {
-        for (origin, kept) in content.origins.sorted(by: { $0.key < $1.key }) where kept.floor > 0 {
-            restoreFloor(of: origin, to: kept.floor)
+        for (origin, retained) in content.origins.sorted(by: { $0.key < $1.key }) where retained.floor > 0 {
+            restoreFloor(of: origin, to: retained.floor)
         }
-        for kept in content.tombstones.sorted(by: { $0.removedAt < $1.removedAt }) {
-            let age = max(0, now.unix &- kept.removedAt)
+        for retained in content.tombstones.sorted(by: { $0.removedAt < $1.removedAt }) {
+            let age = max(0, now.unix &- retained.removedAt)
             insert(
-                kept.namespace, kept.key, kept.version, at: now.monotonic &- age, wasLeased: kept.wasLeased)
+                retained.namespace, retained.key, retained.version, at: now.monotonic &- age,
+                wasLeased: retained.wasLeased)
         }
     }
 }

@@ -12,20 +12,20 @@ struct StoreJournal {
     private(set) var notes: [JournalRecord] = []
     /// Whether the journal overflowed, so that a full snapshot must be persisted.
     private(set) var hasOverflowed = false
-    let countMax: Int
+    let maxCount: Int
 
-    /// - Parameter countMax: The maximum number of records. API writes get backpressure long before this, but expiries
+    /// - Parameter maxCount: The maximum number of records. API writes get backpressure long before this, but expiries
     ///   and remote operations do not.
-    init(position: JournalPosition, countMax: Int) {
+    init(position: JournalPosition, maxCount: Int) {
         self.position = position
-        self.countMax = countMax
+        self.maxCount = maxCount
     }
 
     mutating func note(_ changes: [Change], leases: LeaseTable) {
         var isChanged = false
         for change in changes where change.hasNewVersion {
             isChanged = true
-            if notes.count >= countMax { overflow() }
+            if notes.count >= maxCount { overflow() }
             guard !hasOverflowed else { continue }
             if let entry = change.current {
                 notes.append(.put(entry, ownLease: leases.ownLease(of: entry)))
@@ -36,8 +36,8 @@ struct StoreJournal {
         if isChanged { position.count.add(1, ordering: .relaxed) }
     }
 
-    /// The number of pending records, or `countMax` after an overflow.
-    var count: Int { hasOverflowed ? countMax : notes.count }
+    /// The number of pending records, or `maxCount` after an overflow.
+    var count: Int { hasOverflowed ? maxCount : notes.count }
 
     /// Advances the position for a change that is not to an entry, such as a lease grant or revocation, or a repeated
     /// delete.
@@ -68,7 +68,7 @@ struct TombstoneUpdates {
 
 extension LeaseTable {
     /// Returns the persisted form of a lease.
-    func kept(_ slot: UInt32) -> DurableLease {
+    func durableLease(_ slot: UInt32) -> DurableLease {
         DurableLease(
             id: id(slot), milliseconds: length(slot), isShared: isShared(slot), isSuspended: isSuspended(slot),
             ownerNode: isOwnedLocally(slot) ? nil : ownerNodeName(slot),
@@ -77,14 +77,14 @@ extension LeaseTable {
 
     /// All granted leases, by ascending id.
     func persistedGrantedLeases() -> [DurableLease] {
-        (0..<UInt32(slotCount)).filter { id($0).rawValue != 0 && isShared($0) }.map { kept($0) }
+        (0..<UInt32(slotCount)).filter { id($0).rawValue != 0 && isShared($0) }.map { durableLease($0) }
             .sorted { $0.id < $1.id }
     }
 
     /// Returns an entry's single-entry lease. If the lease ended within the batch, returns its last state.
     func ownLease(of entry: Entry) -> DurableLease? {
         guard let id = entry.lease, !isShared(entry.deadlineSlot) else { return nil }
-        var lease = kept(entry.deadlineSlot)
+        var lease = durableLease(entry.deadlineSlot)
         lease.id = id
         return lease
     }

@@ -49,7 +49,7 @@ package final class Entry: InstanceRecord, @unchecked Sendable {
     }
     private static let lowerBits: Int64 = 16
     private static let maxPuts = (Int64(1) << (lowerBits + 32 - Int64(Mark.bits))) - 1
-    private static let timeMax = Int64.max >> lowerBits
+    private static let maxTime = Int64.max >> lowerBits
 
     /// - Parameters:
     ///   - storedValue: The bytes written through an etcd API. Nil for other registrations, whose value is encoded on
@@ -100,27 +100,27 @@ package final class Entry: InstanceRecord, @unchecked Sendable {
     private static func pack(_ registeredAt: Int64, _ putCount: Int64) -> (time: Int64, marks: UInt32) {
         let puts = min(max(putCount, 0), maxPuts)
         return (
-            min(max(registeredAt, -timeMax), timeMax) << lowerBits | puts & ~(~0 << lowerBits),
+            min(max(registeredAt, -maxTime), maxTime) << lowerBits | puts & ~(~0 << lowerBits),
             UInt32(truncatingIfNeeded: puts >> lowerBits) << Mark.bits
         )
     }
 
-    /// Creates a registration that differs from `neighbour` only in ID and address, and shares its other attributes.
+    /// Creates a registration that differs from `neighbor` only in ID and address, and shares its other attributes.
     ///
-    /// - Parameter neighbour: An entry for which `canBeTemplate` is true.
+    /// - Parameter neighbor: An entry for which `canBeTemplate` is true.
     init(
-        like neighbour: Entry, key: [UInt8], id: String, address: PackedAddress, lease: LeaseID?, deadlineSlot: UInt32,
+        like neighbor: Entry, key: [UInt8], id: String, address: PackedAddress, lease: LeaseID?, deadlineSlot: UInt32,
         version: Version, _ revisions: EntryRevisions, registeredAt: Int64
     ) {
-        space = neighbour.space
+        space = neighbor.space
         self.key = key
         leaseNumber = lease?.rawValue ?? 0
         self.deadlineSlot = deadlineSlot
         (hlc, origin, sequence) = (version.hlc, version.origin, version.sequence)
         (createRevision, modRevision) = (revisions.created, revisions.modified)
         let (time, marks) = Self.pack(registeredAt, revisions.puts)
-        (self.time, self.marks) = (time, marks | neighbour.marks & ~(~0 << Mark.bits))
-        super.init(common: neighbour.common, id: id, address: address, rare: nil)
+        (self.time, self.marks) = (time, marks | neighbor.marks & ~(~0 << Mark.bits))
+        super.init(common: neighbor.common, id: id, address: address, rare: nil)
     }
 
     /// Whether the entry can be a template for `init(like:)`: it is an instance with a packed address and no rare

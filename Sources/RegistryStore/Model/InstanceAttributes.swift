@@ -4,15 +4,15 @@ package struct InstanceAttributes: Hashable, Sendable {
 
     init(_ record: InstanceRecord) { self.record = record }
 
-    /// - Parameter neighbour: An instance whose common attributes are shared if they are equal, as they usually are
+    /// - Parameter neighbor: An instance whose common attributes are shared if they are equal, as they usually are
     ///   within a service.
     package init(
         service: String, id: String, tags: [String] = [], status: String = "UP", endpointType: String, endpoint: String,
         metadata: [UInt8]? = nil, extra: [UInt8]? = nil, origin: String = "amalgam8",
-        beside neighbour: InstanceAttributes? = nil
+        beside neighbor: InstanceAttributes? = nil
     ) {
         let common =
-            (neighbour?.record.common).flatMap { $0.says(service, tags, status, endpointType, origin) ? $0 : nil }
+            (neighbor?.record.common).flatMap { $0.matches(service, tags, status, endpointType, origin) ? $0 : nil }
             ?? CommonAttributes(
                 service: service, tags: tags, status: status, endpointType: endpointType, origin: origin)
         let address = PackedAddress(endpoint)

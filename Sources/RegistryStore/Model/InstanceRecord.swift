@@ -58,11 +58,11 @@ final class CommonAttributes: Sendable {
     }
 
     func hasSameBytes(as other: CommonAttributes) -> Bool {
-        self === other || says(other.service, other.tags, other.status, other.endpointType, other.origin)
+        self === other || matches(other.service, other.tags, other.status, other.endpointType, other.origin)
     }
 
     /// Compares byte by byte. `String`'s `==` would treat canonically equivalent Unicode as equal.
-    func says(
+    func matches(
         _ service: String, _ tags: [String], _ status: String, _ endpointType: String, _ origin: String
     ) -> Bool {
         ByteOrder.same(self.service, service) && self.tags.hasSameBytes(as: tags)

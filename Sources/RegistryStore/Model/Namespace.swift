@@ -87,11 +87,11 @@ package struct Namespace: Hashable, Comparable, Sendable, CustomStringConvertibl
 extension Namespace {
     /// Throws if the tenant name is invalid. This is the only place that defines valid names.
     ///
-    /// - Parameter bytesMax: The maximum length of `text`, which other nodes enforce as well.
-    package func checkName(bytesMax: Int = RegistryLimits().maxNamespaceBytes) throws(RegistryError) {
+    /// - Parameter maxBytes: The maximum length of `text`, which other nodes enforce as well.
+    package func checkName(maxBytes: Int = RegistryLimits().maxNamespaceBytes) throws(RegistryError) {
         // Fast path: most requests use the default namespace.
         if self == .default { return }
-        try Validation.bound("namespace_bytes", text.utf8.count, bytesMax)
+        try Validation.bound("namespace_bytes", text.utf8.count, maxBytes)
         let tenant = tenant
         func refuse(_ expected: String) -> RegistryError {
             .invalid(field: "namespace", value: String(tenant.prefix(64)), expected: expected)

@@ -3,7 +3,7 @@ import DNSWire
 /// An optional IPv4 address and port, packed into eight bytes.
 struct PackedAddress: Hashable, Sendable {
     private let bits: UInt64
-    private static let isThere: UInt64 = 1 << 48
+    private static let presentBit: UInt64 = 1 << 48
 
     static let absent = PackedAddress(bits: 0)
 
@@ -14,7 +14,7 @@ struct PackedAddress: Hashable, Sendable {
         switch host {
         case .ipv4(let address):
             guard (0...65_535).contains(port) else { return nil }
-            bits = Self.isThere | UInt64(port) << 32 | UInt64(address)
+            bits = Self.presentBit | UInt64(port) << 32 | UInt64(address)
         case .none:
             guard port == 0 else { return nil }
             bits = 0

@@ -7,8 +7,8 @@ import Basics
 struct BulkLoadBuffer: Sendable {
     /// The most entries, and approximate bytes, to buffer. The rest of the session is merged normally. At this size,
     /// the final step takes about a second.
-    static let entriesMax = 1 << 18
-    static let bytesMax = 256 << 20
+    static let maxEntries = 1 << 18
+    static let maxBytes = 256 << 20
     /// The number of entries from which building the indexes in parallel is faster.
     private static let longCount = 10_000
 
@@ -16,14 +16,14 @@ struct BulkLoadBuffer: Sendable {
     let revision: Int64
     let revisionBefore: Int64
     let origin: UInt64
-    private let maker: EntryBuilder
+    private let entryBuilder: EntryBuilder
     private let limits: RegistryLimits
     /// The pages whose entries are being built in the background, in order.
     private var pages: [BackgroundResult<BuiltPage>] = []
     private var parts: [Part] = []
-    private var places: [Namespace: Int] = [:]
+    private var partIndexes: [Namespace: Int] = [:]
     /// The index in `parts` of the most recently used namespace.
-    private var place = 0
+    private var partIndex = 0
     private(set) var leases: [Lease] = []
     private var slots: [LeaseID: UInt32] = [:]
     private var skipped: [ObjectIdentifier: SkippedValue] = [:]
@@ -61,12 +61,12 @@ struct BulkLoadBuffer: Sendable {
         revision = core.nextRevision
         revisionBefore = core.revision
         origin = core.clock.origin
-        maker = EntryBuilder(reader: core.reader, replicaKey: core.replica?.key, revision: core.nextRevision)
+        entryBuilder = EntryBuilder(reader: core.reader, replicaKey: core.replica?.key, revision: core.nextRevision)
         limits = core.limits
         context = CausalContext(limits: core.limits)
     }
 
-    var isFull: Bool { count >= Self.entriesMax || estimatedEntryBytes >= Self.bytesMax }
+    var isFull: Bool { count >= Self.maxEntries || estimatedEntryBytes >= Self.maxBytes }
 
     // MARK: Buffering
 
@@ -85,7 +85,8 @@ struct BulkLoadBuffer: Sendable {
             let slot = operations[index].lease.map { hold($0, of: operations[index]) }
             drafts.append(
                 EntryBuilder.Draft(
-                    operation: index, place: place, space: parts[place].space, slot: slot ?? LeaseDeadlines.none))
+                    operation: index, partIndex: partIndex, space: parts[partIndex].space,
+                    slot: slot ?? LeaseDeadlines.none))
             estimatedEntryBytes += Entry.cost(of: operations[index].value ?? .bytes([]), key: operations[index].key)
             let version = operations[index].version
             greatestTime = max(greatestTime, version.hlc)
@@ -94,8 +95,8 @@ struct BulkLoadBuffer: Sendable {
         count += drafts.count
         guard !drafts.isEmpty else { return }
         pages.append(
-            BackgroundResult(isLong: drafts.count >= Self.longPage) { [maker, drafts] in
-                maker.page(of: operations, drafts, now: now)
+            BackgroundResult(isLong: drafts.count >= Self.longPage) { [entryBuilder, drafts] in
+                entryBuilder.page(of: operations, drafts, now: now)
             })
     }
 
@@ -103,10 +104,10 @@ struct BulkLoadBuffer: Sendable {
     private static let longPage = 128
 
     private mutating func findPart(of namespace: Namespace) {
-        if place < parts.count, parts[place].space.namespace == namespace { return }
-        place = places[namespace] ?? parts.count
-        guard place == parts.count else { return }
-        places[namespace] = place
+        if partIndex < parts.count, parts[partIndex].space.namespace == namespace { return }
+        partIndex = partIndexes[namespace] ?? parts.count
+        guard partIndex == parts.count else { return }
+        partIndexes[namespace] = partIndex
         parts.append(Part(space: EntrySpace(namespace)))
     }
 
@@ -125,13 +126,13 @@ struct BulkLoadBuffer: Sendable {
         return slot
     }
 
-    /// Waits until the entries of all pages are built. Call this before using `operations` or `stock()`.
+    /// Waits until the entries of all pages are built. Call this before using `operations` or `buildContent()`.
     mutating func settle() {
         for page in pages {
             let page = page.take()
             for run in page.runs {
-                parts[run.place].entries += run.entries
-                parts[run.place].sorted += run.sorted
+                parts[run.partIndex].entries += run.entries
+                parts[run.partIndex].sorted += run.sorted
             }
             skipped.merge(page.skipped) { _, last in last }
             sums.add(page.sums)
@@ -154,16 +155,16 @@ struct BulkLoadBuffer: Sendable {
     }
 
     /// Builds the indexes for a bulk load. Returns nil if the operations must be merged normally instead.
-    func stock() -> BulkLoadContent? {
+    func buildContent() -> BulkLoadContent? {
         guard !isInconsistent, count > 0 else { return nil }
-        var stock = BulkLoadContent(
+        var bulkContent = BulkLoadContent(
             revision: revision, revisionBefore: revisionBefore, origin: origin, leases: leases, context: context,
             greatestTime: greatestTime, bytes: bytes, rest: others)
-        stock.changes.reserveCapacity(count)
+        bulkContent.changes.reserveCapacity(count)
         var hasKey = [Bool](repeating: false, count: leases.count)
         // Build the replica index in the background while the other indexes are built here.
         let all = parts.count == 1 ? parts[0].entries : parts.flatMap(\.entries)
-        let ahead = maker.replicaKey.map { _ in
+        let ahead = entryBuilder.replicaKey.map { _ in
             BackgroundResult(isLong: count >= Self.longCount) { [sums] in ReplicaIndex.Content(all, sums) }
         }
         for part in parts.sorted(by: { $0.space.namespace < $1.space.namespace }) {
@@ -173,29 +174,31 @@ struct BulkLoadBuffer: Sendable {
             var addition = index.addition
             addition.add(latest)
             index.take(addition)
-            stock.contested += addition.contested
+            bulkContent.contested += addition.contested
             // Give up if two keys use the same single-entry lease.
-            let isSound = latest.allSatisfy { entry in
+            let isValid = latest.allSatisfy { entry in
                 guard entry.lease != nil else { return true }
                 let slot = Int(entry.deadlineSlot)
                 defer { hasKey[slot] = true }
                 return !hasKey[slot] || leases[slot].lease.isShared
             }
-            guard isSound else { return nil }
+            guard isValid else { return nil }
             index.byKey.forEach { entry in
-                if !skipped.isEmpty { stock.skipped[stock.changes.count] = skipped[ObjectIdentifier(entry)] }
-                stock.changes.append(Change(added: entry))
+                if !skipped.isEmpty {
+                    bulkContent.skipped[bulkContent.changes.count] = skipped[ObjectIdentifier(entry)]
+                }
+                bulkContent.changes.append(Change(added: entry))
                 return true
             }
-            if !index.isEmpty { stock.indexes.append(index) }
+            if !index.isEmpty { bulkContent.indexes.append(index) }
         }
-        guard let ahead, let replicaKey = maker.replicaKey else { return stock }
+        guard let ahead, let replicaKey = entryBuilder.replicaKey else { return bulkContent }
         let content =
-            stock.changes.count == count
-            ? ahead.take() : ReplicaIndex.Content(stock.changes.compactMap(\.current), key: replicaKey)
+            bulkContent.changes.count == count
+            ? ahead.take() : ReplicaIndex.Content(bulkContent.changes.compactMap(\.current), key: replicaKey)
         guard let content else { return nil }
-        stock.replica = ReplicaIndex(key: replicaKey, content)
-        return stock
+        bulkContent.replica = ReplicaIndex(key: replicaKey, content)
+        return bulkContent
     }
 
     /// Returns the latest version of each key. `entries` must be sorted by key.
@@ -224,7 +227,7 @@ struct EntryBuilder: Sendable {
         /// The operation's index in its page.
         let operation: Int
         /// The index of the entry's namespace in `BulkLoadBuffer.parts`.
-        let place: Int
+        let partIndex: Int
         let space: EntrySpace
         let slot: UInt32
     }
@@ -235,7 +238,9 @@ struct EntryBuilder: Sendable {
             let draft = drafts[index]
             let previous = page.runs.last?.entries.last
             let entry = entry(of: operations[draft.operation], draft, beside: previous, &page, now: now)
-            if page.runs.last?.place != draft.place { page.runs.append(BuiltPage.Run(place: draft.place)) }
+            if page.runs.last?.partIndex != draft.partIndex {
+                page.runs.append(BuiltPage.Run(partIndex: draft.partIndex))
+            }
             page.runs[page.runs.count - 1].entries.append(entry)
             page.bytes += entry.cost
             if let replicaKey { page.sums.add(entry, key: replicaKey) }
@@ -271,7 +276,7 @@ struct EntryBuilder: Sendable {
 struct BuiltPage: Sendable {
     /// Consecutive entries of one namespace.
     struct Run: Sendable {
-        let place: Int
+        let partIndex: Int
         var entries: [Entry] = []
         /// The same entries, sorted by key.
         var sorted: [Entry] = []
@@ -314,14 +319,14 @@ extension StoreCore {
 
     /// Loads prebuilt entries as one batch. Returns nil if they exceed a limit or the store has changed since they were
     /// prepared.
-    mutating func fill(with stock: BulkLoadContent, now: Moment) -> Outcome? {
+    mutating func fill(with bulkContent: BulkLoadContent, now: Moment) -> Outcome? {
         // If nothing has happened since, the revision chosen in advance is still unused.
-        guard isBlank, revision == stock.revisionBefore, clock.origin == stock.origin,
-            (replica == nil) == (stock.replica == nil), stock.leases.count <= leases.maxSlots,
-            stock.changes.count + stock.contested.count <= limits.remoteEntries,
-            stock.bytes <= limits.remoteMemoryBytes
+        guard isBlank, revision == bulkContent.revisionBefore, clock.origin == bulkContent.origin,
+            (replica == nil) == (bulkContent.replica == nil), bulkContent.leases.count <= leases.maxSlots,
+            bulkContent.changes.count + bulkContent.contested.count <= limits.remoteEntries,
+            bulkContent.bytes <= limits.remoteMemoryBytes
         else { return nil }
-        for held in stock.leases {
+        for held in bulkContent.leases {
             let lease = held.lease
             guard
                 let slot = leases.allocate(
@@ -333,7 +338,7 @@ extension StoreCore {
         }
         // Disable the replica index during the loop: the prebuilt one already includes these entries.
         replica = nil
-        for index in stock.indexes {
+        for index in bulkContent.indexes {
             add(index)
             serviceCount += index.serviceCount
             index.byKey.forEach { entry in
@@ -342,17 +347,17 @@ extension StoreCore {
                 return true
             }
         }
-        replica = stock.replica
-        context.join(stock.context)
-        clock.observe(stock.greatestTime, unix: now.unix)
-        var batch = beginBatch(revision: stock.revision)
+        replica = bulkContent.replica
+        context.join(bulkContent.context)
+        clock.observe(bulkContent.greatestTime, unix: now.unix)
+        var batch = beginBatch(revision: bulkContent.revision)
         // A blank store has no tombstones to update.
         batch.hasTombstones = true
-        batch.changes = stock.changes
-        batch.skipped = stock.skipped
-        for entry in stock.contested { add(entry, to: space(entry.namespace), &batch) }
+        batch.changes = bulkContent.changes
+        batch.skipped = bulkContent.skipped
+        for entry in bulkContent.contested { add(entry, to: space(entry.namespace), &batch) }
         // Release leases that only a superseded version of an entry used.
-        for slot in 0..<UInt32(stock.leases.count) where leases.owner(slot).isEmpty { leases.release(slot) }
+        for slot in 0..<UInt32(bulkContent.leases.count) where leases.owner(slot).isEmpty { leases.release(slot) }
         return commit(batch, now: now)
     }
 }
@@ -371,16 +376,18 @@ extension Registry {
         guard var filling = session.filling else { return (.nothing(revision: revision), 0) }
         session.filling = nil
         filling.settle()
-        guard let stock = filling.stock() else { return (merge(inParts: filling.operations), 0) }
-        let told = locked { state in state.core.fill(with: stock, now: clock.now).map { state.tell([$0]) } }
-        guard let told else { return (merge(inParts: filling.operations), 0) }
-        finish(told)
-        var receipt = merge(inParts: stock.rest)
-        let filled = told.outcomes[0].receipt.changes
+        guard let bulkContent = filling.buildContent() else { return (merge(inParts: filling.operations), 0) }
+        let notifications = locked { state in
+            state.core.fill(with: bulkContent, now: clock.now).map { state.publish([$0]) }
+        }
+        guard let notifications else { return (merge(inParts: filling.operations), 0) }
+        finish(notifications)
+        var receipt = merge(inParts: bulkContent.rest)
+        let filled = notifications.outcomes[0].receipt.changes
         receipt.receipt = Receipt(
             revision: receipt.revision, changes: receipt.changes.isEmpty ? filled : filled + receipt.changes)
         BackgroundResult.free(consume filling)
-        return (receipt, stock.changes.count)
+        return (receipt, bulkContent.changes.count)
     }
 
     /// The number of operations merged per lock hold.

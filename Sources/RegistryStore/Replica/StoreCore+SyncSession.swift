@@ -50,7 +50,7 @@ extension StoreCore {
     }
 
     /// Returns whether this node owns the entry's lease and its deadline has not passed.
-    func runsHere(_ entry: Entry, now: Moment) -> Bool {
+    func isLeaseRunningLocally(_ entry: Entry, now: Moment) -> Bool {
         entry.lease != nil && leases.isOwnedLocally(entry.deadlineSlot)
             && leases.deadlines.deadline(entry.deadlineSlot) > now.monotonic
     }
@@ -114,7 +114,7 @@ extension StoreCore {
     /// of the extension after a restart or pause. An entry that was only extended must not be resurrected once other
     /// nodes have expired it.
     func isRenewedLocally(_ entry: Entry, now: Moment) -> Bool {
-        runsHere(entry, now: now)
+        isLeaseRunningLocally(entry, now: now)
             && leases.deadlines.deadline(entry.deadlineSlot) &- leases.length(entry.deadlineSlot) > leasesExtendedAt
     }
 }

@@ -72,13 +72,13 @@ extension StoreCore {
     }
 
     /// Returns the next page, or nil after the last. A page has at most `maxOperations` operations and exceeds
-    /// `bytesMax` by at most one operation. O(page size), plus one lookup per gap in the receiver's context.
-    func nextPage(of source: inout SyncSource, maxOperations: Int, bytesMax: Int) -> SyncPage? {
+    /// `maxBytes` by at most one operation. O(page size), plus one lookup per gap in the receiver's context.
+    func nextPage(of source: inout SyncSource, maxOperations: Int, maxBytes: Int) -> SyncPage? {
         guard !source.isFinished else { return nil }
         var page = SyncPage(number: source.nextNumber)
-        var budget = SyncBudget(operations: max(maxOperations, 1), bytes: max(bytesMax, 1))
-        var beganHere = source.nextNumber == 0
-        if beganHere { page.opening = opening(of: source) }
+        var budget = SyncBudget(operations: max(maxOperations, 1), bytes: max(maxBytes, 1))
+        var isFirstPage = source.nextNumber == 0
+        if isFirstPage { page.opening = opening(of: source) }
         source.nextNumber += 1
         while true {
             switch source.stage {
@@ -91,7 +91,7 @@ extension StoreCore {
             case .tombstones(let dot):
                 if let next = collectTombstones(from: dot, lackedBy: source.covered, in: &page, &budget) {
                     source.stage = .tombstones(next)
-                } else if beganHere {
+                } else if isFirstPage {
                     return finish(&source, page)
                 } else if source.rounds >= SyncSource.maxRounds {
                     source.stage = .finished
@@ -102,7 +102,7 @@ extension StoreCore {
                     source.covered.join(source.atStart)
                     source.atStart = wholeContext
                     source.stage = .entries(.first)
-                    beganHere = true
+                    isFirstPage = true
                     // This round can end the session only if it fits in this page. Allow enough steps for two visits
                     // per known origin in each of the two trees.
                     budget.steps = SyncSource.maxFinalSteps
@@ -123,8 +123,8 @@ extension StoreCore {
         var page = page
         source.stage = .finished
         // A reset's live list is stale if this node was itself reset during the session.
-        let isSound = source.isReset ? source.resetsJoined == resetsJoined : remembersAll(source.peer)
-        page.end = isSound ? .complete(rows(of: wholeContext)) : .void
+        let isValid = source.isReset ? source.resetsJoined == resetsJoined : remembersAll(source.peer)
+        page.end = isValid ? .complete(rows(of: wholeContext)) : .void
         return page
     }
 

@@ -1,7 +1,7 @@
 import FoundationEssentials
 import RESP
-import RedisStore
 import RegistryStore
+import Settings
 import TLS
 
 /// The validated connection settings for `--store redis`.
@@ -57,7 +57,7 @@ struct RedisServers: Sendable {
         server.database = database
         if let client = tls?.side { server.secure = { try client.secure($0, host: $1) } }
         return RedisStoreConfiguration(server: server) { endpoint in
-            if case .understood(let host, let port) = EndpointAddress(endpoint) { (host, port) } else { (.none, 0) }
+            if case .parsed(let host, let port) = EndpointAddress(endpoint) { (host, port) } else { (.none, 0) }
         }
     }
 

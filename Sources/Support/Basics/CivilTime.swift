@@ -28,7 +28,8 @@ package struct CivilTime: Equatable, Sendable {
 
     /// The time in RFC 3339 format without trailing zeros in the fraction, as Go writes it: `2026-01-02T03:04:05.06Z`.
     package var rfc3339: String {
-        var text = "\(year)-\(two(month))-\(two(day))T\(two(hour)):\(two(minute)):\(two(second))"
+        var text =
+            "\(year)-\(twoDigits(month))-\(twoDigits(day))T\(twoDigits(hour)):\(twoDigits(minute)):\(twoDigits(second))"
         if millisecond > 0 {
             var digits = "\(1000 + millisecond)".dropFirst()
             while digits.last == "0" { digits.removeLast() }
@@ -40,28 +41,30 @@ package struct CivilTime: Equatable, Sendable {
     /// Parses an RFC 3339 time with any UTC offset into milliseconds since 1970, truncating finer digits. Returns nil
     /// if the text is malformed.
     package static func unixMilliseconds(rfc3339 text: String) -> Int64? {
-        let octets = Array(text.utf8)
-        func number(_ place: Range<Int>) -> Int64? {
-            guard place.upperBound <= octets.count, octets[place].allSatisfy({ (0x30...0x39).contains($0) }) else {
+        let bytes = Array(text.utf8)
+        func number(_ position: Range<Int>) -> Int64? {
+            guard position.upperBound <= bytes.count, bytes[position].allSatisfy({ (0x30...0x39).contains($0) }) else {
                 return nil
             }
-            return octets[place].reduce(0) { $0 * 10 + Int64($1 - 0x30) }
+            return bytes[position].reduce(0) { $0 * 10 + Int64($1 - 0x30) }
         }
-        func has(_ mark: Character, at place: Int) -> Bool { place < octets.count && octets[place] == mark.asciiValue }
+        func has(_ mark: Character, at position: Int) -> Bool {
+            position < bytes.count && bytes[position] == mark.asciiValue
+        }
         guard let year = number(0..<4), has("-", at: 4), let month = number(5..<7), (1...12).contains(month),
             has("-", at: 7), let day = number(8..<10), (1...31).contains(day), has("T", at: 10) || has("t", at: 10),
             let hour = number(11..<13), has(":", at: 13), let minute = number(14..<16), has(":", at: 16),
             let second = number(17..<19), hour < 24, minute < 60, second <= 60
         else { return nil }
-        let fraction = has(".", at: 19) ? octets[20...].prefix { (0x30...0x39).contains($0) } : []
-        let thousandths = (0..<3).reduce(0 as Int64) { sum, place in
-            sum * 10 + (place < fraction.count ? Int64(fraction[fraction.startIndex + place] - 0x30) : 0)
+        let fraction = has(".", at: 19) ? bytes[20...].prefix { (0x30...0x39).contains($0) } : []
+        let thousandths = (0..<3).reduce(0 as Int64) { sum, position in
+            sum * 10 + (position < fraction.count ? Int64(fraction[fraction.startIndex + position] - 0x30) : 0)
         }
         let zone = fraction.isEmpty ? 19 : 20 + fraction.count
         var offset: Int64 = 0
-        if !(has("Z", at: zone) || has("z", at: zone)) || octets.count != zone + 1 {
+        if !(has("Z", at: zone) || has("z", at: zone)) || bytes.count != zone + 1 {
             guard has("+", at: zone) || has("-", at: zone), let hours = number(zone + 1..<zone + 3),
-                has(":", at: zone + 3), let minutes = number(zone + 4..<zone + 6), octets.count == zone + 6
+                has(":", at: zone + 3), let minutes = number(zone + 4..<zone + 6), bytes.count == zone + 6
             else { return nil }
             offset = (hours * 60 + minutes) * (has("-", at: zone) ? -1 : 1)
         }
@@ -73,9 +76,9 @@ package struct CivilTime: Equatable, Sendable {
     package var httpDate: String {
         let weekdays = ["Sun", "Mon", "Tue", "Wed", "Thu", "Fri", "Sat"]
         let months = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"]
-        return "\(weekdays[weekday]), \(two(day)) \(months[month - 1]) \(year) "
-            + "\(two(hour)):\(two(minute)):\(two(second)) GMT"
+        return "\(weekdays[weekday]), \(twoDigits(day)) \(months[month - 1]) \(year) "
+            + "\(twoDigits(hour)):\(twoDigits(minute)):\(twoDigits(second)) GMT"
     }
 
-    private func two(_ number: Int) -> String { number < 10 ? "0\(number)" : "\(number)" }
+    private func twoDigits(_ number: Int) -> String { number < 10 ? "0\(number)" : "\(number)" }
 }

@@ -305,7 +305,7 @@ struct SyncTests {
         for fixture in [pair.a, third] { fixture.registry.expireDue() }
         var source = pair.a.registry.openSync(to: pair.b.registry.context())
         var session = pair.b.registry.beginSession()
-        let first = try #require(pair.a.registry.nextPage(of: &source, maxOperations: 1, bytesMax: 1))
+        let first = try #require(pair.a.registry.nextPage(of: &source, maxOperations: 1, maxBytes: 1))
         #expect(!first.live.isEmpty)
         try pair.b.registry.receive(first, in: &session)
         #expect(try SyncPair.sync(third.registry, to: pair.a.registry).dropped == 1)

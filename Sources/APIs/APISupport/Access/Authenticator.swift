@@ -55,21 +55,21 @@ package struct AuthenticatorChain: Authenticator {
     package init(_ links: [any Authenticator]) { self.links = links }
 
     package func authenticate(_ credentials: Credentials) -> Deferred<AuthenticationVerdict> {
-        Self.ask(links[...], credentials)
+        Self.authenticateInOrder(links[...], credentials)
     }
 
-    private static func ask(
+    private static func authenticateInOrder(
         _ links: ArraySlice<any Authenticator>, _ credentials: Credentials
     ) -> Deferred<AuthenticationVerdict> {
         guard let link = links.first else { return .now(.notRecognised) }
         switch link.authenticate(credentials) {
-        case .now(.notRecognised): return ask(links.dropFirst(), credentials)
+        case .now(.notRecognised): return authenticateInOrder(links.dropFirst(), credentials)
         case .now(let verdict): return .now(verdict)
         case .later(let wait), .longPoll(let wait), .cancelOnDisconnect(let wait):
             return .later {
                 let verdict = await wait()
                 guard case .notRecognised = verdict else { return verdict }
-                switch ask(links.dropFirst(), credentials) {
+                switch authenticateInOrder(links.dropFirst(), credentials) {
                 case .now(let verdict): return verdict
                 case .later(let wait), .longPoll(let wait), .cancelOnDisconnect(let wait): return await wait()
                 }

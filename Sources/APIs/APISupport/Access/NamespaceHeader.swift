@@ -23,11 +23,12 @@ package enum NamespaceHeader {
     }
 
     /// Throws if a tenant's request names a namespace other than its own.
-    static func check(_ headers: HTTPFields, matches own: Namespace) throws(APIError) {
-        guard let requested = try value(in: headers), requested != own else { return }
+    static func check(_ headers: HTTPFields, matches tenantNamespace: Namespace) throws(APIError) {
+        guard let requested = try value(in: headers), requested != tenantNamespace else { return }
         throw APIError(
             .forbidden, "Namespace not allowed",
-            detail: "\(name.text): this request may only use namespace \(quoted(own)), not \(quoted(requested)); "
+            detail:
+                "\(name.text): this request may only use namespace \(quoted(tenantNamespace)), not \(quoted(requested)); "
                 + "selecting a namespace requires --auth and the operator token")
     }
 

@@ -16,14 +16,14 @@ package final class RequestQuota: Sendable {
 
     private struct Bucket {
         /// The remaining tokens, in thousandths of a request.
-        var left: Int
+        var tokens: Int
         /// The time of the last refill, in monotonic milliseconds.
-        var at: Int64
+        var refilledAt: Int64
     }
 
     private struct State {
         var buckets: [Namespace: Bucket] = [:]
-        var rest: Bucket
+        var overflow: Bucket
         var nextSweep: Int64 = .min
         var counts = Counts()
     }
@@ -43,7 +43,7 @@ package final class RequestQuota: Sendable {
         self.limit = Atomic(limit)
         self.bound = bound
         self.now = now
-        state = Mutex(State(rest: Bucket(left: limit * 1_000, at: now())))
+        state = Mutex(State(overflow: Bucket(tokens: limit * 1_000, refilledAt: now())))
     }
 
     private static func limit(_ perSecond: Int) -> Int { min(max(perSecond, 0), 1_000_000) }
@@ -58,7 +58,7 @@ package final class RequestQuota: Sendable {
         let limit = Self.limit(perSecond)
         state.withLock { state in
             state.buckets = [:]
-            state.rest = Bucket(left: limit * 1_000, at: now())
+            state.overflow = Bucket(tokens: limit * 1_000, refilledAt: now())
             self.limit.store(limit, ordering: .relaxed)
         }
     }
@@ -82,7 +82,7 @@ package final class RequestQuota: Sendable {
                 state.buckets[namespace] = bucket
             } else {
                 state.counts.shared += 1
-                isAdmitted = take(from: &state.rest, now)
+                isAdmitted = take(from: &state.overflow, now)
             }
             if !isAdmitted { state.counts.refused += 1 }
             return isAdmitted
@@ -96,17 +96,17 @@ package final class RequestQuota: Sendable {
             state.buckets = state.buckets.filter { filled($0.value, now) < perSecond * 1_000 }
             state.nextSweep = now + 250
         }
-        return state.buckets.count < bound ? Bucket(left: perSecond * 1_000, at: now) : nil
+        return state.buckets.count < bound ? Bucket(tokens: perSecond * 1_000, refilledAt: now) : nil
     }
 
     private func filled(_ bucket: Bucket, _ now: Int64) -> Int {
-        min(perSecond * 1_000, bucket.left + Int(min(max(now - bucket.at, 0), 1_000)) * perSecond)
+        min(perSecond * 1_000, bucket.tokens + Int(min(max(now - bucket.refilledAt, 0), 1_000)) * perSecond)
     }
 
     private func take(from bucket: inout Bucket, _ now: Int64) -> Bool {
-        bucket = Bucket(left: filled(bucket, now), at: now)
-        guard bucket.left >= 1_000 else { return false }
-        bucket.left -= 1_000
+        bucket = Bucket(tokens: filled(bucket, now), refilledAt: now)
+        guard bucket.tokens >= 1_000 else { return false }
+        bucket.tokens -= 1_000
         return true
     }
 }

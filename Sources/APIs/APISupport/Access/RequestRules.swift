@@ -21,8 +21,8 @@ package struct RequestRules: Sendable {
         guard requiresHTTPS, operation.access == .tenant || operation.isForOperators && operators?.hasToken == true,
             !proxies.isSecure(call)
         else { return nil }
-        let place = "https://\(call.authority)\(call.path)" + (call.query.map { "?" + $0 } ?? "")
-        return HTTPResponse(status: .movedPermanently, headers: [.location: place])
+        let url = "https://\(call.authority)\(call.path)" + (call.query.map { "?" + $0 } ?? "")
+        return HTTPResponse(status: .movedPermanently, headers: [.location: url])
     }
 
     /// Returns what the caller may see besides its own namespace.

@@ -48,10 +48,10 @@ extension APIError {
     }
 
     /// Throws Amalgam8's error if a registration field is longer than `bound` bytes.
-    package static func check(_ what: String, _ octets: Int, bound: Int) throws(APIError) {
-        guard octets > bound else { return }
+    package static func check(_ what: String, _ byteCount: Int, bound: Int) throws(APIError) {
+        guard byteCount > bound else { return }
         throw APIError(
             .badRequest, "Failed to register the instance because \(what) exceeded \(bound) bytes",
-            detail: "\(what): \(octets) bytes, expected at most \(bound)")
+            detail: "\(what): \(byteCount) bytes, expected at most \(bound)")
     }
 }

@@ -4,15 +4,15 @@ import Synchronization
 package final class LeasePolicy: Sendable {
     /// Lease lengths, in milliseconds.
     package struct Bounds: Hashable, Sendable {
-        /// The default lease. It is not clamped to `shortest` and `longest`.
-        package var usual: Int64
-        package var shortest: Int64
-        package var longest: Int64
+        /// The default lease. It is not clamped to `minMilliseconds` and `maxMilliseconds`.
+        package var defaultMilliseconds: Int64
+        package var minMilliseconds: Int64
+        package var maxMilliseconds: Int64
 
-        package init(usual: Int64, shortest: Int64, longest: Int64) {
-            self.usual = usual
-            self.shortest = shortest
-            self.longest = longest
+        package init(defaultMilliseconds: Int64, minMilliseconds: Int64, maxMilliseconds: Int64) {
+            self.defaultMilliseconds = defaultMilliseconds
+            self.minMilliseconds = minMilliseconds
+            self.maxMilliseconds = maxMilliseconds
         }
     }
 
@@ -23,7 +23,10 @@ package final class LeasePolicy: Sendable {
     package convenience init(
         defaultMilliseconds: Int64 = 30_000, minMilliseconds: Int64 = 10_000, maxMilliseconds: Int64 = 600_000
     ) {
-        self.init(Bounds(usual: defaultMilliseconds, shortest: minMilliseconds, longest: maxMilliseconds))
+        self.init(
+            Bounds(
+                defaultMilliseconds: defaultMilliseconds, minMilliseconds: minMilliseconds,
+                maxMilliseconds: maxMilliseconds))
     }
 
     /// Changes the limits for future registrations. Running leases keep their length.
@@ -32,8 +35,8 @@ package final class LeasePolicy: Sendable {
     /// Returns the lease to grant for a requested length. 0 selects the default, which is not clamped, as in Amalgam8.
     package func milliseconds(requestedSeconds seconds: UInt32) -> Int64 {
         let bounds = bounds.withLock { $0 }
-        if seconds == 0 { return bounds.usual }
-        return max(bounds.shortest, min(Int64(seconds) * 1000, bounds.longest))
+        if seconds == 0 { return bounds.defaultMilliseconds }
+        return max(bounds.minMilliseconds, min(Int64(seconds) * 1000, bounds.maxMilliseconds))
     }
 
     /// Converts a lease to whole seconds for responses. Never returns 0, which would mean no lease.

@@ -12,12 +12,12 @@ package final class LargeListLimiter: Sendable {
     /// The item count from which a list counts as large. Such a list takes a few milliseconds to build.
     package static let items = 1_000
 
-    private let turns: AsyncSemaphore
+    private let semaphore: AsyncSemaphore
 
-    init(_ count: Int = min(System.coreCount / 2, 4)) { turns = AsyncSemaphore(count) }
+    init(_ count: Int = min(System.coreCount / 2, 4)) { semaphore = AsyncSemaphore(count) }
 
     /// The number of queued requests.
-    package var waitingCount: Int { turns.waitingCount }
+    package var waitingCount: Int { semaphore.waitingCount }
 
     /// Runs `write`, first waiting for a slot if the list is large.
     ///
@@ -27,7 +27,7 @@ package final class LargeListLimiter: Sendable {
         of count: Int, _ write: () async throws(APIError) -> List
     ) async throws(APIError) -> List {
         guard count >= Self.items else { return try await write() }
-        guard let list = try await turns.takeUnlessCancelled(write) else {
+        guard let list = try await semaphore.takeUnlessCancelled(write) else {
             throw APIError(
                 .serviceUnavailable, "List request cancelled",
                 detail: "the client closed the connection while the request was queued behind other large lists")

@@ -9,10 +9,10 @@ package protocol APIDialect: Sendable {
     /// Returns whether the API accepts a body with this content type.
     func accepts(contentType: String?) -> Bool
 
-    func error(for fault: RequestRejection) -> APIError
+    func error(for rejection: RequestRejection) -> APIError
 
     func response(for error: APIError) -> HTTPResponse
 
     /// Adds the headers and encoding that all of the API's responses share.
-    func complete(_ answer: inout HTTPResponse, to call: HTTPCall)
+    func complete(_ response: inout HTTPResponse, to call: HTTPCall)
 }

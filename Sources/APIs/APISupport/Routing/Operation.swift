@@ -141,7 +141,7 @@ package final class Operation: Sendable {
     ) {
         self.init(name, access: access, dialect: dialect) { invocation in
             do throws(APIError) {
-                if let answer = try fastPath(invocation) { return .now(.success(answer)) }
+                if let response = try fastPath(invocation) { return .now(.success(response)) }
             } catch {
                 return .now(.failure(error))
             }

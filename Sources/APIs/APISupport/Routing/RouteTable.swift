@@ -59,9 +59,9 @@ package struct RouteTable<Target: Sendable>: Sendable {
             if let known = nodes[node].parameter { return known }
             nodes[node].parameter = next
         } else {
-            let octets = Array(segment.utf8)
-            if let known = nodes[node].literals.first(where: { $0.segment == octets }) { return known.node }
-            nodes[node].literals.append((octets, next))
+            let bytes = Array(segment.utf8)
+            if let known = nodes[node].literals.first(where: { $0.segment == bytes }) { return known.node }
+            nodes[node].literals.append((bytes, next))
         }
         nodes.append(Node())
         return next
@@ -73,12 +73,12 @@ package struct RouteTable<Target: Sendable>: Sendable {
     /// Matches the path of a request.
     func match(_ call: HTTPCall) -> Match {
         let target = call.target
-        let octets = target.utf8Span.span
+        let bytes = target.utf8Span.span
         // The slow path, for the rare target that is a full URL.
-        guard octets.count > 0, octets[0] == Self.slash else { return match(call.method, path: call.path) }
+        guard bytes.count > 0, bytes[0] == Self.slash else { return match(call.method, path: call.path) }
         var end = 1
-        while end < octets.count, octets[end] != UInt8(ascii: "?") { end &+= 1 }
-        return match(call.method, octets.extracting(0..<end))
+        while end < bytes.count, bytes[end] != UInt8(ascii: "?") { end &+= 1 }
+        return match(call.method, bytes.extracting(0..<end))
     }
 
     private func match(_ method: RequestMethod, _ path: Span<UInt8>) -> Match {
@@ -86,8 +86,8 @@ package struct RouteTable<Target: Sendable>: Sendable {
         guard let node = find(path, 0, below: 0, &parts) else { return .notFound }
         var values: [String] = []
         values.reserveCapacity(parts.count)
-        for place in 0..<parts.count {
-            guard let value = Self.value(path.extracting(parts.places[place])) else { return .malformed }
+        for position in 0..<parts.count {
+            guard let value = Self.value(path.extracting(parts.ranges[position])) else { return .malformed }
             values.append(value)
         }
         for target in nodes[node].targets where target.method == method {
@@ -101,10 +101,10 @@ package struct RouteTable<Target: Sendable>: Sendable {
     }
 
     /// Percent-decodes a parameter, or returns nil if it is invalid.
-    private static func value(_ octets: Span<UInt8>) -> String? {
+    private static func value(_ bytes: Span<UInt8>) -> String? {
         do {
-            let text = String(copying: try UTF8Span(validating: octets))
-            for place in 0..<octets.count where octets[place] == UInt8(ascii: "%") {
+            let text = String(copying: try UTF8Span(validating: bytes))
+            for position in 0..<bytes.count where bytes[position] == UInt8(ascii: "%") {
                 return URLText.decodePathSegment(text[...])
             }
             return text
@@ -115,13 +115,13 @@ package struct RouteTable<Target: Sendable>: Sendable {
 
     /// The ranges of the parameters matched so far, stored inline to avoid an allocation per request.
     private struct Parts {
-        var places = InlineArray<8, Range<Int>>(repeating: 0..<0)
+        var ranges = InlineArray<8, Range<Int>>(repeating: 0..<0)
         var count = 0
 
         /// Parameters beyond the eighth are dropped.
         mutating func add(_ part: Range<Int>) {
-            if count < places.count { places[count] = part }
-            count = Swift.min(count + 1, places.count)
+            if count < ranges.count { ranges[count] = part }
+            count = Swift.min(count + 1, ranges.count)
         }
     }
 
@@ -136,11 +136,11 @@ package struct RouteTable<Target: Sendable>: Sendable {
         var end = start + 1
         while end < path.count, path[end] != Self.slash { end += 1 }
         // Iterate by index to avoid retaining each literal, since most do not match.
-        for place in nodes[node].literals.indices
-        where nodes[node].literals[place].segment.count == end - start - 1
-            && Self.has(path, start + 1, nodes[node].literals[place].segment)
+        for position in nodes[node].literals.indices
+        where nodes[node].literals[position].segment.count == end - start - 1
+            && Self.has(path, start + 1, nodes[node].literals[position].segment)
         {
-            if let found = find(path, end, below: nodes[node].literals[place].node, &parts) { return found }
+            if let found = find(path, end, below: nodes[node].literals[position].node, &parts) { return found }
         }
         let count = parts.count
         if let next = nodes[node].parameter, end > start + 1 {
@@ -154,7 +154,7 @@ package struct RouteTable<Target: Sendable>: Sendable {
     }
 
     private static func has(_ path: Span<UInt8>, _ start: Int, _ segment: [UInt8]) -> Bool {
-        for place in segment.indices where path[start + place] != segment[place] { return false }
+        for position in segment.indices where path[start + position] != segment[position] { return false }
         return true
     }
 }

@@ -50,8 +50,8 @@ package final class Router: HTTPResponder {
             return plan(operation, parameters, head, start)
         case .methodNotAllowed(let allowed, let other):
             // Use the dialect of the API that owns the path.
-            let fault = RequestRejection.wrongMethod(allowed: allowed)
-            return .answer(refusal(fault, of: head, "MethodNotAllowed", start, other.dialect))
+            let rejection = RequestRejection.wrongMethod(allowed: allowed)
+            return .answer(refusal(rejection, of: head, "MethodNotAllowed", start, other.dialect))
         case .malformed:
             return .answer(refusal(.malformedPath, of: head, "MalformedPath", start))
         case .notFound:
@@ -76,8 +76,8 @@ package final class Router: HTTPResponder {
         let credentials = dialect.credentials(of: head, parameters)
         if credentials == .malformed { return .answer(refusal(.malformedCredentials, of: head, operation, start)) }
         if let operators {
-            if let fault = operators.refusal(of: credentials, head) {
-                return .answer(refusal(fault, of: head, operation, start))
+            if let rejection = operators.refusal(of: credentials, head) {
+                return .answer(refusal(rejection, of: head, operation, start))
             }
             return plan(operation, for: .default, parameters, start)
         }
@@ -93,24 +93,24 @@ package final class Router: HTTPResponder {
         case .now(let verdict):
             switch namespace(verdict, head) {
             case .success(let namespace): return plan(operation, for: namespace, parameters, start, visibility)
-            case .failure(let refusal): return .answer(self.refusal(refusal.fault, of: head, operation, start))
+            case .failure(let refusal): return .answer(self.refusal(refusal.rejection, of: head, operation, start))
             }
         case .later(let wait), .longPoll(let wait), .cancelOnDisconnect(let wait):
             // Read the body in the meantime: it is small, and verification may be slow.
             return .read { [self] call in
-                let answer: @Sendable () async -> HTTPResponse = { [self] in
+                let response: @Sendable () async -> HTTPResponse = { [self] in
                     switch namespace(await wait(), call) {
                     case .success(let namespace):
                         let invocation = Invocation(
                             call: call, namespace: namespace, parameters: parameters, visibility: visibility)
                         switch run(operation, invocation, start) {
-                        case .now(let answer): return answer
+                        case .now(let response): return response
                         case .later(let wait), .longPoll(let wait), .cancelOnDisconnect(let wait): return await wait()
                         }
-                    case .failure(let refusal): return self.refusal(refusal.fault, of: call, operation, start)
+                    case .failure(let refusal): return self.refusal(refusal.rejection, of: call, operation, start)
                     }
                 }
-                return operation.cancelsOnDisconnect ? .cancelOnDisconnect(answer) : .later(answer)
+                return operation.cancelsOnDisconnect ? .cancelOnDisconnect(response) : .later(response)
             }
         }
     }
@@ -126,7 +126,7 @@ package final class Router: HTTPResponder {
         }
     }
 
-    private struct Refusal: Error { let fault: RequestRejection }
+    private struct Refusal: Error { let rejection: RequestRejection }
 
     private func namespace(_ verdict: AuthenticationVerdict, _ call: HTTPCall) -> Result<Namespace, Refusal> {
         switch verdict {
@@ -135,19 +135,19 @@ package final class Router: HTTPResponder {
             do throws(APIError) {
                 return .success(try NamespaceHeader.value(in: call.headers) ?? .default)
             } catch {
-                return .failure(Refusal(fault: .namespaceRejected(error)))
+                return .failure(Refusal(rejection: .namespaceRejected(error)))
             }
         case .namespace(let namespace):
             do throws(APIError) {
                 try NamespaceHeader.check(call.headers, matches: namespace)
             } catch {
-                return .failure(Refusal(fault: .namespaceRejected(error)))
+                return .failure(Refusal(rejection: .namespaceRejected(error)))
             }
             guard let quota = rules.quota, !quota.admits(namespace) else { return .success(namespace) }
-            return .failure(Refusal(fault: .quotaExceeded(retryAfterSeconds: 1)))
-        case .missing: return .failure(Refusal(fault: .noCredentials))
-        case .refused, .notRecognised: return .failure(Refusal(fault: .refusedCredentials))
-        case .unavailable: return .failure(Refusal(fault: .issuerUnavailable))
+            return .failure(Refusal(rejection: .quotaExceeded(retryAfterSeconds: 1)))
+        case .missing: return .failure(Refusal(rejection: .noCredentials))
+        case .refused, .notRecognised: return .failure(Refusal(rejection: .refusedCredentials))
+        case .unavailable: return .failure(Refusal(rejection: .issuerUnavailable))
         }
     }
 
@@ -182,46 +182,46 @@ package final class Router: HTTPResponder {
         _ namespace: Namespace? = nil
     ) -> HTTPResponse {
         let dialect = operation.dialect ?? dialect
-        var answer: HTTPResponse
+        var response: HTTPResponse
         switch outcome {
-        case .success(let success): answer = success
-        case .failure(let error): answer = dialect.response(for: error)
+        case .success(let success): response = success
+        case .failure(let error): response = dialect.response(for: error)
         }
-        dialect.complete(&answer, to: call)
+        dialect.complete(&response, to: call)
         // Lets a client distinguish this server from an older one that ignores the header.
         if let namespace, call.headers[NamespaceHeader.name] != nil {
-            answer.headers[NamespaceHeader.name] = namespace.tenant
+            response.headers[NamespaceHeader.name] = namespace.tenant
         }
-        note(operation.name, answer, call, start, namespace)
-        return answer
+        record(operation.name, response, call, start, namespace)
+        return response
     }
 
     private func refusal(
-        _ fault: RequestRejection, of call: HTTPCall, _ operation: Operation, _ start: RequestStart
+        _ rejection: RequestRejection, of call: HTTPCall, _ operation: Operation, _ start: RequestStart
     ) -> HTTPResponse {
-        finish(.failure((operation.dialect ?? dialect).error(for: fault)), call, operation, start)
+        finish(.failure((operation.dialect ?? dialect).error(for: rejection)), call, operation, start)
     }
 
     /// Returns the error response for a request that matched no operation.
     private func refusal(
-        _ fault: RequestRejection, of call: HTTPCall, _ name: String, _ start: RequestStart,
-        _ own: (any APIDialect)? = nil
+        _ rejection: RequestRejection, of call: HTTPCall, _ name: String, _ start: RequestStart,
+        _ ownDialect: (any APIDialect)? = nil
     ) -> HTTPResponse {
-        let dialect = own ?? dialect
-        var answer = dialect.response(for: dialect.error(for: fault))
-        dialect.complete(&answer, to: call)
-        note(name, answer, call, start)
-        return answer
+        let dialect = ownDialect ?? dialect
+        var response = dialect.response(for: dialect.error(for: rejection))
+        dialect.complete(&response, to: call)
+        record(name, response, call, start)
+        return response
     }
 
-    package func answer(to fault: RequestRejection, of call: HTTPCall?) -> HTTPResponse? {
-        switch fault {
+    package func answer(to rejection: RequestRejection, of call: HTTPCall?) -> HTTPResponse? {
+        switch rejection {
         case .tooManyConnections:
             warnings.warn(logger, "connections", "HTTP connection rejected: connection limit reached")
         case .bodyTooLong(let bound):
             warnings.warn(logger, "body", "HTTP request rejected: body exceeds \(bound) bytes")
-        case .noMemory(let octets):
-            warnings.warn(logger, "answers", "HTTP request rejected: no memory for a body of \(octets) bytes")
+        case .noMemory(let byteCount):
+            warnings.warn(logger, "answers", "HTTP request rejected: no memory for a body of \(byteCount) bytes")
         case .foreignHost:
             // The redirect to HTTPS reveals nothing, and the client may send its token only once it is encrypted.
             if let call, case .found(let operation, _) = routes.match(call),
@@ -231,33 +231,33 @@ package final class Router: HTTPResponder {
             }
         default: break
         }
-        return refusal(fault, of: call ?? HTTPCall(method: .get, target: "/"), "Refused", RequestStart(trace: nil))
+        return refusal(rejection, of: call ?? HTTPCall(method: .get, target: "/"), "Refused", RequestStart(trace: nil))
     }
 
     /// Records metrics, the trace and a debug-level access log line. The query is never logged, because it may contain
     /// a token.
-    private func note(
-        _ operation: String, _ answer: HTTPResponse, _ call: HTTPCall, _ start: RequestStart,
+    private func record(
+        _ operation: String, _ response: HTTPResponse, _ call: HTTPCall, _ start: RequestStart,
         _ namespace: Namespace? = nil
     ) {
         let elapsed = NIODeadline.now() - start.time
-        counters.answered(
-            operation: operation, status: answer.status.code, seconds: Double(elapsed.nanoseconds) * 1e-9)
+        counters.recordResponse(
+            operation: operation, status: response.status.code, seconds: Double(elapsed.nanoseconds) * 1e-9)
         start.inside {
             logger.debug(
                 "HTTP request",
                 metadata: [
                     "client": "\(call.origin.peer ?? "-")", "method": "\(operation)", "verb": "\(call.method)",
-                    "returncode": "\(answer.status.code)", "byteswritten": "\(answer.bytes.count)",
-                    "elapsedtime": "\(Duration(elapsed))", "sd-request-id": "\(answer.headers[.requestID] ?? "-")",
-                    "error": "\(answer.headers[.errorDetail] ?? "")",
+                    "returncode": "\(response.status.code)", "byteswritten": "\(response.bytes.count)",
+                    "elapsedtime": "\(Duration(elapsed))", "sd-request-id": "\(response.headers[.requestID] ?? "-")",
+                    "error": "\(response.headers[.errorDetail] ?? "")",
                 ])
         }
         guard let trace = start.trace, trace.isSampled else { return }
         tracer?.end(
             TracedRequest(
                 trace: trace, operation: operation, method: "\(call.method)", client: call.origin.peer,
-                namespace: namespace.map { "\($0)" }, status: Int(answer.status.code),
-                error: answer.headers[.errorDetail], duration: Duration(elapsed)))
+                namespace: namespace.map { "\($0)" }, status: Int(response.status.code),
+                error: response.headers[.errorDetail], duration: Duration(elapsed)))
     }
 }

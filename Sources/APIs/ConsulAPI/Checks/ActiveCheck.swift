@@ -40,11 +40,11 @@ package struct ActiveCheck: Sendable {
                 headers: headers,
                 body: text("Body"))
         case "tcp":
-            guard let (host, port) = Self.place(text("TCP")) else { return nil }
+            guard let (host, port) = Self.hostAndPort(text("TCP")) else { return nil }
             kind = .tcp(host: host.text, port: port)
         case "grpc":
             let target = text("GRPC")
-            guard let (host, port) = Self.place("grpc://\(target)") else { return nil }
+            guard let (host, port) = Self.hostAndPort("grpc://\(target)") else { return nil }
             let service = target.firstIndex(of: "/").map { target[target.index(after: $0)...] } ?? ""
             kind = .grpc(host: host.text, port: port, service: String(service))
         default: return nil
@@ -59,14 +59,14 @@ package struct ActiveCheck: Sendable {
         return url[..<start.lowerBound] + "://" + url[start.upperBound..<end] + url[url.index(after: end)...]
     }
 
-    private static func place(_ target: String) -> (host: ServiceHost, port: Int)? {
-        guard case .understood(let host, let port) = EndpointAddress(target), port > 0 else { return nil }
+    private static func hostAndPort(_ target: String) -> (host: ServiceHost, port: Int)? {
+        guard case .parsed(let host, let port) = EndpointAddress(target), port > 0 else { return nil }
         return (host, port)
     }
 
     private var host: ServiceHost? {
         switch kind {
-        case .http(let url, _, _, _): url.contains("://") ? Self.place(url)?.host : nil
+        case .http(let url, _, _, _): url.contains("://") ? Self.hostAndPort(url)?.host : nil
         case .tcp(let host, _), .grpc(let host, _, _): ServiceHost(text: host)
         }
     }
@@ -88,13 +88,13 @@ package struct ActiveCheck: Sendable {
                 .badRequest, "Invalid check",
                 detail: "expected an http:// or https:// URL in HTTP, or host:port in TCP or GRPC")
         }
-        let own = ServiceHost(text: address.lowercased())
+        let serviceHost = ServiceHost(text: address.lowercased())
         let isAllowed =
             switch host {
             case _ where host.isLinkLocal: false
             case _ where host.isLoopback: isLocalRequest
-            case .name(let name): isLocalRequest && own == .name(name.lowercased())
-            default: host == own
+            case .name(let name): isLocalRequest && serviceHost == .name(name.lowercased())
+            default: host == serviceHost
             }
         guard isAllowed else {
             throw APIError(

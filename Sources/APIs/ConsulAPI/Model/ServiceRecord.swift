@@ -91,11 +91,11 @@ struct ServiceRecord: Sendable {
     /// The registration to store. It resolves unless a check is critical, to the node's address if the service has
     /// none.
     var registration: Registration {
-        let place = effectiveAddress
-        let isIPv6 = place.contains(":") && !place.hasPrefix("[")
-        let host = isIPv6 ? "[\(place)]" : place
-        var answered = ServiceHost.none
-        if case .understood(let understood, _) = EndpointAddress(host) { answered = understood }
+        let plainHost = effectiveAddress
+        let isIPv6 = plainHost.contains(":") && !plainHost.hasPrefix("[")
+        let host = isIPv6 ? "[\(plainHost)]" : plainHost
+        var dnsHost = ServiceHost.none
+        if case .parsed(let understood, _) = EndpointAddress(host) { dnsHost = understood }
         let status = isNodeCritical ? .critical : checks.status
         let metadata = JSONValue.object(meta.map { ($0.name, .string($0.text)) })
         let attributes = InstanceAttributes(
@@ -103,7 +103,7 @@ struct ServiceRecord: Sendable {
             endpoint: port == 0 ? host : "\(host):\(port)", metadata: meta.isEmpty ? nil : metadata.serialized(),
             extra: extra.serialized(), origin: Self.origin)
         return Registration(
-            host: answered, port: port, weight: status == .warning ? weights.warning : weights.passing,
+            host: dnsHost, port: port, weight: status == .warning ? weights.warning : weights.passing,
             instance: attributes)
     }
 
@@ -111,7 +111,7 @@ struct ServiceRecord: Sendable {
         var members: [(Member, JSONValue)] = [
             (.node, .string(node)), (.nodeAddress, .string(nodeAddress)), (.id, .string(id)),
             (.address, .string(address)), (.weights, weightsShown), (.enableTagOverride, .bool(enableTagOverride)),
-            (.checks, .array(checks.map(\.kept))),
+            (.checks, .array(checks.map(\.storedJSON))),
         ]
         if let taggedAddresses { members.append((.taggedAddresses, taggedAddresses)) }
         if isNodeCritical { members.append((.isNodeCritical, .bool(true))) }

@@ -44,7 +44,7 @@ final class ChangeIndex: Sendable {
         var last: [Topic: Int64] = [:]
         var numbers = ResponseIndexes()
         var shared = SharedResponses()
-        var isAsked = false
+        var isTracking = false
         var waiters: [UInt64: Waiter] = [:]
         var waiting: [Topic: Set<UInt64>] = [:]
         var nextWaiter: UInt64 = 0
@@ -52,7 +52,7 @@ final class ChangeIndex: Sendable {
         var refused = 0
         /// Deleted or expired heartbeat entries and sessions, for `takeEnded`.
         var ended: [Entry] = []
-        var hasMissedSome = false
+        var needsFullScan = false
         /// Whether a service with active checks has changed since the last call of `takeActiveChecksChanged`.
         var activeChecksChanged = true
         var woken: [CheckedContinuation<Bool, Never>] = []
@@ -66,13 +66,13 @@ final class ChangeIndex: Sendable {
     private let registry: Registry
     private let state: Mutex<State>
     /// The maximum number of concurrent blocking queries. Further ones are rejected.
-    let waitingMax: Int
+    let maxWaiting: Int
     private let share: TenantShare
     let hash = ResponseHash()
 
-    init(registry: Registry, waitingMax: Int) {
+    init(registry: Registry, maxWaiting: Int) {
         self.registry = registry
-        self.waitingMax = waitingMax
+        self.maxWaiting = maxWaiting
         share = TenantShare(registry.limits)
         let revision = registry.revision
         state = Mutex(State(position: revision, floor: revision))
@@ -80,7 +80,7 @@ final class ChangeIndex: Sendable {
 
     /// Reserves one of the tenant's blocking queries; nil, and counted as refused, if its share is used up.
     func waitingSlot(for tenant: Namespace) -> TenantShare.Slot? {
-        let slot = share.slot(for: tenant, limit: waitingMax)
+        let slot = share.slot(for: tenant, limit: maxWaiting)
         if slot == nil { state.withLock { $0.refused += 1 } }
         return slot
     }
@@ -93,10 +93,10 @@ final class ChangeIndex: Sendable {
         let woken = state.withLock { state in
             while true {
                 do throws(RegistryError) {
-                    let news = try registry.news(after: state.position, limit: Self.changesPerRead)
-                    guard news.through != state.position else { break }
-                    for batch in news.batches { state.note(batch) }
-                    state.position = news.through
+                    let feed = try registry.changesAndRevision(after: state.position, limit: Self.changesPerRead)
+                    guard feed.through != state.position else { break }
+                    for batch in feed.batches { state.record(batch) }
+                    state.position = feed.through
                 } catch {
                     state.restart(at: registry.revision)
                 }
@@ -111,8 +111,8 @@ final class ChangeIndex: Sendable {
     /// Returns the last revision at which any of the topics changed, at least 1.
     func revision(of topics: [Topic]) -> Int64 {
         state.withLock { state in
-            if !state.isAsked {
-                state.isAsked = true
+            if !state.isTracking {
+                state.isTracking = true
                 state.floor = state.position
             }
             return state.revision(of: topics)
@@ -123,23 +123,23 @@ final class ChangeIndex: Sendable {
     ///
     /// - Parameter isShared: Whether to cache the response for other clients with the same blocking query.
     func number(
-        of answer: HTTPResponse, to question: UInt64, madeOf topics: [Topic], unchangedSince revision: Int64,
+        of response: HTTPResponse, to query: UInt64, madeOf topics: [Topic], unchangedSince revision: Int64,
         isShared: Bool
     ) -> Int64? {
-        let digest = hash([Array("\(answer.status.code)".utf8), answer.bytes])
+        let digest = hash([Array("\(response.status.code)".utf8), response.bytes])
         return state.withLock { state in
             guard state.revision(of: topics) == revision else { return nil }
-            let number = state.numbers.number(ofAnswer: digest, to: question, changedAt: revision)
+            let number = state.numbers.number(ofResponse: digest, to: query, changedAt: revision)
             if isShared {
-                state.shared.keep(.init(revision: revision, answer: answer, number: number), to: question)
+                state.shared.insert(.init(revision: revision, response: response, number: number), to: query)
             }
             return number
         }
     }
 
     /// Returns the cached response to the same query at this revision, if there is one.
-    func sharedAnswer(to question: UInt64, at revision: Int64) -> SharedResponses.Known? {
-        state.withLock { $0.shared.answer(to: question, at: revision) }
+    func sharedResponse(to query: UInt64, at revision: Int64) -> SharedResponses.CachedResponse? {
+        state.withLock { $0.shared.response(to: query, at: revision) }
     }
 
     /// Waits until one of the topics changes after `revision` or the task is cancelled. Returns false if there are too
@@ -154,7 +154,7 @@ final class ChangeIndex: Sendable {
                 let result = state.withLock { state -> Bool? in
                     // An earlier cancellation found no waiter to resume, so check for it here.
                     if Task.isCancelled || state.revision(of: topics) > revision { return true }
-                    guard state.waiters.count < waitingMax else {
+                    guard state.waiters.count < maxWaiting else {
                         state.refused += 1
                         return false
                     }
@@ -169,11 +169,11 @@ final class ChangeIndex: Sendable {
     }
 
     /// Removes and returns the heartbeat entries and sessions that were deleted or expired up to `position`. If
-    /// `hasMissedSome` is true, the list may be incomplete and the caller must scan the store.
-    func takeEnded() -> (entries: [Entry], hasMissedSome: Bool, position: Int64) {
+    /// `needsFullScan` is true, the list may be incomplete and the caller must scan the store.
+    func takeEnded() -> (entries: [Entry], needsFullScan: Bool, position: Int64) {
         state.withLock { state in
-            defer { (state.ended, state.hasMissedSome) = ([], false) }
-            return (state.ended, state.hasMissedSome, state.position)
+            defer { (state.ended, state.needsFullScan) = ([], false) }
+            return (state.ended, state.needsFullScan, state.position)
         }
     }
 
@@ -190,7 +190,7 @@ final class ChangeIndex: Sendable {
     var counts: ConsulStatistics {
         state.withLock {
             ConsulStatistics(
-                waiting: $0.waiters.count, refused: $0.refused, topics: $0.last.count, questions: $0.numbers.count)
+                waiting: $0.waiters.count, refused: $0.refused, topics: $0.last.count, queries: $0.numbers.count)
         }
     }
 }
@@ -216,36 +216,36 @@ extension ChangeIndex.State {
         floor = revision
         last = [:]
         shared = SharedResponses()
-        hasMissedSome = true
+        needsFullScan = true
         activeChecksChanged = true
         woken += waiters.values.map(\.continuation)
         waiters = [:]
         waiting = [:]
     }
 
-    fileprivate mutating func note(_ batch: ChangeBatch) {
+    fileprivate mutating func record(_ batch: ChangeBatch) {
         if batch.restarts { restart(at: batch.revision) }
         for change in batch.changes {
-            if change.current == nil, let past = change.previous,
-                CheckHeartbeat.isHeartbeat(past) || Session.isSession(past)
+            if change.current == nil, let previous = change.previous,
+                CheckHeartbeat.isHeartbeat(previous) || Session.isSession(previous)
             {
-                end(past)
+                end(previous)
             }
             guard !change.isRenewal else { continue }
             // A node of an earlier version created this session; the full scan extends its lease.
-            if change.current.flatMap({ Session($0) })?.hasShortLease == true { hasMissedSome = true }
+            if change.current.flatMap({ Session($0) })?.hasShortLease == true { needsFullScan = true }
             if [change.previous, change.current].contains(where: { $0.map(ServiceRecord.hasActiveChecks) ?? false }) {
                 activeChecksChanged = true
             }
-            guard isAsked else { continue }
+            guard isTracking else { continue }
             for topic in ChangeIndex.topics(of: change) { touch(topic, batch.revision) }
         }
-        if last.count > ChangeIndex.maxTopics { forget() }
+        if last.count > ChangeIndex.maxTopics { evictOlderHalf() }
     }
 
     /// Queues a deleted entry. If the queue is full, a full scan is requested instead.
     private mutating func end(_ entry: Entry) {
-        if ended.count < ChangeIndex.maxEndedEntries { ended.append(entry) } else { hasMissedSome = true }
+        if ended.count < ChangeIndex.maxEndedEntries { ended.append(entry) } else { needsFullScan = true }
     }
 
     private mutating func touch(_ topic: ChangeIndex.Topic, _ revision: Int64) {
@@ -253,7 +253,7 @@ extension ChangeIndex.State {
         for id in waiting[topic] ?? [] { if let continuation = remove(id) { woken.append(continuation) } }
     }
 
-    private mutating func forget() {
+    private mutating func evictOlderHalf() {
         let revisions = last.values.sorted()
         floor = revisions[revisions.count / 2]
         last = last.filter { $0.value > floor }
@@ -316,7 +316,7 @@ package struct ConsulStatistics: Sendable {
     /// The number of blocked queries. `refused` counts those rejected because of the limit.
     package let waiting: Int
     package let refused: Int
-    /// The number of topics tracked. `questions` is the number of queries whose last index is tracked.
+    /// The number of topics tracked. `queries` is the number of queries whose last index is tracked.
     package let topics: Int
-    package let questions: Int
+    package let queries: Int
 }

@@ -3,7 +3,7 @@ import HTTPServer
 
 /// A URL within the dashboard. It cannot point anywhere else, whatever its query contains.
 struct Link: Sendable {
-    enum Place: String, CaseIterable {
+    enum Destination: String, CaseIterable {
         case services = "/ui/"
         case service = "/ui/service"
         case instance = "/ui/instance"
@@ -23,11 +23,11 @@ struct Link: Sendable {
     let text: String
 
     /// - Parameter query: The parameters. Those with nil or empty values are omitted.
-    init(_ place: Place, _ query: KeyValuePairs<String, String?> = [:]) {
+    init(_ place: Destination, _ query: KeyValuePairs<String, String?> = [:]) {
         self.init(place, query.map { ($0.key, $0.value) })
     }
 
-    init(_ place: Place, _ query: [(name: String, value: String?)]) {
+    init(_ place: Destination, _ query: [(name: String, value: String?)]) {
         let items = query.compactMap { item in
             item.value.flatMap { $0.isEmpty ? nil : "\(Self.encode(item.name))=\(Self.encode($0))" }
         }

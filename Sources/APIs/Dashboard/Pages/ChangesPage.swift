@@ -3,7 +3,7 @@ struct ChangesPage {
     /// The maximum number of rows.
     static let rows = 200
 
-    let visit: PageRequest
+    let pageRequest: PageRequest
     let changes: [ShownChange]
 
     func write(into html: inout HTMLWriter) {
@@ -13,7 +13,7 @@ struct ChangesPage {
             return
         }
         html.table("Changes", ShownChange.columns) { html in
-            for change in changes { change.row(visit, &html) }
+            for change in changes { change.row(pageRequest, &html) }
         }
         html.add(
             .p, .class("hint"),

@@ -14,7 +14,7 @@ struct ClusterPage {
     private static let name = Column("Node", "name")
     private static let state = Column("State", "state")
     private static let ready = Column("Ready", "count")
-    private static let trip = Column("Round trip", "trip")
+    private static let roundTrip = Column("Round trip", "trip")
     private static let address = Column("Address", "endpoint")
     private static let version = Column("Version", "source")
     private static let since = Column("Since", "time")
@@ -22,7 +22,7 @@ struct ClusterPage {
     func write(into html: inout HTMLWriter) {
         html.add(.h1, text: "Cluster")
         if let members {
-            let columns = [Self.name, Self.state, Self.ready, Self.trip, Self.address, Self.version, Self.since]
+            let columns = [Self.name, Self.state, Self.ready, Self.roundTrip, Self.address, Self.version, Self.since]
             html.table("Members", columns) { html in
                 for member in members { row(member, &html) }
             }
@@ -58,7 +58,7 @@ struct ClusterPage {
             html.cell(Self.state) { $0.status(member.text("state")) }
             let isReady = member.member("ready")?.boolValue
             html.cell(Self.ready, isReady.map { $0 ? "yes" : "no" } ?? "–")
-            html.cell(Self.trip, member.number("rtt_ms").map(HTMLWriter.time(milliseconds:)) ?? "–")
+            html.cell(Self.roundTrip, member.number("rtt_ms").map(HTMLWriter.time(milliseconds:)) ?? "–")
             html.cell(Self.address, member.text("address"))
             html.cell(Self.version, member.text("version"))
             html.cell(Self.since) { html in

@@ -1,6 +1,6 @@
 /// The filter above a list. It is a plain form, which the script submits as the user types.
 struct FilterForm {
-    let visit: PageRequest
+    let pageRequest: PageRequest
     /// The list without its filter.
     let address: ListAddress
     let filter: ListFilter
@@ -23,7 +23,9 @@ struct FilterForm {
                 "status", label: "Status", anyValue + unhealthy + options(choices.statuses), chosen: filter.status)
             html.suggestingField("tag", label: "Tag", value: filter.tag, choices.tags.sortedIgnoringCase())
             html.choice("source", label: "Source", anyValue + options(choices.sources), chosen: filter.source)
-            if let namespaces { html.suggestingField("ns", label: "Namespace", value: visit.exact("ns"), namespaces) }
+            if let namespaces {
+                html.suggestingField("ns", label: "Namespace", value: pageRequest.exact("ns"), namespaces)
+            }
             // The script hides this button.
             html.add(.button, .flag(.dataOwn), text: "Filter")
         }

@@ -5,7 +5,7 @@ import RegistryStore
 
 /// An instance's details and actions.
 struct InstancePage {
-    let visit: PageRequest
+    let pageRequest: PageRequest
     let instance: ShownInstance
     /// Confirmation messages, by the value of the `done` query parameter.
     private static let done = [
@@ -13,7 +13,7 @@ struct InstancePage {
     ]
 
     func write(into html: inout HTMLWriter) {
-        let space = visit.shown(instance.entry.namespace)
+        let space = pageRequest.shown(instance.entry.namespace)
         html.add(.p, .class("path")) { html in
             let link = Link(.service, ["name": instance.service, "ns": space])
             html.add(.a, .href(link), text: instance.service)
@@ -22,9 +22,11 @@ struct InstancePage {
             html.add(.h1, text: instance.id)
             html.status(instance.status)
         }
-        if let done = Self.done[visit["done"]] { html.add(.p, .class("done"), .init(.role, "status"), text: done) }
+        if let done = Self.done[pageRequest["done"]] {
+            html.add(.p, .class("done"), .init(.role, "status"), text: done)
+        }
         html.add(.dl, .class("facts")) { html in facts(&html) }
-        if visit.mayWrite { actions(&html) }
+        if pageRequest.mayWrite { actions(&html) }
     }
 
     private func facts(_ html: inout HTMLWriter) {
@@ -37,7 +39,7 @@ struct InstancePage {
                 html.add(.span, .class("why"), text: "Does not resolve: " + instance.silence)
             }
             html.add(.ul) { html in
-                for name in instance.names { html.add(.li) { $0.name(name, visit) } }
+                for name in instance.names { html.add(.li) { $0.name(name, pageRequest) } }
             }
         }
         html.fact("Lease") { html in
@@ -63,7 +65,7 @@ struct InstancePage {
         if let metadata = instance.metadata {
             html.fact("Metadata") { $0.add(.code, text: String(decoding: metadata.serialized(), as: UTF8.self)) }
         }
-        html.fact("etcd key") { $0.add(.a, .href(.key(instance.entry.key, visit)), text: instance.key) }
+        html.fact("etcd key") { $0.add(.a, .href(.key(instance.entry.key, pageRequest)), text: instance.key) }
     }
 
     private static let titles = [
@@ -100,7 +102,7 @@ struct ChangePage {
     /// The value of the `to` parameter that requests deregistration.
     static let gone = "gone"
 
-    let visit: PageRequest
+    let pageRequest: PageRequest
     let instance: ShownInstance
     let requestedChange: String
 
@@ -128,7 +130,7 @@ struct ChangePage {
             html.fact("Status") { $0.status(instance.status) }
         }
         html.add(.p, text: effect)
-        html.form(Link(.change), visit, .class("actions")) { html in
+        html.form(Link(.change), pageRequest, .class("actions")) { html in
             html.hidden("id", instance.id)
             html.hidden("to", requestedChange)
             html.add(

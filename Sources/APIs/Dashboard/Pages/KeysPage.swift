@@ -4,7 +4,7 @@ import RegistryStore
 
 /// The keys and directories that start with a prefix.
 struct KeysPage {
-    let visit: PageRequest
+    let pageRequest: PageRequest
     let prefix: [UInt8]
     let keys: TenantKeys
     let list: KeyList
@@ -29,13 +29,13 @@ struct KeysPage {
         }
         html.add(.form, .class("filter"), .action(Link(.keys)), .init(.role, "search")) { html in
             html.searchField("prefix", label: "Prefix", value: text, placeholder: "/consul/kv/")
-            if visit.visibility == .all {
-                html.suggestingField("ns", label: "Namespace", value: visit.namespace.tenant, namespaces)
+            if pageRequest.visibility == .all {
+                html.suggestingField("ns", label: "Namespace", value: pageRequest.namespace.tenant, namespaces)
             }
             html.add(.button, text: "Browse")
         }
         if !problem.isEmpty { html.add(.p, .class("error"), .init(.role, "alert"), text: problem) }
-        if !prefix.isEmpty { html.breadcrumbs(to: prefix[...], visit) }
+        if !prefix.isEmpty { html.breadcrumbs(to: prefix[...], pageRequest) }
         guard !list.rows.isEmpty else {
             let hint = "Keys written through the etcd API or Consul KV appear here, as does the key of each instance."
             html.add(
@@ -50,7 +50,7 @@ struct KeysPage {
                 }
             }
         }
-        html.pages(list.part, ListAddress(.keys, [("prefix", text), ("ns", visit.shown(visit.namespace))]))
+        html.pages(list.part, ListAddress(.keys, [("prefix", text), ("ns", pageRequest.shown(pageRequest.namespace))]))
     }
 
     /// A key relative to the directory that the prefix is in. A key equal to that directory is shown in full.
@@ -61,7 +61,9 @@ struct KeysPage {
 
     private func write(directory path: [UInt8], _ html: inout HTMLWriter) {
         html.row(KeyText.escape(path[...])) { html in
-            html.cell(Self.key) { $0.add(.a, .class("directory"), .href(.keys(path[...], visit)), text: name(path)) }
+            html.cell(Self.key) {
+                $0.add(.a, .class("directory"), .href(.keys(path[...], pageRequest)), text: name(path))
+            }
             html.cell(Self.value, "")
             html.cell(Self.size, counted(keys.count(KeyRange(prefix: path)), "key"))
             html.cell(Self.lease, "")
@@ -73,7 +75,7 @@ struct KeysPage {
         let value = item.value
         let preview = ValuePreview(value, limit: Self.previewBytes)
         html.row(KeyText.escape(key[...])) { html in
-            html.cell(Self.key) { $0.add(.a, .href(.key(key, visit)), text: name(key)) }
+            html.cell(Self.key) { $0.add(.a, .href(.key(key, pageRequest)), text: name(key)) }
             html.cell(Self.value) { html in
                 if let text = preview.text, !value.isEmpty {
                     html.add(.code, text: preview.isTruncated ? text + "…" : text)
@@ -93,17 +95,17 @@ struct KeyPage {
     private static let textBytes = 64 << 10
     private static let binaryBytes = 4 << 10
 
-    let visit: PageRequest
+    let pageRequest: PageRequest
     let key: [UInt8]
     /// Nil if the key does not exist.
     let item: TenantKeys.Item?
 
     func write(into html: inout HTMLWriter) {
-        html.breadcrumbs(to: key.lastIndex(of: KeyList.slash).map { key[...$0] } ?? [], visit)
+        html.breadcrumbs(to: key.lastIndex(of: KeyList.slash).map { key[...$0] } ?? [], pageRequest)
         html.add(.div, .class("title")) { html in
             html.add(.h1, .class("key"), text: KeyText.escape(key[...]))
             if item != nil {
-                html.add(.a, .class("button"), .href(.key(key, visit, download: true)), text: "Download value")
+                html.add(.a, .class("button"), .href(.key(key, pageRequest, download: true)), text: "Download value")
             }
         }
         guard let item else {
@@ -118,7 +120,7 @@ struct KeyPage {
             html.fact("Create revision") { $0.text("\(item.entry.createRevision)") }
             html.fact("Mod revision") { $0.text("\(item.entry.modRevision)") }
             if let identity = item.entry.identity {
-                let link = Link(.instance, ["id": identity.id, "ns": visit.shown(visit.namespace)])
+                let link = Link(.instance, ["id": identity.id, "ns": pageRequest.shown(pageRequest.namespace)])
                 html.fact("Instance") { $0.add(.a, .href(link), text: "\(identity.id) (\(identity.service))") }
             }
         }
@@ -145,29 +147,32 @@ struct KeyPage {
 
 extension Link {
     /// The list of the keys that start with a prefix.
-    static func keys(_ prefix: ArraySlice<UInt8>, _ visit: PageRequest) -> Link {
-        Link(Place.keys, ["prefix": KeyText.escape(prefix), "ns": visit.shown(visit.namespace)])
+    static func keys(_ prefix: ArraySlice<UInt8>, _ pageRequest: PageRequest) -> Link {
+        Link(Destination.keys, ["prefix": KeyText.escape(prefix), "ns": pageRequest.shown(pageRequest.namespace)])
     }
 
     /// The page of one key, or its raw value.
-    static func key(_ key: [UInt8], _ visit: PageRequest, download: Bool = false) -> Link {
+    static func key(_ key: [UInt8], _ pageRequest: PageRequest, download: Bool = false) -> Link {
         Link(
-            Place.key,
-            ["key": KeyText.escape(key[...]), "ns": visit.shown(visit.namespace), "download": download ? "1" : nil])
+            Destination.key,
+            [
+                "key": KeyText.escape(key[...]), "ns": pageRequest.shown(pageRequest.namespace),
+                "download": download ? "1" : nil,
+            ])
     }
 }
 
 extension HTMLWriter {
     /// Links to the top level and to each directory in a path.
-    fileprivate mutating func breadcrumbs(to path: ArraySlice<UInt8>, _ visit: PageRequest) {
+    fileprivate mutating func breadcrumbs(to path: ArraySlice<UInt8>, _ pageRequest: PageRequest) {
         // Limits the size of the page: a prefix in the URL can have thousands of slashes.
         let depthLimit = 32
         add(.nav, .class("path"), .init(.ariaLabel, "Parent directories")) { html in
-            html.add(.a, .href(.keys([], visit)), text: "All keys")
+            html.add(.a, .href(.keys([], pageRequest)), text: "All keys")
             var start = path.startIndex
             let slashes = path.indices.dropFirst().filter { path[$0] == KeyList.slash }
             for end in slashes.prefix(depthLimit) {
-                html.add(.a, .href(.keys(path[...end], visit)), text: KeyText.escape(path[start...end]))
+                html.add(.a, .href(.keys(path[...end], pageRequest)), text: KeyText.escape(path[start...end]))
                 start = end + 1
             }
         }

@@ -12,16 +12,16 @@ struct Page: Sendable {
         let status: JSONValue?
     }
 
-    private static let views: [(place: Link.Place, title: String, isOfServer: Bool)] = [
+    private static let views: [(place: Link.Destination, title: String, isOfServer: Bool)] = [
         (.services, "Services", false), (.keys, "Keys", false), (.changes, "Changes", false),
         (.resolve, "Resolve", false), (.cluster, "Cluster", true), (.sources, "Sources", true),
     ]
 
-    let visit: PageRequest
+    let pageRequest: PageRequest
     let server: Server
     let title: String
     /// The navigation item to highlight.
-    let place: Link.Place
+    let place: Link.Destination
     /// The event stream that triggers a refresh; nil if the page polls.
     var events: Link?
     /// Whether the page refreshes while it is open.
@@ -29,7 +29,7 @@ struct Page: Sendable {
 
     func answer(_ status: HTTPStatus = .ok, _ main: (inout HTMLWriter) -> Void) -> HTTPResponse {
         var html = HTMLWriter(isDocument: true)
-        html.add(.html, .init(.lang, "en"), visit.theme.map { .init(.dataTheme, $0) }) { html in
+        html.add(.html, .init(.lang, "en"), pageRequest.theme.map { .init(.dataTheme, $0) }) { html in
             Self.head(title, &html)
             html.add(.body, isLive ? nil : .flag(.dataPause), events.map(Attribute.events)) { html in
                 html.add(.a, .class("skip"), .href(Link(within: "main")), text: "Skip to content")
@@ -41,7 +41,7 @@ struct Page: Sendable {
         }
         var answer = HTTPResponse(
             status: status, headers: [.contentType: DashboardDialect.type], body: .bytes(html.bytes))
-        visit.complete(&answer)
+        pageRequest.complete(&answer)
         return answer
     }
 
@@ -60,7 +60,7 @@ struct Page: Sendable {
         html.add(.header, .class("top")) { html in
             html.add(.a, .class("brand"), .href(Link(.services)), text: "regdns")
             html.add(.nav, .init(.ariaLabel, "Main")) { html in
-                for view in Self.views where !view.isOfServer || visit.seesServer {
+                for view in Self.views where !view.isOfServer || pageRequest.canSeeServerData {
                     html.add(
                         .a, .href(Link(view.place)), view.place == place ? .init(.ariaCurrent, "page") : nil,
                         text: view.title)
@@ -73,8 +73,8 @@ struct Page: Sendable {
             html.add(.span, .id("state"), .flag(.dataOwn), .init(.role, "status"))
             html.add(
                 .button, .id("theme"), .init(.type, "button"), .flag(.hidden), .flag(.dataOwn), text: "")
-            if visit.isSignedIn {
-                html.form(Link(.signOut), visit) { $0.add(.button, .class("plain"), text: "Sign out") }
+            if pageRequest.isSignedIn {
+                html.form(Link(.signOut), pageRequest) { $0.add(.button, .class("plain"), text: "Sign out") }
             }
         }
     }
@@ -101,10 +101,12 @@ struct Page: Sendable {
         html.add(.footer) { html in
             var parts: [String] = []
             if let status = server.status { parts.append("regdns \(status.text("version"))") }
-            if visit.visibility == .all {
+            if pageRequest.visibility == .all {
                 parts.append("Operator token: read-only access to all namespaces")
             }
-            if visit.visibility != .all, visit.isSignedIn { parts.append("Namespace \(visit.namespace.tenant)") }
+            if pageRequest.visibility != .all, pageRequest.isSignedIn {
+                parts.append("Namespace \(pageRequest.namespace.tenant)")
+            }
             html.text(parts.joined(separator: " · "))
         }
     }
@@ -114,10 +116,10 @@ struct Page: Sendable {
 extension HTMLWriter {
     /// Adds a POST form with the CSRF token.
     mutating func form(
-        _ action: Link, _ visit: PageRequest, _ attributes: Attribute?..., content: (inout HTMLWriter) -> Void
+        _ action: Link, _ pageRequest: PageRequest, _ attributes: Attribute?..., content: (inout HTMLWriter) -> Void
     ) {
         add(.form, .init(.method, "post"), .action(action), attributes.first ?? nil) { html in
-            html.hidden(PostedForm.csrfField, visit.mark)
+            html.hidden(PostedForm.csrfField, pageRequest.mark)
             content(&html)
         }
     }

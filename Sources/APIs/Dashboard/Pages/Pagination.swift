@@ -1,9 +1,9 @@
 /// The address of a list, to which links and forms add a sort order or a page number.
 struct ListAddress: Sendable {
-    let place: Link.Place
+    let place: Link.Destination
     let query: [(name: String, value: String?)]
 
-    init(_ place: Link.Place, _ query: [(name: String, value: String?)]) {
+    init(_ place: Link.Destination, _ query: [(name: String, value: String?)]) {
         self.place = place
         self.query = query
     }

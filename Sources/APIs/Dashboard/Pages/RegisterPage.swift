@@ -3,7 +3,7 @@ import JSON
 
 /// The form for registering an instance manually.
 struct RegisterPage {
-    let visit: PageRequest
+    let pageRequest: PageRequest
     /// Returns the value entered so far for a field name.
     let value: @Sendable (String) -> String
     /// Why the last submission was rejected; empty before the first.
@@ -14,7 +14,7 @@ struct RegisterPage {
     func write(into html: inout HTMLWriter) {
         html.add(.h1, text: "Register an instance")
         if !problem.isEmpty { html.add(.p, .class("error"), .init(.role, "alert"), text: problem) }
-        html.form(Link(.register), visit, .class("fields")) { html in
+        html.form(Link(.register), pageRequest, .class("fields")) { html in
             field("service", "Service", &html, hint: "Determines the DNS name", isNeeded: true)
             field("endpoint", "Endpoint", &html, hint: "For example, 10.0.0.7:8000 or http://host:8000", isNeeded: true)
             html.choice("type", label: "Type", Self.types.map { ($0, $0) }, chosen: or("type", "tcp"))

@@ -7,7 +7,7 @@ import RegistryStore
 struct ResolvePage {
     private static let types = ["A", "AAAA", "SRV", "TXT", "PTR", "MX", "CNAME", "NS", "SOA", "ANY"]
 
-    let visit: PageRequest
+    let pageRequest: PageRequest
     let name: String
     let type: String
     /// The response of `/api/v1/lookup`; nil before the first query.
@@ -23,7 +23,7 @@ struct ResolvePage {
     func write(into html: inout HTMLWriter) {
         html.add(.h1, text: "Resolve")
         html.add(.form, .class("filter"), .action(Link(.resolve)), .init(.role, "search")) { html in
-            if visit.visibility == .all { html.hidden("ns", visit.namespace.tenant) }
+            if pageRequest.visibility == .all { html.hidden("ns", pageRequest.namespace.tenant) }
             html.add(.label, .class("search")) { html in
                 html.add(.span, text: "Name")
                 html.add(
@@ -84,7 +84,7 @@ struct ResolvePage {
             html.add(.span, .class("kind"), text: reason.text("what").replacing("_", with: " "))
             html.add(.span) { html in
                 html.text(reason.text("text") + " ")
-                let space = visit.shown(visit.namespace)
+                let space = pageRequest.shown(pageRequest.namespace)
                 let (id, service) = (reason.text("id"), reason.text("service"))
                 if !id.isEmpty {
                     html.add(.a, .href(Link(.instance, ["id": id, "ns": space])), text: id)

@@ -4,7 +4,7 @@ import RegistryStore
 
 /// The instances of one service.
 struct ServicePage {
-    let visit: PageRequest
+    let pageRequest: PageRequest
     let service: String
     let filter: ListFilter
     let order: ListOrder
@@ -24,24 +24,25 @@ struct ServicePage {
     private static let metadata = Column("Metadata", "metadata")
 
     func write(into html: inout HTMLWriter) {
-        let space = visit.shown(visit.namespace)
+        let space = pageRequest.shown(pageRequest.namespace)
         html.add(.div, .class("title")) { html in
             html.add(.h1, text: service)
             if list.total > 0 { html.health(healthy: list.healthy, of: list.total) }
             let matching = filter.isEmpty ? "" : "\(grouped(list.matching.count)) of "
             html.add(.span, .class("hint"), text: matching + counted(list.total, "instance"))
-            if visit.mayWrite {
+            if pageRequest.mayWrite {
                 html.add(
                     .a, .class("button"), .href(Link(.register, ["service": service])), text: "Add an instance")
             }
         }
         html.add(.p, .class("names")) { html in
             html.add(.span, .class("hint"), text: names.isEmpty ? "This service does not resolve." : "Resolves as ")
-            for name in names { html.name(name, visit) }
+            for name in names { html.name(name, pageRequest) }
         }
         let address = ListAddress(.service, [("name", service), ("ns", space)])
         FilterForm(
-            visit: visit, address: address.adding(order.query), filter: filter, choices: list.choices, namespaces: nil
+            pageRequest: pageRequest, address: address.adding(order.query), filter: filter, choices: list.choices,
+            namespaces: nil
         ).write(into: &html)
         guard list.total > 0 else {
             html.add(.p, .class("empty"), text: "This service has no registered instances.")
@@ -64,7 +65,7 @@ struct ServicePage {
     private func row(_ instance: ShownInstance, _ html: inout HTMLWriter) {
         html.row(instance.id) { html in
             html.cell(Self.id) { html in
-                let link = Link(.instance, ["id": instance.id, "ns": visit.shown(visit.namespace)])
+                let link = Link(.instance, ["id": instance.id, "ns": pageRequest.shown(pageRequest.namespace)])
                 html.add(.a, .href(link), .init(.title, instance.id), text: instance.id)
             }
             html.cell(Self.endpoint) { html in
@@ -80,7 +81,7 @@ struct ServicePage {
             }
             html.cell(Self.names) { html in
                 if let name = instance.names.first {
-                    html.name(name, visit)
+                    html.name(name, pageRequest)
                     let others = instance.names.count - 1
                     if others > 0 { html.add(.span, .class("kind"), text: "and \(others) more") }
                 } else {
@@ -98,8 +99,8 @@ struct ServicePage {
 
 extension HTMLWriter {
     /// Adds a DNS name that links to the Resolve page.
-    mutating func name(_ name: String, _ visit: PageRequest) {
-        let link = Link(.resolve, ["name": name, "ns": visit.shown(visit.namespace)])
+    mutating func name(_ name: String, _ pageRequest: PageRequest) {
+        let link = Link(.resolve, ["name": name, "ns": pageRequest.shown(pageRequest.namespace)])
         add(.a, .class("dns"), .href(link), .init(.title, "Resolve \(name)"), text: name)
     }
 

@@ -5,7 +5,7 @@ import RegistryStore
 
 /// The home page: server status, all services and recent changes.
 struct ServicesPage {
-    let visit: PageRequest
+    let pageRequest: PageRequest
     let filter: ListFilter
     let order: ListOrder
     let list: ServiceList
@@ -26,7 +26,7 @@ struct ServicesPage {
 
     /// This list without its filter and order.
     private var address: ListAddress {
-        ListAddress(.services, [("ns", visit.visibility == .all ? visit.exact("ns") : nil)])
+        ListAddress(.services, [("ns", pageRequest.visibility == .all ? pageRequest.exact("ns") : nil)])
     }
 
     func write(into html: inout HTMLWriter) {
@@ -37,13 +37,14 @@ struct ServicesPage {
                     html.add(.h1, text: "Services")
                     let matching = filter.isEmpty ? "" : "\(grouped(list.wanted.count)) of "
                     html.add(.span, .class("hint"), text: matching + counted(list.services, "service"))
-                    if visit.mayWrite {
+                    if pageRequest.mayWrite {
                         html.add(.a, .class("button"), .href(Link(.register)), text: "Register an instance")
                     }
                 }
                 FilterForm(
-                    visit: visit, address: ListAddress(.services, order.query), filter: filter, choices: list.choices,
-                    namespaces: visit.visibility == .all ? namespaces : nil
+                    pageRequest: pageRequest, address: ListAddress(.services, order.query), filter: filter,
+                    choices: list.choices,
+                    namespaces: pageRequest.visibility == .all ? namespaces : nil
                 ).write(into: &html)
                 if list.services == 0 { gettingStarted(&html) } else { table(&html) }
             }
@@ -51,7 +52,7 @@ struct ServicesPage {
                 html.add(.h2) { $0.add(.a, .href(Link(.changes)), text: "Recent changes") }
                 if changes.isEmpty { html.add(.p, .class("hint"), text: "No recent changes.") }
                 html.add(.ul, .class("feed")) { html in
-                    for change in changes { change.item(visit, &html) }
+                    for change in changes { change.item(pageRequest, &html) }
                 }
             }
         }
@@ -59,12 +60,12 @@ struct ServicesPage {
 
     /// Explains how to register the first service.
     private func gettingStarted(_ html: inout HTMLWriter) {
-        let server = "\(visit.call.claimsHTTPS ? "https" : "http")://\(visit.call.authority)"
-        let options = "--server \(server)" + (visit.isSignedIn ? " --token TOKEN" : "")
+        let server = "\(pageRequest.call.claimsHTTPS ? "https" : "http")://\(pageRequest.call.authority)"
+        let options = "--server \(server)" + (pageRequest.isSignedIn ? " --token TOKEN" : "")
         html.add(.div, .class("start")) { html in
-            let isOneNamespace = visit.visibility == .all && !visit.exact("ns").isEmpty
+            let isOneNamespace = pageRequest.visibility == .all && !pageRequest.exact("ns").isEmpty
             html.add(.h2, text: isOneNamespace ? "No services in this namespace" : "No services yet")
-            let how = visit.mayWrite ? "from the command line" : "with the token of a namespace"
+            let how = pageRequest.mayWrite ? "from the command line" : "with the token of a namespace"
             html.add(.p, text: "Register an instance \(how), and it appears here:")
             html.add(.pre) { $0.add(.code, text: "regdns add web 10.0.0.7:8080 --lease never \(options)") }
             html.add(
@@ -79,10 +80,10 @@ struct ServicesPage {
             html.noMatches("No service matches the filters.", clearing: address.adding(order.query))
             return
         }
-        let part = ListPart(list.wanted.count, page: visit.page)
+        let part = ListPart(list.wanted.count, page: pageRequest.page)
         let filtered = address.adding(filter.query)
         var columns = [Self.name, Self.health, Self.instances, Self.tags, Self.source]
-        if visit.visibility == .all { columns.append(Self.namespace) }
+        if pageRequest.visibility == .all { columns.append(Self.namespace) }
         html.table("Services", columns, sorting: (order, filtered)) { html in
             for service in list.rows(part, order) { row(service, &html) }
         }
@@ -90,7 +91,7 @@ struct ServicesPage {
     }
 
     private func row(_ service: ServiceSummary, _ html: inout HTMLWriter) {
-        let space = visit.shown(service.namespace)
+        let space = pageRequest.shown(service.namespace)
         let key = Attribute(.dataKey, "\(service.namespace.tenant)/\(service.name)")
         html.add(.tr, key, service.health == .down ? .class("outage") : nil) { html in
             html.cell(Self.name) { html in
@@ -117,7 +118,7 @@ struct ServicesPage {
                 "Instances", grouped(list.instances),
                 note: isEmpty ? "none yet" : unhealthy == 0 ? "all healthy" : "\(grouped(unhealthy)) unhealthy",
                 isBad: unhealthy > 0, to: unhealthy == 0 ? nil : unhealthyLink)
-            if visit.seesServer {
+            if pageRequest.canSeeServerData {
                 TrafficCharts(samples: traffic).write(into: &html)
                 let alive = members?.count { $0.text("state") == "alive" } ?? 0
                 let count = members?.count ?? 0

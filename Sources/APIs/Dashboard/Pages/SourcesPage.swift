@@ -11,7 +11,7 @@ struct SourcesPage {
     private static let state = Column("State", "state")
     private static let place = Column("Location", "endpoint")
     private static let listed = Column("Last sync", "time")
-    private static let things = Column("Objects", "count")
+    private static let objects = Column("Objects", "count")
     private static let entries = Column("Instances", "count")
     private static let writer = Column("Written by", "source")
     private static let problem = Column("Problems", "problem")
@@ -26,7 +26,7 @@ struct SourcesPage {
             return
         }
         let columns = [
-            Self.source, Self.state, Self.place, Self.listed, Self.things, Self.entries, Self.writer, Self.problem,
+            Self.source, Self.state, Self.place, Self.listed, Self.objects, Self.entries, Self.writer, Self.problem,
         ]
         html.table("Sources", columns) { html in
             for source in sources { row(source, &html) }
@@ -44,7 +44,7 @@ struct SourcesPage {
                 let time = CivilTime.unixMilliseconds(rfc3339: source.text("last_list"))
                 if let time { html.time(time) } else { html.text("never") }
             }
-            html.cell(Self.things, HTMLWriter.decimal(source.number("things") ?? 0))
+            html.cell(Self.objects, HTMLWriter.decimal(source.number("things") ?? 0))
             html.cell(Self.entries, HTMLWriter.decimal(source.number("entries") ?? 0))
             html.cell(Self.writer, source.member("writer")?.boolValue == true ? "this node" : "another node")
             html.cell(Self.problem) { html in

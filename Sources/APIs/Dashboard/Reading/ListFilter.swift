@@ -13,11 +13,11 @@ struct ListFilter: Sendable {
     private let needle: [UInt8]
     private let tagNeedle: [UInt8]
 
-    init(_ visit: PageRequest) {
-        search = visit["q"]
-        tag = visit["tag"]
-        status = visit["status"]
-        source = visit["source"]
+    init(_ pageRequest: PageRequest) {
+        search = pageRequest["q"]
+        tag = pageRequest["tag"]
+        status = pageRequest["status"]
+        source = pageRequest["source"]
         needle = search.utf8.map(Self.lower)
         tagNeedle = tag.utf8.map(Self.lower)
     }
@@ -32,8 +32,8 @@ struct ListFilter: Sendable {
     func matches(_ entry: Entry, _ identity: InstanceIdentity) -> Bool {
         if !tag.isEmpty, !identity.tags.contains(where: { $0.isExactly(tag) }) { return false }
         if !status.isEmpty {
-            let isWanted = status == Self.notUp ? !entry.isUp : entry.shownStatus.isExactly(status)
-            if !isWanted { return false }
+            let matchesFilter = status == Self.notUp ? !entry.isUp : entry.shownStatus.isExactly(status)
+            if !matchesFilter { return false }
         }
         if !source.isEmpty, !entry.sourceName.isExactly(source) { return false }
         guard !needle.isEmpty else { return true }
@@ -48,11 +48,11 @@ struct ListFilter: Sendable {
 
     /// Substring search that ignores ASCII case. The needle is in lower case.
     private static func contains(_ text: String, _ needle: [UInt8]) -> Bool {
-        let octets = text.utf8Span.span
-        guard octets.count >= needle.count else { return false }
-        for start in 0...(octets.count - needle.count) {
+        let bytes = text.utf8Span.span
+        guard bytes.count >= needle.count else { return false }
+        for start in 0...(bytes.count - needle.count) {
             var length = 0
-            while length < needle.count, Self.lower(octets[start + length]) == needle[length] { length += 1 }
+            while length < needle.count, Self.lower(bytes[start + length]) == needle[length] { length += 1 }
             if length == needle.count { return true }
         }
         return false

@@ -21,9 +21,9 @@ struct ListOrder: Sendable {
     private let defaultField: Field
 
     /// - Parameter fields: the list's sortable columns other than the default one.
-    init(_ visit: PageRequest, default defaultField: Field, or fields: [Field]) {
-        field = fields.first { $0.rawValue == visit["sort"] } ?? defaultField
-        isDescending = visit["order"] == "desc"
+    init(_ pageRequest: PageRequest, default defaultField: Field, or fields: [Field]) {
+        field = fields.first { $0.rawValue == pageRequest["sort"] } ?? defaultField
+        isDescending = pageRequest["order"] == "desc"
         self.defaultField = defaultField
     }
 

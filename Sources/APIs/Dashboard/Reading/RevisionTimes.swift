@@ -7,7 +7,7 @@ import Synchronization
 /// carries no timestamp.
 package final class RevisionTimes: Sendable {
     /// The number of samples retained, at most one per second. Older revisions get the time of the oldest sample.
-    private static let memory = 3_600
+    private static let maxSamples = 3_600
 
     /// Increasing revisions, each with the Unix milliseconds at which it was first seen.
     private let seen = Mutex<[(revision: Int64, time: Int64)]>([])
@@ -22,7 +22,7 @@ package final class RevisionTimes: Sendable {
             // The revision sequence may have restarted at a lower number.
             if let last = seen.last, revision < last.revision { seen.removeAll() }
             if seen.last?.revision != revision { seen.append((revision, now)) }
-            if seen.count > Self.memory { seen.removeFirst() }
+            if seen.count > Self.maxSamples { seen.removeFirst() }
         }
     }
 

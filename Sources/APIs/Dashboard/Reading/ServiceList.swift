@@ -21,7 +21,7 @@ struct ServiceSummary: Sendable {
     private(set) var hasMoreTags = false
     private(set) var sources: [String] = []
     /// Whether any of its instances matches the filter.
-    fileprivate(set) var isWanted = false
+    fileprivate(set) var matchesFilter = false
 
     var health: ServiceHealth { ServiceHealth(healthy: up, of: instances) }
 
@@ -62,7 +62,7 @@ struct ServiceList: Sendable {
                 var summary = current ?? ServiceSummary(namespace, identity.service)
                 let source = entry.sourceName
                 summary.add(entry, identity, from: source)
-                if !summary.isWanted { summary.isWanted = filter.matches(entry, identity) }
+                if !summary.matchesFilter { summary.matchesFilter = filter.matches(entry, identity) }
                 current = summary
                 choices.add(entry, identity, from: source, filter)
             }
@@ -75,7 +75,7 @@ struct ServiceList: Sendable {
         instances += service.instances
         up += service.up
         if service.health == .down { down += 1 }
-        if service.isWanted { wanted.append(service) }
+        if service.matchesFilter { wanted.append(service) }
     }
 
     /// The matching services on one page.

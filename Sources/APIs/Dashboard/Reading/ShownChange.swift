@@ -61,24 +61,24 @@ struct ShownChange: Sendable {
     static let columns = [time, kind, service, instance, endpoint, status]
 
     /// Writes the change as an item of the "Recent changes" list.
-    func item(_ visit: PageRequest, _ html: inout HTMLWriter) {
+    func item(_ pageRequest: PageRequest, _ html: inout HTMLWriter) {
         html.add(.li, .init(.dataKey, key)) { html in
             html.time(time)
             html.add(.span, .class("status \(kind.sign)"), text: kind.rawValue)
             html.add(.span, .class("what")) { html in
-                html.add(.a, .href(serviceLink(visit)), text: identity.service)
+                html.add(.a, .href(serviceLink(pageRequest)), text: identity.service)
                 html.text(" ")
                 html.add(.span, text: entry.shownEndpoint)
             }
         }
     }
 
-    func row(_ visit: PageRequest, _ html: inout HTMLWriter) {
-        let space = visit.shown(entry.namespace)
+    func row(_ pageRequest: PageRequest, _ html: inout HTMLWriter) {
+        let space = pageRequest.shown(entry.namespace)
         html.row(key) { html in
             html.cell(Self.time) { $0.time(time) }
             html.cell(Self.kind) { $0.add(.span, .class("status \(kind.sign)"), text: kind.rawValue) }
-            html.cell(Self.service) { $0.add(.a, .href(serviceLink(visit)), text: identity.service) }
+            html.cell(Self.service) { $0.add(.a, .href(serviceLink(pageRequest)), text: identity.service) }
             html.cell(Self.instance) { html in
                 html.add(.a, .href(Link(.instance, ["id": identity.id, "ns": space])), text: identity.id)
             }
@@ -88,8 +88,8 @@ struct ShownChange: Sendable {
         }
     }
 
-    private func serviceLink(_ visit: PageRequest) -> Link {
-        Link(.service, ["name": identity.service, "ns": visit.shown(entry.namespace)])
+    private func serviceLink(_ pageRequest: PageRequest) -> Link {
+        Link(.service, ["name": identity.service, "ns": pageRequest.shown(entry.namespace)])
     }
 }
 

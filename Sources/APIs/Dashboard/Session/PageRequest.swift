@@ -7,7 +7,7 @@ import RegistryStore
 struct PageRequest: Sendable {
     let call: HTTPCall
     let visibility: Invocation.Visibility
-    private let own: Namespace
+    private let ownNamespace: Namespace
     private let query: [(name: String, value: String)]
     /// The CSRF token for the page's forms.
     let mark: String
@@ -18,9 +18,9 @@ struct PageRequest: Sendable {
     init(_ invocation: Invocation, requiresTokens: Bool) throws(APIError) {
         call = invocation.call
         visibility = invocation.visibility
-        own = invocation.namespace
+        ownNamespace = invocation.namespace
         guard let query = URLText.queryItems(call.query ?? "") else {
-            throw APIError(.badRequest, "Invalid URL", detail: "query: \(URLText.fault)")
+            throw APIError(.badRequest, "Invalid URL", detail: "query: \(URLText.invalidEncodingDetail)")
         }
         self.query = query
         let known = Cookies.value(Cookies.form, in: call)
@@ -41,7 +41,7 @@ struct PageRequest: Sendable {
     var page: Int { Int(self["page"]).map { min(max($0, 1), 1_000_000) } ?? 1 }
 
     /// The namespace to show: the user's own, or the one that an operator selected.
-    var namespace: Namespace { visibility == .all && !exact("ns").isEmpty ? Namespace(exact("ns")) : own }
+    var namespace: Namespace { visibility == .all && !exact("ns").isEmpty ? Namespace(exact("ns")) : ownNamespace }
 
     /// Returns the `ns` parameter for links; nil if the user sees only one namespace.
     func shown(_ namespace: Namespace) -> String? { visibility == .all ? namespace.tenant : nil }
@@ -50,7 +50,7 @@ struct PageRequest: Sendable {
     var mayWrite: Bool { visibility != .all }
 
     /// Whether the user may see server-wide information.
-    var seesServer: Bool { visibility != .tenant }
+    var canSeeServerData: Bool { visibility != .tenant }
 
     var theme: String? { Cookies.value(Cookies.theme, in: call).flatMap { ["light", "dark"].contains($0) ? $0 : nil } }
 

@@ -30,7 +30,7 @@ struct PostedForm: Sendable {
 
     static func read(_ call: HTTPCall) throws(APIError) -> [(name: String, value: String)] {
         guard let text = String(validating: call.body, as: UTF8.self), let fields = URLText.queryItems(text) else {
-            throw APIError(.badRequest, "Invalid form data", detail: "body: \(URLText.fault)")
+            throw APIError(.badRequest, "Invalid form data", detail: "body: \(URLText.invalidEncodingDetail)")
         }
         return fields
     }

@@ -6,29 +6,29 @@ enum SignIn {
     static func answer(to call: HTTPCall) throws(APIError) -> HTTPResponse {
         try PostedForm.checkOrigin(of: call)
         let token = try PostedForm.read(call).last { $0.name == "token" }?.value ?? ""
-        var answer = HTTPResponse.see(page(before: call))
+        var answer = HTTPResponse.redirect(to: page(before: call))
         answer.headers.append(.setCookie, Cookies.setting(Cookies.token, String(HeaderText.trimmed(token)), for: call))
         return answer
     }
 
     static func end(for call: HTTPCall) -> HTTPResponse {
-        var answer = HTTPResponse.see(Link.Place.services.rawValue)
+        var answer = HTTPResponse.redirect(to: Link.Destination.services.rawValue)
         answer.headers.append(.setCookie, Cookies.setting(Cookies.token, "", for: call))
         return answer
     }
 
     /// Returns the page that the user requested before being asked to sign in.
     static func page(before call: HTTPCall) -> String {
-        let services = Link.Place.services.rawValue
+        let services = Link.Destination.services.rawValue
         guard let referrer = call.headers[.referer], let scheme = referrer.firstRange(of: "://") else {
             return services
         }
         // Drop the host to prevent an open redirect.
         let path = referrer[scheme.upperBound...].drop { $0 != "/" }
-        let known = Link.Place.allCases.contains { place in
+        let known = Link.Destination.allCases.contains { place in
             path == place.rawValue || path.hasPrefix(place.rawValue + "?")
         }
-        let isForm = [Link.Place.signIn, .signOut, .events].contains { path.hasPrefix($0.rawValue) }
+        let isForm = [Link.Destination.signIn, .signOut, .events].contains { path.hasPrefix($0.rawValue) }
         return known && !isForm ? String(path) : services
     }
 }

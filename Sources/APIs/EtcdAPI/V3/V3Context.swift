@@ -67,14 +67,14 @@ final class V3Context: Sendable {
 
     /// Validates the revision of a historical read. Throws `compacted` if clients have compacted it or this node did
     /// not issue it, or `futureRevision`. The store checks separately whether it still has the history.
-    func past(_ number: Int64) throws(GRPCStatus) -> Int64 {
+    func storeRevision(ofPast number: Int64) throws(GRPCStatus) -> Int64 {
         let revision = try known(number)
         if revision < clientCompaction.load(ordering: .relaxed) { throw .compacted }
         return revision
     }
 
     private func known(_ number: Int64) throws(GRPCStatus) -> Int64 {
-        switch registry.meaning(ofRevision: number) {
+        switch registry.status(ofRevision: number) {
         case .unknown: throw .compacted
         case .future: throw .futureRevision
         case .known: return number

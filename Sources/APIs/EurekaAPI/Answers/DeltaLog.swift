@@ -14,7 +14,7 @@ final class DeltaLog: RegistryObserver {
     /// Changes retained per namespace.
     static let maxChanges = 4096
     /// Estimated memory per namespace for entries that have been replaced or deleted.
-    static let bytesMax = 16 << 20
+    static let maxBytes = 16 << 20
     private static let sweepIntervalMilliseconds: Int64 = 10_000
 
     private struct Record {
@@ -38,7 +38,7 @@ final class DeltaLog: RegistryObserver {
             records.append(record)
             bytes += record.bytes
             var dropped = 0
-            while records.count > DeltaLog.maxChanges || bytes > DeltaLog.bytesMax {
+            while records.count > DeltaLog.maxChanges || bytes > DeltaLog.maxBytes {
                 completeFrom = removeOldest().time + DeltaLog.windowMilliseconds
                 dropped += 1
             }
@@ -80,7 +80,7 @@ final class DeltaLog: RegistryObserver {
     init(observing registry: Registry, clock: RegistryClock) {
         self.clock = clock
         // Clients may have fetched their lists from an earlier process, so the first window needs the whole history.
-        if let history = try? registry.news(after: 0, limit: .max) {
+        if let history = try? registry.changesAndRevision(after: 0, limit: .max) {
             for batch in history.batches { registryDidChange(batch) }
             state.withLock { $0.initialRevision = history.through }
         } else {

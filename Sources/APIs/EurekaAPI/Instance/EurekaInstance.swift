@@ -31,16 +31,16 @@ struct EurekaInstance: Sendable {
 
     init(_ value: JSONValue, app path: String, in dialect: Dialect) throws(APIError) {
         let reader = FieldReader(value, failure: Self.failed)
-        let stated = try reader.text("app")
-        app = stated.isEmpty ? path : stated
+        let bodyApp = try reader.text("app")
+        app = bodyApp.isEmpty ? path : bodyApp
         let status = try reader.text("status")
         self.status = dialect == .netflix ? Self.known(status: status) : status
         metadata = try reader.map("metadata")
         port = try reader.port("port", isEnabledByDefault: dialect == .netflix)
         securePort = try reader.port("securePort", isEnabledByDefault: false)
         let lease = try reader.object("leaseInfo")
-        let asked = try lease?.number("durationInSecs", in: Int64(Int32.min)...Int64(UInt32.max)) ?? 0
-        leaseSeconds = asked > 0 ? UInt32(asked) : Self.defaultLeaseSeconds
+        let requestedSeconds = try lease?.number("durationInSecs", in: Int64(Int32.min)...Int64(UInt32.max)) ?? 0
+        leaseSeconds = requestedSeconds > 0 ? UInt32(requestedSeconds) : Self.defaultLeaseSeconds
         let center = try DataCenter(reader)
         for name in Self.texts {
             let text = try reader.text(name.rawValue)
@@ -48,7 +48,7 @@ struct EurekaInstance: Sendable {
         }
         for (name, port) in [(InstanceFields.Name.port, port), (.securePort, securePort)] { fields[name] = port?.json }
         fields[.countryID] = try reader.number("countryId", in: 0...Int64(Int32.max)).map { .number("\($0)") }
-        fields[.isCoordinator] = try reader.truth("isCoordinatingDiscoveryServer")
+        fields[.isCoordinator] = try reader.boolean("isCoordinatingDiscoveryServer")
             .map { .string($0 ? "true" : "false") }
         fields[.lastDirty] = try reader.number("lastDirtyTimestamp", in: 0...Int64.max).map { .number("\($0)") }
         fields[.renewalInterval] = try lease?.number("renewalIntervalInSecs", in: 0...Int64(Int32.max))
@@ -122,7 +122,7 @@ struct EurekaInstance: Sendable {
         let endpoint = endpoint
         var host = ServiceHost(text: fields.text(.ipAddress))
         if case .name = host {
-            host = if case .understood(let named, _) = EndpointAddress(fields.text(.hostName)) { named } else { .none }
+            host = if case .parsed(let named, _) = EndpointAddress(fields.text(.hostName)) { named } else { .none }
         }
         let attributes = InstanceAttributes(
             service: app, id: "\(app):\(instanceID)", tags: Self.tags(of: metadata), status: status,

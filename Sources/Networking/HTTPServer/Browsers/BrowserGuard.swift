@@ -53,24 +53,24 @@ package final class BrowserGuard: Sendable {
         _ call: HTTPCall, checksHost: Bool, _ responder: any HTTPResponder
     ) -> Result<HTTPPlan, RequestRejection> {
         guard checksHost, !hosts.allows(call) else { return .success(responder.plan(call)) }
-        let fault = RequestRejection.foreignHost(call.authority)
+        let rejection = RequestRejection.foreignHost(call.authority)
         switch verify(responder.credentials(of: call)) {
-        case .now(let isVerified): return isVerified ? .success(responder.plan(call)) : .failure(reported(fault))
+        case .now(let isVerified): return isVerified ? .success(responder.plan(call)) : .failure(reported(rejection))
         case .later(let wait), .longPoll(let wait), .cancelOnDisconnect(let wait):
             // Hashing a password is slow, so the body is read in the meantime.
             return .success(
                 .read { [self] call in
                     .longPoll { [self] in
                         if await wait() { return await responder.respond(to: call) }
-                        return responder.answer(to: reported(fault), of: call) ?? HTTPResponse(status: .forbidden)
+                        return responder.answer(to: reported(rejection), of: call) ?? HTTPResponse(status: .forbidden)
                     }
                 })
         }
     }
 
-    private func reported(_ fault: RequestRejection) -> RequestRejection {
-        onRejection(fault)
-        return fault
+    private func reported(_ rejection: RequestRejection) -> RequestRejection {
+        onRejection(rejection)
+        return rejection
     }
 }
 

@@ -25,8 +25,8 @@ package struct CORSPolicy: Sendable {
         // This also holds behind a reverse proxy that rewrites Host.
         if site == "same-origin" { return .unrestricted }
         guard let text = call.headers[.origin] else {
-            let isHarmless = site == nil || site == "none" || Self.isLinkNavigation(call)
-            return isHarmless || entries.contains(.everyOrigin) ? .unrestricted : .rejected
+            let isSafeRequest = site == nil || site == "none" || Self.isLinkNavigation(call)
+            return isSafeRequest || entries.contains(.everyOrigin) ? .unrestricted : .rejected
         }
         let origin = WebOrigin(text)
         if entries.contains(.everyOrigin) { return .allowed(origin: text) }

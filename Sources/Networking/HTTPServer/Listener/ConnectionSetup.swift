@@ -97,13 +97,13 @@ struct ConnectionSetup: Sendable {
         guard head.isFromBrowser || checksHost else { return .taken(call, responder.plan(call)) }
         switch browserGuard.plan(call, checksOrigin: head.isFromBrowser, checksHost: checksHost, responder: responder) {
         case .success(let plan): return .taken(call, plan)
-        case .failure(let fault): return .refused(fault, call)
+        case .failure(let rejection): return .refused(rejection, call)
         }
     }
 
     /// The response to a request that the listener rejects, or nil to close the connection without one.
-    func response(to fault: RequestRejection, of call: HTTPCall?) -> HTTPResponse? {
-        guard let response = responder.answer(to: fault, of: call) else { return nil }
+    func response(to rejection: RequestRejection, of call: HTTPCall?) -> HTTPResponse? {
+        guard let response = responder.answer(to: rejection, of: call) else { return nil }
         return call.map { browserGuard.applyingCORS(to: response, for: $0) } ?? response
     }
 }

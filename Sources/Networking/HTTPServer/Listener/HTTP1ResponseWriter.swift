@@ -14,7 +14,7 @@ struct Exchange {
 struct HTTP1ResponseWriter {
     private var date = HTTPDateField()
 
-    static let goOn = "HTTP/1.1 100 Continue\r\n\r\n"
+    static let continueResponse = "HTTP/1.1 100 Continue\r\n\r\n"
 
     /// The space reserved for a head, besides the response's own headers and status text. The fixed parts need at most
     /// 150 bytes.
@@ -68,23 +68,23 @@ struct HTTP1ResponseWriter {
 
     private static func write(_ text: String, into head: inout OutputRawSpan) {
         let octets = text.utf8Span.span
-        for place in 0..<octets.count { head.append(octets[place]) }
+        for position in 0..<octets.count { head.append(octets[position]) }
     }
 
     /// Writes a header value, replacing control characters to prevent header injection and response splitting.
     private static func write(value: String, into head: inout OutputRawSpan) {
         let octets = value.utf8Span.span
-        for place in 0..<octets.count {
-            guard isSafe(octets[place]) else {
-                head.removeLast(place)
+        for position in 0..<octets.count {
+            guard isSafe(octets[position]) else {
+                head.removeLast(position)
                 // The sanitized value has the same length, so it fits the reserved space.
                 return write(safe(value), into: &head)
             }
-            head.append(octets[place])
+            head.append(octets[position])
         }
     }
 
-    private static func isSafe(_ octet: UInt8) -> Bool { octet >= 0x20 || octet == 0x09 }
+    private static func isSafe(_ byte: UInt8) -> Bool { byte >= 0x20 || byte == 0x09 }
 
     /// Returns the value with control characters replaced, so that it cannot end the header line.
     static func safe(_ value: String) -> String {

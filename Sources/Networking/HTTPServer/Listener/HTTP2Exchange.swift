@@ -93,7 +93,7 @@ final class HTTP2Exchange: HTTP2Request {
         do {
             head = try HTTP2HeadReader(limits: setup.limits).read(request)
         } catch {
-            return refuse(error.fault(setup.limits))
+            return refuse(error.rejection(setup.limits))
         }
         switch setup.plan(head, from: connection.origin) {
         case .refused(let fault, let call): return refuse(fault, of: call)
@@ -116,7 +116,7 @@ final class HTTP2Exchange: HTTP2Request {
             return refuse(.bodyTooLong(bound: limit), of: request?.call)
         }
         guard connection.reserve(ofBody: octets.count) else {
-            return refuse(.noMemory(octets: octets.count), of: request?.call)
+            return refuse(.noMemory(bytes: octets.count), of: request?.call)
         }
         reservedBytes += octets.count
         bodyByteCount += octets.count
@@ -198,7 +198,7 @@ final class HTTP2Exchange: HTTP2Request {
         if !octets.isEmpty {
             guard connection.reserve(ofResponse: octets.count) else {
                 setup.counters.count(.answerRefused)
-                guard let refusal = setup.responder.answer(to: .noMemory(octets: octets.count), of: nil) else {
+                guard let refusal = setup.responder.answer(to: .noMemory(bytes: octets.count), of: nil) else {
                     return stream.breakOff()
                 }
                 // The error is small, so it bypasses the memory budget.

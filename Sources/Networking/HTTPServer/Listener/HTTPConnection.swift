@@ -99,7 +99,7 @@ final class HTTPConnection: ChannelDuplexHandler {
         isReading = true
         guard state != .finished else { return }
         requests.append(unwrapInboundIn(data))
-        goOn(context)
+        processRequests(context)
     }
 
     func channelReadComplete(context: ChannelHandlerContext) {
@@ -127,7 +127,7 @@ final class HTTPConnection: ChannelDuplexHandler {
             inputClosed = true
             switch state {
             case .idle, .receiving:
-                goOn(context)
+                processRequests(context)
                 flushBatch(context)
             case .streaming, .answering: cancelWork?()
             case .sending, .finished: break
@@ -154,10 +154,10 @@ final class HTTPConnection: ChannelDuplexHandler {
 
     /// Processes the buffered requests in order. This loops because recursion would overflow the stack on a long
     /// pipeline of synchronous responses.
-    private func goOn(_ context: ChannelHandlerContext) {
+    private func processRequests(_ context: ChannelHandlerContext) {
         guard !isProcessing else { return }
         isProcessing = true
-        var hasAnswered = false
+        var hasResponded = false
         while !isWaitingForWrite, !isClosed {
             do throws(RequestError) {
                 if case .idle = state {
@@ -166,7 +166,7 @@ final class HTTPConnection: ChannelDuplexHandler {
                 } else if case .receiving = state {
                     guard try readBody(context) else { break }
                     dispatch(context)
-                    hasAnswered = true
+                    hasResponded = true
                 } else {
                     break
                 }
@@ -178,7 +178,7 @@ final class HTTPConnection: ChannelDuplexHandler {
         requests.rest()
         guard !isWaitingForWrite, !isClosed, state == .idle || state == .receiving else { return }
         if inputClosed { return endOfInput(context) }
-        if hasAnswered, state == .idle { connectionGuard.enter(requests.hasBegun ? .head : .idle) }
+        if hasResponded, state == .idle { connectionGuard.enter(requests.hasBegun ? .head : .idle) }
         if hasPendingRead { read(context: context) }
     }
 
@@ -198,7 +198,7 @@ final class HTTPConnection: ChannelDuplexHandler {
         // The head could not be parsed, so its version and method are unknown.
         if case .idle = state { exchange = Exchange() }
         if let refusal { return last(refusal, context: context) }
-        refuse(error.fault(setup.limits), context: context)
+        refuse(error.rejection(setup.limits), context: context)
     }
 
     private func receive(_ head: RequestHead, _ context: ChannelHandlerContext) {
@@ -209,10 +209,10 @@ final class HTTPConnection: ChannelDuplexHandler {
         if let refusal { return last(refusal, context: context) }
         let (call, plan): (HTTPCall, HTTPPlan)
         switch setup.plan(head, from: origin) {
-        case .refused(let fault, let refused):
-            refuse(fault, of: refused, context: context)
+        case .refused(let rejection, let refused):
+            refuse(rejection, of: refused, context: context)
             return
-        case .taken(let taken, let itsPlan): (call, plan) = (taken, itsPlan)
+        case .taken(let taken, let takenPlan): (call, plan) = (taken, takenPlan)
         }
         let wantsContinue = head.wantsContinue && !head.isHTTP10 && call.bodyLength != .none
         if case .answer(let answer) = plan, !call.bodyLength.shouldDiscard(wantsContinue: wantsContinue) {
@@ -223,7 +223,7 @@ final class HTTPConnection: ChannelDuplexHandler {
         if call.bodyLength != .none { connectionGuard.enter(.body) }
         if wantsContinue {
             // Queue it after the responses to earlier requests.
-            output.writeString(HTTP1ResponseWriter.goOn)
+            output.writeString(HTTP1ResponseWriter.continueResponse)
         }
     }
 
@@ -237,7 +237,7 @@ final class HTTPConnection: ChannelDuplexHandler {
                 return false
             }
             guard setup.held.reserve(octets.readableBytes) else {
-                refuse(.noMemory(octets: octets.readableBytes), of: request?.call, context: context)
+                refuse(.noMemory(bytes: octets.readableBytes), of: request?.call, context: context)
                 return false
             }
             reservedBytes += octets.readableBytes
@@ -309,7 +309,7 @@ final class HTTPConnection: ChannelDuplexHandler {
         if reservedBytes > batch.held { release(reservedBytes - batch.held) }
         if size > 0 {
             guard setup.held.reserve(size) else {
-                refuse(.noMemory(octets: size), context: context)
+                refuse(.noMemory(bytes: size), context: context)
                 return
             }
             reservedBytes += size
@@ -324,7 +324,7 @@ final class HTTPConnection: ChannelDuplexHandler {
         state = .idle
         guard !isProcessing else { return }
         connectionGuard.enter(.idle)
-        goOn(context)
+        processRequests(context)
         if !isReading { flushBatch(context) }
     }
 
@@ -372,7 +372,7 @@ final class HTTPConnection: ChannelDuplexHandler {
         case .sending, .streaming, .finished: break
         }
         connectionGuard.isSendingBatch = false
-        goOn(context)
+        processRequests(context)
         if !isReading { flushBatch(context) }
     }
 
@@ -460,7 +460,7 @@ final class HTTPConnection: ChannelDuplexHandler {
         }
         state = .idle
         connectionGuard.enter(.idle)
-        goOn(context)
+        processRequests(context)
         if !isReading { flushBatch(context) }
     }
 
@@ -477,9 +477,10 @@ final class HTTPConnection: ChannelDuplexHandler {
     /// Sends an error response and then closes the connection. Returns false, and closes it immediately, if the
     /// responder has no such response.
     @discardableResult
-    private func refuse(_ fault: RequestRejection, of call: HTTPCall? = nil, context: ChannelHandlerContext) -> Bool {
-        setup.counters.count(fault)
-        guard let answer = setup.response(to: fault, of: call) else {
+    private func refuse(_ rejection: RequestRejection, of call: HTTPCall? = nil, context: ChannelHandlerContext) -> Bool
+    {
+        setup.counters.count(rejection)
+        guard let answer = setup.response(to: rejection, of: call) else {
             close(context)
             return false
         }

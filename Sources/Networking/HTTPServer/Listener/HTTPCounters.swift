@@ -87,8 +87,8 @@ package final class HTTPCounters: Sendable {
     }
 
     /// Counts a request that the listener rejects.
-    func count(_ fault: RequestRejection) {
-        switch fault {
+    func count(_ rejection: RequestRejection) {
+        switch rejection {
         case .headTooLong: count(.headTooLarge)
         case .bodyTooLong: count(.bodyTooLarge)
         case .noMemory: count(.answerRefused)
@@ -102,12 +102,12 @@ package final class HTTPCounters: Sendable {
     }
 
     /// Counts a completed request. `operation` is a route name, so the table has at most routes times statuses entries.
-    package func answered(operation: String, status: Int, seconds: Double) {
-        let place = Self.latencyBounds.firstIndex { seconds <= $0 } ?? Self.latencyBounds.count
+    package func recordResponse(operation: String, status: Int, seconds: Double) {
+        let position = Self.latencyBounds.firstIndex { seconds <= $0 } ?? Self.latencyBounds.count
         state.withLock { state in
             state.requests[RequestKind(operation: operation, status: status), default: 0] += 1
             state.latencySeconds += seconds
-            state.latencies[place] += 1
+            state.latencies[position] += 1
         }
     }
 

@@ -7,7 +7,7 @@ package protocol HTTPResponder: Sendable {
     /// closed.
     ///
     /// - Parameter call: Nil if the request could not be parsed or has not arrived.
-    func answer(to fault: RequestRejection, of call: HTTPCall?) -> HTTPResponse?
+    func answer(to rejection: RequestRejection, of call: HTTPCall?) -> HTTPResponse?
 
     /// The credentials of a request, from wherever its API carries them. The default reads `Authorization`.
     func credentials(of call: HTTPCall) -> Credentials

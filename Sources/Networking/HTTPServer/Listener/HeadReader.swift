@@ -7,7 +7,7 @@ enum RequestError: Error {
     case unsupportedTransferCoding
 
     /// Returns the error to report to the client.
-    func fault(_ limits: HTTPLimits) -> RequestRejection {
+    func rejection(_ limits: HTTPLimits) -> RequestRejection {
         switch self {
         case .malformed(let expected): .malformed(expected: expected)
         case .tooLong: .headTooLong(bound: limits.headerBytes)
@@ -54,10 +54,10 @@ struct HeadReader {
     private var lineStart = 0
     private var start = 0
     private var hasRequestLine = false
-    private var places: [HTTPFields.Place] = []
+    private var fieldRanges: [HTTPFields.FieldRange] = []
     private var head = RequestHead()
     private var hasLength = false
-    private var keepAliveIsAsked = false
+    private var requestsKeepAlive = false
 
     init(limits: HTTPLimits) { self.limits = limits }
 
@@ -75,8 +75,8 @@ struct HeadReader {
         if octets.storageCapacity > 4 * max(octets.readableBytes, 512) {
             octets = ByteBuffer(bytes: octets.readableBytesView)
         }
-        head.fields = HTTPFields(octets, places)
-        if head.isHTTP10, !keepAliveIsAsked { head.keepsAlive = false }
+        head.fields = HTTPFields(octets, fieldRanges)
+        if head.isHTTP10, !requestsKeepAlive { head.keepsAlive = false }
         defer { begin() }
         return head
     }
@@ -84,8 +84,8 @@ struct HeadReader {
     /// Resets the parser for the next head.
     private mutating func begin() {
         (position, lineStart, start) = (0, 0, 0)
-        (hasRequestLine, hasLength, keepAliveIsAsked) = (false, false, false)
-        places = []
+        (hasRequestLine, hasLength, requestsKeepAlive) = (false, false, false)
+        fieldRanges = []
         head = RequestHead()
     }
 
@@ -115,13 +115,13 @@ struct HeadReader {
             }
             guard line.count <= limits.headerFieldBytes, position - start <= limits.headerBytes else { throw .tooLong }
             if hasRequestLine {
-                guard places.count < limits.headerFields else { throw .tooLong }
+                guard fieldRanges.count < limits.headerFields else { throw .tooLong }
                 try readField(octets, line)
             } else {
                 try readRequestLine(octets, line)
                 hasRequestLine = true
                 // Enough for most requests.
-                places.reserveCapacity(8)
+                fieldRanges.reserveCapacity(8)
             }
         }
         guard position - lineStart <= limits.headerFieldBytes, position - start <= limits.headerBytes else {
@@ -215,13 +215,13 @@ struct HeadReader {
 
     private mutating func readField(_ octets: Span<UInt8>, _ line: Range<Int>) throws(RequestError) {
         let field = try Self.field(octets, line)
-        places.append(field)
+        fieldRanges.append(field)
         try note(octets.extracting(field.name), octets.extracting(field.value))
     }
 
     /// Validates a header or trailer line, and locates its name and value.
     @inline(__always)
-    static func field(_ octets: Span<UInt8>, _ line: Range<Int>) throws(RequestError) -> HTTPFields.Place {
+    static func field(_ octets: Span<UInt8>, _ line: Range<Int>) throws(RequestError) -> HTTPFields.FieldRange {
         var end = line.lowerBound
         while end < line.upperBound, HeaderBytes.isToken(octets[end]) { end &+= 1 }
         guard end > line.lowerBound, end < line.upperBound, octets[end] == UInt8(ascii: ":") else {
@@ -234,7 +234,7 @@ struct HeadReader {
         for place in value where HeaderBytes.isControl(octets[place]) {
             throw .malformed(expected: "header values without control characters")
         }
-        return HTTPFields.Place(name: name, value: value)
+        return HTTPFields.FieldRange(name: name, value: value)
     }
 
     /// Records the headers that affect framing, the connection, and the Origin and Host checks.
@@ -256,7 +256,7 @@ struct HeadReader {
             var start = 0
             while let option = Self.nextElement(of: value, from: &start) {
                 if Self.isNamed(value.extracting(option), "close") { head.keepsAlive = false }
-                if Self.isNamed(value.extracting(option), "keep-alive") { keepAliveIsAsked = true }
+                if Self.isNamed(value.extracting(option), "keep-alive") { requestsKeepAlive = true }
             }
         case 14 where Self.isNamed(name, "content-length"):
             guard !hasLength, head.bodyLength != .chunked, let length = Self.number(value) else {

@@ -6,7 +6,7 @@ import Synchronization
 package final class WarningLimiter: Sendable {
     private struct Window {
         var start: Int64
-        var held: Int
+        var suppressed: Int
     }
 
     private let intervalMilliseconds: Int64
@@ -21,8 +21,8 @@ package final class WarningLimiter: Sendable {
 
     /// Logs at warning level unless the same kind was logged within the interval. `kind` must be one of a fixed few.
     package func warn(_ logger: Logger, _ kind: StaticString, _ message: @autoclosure () -> String) {
-        guard let held = admit("\(kind)") else { return }
-        let more = held > 0 ? " (\(held) similar suppressed)" : ""
+        guard let suppressed = admit("\(kind)") else { return }
+        let more = suppressed > 0 ? " (\(suppressed) similar suppressed)" : ""
         logger.warning("\(message())\(more)")
     }
 
@@ -31,13 +31,13 @@ package final class WarningLimiter: Sendable {
         let time = now()
         return windows.withLock { windows in
             if var window = windows[kind], time - window.start < intervalMilliseconds {
-                window.held += 1
+                window.suppressed += 1
                 windows[kind] = window
                 return nil
             }
-            let held = windows[kind]?.held ?? 0
-            windows[kind] = Window(start: time, held: 0)
-            return held
+            let suppressed = windows[kind]?.suppressed ?? 0
+            windows[kind] = Window(start: time, suppressed: 0)
+            return suppressed
         }
     }
 }

@@ -27,8 +27,8 @@ package enum Credentials: Hashable, Sendable {
     /// `Authorization: Basic …` (RFC 7617). The user name ends at the first colon.
     package static func basic(in headers: HTTPFields) -> Credentials {
         guard let (scheme, text) = parts(of: headers) else { return .none }
-        guard scheme.lowercased() == "basic", let octets = Base64Text.decode(text.utf8),
-            let pair = String(validating: octets, as: UTF8.self), let colon = pair.firstIndex(of: ":")
+        guard scheme.lowercased() == "basic", let bytes = Base64Text.decode(text.utf8),
+            let pair = String(validating: bytes, as: UTF8.self), let colon = pair.firstIndex(of: ":")
         else { return .malformed }
         return .password(user: String(pair[..<colon]), password: String(pair[pair.index(after: colon)...]))
     }

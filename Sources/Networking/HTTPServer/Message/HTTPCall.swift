@@ -84,9 +84,9 @@ package struct HTTPCall: Sendable {
     /// The path as it was sent: percent escapes kept, no query.
     package var path: Substring {
         let local = local
-        let octets = local.utf8Span.span
+        let bytes = local.utf8Span.span
         var length = 0
-        while length < octets.count, octets[length] != UInt8(ascii: "?") { length &+= 1 }
+        while length < bytes.count, bytes[length] != UInt8(ascii: "?") { length &+= 1 }
         return length == 0 ? "/" : local[..<local.utf8.index(local.startIndex, offsetBy: length)]
     }
 

@@ -32,7 +32,7 @@ extension HeaderName {
 /// Request headers stay as raw bytes and are converted to strings only on lookup.
 package struct HTTPFields: Equatable, Sendable, ExpressibleByDictionaryLiteral {
     /// The byte ranges of one header in a request head.
-    struct Place: Sendable {
+    struct FieldRange: Sendable {
         let name: Range<Int>
         let value: Range<Int>
     }
@@ -50,14 +50,14 @@ package struct HTTPFields: Equatable, Sendable, ExpressibleByDictionaryLiteral {
     /// The raw headers of a parsed request. It is a class because it is copied more often than read.
     private final class Received: Sendable {
         let octets: ByteBuffer
-        let places: [Place]
+        let fieldRanges: [FieldRange]
 
-        init(_ octets: ByteBuffer, _ places: [Place]) {
+        init(_ octets: ByteBuffer, _ fieldRanges: [FieldRange]) {
             self.octets = octets
-            self.places = places
+            self.fieldRanges = fieldRanges
         }
 
-        func isNamed(_ name: HeaderName, _ place: Place) -> Bool {
+        func isNamed(_ name: HeaderName, _ place: FieldRange) -> Bool {
             let octets = octets
             return HeaderBytes.isSame(octets.readableBytesUInt8Span.extracting(place.name), name.text.utf8Span.span)
         }
@@ -73,10 +73,10 @@ package struct HTTPFields: Equatable, Sendable, ExpressibleByDictionaryLiteral {
         written = fields.map { Field(name: $0.0.text, value: $0.1) }
     }
 
-    /// - Parameter places: Ranges relative to the buffer's readable bytes.
-    init(_ octets: ByteBuffer, _ places: [Place]) {
+    /// - Parameter fieldRanges: Ranges relative to the buffer's readable bytes.
+    init(_ octets: ByteBuffer, _ fieldRanges: [FieldRange]) {
         written = []
-        received = Received(octets, places)
+        received = Received(octets, fieldRanges)
     }
 
     /// The value of a header. Repeated headers are joined with commas.
@@ -87,7 +87,7 @@ package struct HTTPFields: Equatable, Sendable, ExpressibleByDictionaryLiteral {
                 found = found.map { "\($0), \(field.value)" } ?? field.value
             }
             guard let received else { return found }
-            for place in received.places
+            for place in received.fieldRanges
             where place.name.count == name.text.utf8.count && received.isNamed(name, place) {
                 let value = received.text(place.value)
                 found = found.map { "\($0), \(value)" } ?? value
@@ -106,7 +106,7 @@ package struct HTTPFields: Equatable, Sendable, ExpressibleByDictionaryLiteral {
         for field in written where HeaderBytes.isSame(field.name.utf8Span.span, name.text.utf8Span.span) {
             return test(field.value.utf8Span.span)
         }
-        guard let received, let place = received.places.first(where: { received.isNamed(name, $0) }) else {
+        guard let received, let place = received.fieldRanges.first(where: { received.isNamed(name, $0) }) else {
             return false
         }
         let bytes = received.octets
@@ -122,7 +122,7 @@ package struct HTTPFields: Equatable, Sendable, ExpressibleByDictionaryLiteral {
 
     /// All headers, in order.
     package var all: [(name: String, value: String)] {
-        let received = received.map { all in all.places.map { (all.text($0.name), all.text($0.value)) } } ?? []
+        let received = received.map { all in all.fieldRanges.map { (all.text($0.name), all.text($0.value)) } } ?? []
         return received + written.map { ($0.name, $0.value) }
     }
 

@@ -22,8 +22,8 @@ package struct HTTPResponse: Sendable {
     }
 
     /// Returns a 303 redirect to a path on this server (RFC 9110 section 15.4.4).
-    package static func see(_ place: String) -> HTTPResponse {
-        HTTPResponse(status: .seeOther, headers: [.location: place])
+    package static func redirect(to location: String) -> HTTPResponse {
+        HTTPResponse(status: .seeOther, headers: [.location: location])
     }
 
     /// The bytes of a body that is not streamed; empty for streams.

@@ -36,9 +36,9 @@ package struct JSONMembers: Sendable {
 
     /// Returns the error detail that names the first invalid byte. JSON must be UTF-8 (RFC 8259 section 8.1).
     private func notUTF8(at offset: Int) -> String {
-        let place = members.first { $0.text.contains(offset) }?.name ?? "body"
-        let octet = HexText.upper([body[offset]])
-        return "\(place): invalid UTF-8 byte 0x\(octet) at offset \(offset); encode the body as UTF-8"
+        let position = members.first { $0.text.contains(offset) }?.name ?? "body"
+        let byte = HexText.upper([body[offset]])
+        return "\(position): invalid UTF-8 byte 0x\(byte) at offset \(offset); encode the body as UTF-8"
     }
 
     private init(_ members: [(String, JSONValue)], path: String, in parent: JSONMembers) {
@@ -106,8 +106,8 @@ package struct JSONMembers: Sendable {
 
     package func bool(_ name: String) throws(APIError) -> Bool? {
         guard let value = value(name) else { return nil }
-        guard case .bool(let truth) = value else { throw mismatch(name, value, expected: "true or false") }
-        return truth
+        guard case .bool(let flag) = value else { throw mismatch(name, value, expected: "true or false") }
+        return flag
     }
 
     /// Returns a string field, or nil for any other type. It never throws, so the value cannot leak into an error.

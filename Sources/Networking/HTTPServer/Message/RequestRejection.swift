@@ -19,7 +19,7 @@ package enum RequestRejection: Error {
     case bodyTooSlow
     case tooManyConnections
     /// This many more bytes would exceed the memory budget for bodies and responses.
-    case noMemory(octets: Int)
+    case noMemory(bytes: Int)
 
     // Detected by routing.
 

@@ -3,7 +3,7 @@ import Basics
 /// Percent escapes and query strings, RFC 3986 and the form encoding of HTML.
 package enum URLText {
     /// The error detail for text that cannot be decoded.
-    package static let fault = "invalid percent-encoding, or the decoded text is not valid UTF-8"
+    package static let invalidEncodingDetail = "invalid percent-encoding, or the decoded text is not valid UTF-8"
 
     /// Decodes percent escapes of a path segment; nil when an escape is cut or not hexadecimal, or the result is not
     /// UTF-8.

@@ -39,7 +39,7 @@ final class WatchHub {
     /// Reserves a slot for a watch. Returns false if a watch limit is reached.
     func admit() -> Bool {
         let limit = context.configuration.maxWatchers
-        guard count.add(bound: limit) else { return false }
+        guard count.add(limit: limit) else { return false }
         guard context.keyspace.shared.v3Watches.acquire(for: context.namespace, limit: limit) else {
             count.remove(1)
             return false
@@ -96,14 +96,14 @@ final class WatchHub {
             return
         }
         while true {
-            let news: (batches: [ChangeBatch], through: Int64)
+            let feed: (batches: [ChangeBatch], through: Int64)
             do throws(RegistryError) {
-                news = try context.registry.news(after: position, limit: Self.changesPerRead)
+                feed = try context.registry.changesAndRevision(after: position, limit: Self.changesPerRead)
             } catch {
                 return loseHistory()
             }
-            guard news.through > position else { return }
-            distribute(news.batches, through: news.through)
+            guard feed.through > position else { return }
+            distribute(feed.batches, through: feed.through)
         }
     }
 
@@ -204,19 +204,19 @@ final class WatchHub {
         {
             return last
         }
-        let news: (batches: [ChangeBatch], through: Int64)
+        let feed: (batches: [ChangeBatch], through: Int64)
         do throws(RegistryError) {
-            news = try context.registry.news(after: watcher.position, limit: Self.changesPerRead)
+            feed = try context.registry.changesAndRevision(after: watcher.position, limit: Self.changesPerRead)
         } catch {
             return nil
         }
         var events: [WatchEvent] = []
-        for batch in news.batches where batch.revision <= position {
+        for batch in feed.batches where batch.revision <= position {
             for change in batch.changes where concerns(change) && watcher.interest.keys.contains(change.key) {
                 if watcher.interest.wants(change) { events.append(WatchEvent(change, revision: batch.revision)) }
             }
         }
-        let through = min(news.through, position)
+        let through = min(feed.through, position)
         let chunk = Chunk(
             interest: watcher.interest, id: watcher.id, after: watcher.position, through: through,
             responses: events.isEmpty

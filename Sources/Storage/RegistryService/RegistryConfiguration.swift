@@ -1,0 +1,42 @@
+package import APISupport
+import Basics
+package import Settings
+
+/// The limits on leases and on the size of a namespace.
+package struct RegistryConfiguration: Sendable {
+    package let leaseDefault: Duration
+    package let leaseMin: Duration
+    package let leaseMax: Duration
+    /// The maximum number of instances in a namespace, or -1 for no limit.
+    package let namespaceCapacity: Int
+
+    package init(_ values: SettingValues) throws(UserError) {
+        leaseDefault = values.value(RegistrySettings.leaseDefault) ?? .seconds(30)
+        leaseMin = values.value(RegistrySettings.leaseMin) ?? .seconds(10)
+        leaseMax = values.value(RegistrySettings.leaseMax) ?? .seconds(600)
+        namespaceCapacity = values.value(RegistrySettings.namespaceCapacity) ?? -1
+        for (name, lease) in [("lease-min", leaseMin), ("lease-default", leaseDefault), ("lease-max", leaseMax)]
+        where lease < .milliseconds(1) {
+            throw UserError(
+                what: values.place(name), why: "a lease of \(DurationText.format(lease)) would expire immediately",
+                remedy: "use a longer duration, such as 30s")
+        }
+        guard leaseMin <= leaseMax else {
+            let (shortest, longest) = (DurationText.format(leaseMin), DurationText.format(leaseMax))
+            let isMinExplicit = values.entry("lease-min")?.origin != .byDefault
+            throw UserError(
+                what: values.place(isMinExplicit ? "lease-min" : "lease-max"),
+                why: isMinExplicit
+                    ? "\(shortest) is longer than the maximum lease, \(longest)"
+                    : "\(longest) is shorter than the minimum lease, \(shortest)",
+                remedy: "lower --lease-min or raise --lease-max")
+        }
+    }
+
+    /// The default, minimum and maximum lease of instances registered through the HTTP APIs.
+    package var leaseBounds: LeasePolicy.Bounds {
+        LeasePolicy.Bounds(
+            defaultMilliseconds: leaseDefault.wholeMilliseconds, minMilliseconds: leaseMin.wholeMilliseconds,
+            maxMilliseconds: leaseMax.wholeMilliseconds)
+    }
+}
