@@ -46,7 +46,8 @@ let networking: [Target] = [
     module("Networking/GRPC", ["Basics", "NIOCore", "NIOHPACK", "NIOHTTP2", "NIOPosix"]),
     module("Networking/HTTPClient", ["Basics", "TLS", "NIOCore", "NIOHTTP1", "NIOPosix"]),
     module(
-        "Networking/HTTPServer", ["Basics", "JSON", "Logging", "NIOCore", "NIOHTTP1", "NIOPosix", "ServiceLifecycle"]),
+        "Networking/HTTPServer",
+        ["Basics", "CZlib", "JSON", "Logging", "NIOCore", "NIOHTTP1", "NIOPosix", "ServiceLifecycle"]),
     module("Networking/Memberlist", ["Basics", "Cryptography"]),
     module("Networking/RESP", ["Basics", "DequeModule", "NIOCore", "NIOPosix"]),
     module("Networking/TLS", ["COpenSSL", "NIOCore"]),
@@ -108,7 +109,7 @@ let storage: [Target] = [
         "Storage/RegistryService",
         [
             "APISupport", "Basics", "DNSServer", "DNSWire", "EtcdAPI", "EtcdStore", "HTTPAdmin", "HTTPServer",
-            "RedisStore", "RegistryStore", "Settings", "Logging", "ServiceLifecycle",
+            "Metrics", "RedisStore", "RegistryStore", "ServerRuntime", "Settings", "Logging", "ServiceLifecycle",
         ]),
 ]
 
@@ -116,8 +117,9 @@ let cluster: [Target] = [
     module(
         "Cluster/ClusterNode",
         [
-            "Basics", "Catalogs", "DNSServer", "Files", "HTTPAdmin", "HTTPServer", "Memberlist", "Persistence",
-            "RegistryStore", "Replication", "Logging", "NIOCore", "ServiceLifecycle",
+            "Basics", "Catalogs", "DNSServer", "Files", "HTTPAdmin", "HTTPServer", "Memberlist", "Metrics",
+            "Persistence", "RegistryStore", "Replication", "ServerRuntime", "Settings", "Logging", "NIOCore",
+            "ServiceLifecycle",
         ])
 ]
 
@@ -280,7 +282,7 @@ let testTargets: [Target] = [
         "DashboardTests",
         [
             "APISupport", "DNSWire", "Dashboard", "EurekaAPI", "HTTPAdmin", "HTTPServer", "JSON", "RegdnsTestKit",
-            "RegistryStore", "Logging",
+            "RegistryStore", "ServerRuntime", "Logging",
         ]),
     tests(
         "EtcdAPITests",
@@ -304,18 +306,21 @@ let testTargets: [Target] = [
         "GRPCTests", ["Basics", "GRPC", "RegdnsTestKit", "NIOCore", "NIOEmbedded", "NIOHPACK", "NIOHTTP2", "NIOPosix"]),
     tests(
         "HTTPAdminTests",
-        ["APISupport", "DNSWire", "HTTPAdmin", "HTTPServer", "JSON", "RegdnsTestKit", "RegistryStore", "Logging"]),
+        [
+            "APISupport", "DNSWire", "HTTPAdmin", "HTTPServer", "JSON", "Metrics", "RegdnsTestKit", "RegistryStore",
+            "ServerRuntime", "Logging",
+        ]),
     tests(
         "HTTPClientTests",
         ["HTTPClient", "HTTPServer", "RegdnsTestKit", "TLS", "NIOCore", "NIOEmbedded", "NIOHTTP1", "NIOPosix"]),
     tests(
         "HTTPServerTests",
         [
-            "APISupport", "Basics", "HTTPServer", "JSON", "RegdnsTestKit", "RegistryStore", "Logging", "NIOCore",
-            "NIOEmbedded", "NIOPosix", "ServiceLifecycle",
+            "APISupport", "Basics", "CZlib", "HTTPServer", "JSON", "Metrics", "RegdnsTestKit", "RegistryStore",
+            "Logging", "NIOCore", "NIOEmbedded", "NIOPosix", "ServiceLifecycle",
         ]),
     tests("JSONTests", ["JSON", "RegdnsTestKit"]),
-    tests("MemberlistTests", ["Memberlist", "RegdnsTestKit", "Simulation"]),
+    tests("MemberlistTests", ["Basics", "Memberlist", "RegdnsTestKit", "Simulation"]),
     tests("PersistenceTests", ["DNSWire", "Persistence", "RegdnsTestKit", "RegistryStore", "Logging"]),
     tests(
         "PublishingTests",
@@ -334,8 +339,8 @@ let testTargets: [Target] = [
             "DNSForwarder", "DNSServer", "DNSWire", "Dashboard", "DockerSource", "EtcdAPI", "EtcdStore", "EurekaAPI",
             "GRPC", "HTTPAdmin", "HTTPClient", "HTTPServer", "JSON", "LegacyCLI", "Memberlist", "Publishing", "RESP",
             "RedisStore", "RegdnsTestKit", "RegistryClient", "RegistryMirrors", "RegistryStore", "Replication",
-            "SSDPSource", "Settings", "Telemetry", "regdns", "ArgumentParser", "Logging", "NIOCore", "NIOHTTP1",
-            "NIOPosix", "ServiceLifecycle",
+            "SSDPSource", "ServerRuntime", "Settings", "Telemetry", "Transfer", "regdns", "ArgumentParser", "Logging",
+            "NIOCore", "NIOHTTP1", "NIOPosix", "ServiceLifecycle",
         ]),
     tests(
         "RegistryClientTests",
@@ -347,8 +352,8 @@ let testTargets: [Target] = [
     tests(
         "ReplicationTests",
         [
-            "Cryptography", "DNSWire", "Memberlist", "RegdnsTestKit", "RegistryStore", "Replication", "Logging",
-            "NIOCore", "NIOPosix",
+            "Basics", "Cryptography", "DNSWire", "Memberlist", "RegdnsTestKit", "RegistryStore", "Replication",
+            "Logging", "NIOCore", "NIOPosix",
         ]),
     tests("SimulationTests", ["RegdnsTestKit", "RegistryStore", "Simulation"]),
     tests("TLSTests", ["RegdnsTestKit", "TLS", "NIOCore", "NIOEmbedded", "NIOPosix"]),
