@@ -6,6 +6,7 @@ import Testing
 
 @testable import CLI
 @testable import LegacyCLI
+@testable import Settings
 @testable import regdns
 
 @Suite("a8registry emulation")

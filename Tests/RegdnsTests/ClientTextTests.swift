@@ -1,5 +1,8 @@
 import Foundation
+import HTTPClient
 import Logging
+import ServerRuntime
+import Settings
 import Testing
 
 @testable import CLI

@@ -1,3 +1,4 @@
+import Basics
 import DNSClient
 import DNSWire
 import Foundation
@@ -8,6 +9,7 @@ import NIOHTTP1
 import RegdnsTestKit
 import RegistryClient
 import RegistryStore
+import Settings
 import Testing
 
 @testable import CLI

@@ -2,7 +2,9 @@ import Foundation
 import HTTPServer
 import JSON
 import Logging
+import Metrics
 import RegdnsTestKit
+import ServerRuntime
 import Testing
 
 @testable import regdns

@@ -5,6 +5,7 @@ import NIOHTTP1
 import RegdnsTestKit
 import RegistryStore
 import Replication
+import Settings
 import Testing
 
 @testable import CLI

@@ -3,6 +3,7 @@ import Foundation
 import Logging
 import RegdnsTestKit
 import RegistryStore
+import Settings
 import Testing
 
 @testable import CLI

@@ -1,5 +1,6 @@
 import Catalogs
 import Publishing
+import Settings
 import Testing
 
 @testable import DockerSource

@@ -6,6 +6,7 @@ import Logging
 import NIOHTTP1
 import RegdnsTestKit
 import RegistryStore
+import Settings
 import Synchronization
 import Testing
 

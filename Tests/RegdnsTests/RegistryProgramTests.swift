@@ -1,5 +1,6 @@
 import HTTPClient
 import RegdnsTestKit
+import Settings
 import Testing
 
 @testable import LegacyCLI

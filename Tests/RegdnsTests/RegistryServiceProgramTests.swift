@@ -1,8 +1,10 @@
+import APISupport
 import Glibc
 import HTTPClient
 import NIOHTTP1
 import RegdnsTestKit
 import Replication
+import Settings
 import Testing
 
 @testable import CLI
@@ -86,7 +88,7 @@ struct RegistryServiceProgramTests {
         let settings = try ServeSettings(values, hostName: "host")
         #expect(settings.gossip?.keys.passphrase == "sesame")
         #expect(settings.gossip?.seeds == [try Seed("10.0.0.1:7946")])
-        #expect(settings.metrics.map(\.port) == [9102])
+        #expect(settings.http.metricsEndpoints.map(\.port) == [9102])
         #expect(settings.warnings.isEmpty, "\(settings.warnings)")
     }
 

@@ -2,6 +2,7 @@ import Foundation
 import JSON
 import RegdnsTestKit
 import RegistryStore
+import Settings
 import Testing
 
 @testable import CLI

@@ -1,10 +1,11 @@
-import AccessControl
 import ArgumentParser
 import Foundation
 import RegdnsTestKit
 import RegistryClient
+import Settings
 import Testing
 
+@testable import AccessControl
 @testable import regdns
 
 @Suite("regdns token", .timeLimit(.minutes(2)))
