@@ -18,33 +18,33 @@ struct TokenCacheTests {
 
     @Test("A token is cached until it expires")
     func ends() {
-        var memory = TokenCache<Int>()
-        #expect(memory.content(of: Self.hash(1), at: 0) == nil)
-        memory.keep(1, until: 10, of: Self.hash(1))
-        #expect(memory.content(of: Self.hash(1), at: 9.5) == 1)
-        #expect(memory.content(of: Self.hash(1), at: 10) == nil)
-        #expect(memory.counts == counts(kept: 0, hits: 1, misses: 2, dropped: 0))
-        memory.keep(2, until: nil, of: Self.hash(2))
-        memory.clear()
-        #expect(memory.content(of: Self.hash(2), at: 0) == nil)
+        var cache = TokenCache<Int>()
+        #expect(cache.content(of: Self.hash(1), at: 0) == nil)
+        cache.insert(1, until: 10, of: Self.hash(1))
+        #expect(cache.content(of: Self.hash(1), at: 9.5) == 1)
+        #expect(cache.content(of: Self.hash(1), at: 10) == nil)
+        #expect(cache.counts == counts(cached: 0, hits: 1, misses: 2, evicted: 0))
+        cache.insert(2, until: nil, of: Self.hash(2))
+        cache.clear()
+        #expect(cache.content(of: Self.hash(2), at: 0) == nil)
     }
 
     @Test("A full cache evicts the tokens that are not in use")
-    func bound() {
-        var memory = TokenCache<Int>(bound: 20)
-        memory.keep(0, until: nil, of: Self.hash(0))
+    func capacity() {
+        var cache = TokenCache<Int>(capacity: 20)
+        cache.insert(0, until: nil, of: Self.hash(0))
         for number in 1..<100 {
-            memory.keep(number, until: nil, of: Self.hash(number))
-            #expect(memory.content(of: Self.hash(0), at: 0) == 0)
-            #expect(memory.counts.kept <= 20)
+            cache.insert(number, until: nil, of: Self.hash(number))
+            #expect(cache.content(of: Self.hash(0), at: 0) == 0)
+            #expect(cache.counts.cached <= 20)
         }
-        #expect(memory.content(of: Self.hash(1), at: 0) == nil)
-        #expect(memory.counts.dropped > 70)
+        #expect(cache.content(of: Self.hash(1), at: 0) == nil)
+        #expect(cache.counts.evicted > 70)
     }
 
-    private func counts(kept: Int, hits: Int, misses: Int, dropped: Int) -> TokenCacheStatistics {
+    private func counts(cached: Int, hits: Int, misses: Int, evicted: Int) -> TokenCacheStatistics {
         var counts = TokenCacheStatistics()
-        (counts.kept, counts.hits, counts.misses, counts.dropped) = (kept, hits, misses, dropped)
+        (counts.cached, counts.hits, counts.misses, counts.evicted) = (cached, hits, misses, evicted)
         return counts
     }
 
@@ -52,11 +52,11 @@ struct TokenCacheTests {
     func passwords() throws {
         let hash = try PasswordHash(of: "päss word")
         let read = try #require(PasswordHash(hash.description))
-        #expect(try read.isOf("päss word") && !read.isOf("päss  word") && !read.isOf(""))
+        #expect(try read.matches("päss word") && !read.matches("päss  word") && !read.matches(""))
         #expect(try PasswordHash(of: "päss word").description != hash.description)
         // RFC 7914 §12.
         let key = "_bq-HJ00cgB4VucZDQHp_nxq18vII3gw53N2Y0s3MWIurzDZLiKjiG_xCSedmDDaxyevuUqD7m2DYMvfoswGQA"
-        #expect(try PasswordHash("$scrypt$ln=10,r=8,p=16$TmFDbA$" + key)?.isOf("password") == true)
+        #expect(try PasswordHash("$scrypt$ln=10,r=8,p=16$TmFDbA$" + key)?.matches("password") == true)
         for text in [
             "", "secret", "$scrypt$ln=15,r=8,p=1$YQ", "$scrypt$ln=15,r=8,p=1$$AAAAAAAAAAAAAAAAAAAAAA",
             "$scrypt$ln=15,r=8,p=1$YQ$AAAA", "$scrypt$ln=24,r=64,p=1$YQ$AAAAAAAAAAAAAAAAAAAAAA",
@@ -83,8 +83,8 @@ struct TokenCacheTests {
             ("a \(hash) n\na \(hash) n", "an earlier line"),
             ("%ff \(hash) n", "not valid UTF-8"),
         ] {
-            let fault = #expect(throws: UserFile.Fault.self) { try UserFile(text) }
-            #expect(fault?.why.contains(why) == true && fault?.line == text.split(separator: "\n").count)
+            let error = #expect(throws: UserFile.ParseError.self) { try UserFile(text) }
+            #expect(error?.why.contains(why) == true && error?.line == text.split(separator: "\n").count)
         }
     }
 

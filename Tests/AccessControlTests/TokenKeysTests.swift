@@ -45,10 +45,10 @@ struct TokenKeysTests {
             #expect(claims.namespace == given.namespace)
             #expect(given.fault == nil)
         } catch {
-            let fault = try #require(given.fault, "\(error)")
-            #expect("\(error)".contains(fault), "\(error)")
+            let reason = try #require(given.fault, "\(error)")
+            #expect("\(error)".contains(reason), "\(error)")
             // Only a token that is not a JWT may be passed on to another authentication method.
-            #expect(error.mayBeAnotherKind == (fault == "not a JWT"))
+            #expect(error.mayBeAnotherKind == (reason == "not a JWT"))
         }
     }
 
@@ -82,12 +82,12 @@ struct TokenKeysTests {
             "", ".", "..", "...", "abc", "a.b.c", "default", "e30.e30", "e30.e30.e30.e30", "e30=.e30.", "é.é.é",
         ])
     func garbage(text: String) throws {
-        let fault = #expect(throws: TokenError.self) { try vectors.keys("secret").claims(of: text, at: 0) }
-        #expect(fault?.mayBeAnotherKind == true)
+        let error = #expect(throws: TokenError.self) { try vectors.keys("secret").claims(of: text, at: 0) }
+        #expect(error?.mayBeAnotherKind == true)
         let long = #expect(throws: TokenError.self) {
-            try vectors.keys("secret").claims(of: String(repeating: "a", count: TokenKeys.octetsMax + 1), at: 0)
+            try vectors.keys("secret").claims(of: String(repeating: "a", count: TokenKeys.maxTokenBytes + 1), at: 0)
         }
-        #expect(long == .tooLong(TokenKeys.octetsMax + 1))
+        #expect(long == .tooLong(TokenKeys.maxTokenBytes + 1))
     }
 
     // MARK: RFC examples

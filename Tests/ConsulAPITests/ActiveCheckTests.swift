@@ -10,7 +10,7 @@ import Testing
 @Suite("Active checks", .timeLimit(.minutes(1)))
 struct ActiveCheckTests {
     @Test("A service resolves only while its probes pass")
-    func rounds() async throws {
+    func scheduler() async throws {
         let fixture = try ConsulFixture()
         try await fixture.register(
             #"{"Name":"web","Address":"10.1.0.1","Check":{"HTTP":"http://10.1.0.1:80/health?a=b","Interval":"1s"}}"#)
@@ -68,9 +68,9 @@ struct ActiveCheckTests {
     func places(target: String, isLocalRequest: Bool, isTaken: Bool) async throws {
         let fixture = try ConsulFixture()
         let body = #"{"Name":"web","Address":"10.1.0.1","Check":{"Interval":"10s",\#(target)}}"#
-        let answer = await fixture.ask(
+        let response = await fixture.send(
             .put, "/v1/agent/service/register", body, peer: isLocalRequest ? "127.0.0.1" : "10.7.0.1")
-        #expect(answer.status == (isTaken ? .ok : .badRequest), "\(answer.text)")
+        #expect(response.status == (isTaken ? .ok : .badRequest), "\(response.text)")
         #expect(fixture.registry.instances(namespace: .default).isEmpty != isTaken)
     }
 

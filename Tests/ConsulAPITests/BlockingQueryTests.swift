@@ -15,10 +15,10 @@ struct BlockingQueryTests {
     func sharedAnswers() {
         var shared = SharedResponses()
         for question in 0..<100_000 as Range<UInt64> {
-            shared.keep(.init(revision: 1, answer: HTTPResponse(status: .ok), number: 1), to: question)
+            shared.insert(.init(revision: 1, response: HTTPResponse(status: .ok), number: 1), to: question)
         }
-        #expect(shared.count == SharedResponses.octetsMax / SharedResponses.overhead)
-        #expect(shared.answer(to: 0, at: 1) != nil && shared.answer(to: 0, at: 2) == nil)
+        #expect(shared.count == SharedResponses.maxBytes / SharedResponses.overhead)
+        #expect(shared.response(to: 0, at: 1) != nil && shared.response(to: 0, at: 2) == nil)
     }
 
     struct Case: Sendable, CustomTestStringConvertible {
@@ -86,19 +86,19 @@ struct BlockingQueryTests {
             async let waiting = fixture.waiting(`case`.target, index) { isAnswered.store(true, ordering: .relaxed) }
             try await fixture.until { fixture.api.counts.waiting == 1 }
             for step in `case`.others {
-                _ = await fixture.ask(step.method, step.target, step.body)
+                _ = await fixture.send(step.method, step.target, step.body)
                 fixture.api.index.follow()
             }
             // A query that woke has been evaluated and blocks again.
             try await fixture.until { fixture.api.counts.waiting == 1 || isAnswered.load(ordering: .relaxed) }
             let wokeEarly = isAnswered.load(ordering: .relaxed)
             #expect(!wokeEarly, "it woke for something else")
-            let answer = await fixture.ask(`case`.change.method, `case`.change.target, `case`.change.body)
-            #expect(answer.status == .ok, "\(answer.text)")
+            let response = await fixture.send(`case`.change.method, `case`.change.target, `case`.change.body)
+            #expect(response.status == .ok, "\(response.text)")
             let news = await waiting
             let next = try #require(news.headers[.consulIndex].flatMap { Int64($0) })
             #expect(next > index)
-            let now = await fixture.ask(.get, `case`.target)
+            let now = await fixture.send(.get, `case`.target)
             #expect(news.bytes == now.bytes)
             #expect(now.headers[.consulIndex] == "\(next)", "it would wake once more")
         }
@@ -154,21 +154,21 @@ struct BlockingQueryTests {
 
     @Test("Identical blocking queries share a response")
     func shared() async throws {
-        let fixture = try ConsulFixture(waitingMax: 200)
+        let fixture = try ConsulFixture(maxWaiting: 200)
         let index = fixture.api.index
         let source = Source()
-        @Sendable func ask(_ number: String) async throws -> HTTPResponse {
+        @Sendable func send(_ number: String) async throws -> HTTPResponse {
             let call = HTTPCall(method: .get, target: "/v1/kv/a?index=\(number)")
             let request = try ConsulRequest(Invocation(call: call, namespace: .default), datacenter: "dc1")
-            return try await index.answer(request, { [.keys(.default, Array("a".utf8)[...])] }) {
+            return try await index.respond(request, { [.keys(.default, Array("a".utf8)[...])] }) {
                 source.looks.add(1, ordering: .relaxed)
                 return HTTPResponse(
                     status: .ok, body: .bytes(Array("\(source.value.load(ordering: .relaxed))".utf8)))
             }
         }
-        let number = try #require(try await ask("0").headers[.consulIndex])
+        let number = try #require(try await send("0").headers[.consulIndex])
         try await withThrowingTaskGroup(of: String.self) { group in
-            for _ in 0..<200 { group.addTask { try await ask(number).text } }
+            for _ in 0..<200 { group.addTask { try await send(number).text } }
             try await fixture.until { fixture.api.counts.waiting == 200 }
             #expect((2..<201).contains(source.looks.exchange(0, ordering: .relaxed)))
             source.value.store(2, ordering: .relaxed)
@@ -181,13 +181,13 @@ struct BlockingQueryTests {
 
     @Test("A blocking query over the limit gets 429, while one with another index still succeeds")
     func tooMany() async throws {
-        let fixture = try ConsulFixture(waitingMax: 1)
+        let fixture = try ConsulFixture(maxWaiting: 1)
         let index = try await fixture.index("/v1/catalog/services")
-        let first = Task { await fixture.ask(.get, "/v1/catalog/services?index=\(index)") }
+        let first = Task { await fixture.send(.get, "/v1/catalog/services?index=\(index)") }
         try await fixture.until { fixture.api.counts.waiting == 1 }
-        let refused = await fixture.ask(.get, "/v1/catalog/services?index=\(index)")
+        let refused = await fixture.send(.get, "/v1/catalog/services?index=\(index)")
         #expect(refused.status == .tooManyRequests && refused.headers[.retryAfter] != nil)
-        #expect(await fixture.ask(.get, "/v1/catalog/services?index=\(index + 1)").status == .ok)
+        #expect(await fixture.send(.get, "/v1/catalog/services?index=\(index + 1)").status == .ok)
         #expect(fixture.api.counts.refused == 1)
         first.cancel()
         _ = await first.value
@@ -198,11 +198,11 @@ struct BlockingQueryTests {
         let fixture = try ConsulFixture()
         try await fixture.register(#"{"Name":"web"}"#)
         let index = try await fixture.index("/v1/catalog/service/web")
-        let answer = await fixture.ask(.get, "/v1/catalog/service/web?index=\(index)&wait=1ms")
-        #expect(answer.headers[.consulIndex] == "\(index)")
-        #expect(try JSONValue.parse(answer.bytes).count == 1)
+        let response = await fixture.send(.get, "/v1/catalog/service/web?index=\(index)&wait=1ms")
+        #expect(response.headers[.consulIndex] == "\(index)")
+        #expect(try JSONValue.parse(response.bytes).count == 1)
         // An index from another node may be higher than this node's.
-        let ahead = await fixture.ask(.get, "/v1/catalog/service/web?index=\(index + 9)&wait=10m")
+        let ahead = await fixture.send(.get, "/v1/catalog/service/web?index=\(index + 9)&wait=10m")
         #expect(ahead.headers[.consulIndex] == "\(index)")
     }
 
@@ -210,7 +210,7 @@ struct BlockingQueryTests {
     func gone() async throws {
         let fixture = try ConsulFixture()
         let index = try await fixture.index("/v1/catalog/services")
-        let task = Task { await fixture.ask(.get, "/v1/catalog/services?index=\(index)") }
+        let task = Task { await fixture.send(.get, "/v1/catalog/services?index=\(index)") }
         try await fixture.until { fixture.api.counts.waiting == 1 }
         task.cancel()
         _ = await task.value
@@ -220,12 +220,12 @@ struct BlockingQueryTests {
 
 extension ConsulFixture {
     fileprivate func first(_ target: String) async throws -> Int64 {
-        try #require(await ask(.get, target).headers[.consulIndex].flatMap { Int64($0) })
+        try #require(await send(.get, target).headers[.consulIndex].flatMap { Int64($0) })
     }
 
     fileprivate func waiting(_ target: String, _ index: Int64, done: @Sendable () -> Void) async -> HTTPResponse {
-        let answer = await ask(.get, "\(target)\(target.contains("?") ? "&" : "?")index=\(index)&wait=10m")
+        let response = await send(.get, "\(target)\(target.contains("?") ? "&" : "?")index=\(index)&wait=10m")
         done()
-        return answer
+        return response
     }
 }

@@ -35,9 +35,9 @@ struct CatalogTests {
     func others() async throws {
         let fixture = try ConsulFixture()
         let body = #"{"service_name":"db","endpoint":{"type":"tcp","value":"10.2.0.1:5432"},"status":"STARTING"}"#
-        let answer = await fixture.ask(
+        let response = await fixture.send(
             .post, "/api/v1/instances", body, headers: [.contentType: "application/json"])
-        #expect(answer.status == .created, "\(answer.text)")
+        #expect(response.status == .created, "\(response.text)")
         let listed = try await fixture.json("/v1/catalog/service/db")
         #expect(listed.at("0 Node")?.stringValue == "10.2.0.1")
         #expect(listed.at("0 ServicePort")?.int64Value == 5432)
@@ -64,9 +64,9 @@ struct CatalogTests {
         #expect(try await fixture.json("/v1/catalog/node/N1").at("Services 1 Service")?.stringValue == "Web")
         let list = try await fixture.json("/v1/catalog/node-services/far")
         #expect(list.at("Node Address")?.stringValue == "10.1.0.1" && list.at("Services 0 Service") == .string("WEB"))
-        let none = await fixture.ask(.get, "/v1/catalog/node-services/none")
+        let none = await fixture.send(.get, "/v1/catalog/node-services/none")
         #expect(none.text == #"{"Node":null,"Services":[]}"#)
-        let exact = await fixture.ask(.get, "/api/v1/services/wEB")
+        let exact = await fixture.send(.get, "/api/v1/services/wEB")
         #expect(exact.status == .notFound, "other doors tell names apart")
     }
 
@@ -169,24 +169,24 @@ struct CatalogTests {
         try await fixture.register(#"{"ID":"1","Name":"web","Port":1,"Tags":["a"],"Meta":{"v":"1"}}"#)
         try await fixture.register(#"{"ID":"2","Name":"web","Port":2,"Tags":["b"],"Meta":{"v":"2"}}"#)
         let query = URLText.encodePathSegment(filter)
-        let answer = await fixture.ask(.get, "/v1/health/service/web?filter=\(query)")
-        #expect(answer.status == (count == nil ? .badRequest : .ok), "\(answer.text)")
-        if let count { #expect(try JSONValue.parse(answer.bytes).count == count) }
+        let response = await fixture.send(.get, "/v1/health/service/web?filter=\(query)")
+        #expect(response.status == (count == nil ? .badRequest : .ok), "\(response.text)")
+        if let count { #expect(try JSONValue.parse(response.bytes).count == count) }
     }
 
     @Test("A token in X-Consul-Token, Authorization or the query selects the namespace")
     func tokens() async throws {
         let fixture = try ConsulFixture(authenticator: TrustingAuthenticator(), requiresTokens: true)
         let token = HeaderName("X-Consul-Token")
-        _ = await fixture.ask(.put, "/v1/agent/service/register", #"{"Name":"web"}"#, headers: [token: "blue"])
+        _ = await fixture.send(.put, "/v1/agent/service/register", #"{"Name":"web"}"#, headers: [token: "blue"])
         for (headers, query, count) in [
             ([token: "blue"], "", 1), ([.authorization: "Bearer blue"], "", 1), ([:], "?token=blue", 1),
             ([token: "red"], "", 0),
         ] as [(HTTPFields, String, Int)] {
-            let answer = await fixture.ask(.get, "/v1/catalog/service/web\(query)", headers: headers)
-            #expect(try JSONValue.parse(answer.bytes).count == count)
+            let response = await fixture.send(.get, "/v1/catalog/service/web\(query)", headers: headers)
+            #expect(try JSONValue.parse(response.bytes).count == count)
         }
-        let refused = await fixture.ask(.get, "/v1/catalog/service/web")
+        let refused = await fixture.send(.get, "/v1/catalog/service/web")
         #expect(refused.status == .forbidden)
         #expect(refused.text.hasPrefix("Permission denied"))
     }
@@ -200,11 +200,11 @@ struct CatalogTests {
         let value = try await fixture.json("/v1/kv/a/b%20c")
         #expect(value.at("0 Flags")?.int64Value == 7)
         let index = try #require(value.at("0 ModifyIndex")?.int64Value)
-        #expect(await fixture.ask(.put, "/v1/kv/a/b%20c?cas=\(index)", "2").text == "true")
-        #expect(await fixture.ask(.put, "/v1/kv/a/b%20c?cas=\(index)", "3").text == "false")
+        #expect(await fixture.send(.put, "/v1/kv/a/b%20c?cas=\(index)", "2").text == "true")
+        #expect(await fixture.send(.put, "/v1/kv/a/b%20c?cas=\(index)", "3").text == "false")
         #expect(try await fixture.json("/v1/kv/a/b%20c").at("0 Flags")?.int64Value == 0)
-        _ = await fixture.ask(.delete, "/v1/kv/?recurse")
-        #expect(await fixture.ask(.get, "/v1/kv/?keys").status == .notFound)
+        _ = await fixture.send(.delete, "/v1/kv/?recurse")
+        #expect(await fixture.send(.get, "/v1/kv/?keys").status == .notFound)
         #expect(fixture.registry.range(namespace: Namespace("default", .consul), lower: [], upper: nil).totalCount == 0)
     }
 
@@ -212,11 +212,11 @@ struct CatalogTests {
     func sessions(behavior: String) async throws {
         let fixture = try ConsulFixture()
         try await fixture.following {
-            let made = await fixture.ask(.put, "/v1/session/create", #"{"TTL":"10s","Behavior":"\#(behavior)"}"#)
+            let made = await fixture.send(.put, "/v1/session/create", #"{"TTL":"10s","Behavior":"\#(behavior)"}"#)
             let id = try #require(JSONValue.parse(made.bytes).member("ID")?.stringValue)
-            #expect(await fixture.ask(.put, "/v1/kv/lock?acquire=\(id)", "1").text == "true")
+            #expect(await fixture.send(.put, "/v1/kv/lock?acquire=\(id)", "1").text == "true")
             #expect(try await fixture.json("/v1/kv/lock").at("0 Session")?.stringValue == id)
-            #expect(await fixture.ask(.put, "/v1/kv/lock?acquire=none", "1").status == .internalServerError)
+            #expect(await fixture.send(.put, "/v1/kv/lock?acquire=none", "1").status == .internalServerError)
             fixture.clock.advance(milliseconds: 8_000)
             try await fixture.put("/v1/session/renew/\(id)")
             // A session lasts for twice its TTL.
@@ -226,9 +226,9 @@ struct CatalogTests {
             fixture.clock.advance(milliseconds: 2_000)
             _ = fixture.registry.expireDue()
             try await fixture.until {
-                let answer = await fixture.ask(.get, "/v1/kv/lock")
-                if behavior == "delete" { return answer.status == .notFound }
-                return try JSONValue.parse(answer.bytes).at("0 Session") == nil
+                let response = await fixture.send(.get, "/v1/kv/lock")
+                if behavior == "delete" { return response.status == .notFound }
+                return try JSONValue.parse(response.bytes).at("0 Session") == nil
             }
         }
     }

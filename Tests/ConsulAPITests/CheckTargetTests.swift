@@ -13,8 +13,8 @@ struct CheckTargetTests {
     private static let service = #"{"Name":"web","Address":"10.1.0.1","Check":{"TCP":"127.0.0.1:80","Interval":"1s"}}"#
 
     private static func register(_ body: String = service, at fixture: ConsulFixture) async throws -> Entry {
-        let answer = await fixture.ask(.put, "/v1/agent/service/register", body, peer: "127.0.0.1")
-        try #require(answer.status == .ok, "\(answer.text)")
+        let response = await fixture.send(.put, "/v1/agent/service/register", body, peer: "127.0.0.1")
+        try #require(response.status == .ok, "\(response.text)")
         return try #require(fixture.registry.entry(namespace: .default, id: "n1:web"))
     }
 

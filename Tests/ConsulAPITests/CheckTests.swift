@@ -102,10 +102,10 @@ struct CheckTests {
                 return isOther ? .registrationsOnly("redis") : nil
             }
         })
-        let answer = await fixture.ask(.put, target, body)
-        #expect(answer.status == (isTaken ? .ok : .badRequest), "\(answer.text)")
-        #expect(answer.text.contains("--store etcd") != isTaken)
-        #expect(answer.text.contains("HTTP, TCP or GRPC check") != isTaken)
+        let response = await fixture.send(.put, target, body)
+        #expect(response.status == (isTaken ? .ok : .badRequest), "\(response.text)")
+        #expect(response.text.contains("--store etcd") != isTaken)
+        #expect(response.text.contains("HTTP, TCP or GRPC check") != isTaken)
     }
 
     @Test("Agent health is reported for one service by ID and for a list by name")
@@ -115,21 +115,21 @@ struct CheckTests {
             try await fixture.register(
                 #"{"ID":"\#(id)","Name":"web","Check":{"TTL":"1h","Status":"\#(status)","Notes":"n"}}"#)
         }
-        func ask(_ path: String) async -> HTTPResponse { await fixture.ask(.get, "/v1/agent/health/service/\(path)") }
-        let one = await ask("id/a")
+        func send(_ path: String) async -> HTTPResponse { await fixture.send(.get, "/v1/agent/health/service/\(path)") }
+        let one = await send("id/a")
         #expect(one.status == .ok && one.text.hasPrefix(#"{"AggregatedStatus":"passing","Service":{"ID":"a","#))
         #expect(try JSONValue.parse(one.bytes).at("Checks 0 Notes")?.stringValue == "n")
-        let all = await ask("name/web")
+        let all = await send("name/web")
         #expect(all.status == .tooManyRequests)
         #expect(try JSONValue.parse(all.bytes).count == 2)
-        #expect(await ask("name/web?format=text").text == "warning")
+        #expect(await send("name/web?format=text").text == "warning")
         try await fixture.put("/v1/agent/maintenance?enable=true")
-        #expect(await ask("id/a?format=text").text == "maintenance")
-        #expect(await ask("id/a").status == .serviceUnavailable)
+        #expect(await send("id/a?format=text").text == "maintenance")
+        #expect(await send("id/a").status == .serviceUnavailable)
         for (path, text) in [
             ("name/none", "[]"), ("id/none", #"{"AggregatedStatus":"critical","Service":null,"Checks":null}"#),
         ] {
-            let none = await ask(path)
+            let none = await send(path)
             #expect(none.status == .notFound && none.text == text)
         }
     }
@@ -165,9 +165,9 @@ struct CheckTests {
         ])
     func refused(body: String, reason: String) async throws {
         let fixture = try ConsulFixture()
-        let answer = await fixture.ask(.put, "/v1/agent/check/register", body)
-        #expect([400, 404].contains(answer.status.code))
-        #expect(answer.text.contains(reason), "\(answer.text)")
+        let response = await fixture.send(.put, "/v1/agent/check/register", body)
+        #expect([400, 404].contains(response.status.code))
+        #expect(response.text.contains(reason), "\(response.text)")
         #expect(fixture.registry.revision == 0)
     }
 }

@@ -60,7 +60,7 @@ struct ClusterWriteTests {
     func unseenKey(target: String) async throws {
         try await a.put("/v1/kv/app/colour?flags=1", "red")
         tick()
-        #expect(await b.ask(.delete, "/v1/kv/" + target).status == .ok)
+        #expect(await b.send(.delete, "/v1/kv/" + target).status == .ok)
         try converge()
         #expect(a.registry.counts().entries == 0)
     }

@@ -20,7 +20,7 @@ struct ConsulFixture {
     init(
         authenticator: any Authenticator = OpenAuthenticator(), requiresTokens: Bool = false,
         limits: RegistryLimits = RegistryLimits(), checkSigner: ConsulAPI.CheckSigner? = nil,
-        waitingMax: Int = 100, origin: UInt64 = 1, writer: ((Registry) -> any RegistryWriter)? = nil
+        maxWaiting: Int = 100, origin: UInt64 = 1, writer: ((Registry) -> any RegistryWriter)? = nil
     ) throws {
         let counters = HTTPCounters()
         let dialect = Amalgam8Dialect(clock: clock.registryClock)
@@ -36,7 +36,7 @@ struct ConsulFixture {
         api = ConsulAPI(
             registry: registry, writer: writer?(registry) ?? registry,
             agent: ConsulAgent(node: "n1", address: "10.0.0.1", version: "1"), dialect: dialect,
-            requiresTokens: requiresTokens, waitingMax: waitingMax, checkSigner: checkSigner,
+            requiresTokens: requiresTokens, maxWaiting: maxWaiting, checkSigner: checkSigner,
             roundTrips: { ["Far": 900, "mid": 20] })
         api.addRoutes(to: &routes)
         router = Router(
@@ -44,7 +44,7 @@ struct ConsulFixture {
             warnings: WarningLimiter(now: { 0 }), logger: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })
     }
 
-    func ask(
+    func send(
         _ method: RequestMethod, _ target: String, _ body: String? = nil, headers: HTTPFields = [:],
         peer: String? = nil
     ) async -> HTTPResponse {
@@ -56,20 +56,20 @@ struct ConsulFixture {
 
     /// Sends a PUT request that must succeed.
     func put(_ target: String, _ body: String? = nil) async throws {
-        let answer = await ask(.put, target, body)
-        try #require(answer.status == .ok, "\(target): \(answer.text)")
+        let response = await send(.put, target, body)
+        try #require(response.status == .ok, "\(target): \(response.text)")
     }
 
     func register(_ body: String) async throws { try await put("/v1/agent/service/register", body) }
 
     func json(_ target: String) async throws -> JSONValue {
-        let answer = await ask(.get, target)
-        try #require(answer.status == .ok, "\(target): \(answer.text)")
-        return try JSONValue.parse(answer.bytes)
+        let response = await send(.get, target)
+        try #require(response.status == .ok, "\(target): \(response.text)")
+        return try JSONValue.parse(response.bytes)
     }
 
     func index(_ target: String) async throws -> Int64 {
-        try #require(await ask(.get, target).headers[.consulIndex].flatMap { Int64($0) })
+        try #require(await send(.get, target).headers[.consulIndex].flatMap { Int64($0) })
     }
 
     /// Runs the background task for checks and blocking queries for the duration of `body`.

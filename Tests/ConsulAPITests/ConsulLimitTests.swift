@@ -13,8 +13,8 @@ struct ConsulLimitTests {
         let fixture = try ConsulFixture()
         let checks = Array(repeating: "{}", count: Check.countLimit + 1).joined(separator: ",")
         let body = #"{"Name":"web","Node":"far","Address":"10.1.0.1","Checks":[\#(checks)]}"#
-        let answer = await fixture.ask(.put, "/v1/\(route)/register", body)
-        #expect(answer.status == .badRequest && answer.text.hasPrefix("Too many checks"), "\(answer.text)")
+        let response = await fixture.send(.put, "/v1/\(route)/register", body)
+        #expect(response.status == .badRequest && response.text.hasPrefix("Too many checks"), "\(response.text)")
     }
 
     @Test("Checks for a service of the catalog are written together")
@@ -43,9 +43,9 @@ struct ConsulLimitTests {
         try await fixture.put("/v1/kv/a-long-key", "1")
         try await fixture.put("/v1/session/create")
         for list in Self.lists {
-            #expect(await fixture.ask(.get, "/v1/\(list)").status == .ok, "\(list)")
-            let answer = await ResponseLimit.$bytes.withValue(5) { await fixture.ask(.get, "/v1/\(list)") }
-            #expect(answer.status == .badRequest && answer.text.contains("request less"), "\(list)")
+            #expect(await fixture.send(.get, "/v1/\(list)").status == .ok, "\(list)")
+            let response = await ResponseLimit.$bytes.withValue(5) { await fixture.send(.get, "/v1/\(list)") }
+            #expect(response.status == .badRequest && response.text.contains("request less"), "\(list)")
         }
     }
 

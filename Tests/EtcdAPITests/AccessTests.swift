@@ -13,9 +13,9 @@ import Testing
 
 /// Tests which methods and paths require authentication, and what key prefixes allow.
 struct AccessTests {
-    /// Treats the keys of `rights` as tokens.
+    /// Treats the keys of `permissions` as tokens.
     private struct Gate: EtcdAuthenticator {
-        static let rights: [String: EtcdAccess] = [
+        static let permissions: [String: EtcdAccess] = [
             "operator": .operators, "tenant": .keys(.default, prefixes: []),
             "app": .keys(.default, prefixes: [Array("/app/".utf8), Array("/b".utf8)]),
             "other": .keys(Namespace("other"), prefixes: []),
@@ -24,7 +24,7 @@ struct AccessTests {
 
         func admit(token: String?) -> EtcdAdmission {
             if token == "busy" { return .busy }
-            return token.flatMap { Self.rights[$0] }.map { .admitted($0) } ?? .refused
+            return token.flatMap { Self.permissions[$0] }.map { .admitted($0) } ?? .refused
         }
 
         func isOperator(peer: String, field: (_ name: String) -> String?) -> Bool {
@@ -46,7 +46,7 @@ struct AccessTests {
 
     private let handler: EtcdHTTPHandler
 
-    init() throws { handler = EtcdHTTPHandler(keyspace: try EtcdFixture().keyspace, gate: Gate()) }
+    init() throws { handler = EtcdHTTPHandler(keyspace: try EtcdFixture().keyspace, authenticator: Gate()) }
 
     /// Returns a call's authorization error, or nil if it was admitted.
     private func refusal(
@@ -129,7 +129,7 @@ struct AccessTests {
                 seen.withLock { $0.append(call) }
                 return try Messages.write(EtcdAuthStatusResponse())
             })
-        let routes = EtcdHTTPHandler(keyspace: try EtcdFixture().keyspace, proxy: proxy, gate: Gate()).routes
+        let routes = EtcdHTTPHandler(keyspace: try EtcdFixture().keyspace, proxy: proxy, authenticator: Gate()).routes
         for name in ["token", "authorization"] {
             let call = GRPCCall(
                 path: "/p", metadata: [(name, "tenant"), ("hasleader", "true"), ("grpc-timeout", "5S")])
@@ -161,7 +161,8 @@ struct AccessTests {
                     throw .leaseNotFound
                 })
         }
-        let routes = AuthorizedRoutes(gate: Gate(), context: nil, tenantHandlers: TenantHandlers()).guarding(open)
+        let routes = AuthorizedRoutes(authenticator: Gate(), context: nil, tenantHandlers: TenantHandlers()).guarding(
+            open)
         for (path, status, count) in [
             ("/v3electionpb.Election/Observe", GRPCStatus.permissionDenied, 0),
             ("/etcdserverpb.Lease/LeaseKeepAlive", .leaseNotFound, 1),
@@ -182,7 +183,8 @@ struct AccessTests {
         let tenants = EtcdTenants(handler)
         let tenantHandlers = TenantHandlers()
         tenantHandlers.tenants = tenants
-        let routes = AuthorizedRoutes(gate: Gate(), context: nil, tenantHandlers: tenantHandlers).guarding(open)
+        let routes = AuthorizedRoutes(authenticator: Gate(), context: nil, tenantHandlers: tenantHandlers).guarding(
+            open)
         guard case .immediateOrLater(let answer)? = routes.methods["/etcdserverpb.KV/Later"] else { throw Missing() }
         _ = try answer(ByteBuffer(), GRPCCall(path: "", metadata: [("token", "tenant")]))
         #expect(throws: GRPCStatus.permissionDenied) {
@@ -197,7 +199,7 @@ struct AccessTests {
         open.add(service: "etcdserverpb.KV", "Range", .immediate { request, _ throws(GRPCStatus) in request })
         let others = KeyRange(prefix: Array("/t/".utf8))
         let routes = AuthorizedRoutes(
-            gate: Gate(), context: nil, tenantHandlers: TenantHandlers(), otherTenantsKeys: others
+            authenticator: Gate(), context: nil, tenantHandlers: TenantHandlers(), otherTenantsKeys: others
         ).guarding(open)
         guard case .immediateOrLater(let answer)? = routes.methods["/etcdserverpb.KV/Range"] else { throw Missing() }
         for (key, end, isAllowed) in [

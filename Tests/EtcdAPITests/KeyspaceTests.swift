@@ -213,7 +213,7 @@ struct KeyspaceTests {
 
     @Test func bodiesOverTheLimit() async throws {
         let api = try EtcdFixture()
-        let size = EtcdHTTPHandler.bodyBytesMax
+        let size = EtcdHTTPHandler.maxBodyBytes
         let value = "value=" + String(repeating: "x", count: size - 6)
         #expect(try await api.put("/big", value).status == 201)
         let refused = try await api.put("/big", value + "x")

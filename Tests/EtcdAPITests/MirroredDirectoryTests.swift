@@ -53,14 +53,14 @@ struct MirroredDirectoryTests {
         clock.advance(milliseconds: 1_000_000)
         keyspace.expireDirectories()
         #expect(names() == ["/a"])
-        #expect(keyspace.directoryNode(Array("/a".utf8)).life == nil)
+        #expect(keyspace.directoryNode(Array("/a".utf8)).expiry == nil)
     }
 
     @Test(arguments: [Int64.min, -1, 0, .max])
     func extremeExpiryTimesAreAccepted(end: Int64) {
         mirror([], [put("dir/a", DirectoryMarker(end: end).value, at: 5)], at: 5)
         #expect(names() == ["/a"])
-        #expect(keyspace.directoryNode(Array("/a".utf8)).life?.expiration == end)
+        #expect(keyspace.directoryNode(Array("/a".utf8)).expiry?.expiration == end)
     }
 
     @Test(arguments: [
@@ -96,7 +96,7 @@ struct MirroredDirectoryTests {
     @Test func anOperationRoundTrips() throws {
         var note = V2WriteContext(action: .update, key: Array("/a b/\u{e9}".utf8) + [0xff], isRefresh: true)
         note.directory = KeyspaceNode(
-            key: note.key, kind: .directory(nodes: nil), life: KeyspaceExpiry(endsAt: 77, millisecondsLeft: 5),
+            key: note.key, kind: .directory(nodes: nil), expiry: KeyspaceExpiry(endsAt: 77, millisecondsLeft: 5),
             modifiedIndex: 0, createdIndex: 3)
         note.previous = KeyspaceNode(
             key: note.key, kind: .directory(nodes: nil), modifiedIndex: 3, createdIndex: 3)

@@ -18,7 +18,7 @@ struct TenantTests {
 
     init() throws {
         api = try EtcdFixture()
-        tenants = EtcdTenants(api.handler, bound: 2)
+        tenants = EtcdTenants(api.handler, maxTenants: 2)
     }
 
     /// Sends a request as a tenant, and returns the status and the whole body.
@@ -26,7 +26,7 @@ struct TenantTests {
     private func send(
         _ method: String, _ target: String, _ form: String = "", of tenant: Namespace
     ) async throws -> (status: Int, text: String) {
-        let answer = await tenants.answer(to: Self.call(method, target, form), of: tenant)
+        let answer = await tenants.respond(to: Self.call(method, target, form), of: tenant)
         return (answer.status.code, try await text(of: answer))
     }
 
@@ -79,7 +79,7 @@ struct TenantTests {
     @Test("A watch sees only its own tenant's events, and resumes from the reported index")
     func watches() async throws {
         try await send("PUT", "/v2/keys/k", "value=1", of: Self.red)
-        let answer = await tenants.answer(to: Self.call("GET", "/v2/keys/k?wait=true"), of: Self.red)
+        let answer = await tenants.respond(to: Self.call("GET", "/v2/keys/k?wait=true"), of: Self.red)
         let first = try #require(answer.headers[HeaderName("X-Etcd-Index")].flatMap { Int64($0) })
         #expect(first == api.registry.revision)
         try await send("PUT", "/v2/keys/k", "value=2", of: Self.blue)
@@ -112,7 +112,7 @@ struct TenantTests {
         var counters = EtcdCounters()
         tenants.add(to: &counters)
         #expect(counters.rememberedCreations == 0, "the note of a door that is closed")
-        let watch = await tenants.answer(to: Self.call("GET", "/v2/keys/k?wait=true"), of: Self.red)
+        let watch = await tenants.respond(to: Self.call("GET", "/v2/keys/k?wait=true"), of: Self.red)
         let refused = try await send("GET", "/v2/keys/", of: third)
         #expect(refused.status == 503 && refused.text.contains("namespaces: at most 2 can be active concurrently"))
         #expect(tenants.counts == counts(open: 2, dropped: 2, refused: 1))
@@ -143,7 +143,7 @@ struct TenantTests {
         }
         let tenants = start()
         func ask(_ tenants: EtcdTenants, _ method: String, _ form: String, _ tenant: Namespace) async throws -> String {
-            try await text(of: tenants.answer(to: Self.call(method, "/v2/keys/k", form), of: tenant))
+            try await text(of: tenants.respond(to: Self.call(method, "/v2/keys/k", form), of: tenant))
         }
         var created: [Namespace: Substring] = [:]
         for tenant in [Self.red, Self.blue, .default] {
@@ -174,7 +174,7 @@ struct TenantTests {
         try api.put("k")
         let revision = api.registry.revision
         let tenants = EtcdTenants(EtcdHTTPHandler(keyspace: api.keyspace, v3: api.v3))
-        _ = await tenants.answer(to: Self.call("GET", "/v2/keys/"), of: Self.red)
+        _ = await tenants.respond(to: Self.call("GET", "/v2/keys/"), of: Self.red)
         #expect(tenants.counts.open == 1 && api.registry.revision == revision)
     }
 

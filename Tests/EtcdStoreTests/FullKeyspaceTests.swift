@@ -33,7 +33,7 @@ struct FullKeyspaceTests {
     func keysAndDirectories() async throws {
         try await withProxy { proxy, probe in
             try await probe.put("/services/web/a", "10.0.0.1:80")
-            #expect(proxy.handler.counters.wide == FullKeyspace.Counts())
+            #expect(proxy.handler.counters.fullKeyspace == FullKeyspace.Counts())
             let read = try await proxy.http(.get, "/v2/keys/services/web/a")
             #expect(read.value("node", "value") == "10.0.0.1:80")
             let set = try await proxy.http(.put, "/v2/keys/services/web/b", "value=2&ttl=60")
@@ -62,7 +62,7 @@ struct FullKeyspaceTests {
             #expect(line.hasPrefix(#"{"action":"set","node":{"key":"/services/web/c","value":"3""#), "\(line)")
             #expect(try await proxy.http(.delete, "/v2/keys/services?recursive=true").status == 200)
             #expect(try await probe.range("/services").kvs.isEmpty)
-            let counts = try #require(proxy.handler.counters.wide)
+            let counts = try #require(proxy.handler.counters.fullKeyspace)
             #expect(counts.starts == 1 && counts.isFollowed && counts.refused == 0)
             // None of these keys is in the main mirror.
             #expect(proxy.fixture.content.allSatisfy { $0.key.starts(with: StoreFixture.prefix.utf8) })
@@ -120,7 +120,7 @@ struct FullKeyspaceTests {
             #expect(refused.status == 507 && refused.text.contains("too many keys outside /skydns/"))
             #expect(try await probe.range("/services").kvs.isEmpty)
             #expect(try await proxy.http(.put, "/v2/keys/skydns/local/skydns/x", "value=1").status == 201)
-            let counts = try #require(proxy.handler.counters.wide)
+            let counts = try #require(proxy.handler.counters.fullKeyspace)
             #expect(counts.overLimit == 1 && counts.refused == 3 && !counts.isFollowed)
         }
     }
@@ -145,7 +145,9 @@ struct FullKeyspaceTests {
     func idle() async throws {
         try await withProxy(idleMilliseconds: 500) { proxy, _ in
             _ = try await proxy.http(.put, "/v2/keys/a", "value=1")
-            try await proxy.fixture.until("an idle copy's end") { proxy.handler.counters.wide?.isFollowed == false }
+            try await proxy.fixture.until("an idle copy's end") {
+                proxy.handler.counters.fullKeyspace?.isFollowed == false
+            }
             #expect(try await proxy.http(.get, "/v2/keys/a").value("node", "value") == "1")
             let waiting = await proxy.begin(.get, "/v2/keys/a?wait=true")
             guard case .events(let events) = waiting.body else {
@@ -153,10 +155,12 @@ struct FullKeyspaceTests {
                 return
             }
             try await Task.sleep(for: .milliseconds(2500))
-            #expect(proxy.handler.counters.wide?.isFollowed == true, "somebody waits")
+            #expect(proxy.handler.counters.fullKeyspace?.isFollowed == true, "somebody waits")
             events.cancel()
-            try await proxy.fixture.until("an idle copy's end") { proxy.handler.counters.wide?.isFollowed == false }
-            #expect(proxy.handler.counters.wide?.starts == 2)
+            try await proxy.fixture.until("an idle copy's end") {
+                proxy.handler.counters.fullKeyspace?.isFollowed == false
+            }
+            #expect(proxy.handler.counters.fullKeyspace?.starts == 2)
         }
     }
 }

@@ -18,7 +18,7 @@ final class ProxyFixture: Sendable {
     private let task: Task<Void, any Error>
     /// Expires directories, as the server does.
     private let directories: Task<Void, Never>
-    private let wide: Task<Void, Never>
+    private let fullKeyspace: Task<Void, Never>
 
     init(
         _ endpoints: [EtcdStoreConfiguration.Endpoint], credentials: EtcdStoreConfiguration.Credentials? = nil,
@@ -26,7 +26,7 @@ final class ProxyFixture: Sendable {
         adjust: @escaping @Sendable (inout EtcdStoreConfiguration) -> Void = { _ in }
     ) async throws {
         fixture = try StoreFixture(endpoints, credentials: credentials) {
-            $0.places = Keyspace.places(below: $0.prefix)
+            $0.places = Keyspace.keyMappings(below: $0.prefix)
             adjust(&$0)
         }
         let store = fixture.store
@@ -37,12 +37,12 @@ final class ProxyFixture: Sendable {
             }
         }
         let registry = fixture.registry
-        let wide = FullKeyspace(
+        let fullKeyspace = FullKeyspace(
             besides: Array(StoreFixture.prefix.utf8), clock: .system, idleMilliseconds: wideIdleMilliseconds,
             revision: { registry.revision }
         ) {
             var configuration = EtcdStoreConfiguration(endpoints: endpoints, prefix: Array("/".utf8))
-            configuration.places = FullKeyspace.places(besides: Array(StoreFixture.prefix.utf8))
+            configuration.places = FullKeyspace.keyMappings(besides: Array(StoreFixture.prefix.utf8))
             configuration.keysMax = wideKeysMax
             configuration.proxiesCalls = false
             adjust(&configuration)
@@ -61,8 +61,8 @@ final class ProxyFixture: Sendable {
                 isOverLimit: { store.isOverLimit },
                 show: { _ = await store.waitForRevision($0, milliseconds: 1_000) })
         }
-        self.wide = Task { await wide.run() }
-        handler = EtcdHTTPHandler(keyspace: keyspace, proxy: fixture.store.proxyRoutes, wide: wide)
+        self.fullKeyspace = Task { await fullKeyspace.run() }
+        handler = EtcdHTTPHandler(keyspace: keyspace, proxy: fixture.store.proxyRoutes, fullKeyspace: fullKeyspace)
         let server = try await EtcdServer.bind(
             configuration: EtcdServerConfiguration(addresses: [.init(host: "127.0.0.1", port: 0)]), handler: handler,
             routes: handler.routes)
@@ -73,14 +73,14 @@ final class ProxyFixture: Sendable {
     deinit {
         task.cancel()
         directories.cancel()
-        wide.cancel()
+        fullKeyspace.cancel()
     }
 
     func stop() async {
         directories.cancel()
         await directories.value
-        wide.cancel()
-        await wide.value
+        fullKeyspace.cancel()
+        await fullKeyspace.value
         task.cancel()
         _ = await task.result
         await fixture.stop()

@@ -80,7 +80,7 @@ struct ClusterTenantTests {
     private static let place = "/skydns/_regdns/tenants/team%2F%C3%A9/"
 
     private static func configure(_ configuration: inout EtcdStoreConfiguration) {
-        configuration.places = Keyspace.places(below: configuration.prefix)
+        configuration.places = Keyspace.keyMappings(below: configuration.prefix)
         configuration.tenants = EtcdStoreConfiguration.tenants(below: configuration.prefix)
     }
 
@@ -171,7 +171,7 @@ struct ClusterTenantTests {
         let keyspace = Keyspace(registry: fixture.registry, writer: fixture.store, numbers: .clusters)
         let tenants = EtcdTenants(EtcdHTTPHandler(keyspace: keyspace, proxy: fixture.store.proxyRoutes))
         func send(_ method: String, _ target: String, _ form: String = "") async -> HTTPResponse {
-            await tenants.answer(
+            await tenants.respond(
                 to: HTTPCall(
                     method: RequestMethod(method), target: target,
                     headers: [.contentType: "application/x-www-form-urlencoded"], body: Array(form.utf8)),

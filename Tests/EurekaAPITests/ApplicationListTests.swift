@@ -49,7 +49,7 @@ struct ApplicationListTests {
             ("<applications>", "returned invalid XML"),
         ])
     func faults(text: String, reason: String) {
-        let fault = #expect(throws: ApplicationList.Fault.self) { try ApplicationList(parsing: Array(text.utf8)) }
+        let fault = #expect(throws: ApplicationList.ParseError.self) { try ApplicationList(parsing: Array(text.utf8)) }
         #expect(fault?.reason.hasPrefix(reason) == true, "\(fault?.reason ?? "")")
     }
 
@@ -79,10 +79,10 @@ struct ApplicationListTests {
         let fixture = try EurekaFixture()
         try await fixture.register("WEB", "i1")
         try await fixture.register("WEB", "i2")
-        _ = await fixture.ask(.put, "/eureka/apps/WEB/i2/status?value=OUT_OF_SERVICE")
+        _ = await fixture.send(.put, "/eureka/apps/WEB/i2/status?value=OUT_OF_SERVICE")
         for accept in ["application/json", "application/xml"] {
-            let answer = await fixture.ask(.get, "/eureka/apps", headers: [.accept: accept])
-            let list = try ApplicationList(parsing: answer.bytes)
+            let response = await fixture.send(.get, "/eureka/apps", headers: [.accept: accept])
+            let list = try ApplicationList(parsing: response.bytes)
             #expect(list.hash == ApplicationList.hash(of: list.instances))
             #expect(
                 list.instances.compactMap { $0.registration?.instance?.status }.sorted() == ["OUT_OF_SERVICE", "UP"])

@@ -21,7 +21,7 @@ struct CrossAPITests {
             let body =
                 #"{"service_name":"web","instance_id":"n1","metadata":{"a":[1]},"#
                 + #""endpoint":{"type":"\#(type)","value":"\#(value)"}}"#
-            #expect(await fixture.ask(.post, "/api/v1/instances", body).status == .created)
+            #expect(await fixture.send(.post, "/api/v1/instances", body).status == .created)
             let view = try #require(try await fixture.instance("WEB", "n1"), "\(value)")
             #expect(view.at("hostName")?.stringValue == host)
             #expect(view.at("ipAddr")?.stringValue == host)
@@ -33,10 +33,10 @@ struct CrossAPITests {
         }
         #expect(try await fixture.json("/eureka/apps/web").at("application.instance")?.arrayValue?.count == 1)
         // Eureka clients can renew it, take it out of service and restore it.
-        #expect(await fixture.ask(.put, "/eureka/apps/WEB/n1?lastDirtyTimestamp=5").status == .ok)
-        #expect(await fixture.ask(.put, "/eureka/apps/WEB/n1/status?value=OUT_OF_SERVICE").status == .ok)
+        #expect(await fixture.send(.put, "/eureka/apps/WEB/n1?lastDirtyTimestamp=5").status == .ok)
+        #expect(await fixture.send(.put, "/eureka/apps/WEB/n1/status?value=OUT_OF_SERVICE").status == .ok)
         #expect(fixture.registry.instances(namespace: .default).map(\.isAnswered) == [false])
-        #expect(await fixture.ask(.delete, "/eureka/apps/WEB/n1/status").status == .ok)
+        #expect(await fixture.send(.delete, "/eureka/apps/WEB/n1/status").status == .ok)
         let entry = try #require(fixture.registry.entry(namespace: .default, id: "n1"))
         #expect(entry.instance?.status == "UP")
         #expect(entry.instance?.origin == "amalgam8")
@@ -48,22 +48,22 @@ struct CrossAPITests {
         let fixture = try EurekaFixture()
         func services() -> [String] { fixture.registry.serviceNames(namespace: .default) }
         try await fixture.register("WEB", "i1")
-        _ = await fixture.ask(.put, "/eureka/apps/WEB/i1/status?value=OUT_OF_SERVICE")
-        #expect(await fixture.ask(.put, "/eureka/apps/WEB/i1").status == .ok)
+        _ = await fixture.send(.put, "/eureka/apps/WEB/i1/status?value=OUT_OF_SERVICE")
+        #expect(await fixture.send(.put, "/eureka/apps/WEB/i1").status == .ok)
         let native = #"{"service_name":"web","endpoint":{"type":"tcp","value":"10.0.0.1:80"}}"#
-        #expect(await fixture.ask(.post, "/api/v1/instances", native).status == .created)
+        #expect(await fixture.send(.post, "/api/v1/instances", native).status == .created)
         #expect(services() == ["WEB", "web"])
         // The 404 makes the client register again.
-        #expect(await fixture.ask(.put, "/eureka/apps/WEB/i1").status == .notFound)
+        #expect(await fixture.send(.put, "/eureka/apps/WEB/i1").status == .notFound)
         try await fixture.register("WEB", "i1")
         #expect(services() == ["web"])
-        #expect(await fixture.ask(.put, "/eureka/apps/WEB/i1").status == .ok)
+        #expect(await fixture.send(.put, "/eureka/apps/WEB/i1").status == .ok)
         #expect(try await fixture.status("WEB", "i1") == "OUT_OF_SERVICE")
         let changes = try await fixture.json("/eureka/apps/delta").at("applications.application")?.arrayValue
         #expect(changes?.count == 1)
         let instances = changes?.first?.member("instance")?.arrayValue ?? []
         #expect(instances.map { $0.member("actionType")?.stringValue } == ["ADDED", "ADDED"])
-        #expect(await fixture.ask(.delete, "/eureka/apps/WEB/i1").status == .ok)
+        #expect(await fixture.send(.delete, "/eureka/apps/WEB/i1").status == .ok)
     }
 
     @Test("A SkyDNS value can be read, renewed and deleted, but not changed")
@@ -78,11 +78,11 @@ struct CrossAPITests {
         let id = try #require(list.at("application.instance.0.instanceId")?.stringValue)
         #expect(list.at("application.instance.0.ipAddr")?.stringValue == "10.0.0.9")
         #expect(list.at("application.instance.0.port.$")?.int64Value == 5432)
-        #expect(await fixture.ask(.put, "/eureka/apps/EAST/\(id)").status == .ok)
-        let refused = await fixture.ask(.put, "/eureka/apps/EAST/\(id)/status?value=DOWN")
+        #expect(await fixture.send(.put, "/eureka/apps/EAST/\(id)").status == .ok)
+        let refused = await fixture.send(.put, "/eureka/apps/EAST/\(id)/status?value=DOWN")
         #expect(refused.status == .conflict)
         #expect(refused.text.contains("written through the etcd API"))
-        #expect(await fixture.ask(.delete, "/eureka/apps/EAST/\(id)").status == .ok)
+        #expect(await fixture.send(.delete, "/eureka/apps/EAST/\(id)").status == .ok)
         #expect(fixture.registry.instances(namespace: .default).isEmpty)
     }
 
@@ -111,7 +111,7 @@ struct CrossAPITests {
     func endpoint(name: String, address: String, endpoint: String, host: ServiceHost) async throws {
         let fixture = try EurekaFixture()
         let body = #"{"instance":{"hostName":"\#(name)","ipAddr":"\#(address)","port":8080}}"#
-        #expect(await fixture.ask(.post, "/eureka/apps/web", body).status == .noContent)
+        #expect(await fixture.send(.post, "/eureka/apps/web", body).status == .noContent)
         let registration = try #require(fixture.registry.instances(namespace: .default).first?.registration)
         #expect(registration.instance?.endpoint == endpoint)
         #expect(registration.host == host)
@@ -123,20 +123,20 @@ struct CrossAPITests {
         let fixture = try EurekaFixture()
         let amalgam8 = "/api/eureka/default/v2"
         try await fixture.register("Web", "i1", #","metadata":{}"#, at: amalgam8)
-        #expect(await fixture.ask(.put, "/eureka/apps/WEB/i1").status == .ok)
-        #expect(await fixture.ask(.put, "\(amalgam8)/apps/Web/i1").status == .ok)
-        #expect(await fixture.ask(.put, "\(amalgam8)/apps/WEB/i1").status == .gone)
-        #expect(await fixture.ask(.put, "\(amalgam8)/apps/Web/i1/status?value=OUT_OF_SERVICE").status == .ok)
+        #expect(await fixture.send(.put, "/eureka/apps/WEB/i1").status == .ok)
+        #expect(await fixture.send(.put, "\(amalgam8)/apps/Web/i1").status == .ok)
+        #expect(await fixture.send(.put, "\(amalgam8)/apps/WEB/i1").status == .gone)
+        #expect(await fixture.send(.put, "\(amalgam8)/apps/Web/i1/status?value=OUT_OF_SERVICE").status == .ok)
         #expect(try await fixture.status("WEB", "i1") == "OUT_OF_SERVICE")
         // Amalgam8 suspends the lease while out of service, and a change through Netflix's dialect does not resume it.
-        _ = await fixture.ask(.put, "/eureka/apps/WEB/i1/metadata?a=1")
+        _ = await fixture.send(.put, "/eureka/apps/WEB/i1/metadata?a=1")
         fixture.clock.advance(milliseconds: 3_600_000)
         _ = fixture.registry.expireDue()
         #expect(try await fixture.status("WEB", "i1") == "OUT_OF_SERVICE")
-        let xml = await fixture.ask(.get, "\(amalgam8)/apps/Web/i1", headers: [.accept: "application/xml"])
+        let xml = await fixture.send(.get, "\(amalgam8)/apps/Web/i1", headers: [.accept: "application/xml"])
         #expect(xml.text.contains("<app>Web</app>"))
-        #expect(await fixture.ask(.delete, "/eureka/apps/WEB/i1").status == .ok)
-        #expect(await fixture.ask(.delete, "\(amalgam8)/apps/Web/i1").status == .gone)
+        #expect(await fixture.send(.delete, "/eureka/apps/WEB/i1").status == .ok)
+        #expect(await fixture.send(.delete, "\(amalgam8)/apps/Web/i1").status == .gone)
     }
 
     /// Treats every token as a namespace name.
@@ -157,8 +157,8 @@ struct CrossAPITests {
             ("one", "Basic x", 401), ("", nil, 401), ("", "Bearer one", 200),
         ] as [(String, String?, Int)] {
             let headers: HTTPFields = field.map { [.authorization: $0] } ?? [:]
-            let answer = await fixture.ask(.get, "/api/eureka/\(path)/v2/apps/web/i1", headers: headers)
-            #expect(answer.status.code == status, "\(path) \(field ?? "")")
+            let response = await fixture.send(.get, "/api/eureka/\(path)/v2/apps/web/i1", headers: headers)
+            #expect(response.status.code == status, "\(path) \(field ?? "")")
         }
     }
 }

@@ -1,4 +1,5 @@
 import JSON
+import Metrics
 import RegdnsTestKit
 import RegistryStore
 import Testing
@@ -39,10 +40,10 @@ struct DeltaTests {
         let whole = try await fixture.json("/eureka/apps")
         client.read(whole, isWhole: true)
         #expect(client.statuses == ["WEB/i1": "UP", "WEB/i2": "UP"])
-        _ = await fixture.ask(.put, "/eureka/apps/WEB/i1/status?value=DOWN")
-        _ = await fixture.ask(.delete, "/eureka/apps/WEB/i2")
+        _ = await fixture.send(.put, "/eureka/apps/WEB/i1/status?value=DOWN")
+        _ = await fixture.send(.delete, "/eureka/apps/WEB/i2")
         try await fixture.register("db", "i3")
-        _ = await fixture.ask(
+        _ = await fixture.send(
             .post, "/api/v1/instances", #"{"service_name":"n","endpoint":{"type":"tcp","value":"10.0.0.1:1"}}"#)
         let changes = try await fixture.json("/eureka/apps/delta")
         client.read(changes, isWhole: false)
@@ -108,7 +109,7 @@ struct DeltaTests {
         try await fixture.register("web", "i2")
         var client = Client()
         client.read(try await fixture.json("/eureka/apps"), isWhole: true)
-        _ = await fixture.ask(.delete, "/eureka/apps/WEB/i2")
+        _ = await fixture.send(.delete, "/eureka/apps/WEB/i2")
         try churn(DeltaLog.maxChanges + 1, in: Namespace("other"), fixture.registry)
         for number in 0...DeltaLog.maxChanges { try put("\(number)", at: "/counter", in: .default, fixture.registry) }
         try fixture.registry.compact(through: fixture.registry.revision)
@@ -122,7 +123,7 @@ struct DeltaTests {
     func memoryLimit() async throws {
         let fixture = try EurekaFixture()
         let padding = String(repeating: "x", count: 200_000)
-        for port in 1...(DeltaLog.bytesMax / padding.utf8.count + 2) {
+        for port in 1...(DeltaLog.maxBytes / padding.utf8.count + 2) {
             let value = #"{"host":"10.0.0.1","port":\#(port),"padding":"\#(padding)"}"#
             try put(value, at: "/skydns/local/skydns/busy/one", in: .default, fixture.registry)
         }

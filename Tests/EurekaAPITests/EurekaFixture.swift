@@ -40,7 +40,7 @@ struct EurekaFixture {
             warnings: WarningLimiter(now: { 0 }), logger: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })
     }
 
-    func ask(
+    func send(
         _ method: RequestMethod, _ target: String, _ body: String? = nil, headers: HTTPFields = [:]
     ) async -> HTTPResponse {
         var headers = headers
@@ -52,8 +52,8 @@ struct EurekaFixture {
 
     /// Registers an instance as JSON. `more` holds extra fields and starts with a comma.
     func register(_ app: String, _ id: String, _ more: String = "", at prefix: String = "/eureka") async throws {
-        let answer = await ask(.post, "\(prefix)/apps/\(app)", Self.body(app, id, more))
-        try #require(answer.status == .noContent, "\(answer.text)")
+        let response = await send(.post, "\(prefix)/apps/\(app)", Self.body(app, id, more))
+        try #require(response.status == .noContent, "\(response.text)")
     }
 
     static func body(_ app: String, _ id: String, _ more: String = "") -> String {
@@ -64,15 +64,15 @@ struct EurekaFixture {
 
     /// Sends a GET request and parses the JSON response.
     func json(_ target: String) async throws -> JSONValue {
-        let answer = await ask(.get, target, headers: [.accept: "application/json"])
-        try #require(answer.status == .ok, "\(answer.text)")
-        return try JSONValue.parse(answer.bytes)
+        let response = await send(.get, target, headers: [.accept: "application/json"])
+        try #require(response.status == .ok, "\(response.text)")
+        return try JSONValue.parse(response.bytes)
     }
 
     /// Returns an instance as Netflix clients see it; nil if it does not exist.
     func instance(_ app: String, _ id: String) async throws -> JSONValue? {
-        let answer = await ask(.get, "/eureka/apps/\(app)/\(id)", headers: [.accept: "application/json"])
-        return answer.status == .ok ? try JSONValue.parse(answer.bytes).member("instance") : nil
+        let response = await send(.get, "/eureka/apps/\(app)/\(id)", headers: [.accept: "application/json"])
+        return response.status == .ok ? try JSONValue.parse(response.bytes).member("instance") : nil
     }
 
     func status(_ app: String, _ id: String) async throws -> String? {

@@ -9,7 +9,7 @@ struct EurekaResponseLimitTests {
     func lists(path: String) async throws {
         let fixture = try EurekaFixture()
         try await fixture.register("WEB", "one")
-        let answer = await ResponseLimit.$bytes.withValue(100) { await fixture.ask(.get, "/eureka/\(path)") }
-        #expect(answer.status == .badRequest)
+        let response = await ResponseLimit.$bytes.withValue(100) { await fixture.send(.get, "/eureka/\(path)") }
+        #expect(response.status == .badRequest)
     }
 }

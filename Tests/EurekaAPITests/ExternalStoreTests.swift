@@ -31,12 +31,12 @@ struct ExternalStoreTests {
                 (RequestMethod.get, "/apps"), (.get, "/apps/WEB"), (.get, "/apps/WEB/i1"), (.get, "/vips/a"),
                 (.get, "/instances/i1"), (.put, "/apps/WEB/i1"), (.delete, "/apps/WEB/i1"),
             ] {
-                let answer = await fixture.ask(method, prefix + path)
-                #expect(answer.status == .serviceUnavailable, "\(method) \(prefix)\(path)")
-                #expect(answer.headers[.retryAfter] == "1")
+                let response = await fixture.send(method, prefix + path)
+                #expect(response.status == .serviceUnavailable, "\(method) \(prefix)\(path)")
+                #expect(response.headers[.retryAfter] == "1")
             }
         }
-        #expect(await fixture.ask(.get, "/eureka/apps/delta").status == .serviceUnavailable)
+        #expect(await fixture.send(.get, "/eureka/apps/delta").status == .serviceUnavailable)
     }
 
     @Test("An instance that another node has just registered is found", arguments: ["WEB:i1", "web:i1"])
@@ -46,11 +46,11 @@ struct ExternalStoreTests {
             (.put, "/apps/WEB/i1/status?value=DOWN"), (.put, "/apps/WEB/i1/metadata?a=1"),
         ] {
             let fixture = try EurekaFixture { Self.ahead($0, instance: id) }
-            #expect(await fixture.ask(method, "/eureka" + path).status == .ok, "\(method) \(path)")
-            #expect(await fixture.ask(method, "/eureka/apps/WEB/i2").status == .notFound, "\(method)")
+            #expect(await fixture.send(method, "/eureka" + path).status == .ok, "\(method) \(path)")
+            #expect(await fixture.send(method, "/eureka/apps/WEB/i2").status == .notFound, "\(method)")
         }
         let fixture = try EurekaFixture { Self.ahead($0, instance: id) }
         let app = String(id.prefix { $0 != ":" })
-        #expect(await fixture.ask(.put, "/api/eureka/default/v2/apps/\(app)/i1").status == .ok)
+        #expect(await fixture.send(.put, "/api/eureka/default/v2/apps/\(app)/i1").status == .ok)
     }
 }

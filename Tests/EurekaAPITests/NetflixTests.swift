@@ -14,7 +14,7 @@ struct NetflixTests {
         let fixture = try EurekaFixture()
         try await fixture.register(
             "web", "i1", #","countryId":1,"metadata":{"a_b":"1","$x":"<2>"},"homePageUrl":"http://h1/""#, at: prefix)
-        let xml = await fixture.ask(.get, "\(prefix)/apps/WEB/i1")
+        let xml = await fixture.send(.get, "\(prefix)/apps/WEB/i1")
         #expect(xml.headers[.contentType] == "application/xml; charset=utf-8")
         let instance = try XMLReader.parse(xml.bytes)
         let texts = Dictionary(uniqueKeysWithValues: instance.children.map { ($0.name, $0.text) })
@@ -50,8 +50,8 @@ struct NetflixTests {
     func bodies(body: String) async throws {
         let fixture = try EurekaFixture()
         let type = body.contains("<") ? "application/xml" : "application/json"
-        let answer = await fixture.ask(.post, "/eureka/apps/web", body, headers: [.contentType: type])
-        #expect(answer.status == .noContent, "\(answer.text)")
+        let response = await fixture.send(.post, "/eureka/apps/web", body, headers: [.contentType: type])
+        #expect(response.status == .noContent, "\(response.text)")
         let view = try #require(try await fixture.instance("WEB", "h"))
         #expect(view.at("port.$")?.int64Value == 80)
         #expect(view.at("port.@enabled")?.stringValue == "true")
@@ -82,11 +82,11 @@ struct NetflixTests {
         ])
     func refusals(body: String, reason: String) async throws {
         let fixture = try EurekaFixture()
-        let answer = await fixture.ask(.post, "/eureka/apps/web", body)
-        #expect(answer.status == .badRequest)
-        #expect(answer.text.contains(reason), "\(answer.text)")
-        #expect(answer.headers[.contentType] == "text/plain; charset=utf-8")
-        let type = await fixture.ask(.post, "/eureka/apps/web", "x", headers: [.contentType: "text/plain"])
+        let response = await fixture.send(.post, "/eureka/apps/web", body)
+        #expect(response.status == .badRequest)
+        #expect(response.text.contains(reason), "\(response.text)")
+        #expect(response.headers[.contentType] == "text/plain; charset=utf-8")
+        let type = await fixture.send(.post, "/eureka/apps/web", "x", headers: [.contentType: "text/plain"])
         #expect(type.status == .unsupportedMediaType)
     }
 
@@ -94,7 +94,7 @@ struct NetflixTests {
     func renewing() async throws {
         let fixture = try EurekaFixture()
         let target = "/eureka/apps/WEB/i1"
-        let unknown = await fixture.ask(.put, target)
+        let unknown = await fixture.send(.put, target)
         #expect(unknown.status == .notFound)
         // Spring's client would parse a body as an instance.
         #expect(unknown.bytes.isEmpty)
@@ -105,26 +105,26 @@ struct NetflixTests {
         ] {
             fixture.clock.advance(milliseconds: 15_000)
             _ = fixture.registry.expireDue()
-            #expect(await fixture.ask(.put, target + query).status.code == status, "\(query)")
+            #expect(await fixture.send(.put, target + query).status.code == status, "\(query)")
             // A 400 renews nothing. The other requests do, as in Netflix's server.
-            if status == 400 { _ = await fixture.ask(.put, target) }
+            if status == 400 { _ = await fixture.send(.put, target) }
         }
         #expect(try await fixture.status("web", "i1") == "UP")
         fixture.clock.advance(milliseconds: 21_000)
         _ = fixture.registry.expireDue()
-        #expect(await fixture.ask(.put, target).status == .notFound)
-        #expect(await fixture.ask(.delete, target).status == .notFound)
+        #expect(await fixture.send(.put, target).status == .notFound)
+        #expect(await fixture.send(.delete, target).status == .notFound)
     }
 
     @Test("A status override survives re-registration until it is removed")
     func override() async throws {
         let fixture = try EurekaFixture()
         let target = "/eureka/apps/web/i1"
-        #expect(await fixture.ask(.put, "\(target)/status?value=UP").status == .notFound)
+        #expect(await fixture.send(.put, "\(target)/status?value=UP").status == .notFound)
         try await fixture.register("WEB", "i1")
-        #expect(await fixture.ask(.put, "\(target)/status").status == .badRequest)
-        #expect(await fixture.ask(.put, "\(target)/status?value=odd").status == .badRequest)
-        #expect(await fixture.ask(.put, "\(target)/status?value=OUT_OF_SERVICE").status == .ok)
+        #expect(await fixture.send(.put, "\(target)/status").status == .badRequest)
+        #expect(await fixture.send(.put, "\(target)/status?value=odd").status == .badRequest)
+        #expect(await fixture.send(.put, "\(target)/status?value=OUT_OF_SERVICE").status == .ok)
         var view = try #require(try await fixture.instance("WEB", "i1"))
         #expect(view.at("status")?.stringValue == "OUT_OF_SERVICE")
         #expect(view.at("overriddenstatus")?.stringValue == "OUT_OF_SERVICE")
@@ -136,15 +136,15 @@ struct NetflixTests {
         try await fixture.register("WEB", "i1", #","status":"DOWN""#)
         #expect(try await fixture.status("WEB", "i1") == "DOWN")
         try await fixture.register("WEB", "i1", #","status":"UP""#)
-        #expect(await fixture.ask(.delete, "\(target)/status?value=UP").status == .ok)
+        #expect(await fixture.send(.delete, "\(target)/status?value=UP").status == .ok)
         view = try #require(try await fixture.instance("WEB", "i1"))
         #expect(view.at("status")?.stringValue == "UP")
         #expect(view.at("overriddenstatus")?.stringValue == "UNKNOWN")
         // Without a value, the next renewal makes the client register again.
-        _ = await fixture.ask(.put, "\(target)/status?value=OUT_OF_SERVICE")
-        #expect(await fixture.ask(.delete, "\(target)/status").status == .ok)
+        _ = await fixture.send(.put, "\(target)/status?value=OUT_OF_SERVICE")
+        #expect(await fixture.send(.delete, "\(target)/status").status == .ok)
         #expect(try await fixture.status("WEB", "i1") == "UNKNOWN")
-        #expect(await fixture.ask(.put, target).status == .notFound)
+        #expect(await fixture.send(.put, target).status == .notFound)
         try await fixture.register("WEB", "i1")
         #expect(try await fixture.status("WEB", "i1") == "UP")
         #expect(fixture.registry.instances(namespace: .default).map(\.isAnswered) == [true])
@@ -154,7 +154,7 @@ struct NetflixTests {
     func leaseOfOverridden() async throws {
         let fixture = try EurekaFixture()
         try await fixture.register("WEB", "i1")
-        _ = await fixture.ask(.put, "/eureka/apps/WEB/i1/status?value=OUT_OF_SERVICE")
+        _ = await fixture.send(.put, "/eureka/apps/WEB/i1/status?value=OUT_OF_SERVICE")
         fixture.clock.advance(milliseconds: 91_000)
         _ = fixture.registry.expireDue()
         #expect(try await fixture.instance("WEB", "i1") == nil)
@@ -164,12 +164,12 @@ struct NetflixTests {
     func metadata() async throws {
         let fixture = try EurekaFixture()
         try await fixture.register("WEB", "i1", #","metadata":{"a":"1","b":"2"}"#)
-        let answer = await fixture.ask(.put, "/eureka/apps/WEB/i1/metadata?b=3&c=%C3%A9+x&amalgam8.tags=v1,v2")
-        #expect(answer.status == .ok)
+        let response = await fixture.send(.put, "/eureka/apps/WEB/i1/metadata?b=3&c=%C3%A9+x&amalgam8.tags=v1,v2")
+        #expect(response.status == .ok)
         let view = try #require(try await fixture.instance("WEB", "i1"))
         #expect(["a", "b", "c"].map { view.at("metadata.\($0)")?.stringValue } == ["1", "3", "é x"])
         #expect(fixture.registry.instances(namespace: .default).first?.instance?.tags == ["v1", "v2"])
-        #expect(await fixture.ask(.put, "/eureka/apps/WEB/i2/metadata?a=1").status == .notFound)
+        #expect(await fixture.send(.put, "/eureka/apps/WEB/i2/metadata?a=1").status == .notFound)
     }
 
     @Test("A trailing slash is ignored", arguments: ["/eureka", "/eureka/v2"])
@@ -177,11 +177,11 @@ struct NetflixTests {
         let fixture = try EurekaFixture()
         try await fixture.register("WEB", "i1")
         for path in ["apps/WEB/", "apps/WEB/i1/", "apps/delta/", "instances/i1/"] {
-            #expect(await fixture.ask(.get, "\(prefix)/\(path)").status == .ok, "\(path)")
+            #expect(await fixture.send(.get, "\(prefix)/\(path)").status == .ok, "\(path)")
         }
-        #expect(await fixture.ask(.put, "\(prefix)/apps/WEB/i1/").status == .ok)
-        #expect(await fixture.ask(.delete, "\(prefix)/apps/WEB/i1/").status == .ok)
-        #expect(await fixture.ask(.get, "\(prefix)/apps/WEB/").status == .notFound)
+        #expect(await fixture.send(.put, "\(prefix)/apps/WEB/i1/").status == .ok)
+        #expect(await fixture.send(.delete, "\(prefix)/apps/WEB/i1/").status == .ok)
+        #expect(await fixture.send(.get, "\(prefix)/apps/WEB/").status == .notFound)
     }
 
     @Test("Application names and VIP addresses are case-insensitive")
@@ -205,10 +205,10 @@ struct NetflixTests {
             #expect(list.at("applications.application")?.arrayValue?.count == count, "\(target)")
         }
         for target in ["vips/none", "svips/vip1", "apps/none", "instances/none", "apps/db/i2"] {
-            #expect(await fixture.ask(.get, "/eureka/" + target).status == .notFound, "\(target)")
+            #expect(await fixture.send(.get, "/eureka/" + target).status == .notFound, "\(target)")
         }
         #expect(try await fixture.json("/eureka/instances/i2").at("instance.app")?.stringValue == "WEB")
-        #expect(await fixture.ask(.delete, "/eureka/apps/WEB/i1").status == .ok)
+        #expect(await fixture.send(.delete, "/eureka/apps/WEB/i1").status == .ok)
         #expect(try await fixture.instance("web", "i1") == nil)
     }
 
@@ -218,13 +218,13 @@ struct NetflixTests {
         let odd = #"{"a":{"@x y<":"1","@k":"2","@k":"3","@":"4","@b:c":"5"},"@class":"d","@class":"e","leaseInfo":"6"}"#
         try await fixture.register("WEB", "i1", #","metadata":\#(odd)"#)
         let place = #"{"instanceId":"i2","hostName":"h","ipAddr":"10.0.0.1","dataCenterInfo":{"metadata":\#(odd)}}"#
-        #expect(await fixture.ask(.post, "/eureka/apps/WEB", #"{"instance":\#(place)}"#).status == .noContent)
+        #expect(await fixture.send(.post, "/eureka/apps/WEB", #"{"instance":\#(place)}"#).status == .noContent)
         let native =
             #"{"service_name":"web","instance_id":"n1","metadata":\#(odd),"endpoint":{"type":"tcp","value":"h:1"}}"#
-        #expect(await fixture.ask(.post, "/api/v1/instances", native).status == .created)
+        #expect(await fixture.send(.post, "/api/v1/instances", native).status == .created)
         for path in ["/eureka/apps", "/eureka/apps/delta", "/api/eureka/default/v2/apps"] {
-            let answer = await fixture.ask(.get, path, headers: [.accept: "application/xml"])
-            let list = try XMLReader.parse(answer.bytes)
+            let response = await fixture.send(.get, path, headers: [.accept: "application/xml"])
+            let list = try XMLReader.parse(response.bytes)
             let instances = list.children.flatMap(\.children).filter { $0.name == "instance" }
             #expect(instances.count == 3, "\(path)")
             guard path.hasPrefix("/eureka") else { continue }
@@ -243,8 +243,9 @@ struct NetflixTests {
             let body =
                 "<instance>\n <hostName>h</hostName>\n <ipAddr>10.0.0.1</ipAddr>\n <metadata>\(metadata)</metadata>\n"
                 + "</instance>"
-            let answer = await fixture.ask(.post, "/eureka/apps/web", body, headers: [.contentType: "application/xml"])
-            #expect(answer.status == .noContent, "\(answer.text)")
+            let response = await fixture.send(
+                .post, "/eureka/apps/web", body, headers: [.contentType: "application/xml"])
+            #expect(response.status == .noContent, "\(response.text)")
             let stored = try #require(fixture.registry.instances(namespace: .default).first?.instance?.metadata)
             var members: [(String, JSONValue)] = []
             if case .object(let found) = try JSONValue.parse(stored) { members = found }
@@ -270,8 +271,8 @@ struct NetflixTests {
     func credentials() async throws {
         let fixture = try EurekaFixture()
         for (field, status) in [("Basic dTpw", 200), ("Bearer default", 200), ("Bearer x", 401), ("Digest x", 401)] {
-            let answer = await fixture.ask(.get, "/eureka/apps", headers: [.authorization: field])
-            #expect(answer.status.code == status, "\(field)")
+            let response = await fixture.send(.get, "/eureka/apps", headers: [.authorization: field])
+            #expect(response.status.code == status, "\(field)")
         }
     }
 }

@@ -8,6 +8,8 @@ import HTTPServer
 import Logging
 import RegdnsTestKit
 import RegistryStore
+import ServerRuntime
+import Settings
 import Testing
 
 @testable import regdns

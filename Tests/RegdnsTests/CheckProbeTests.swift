@@ -4,7 +4,6 @@ import NIOPosix
 import Testing
 
 @testable import ConsulAPI
-@testable import regdns
 
 @Suite("Health check probes", .timeLimit(.minutes(1)))
 struct CheckProbeTests {
@@ -21,7 +20,7 @@ struct CheckProbeTests {
         let probe = try #require(ActiveCheck(check))
         // Which side closes first is a race, so the probe is repeated.
         for _ in 0..<200 {
-            let outcome = await CheckProbe().ask(probe)
+            let outcome = await CheckProbe().run(probe)
             try #require(outcome.status == .passing, "\(outcome.output)")
         }
     }

@@ -1,7 +1,7 @@
 import Logging
 import Testing
 
-@testable import regdns
+@testable import ConsulAPI
 
 @Suite("The key that signs loopback checks")
 struct CheckSigningKeyTests {

@@ -1,5 +1,7 @@
+import Settings
 import Testing
 
+@testable import EtcdAPI
 @testable import regdns
 
 @Suite("Advertised etcd client URLs")
@@ -12,7 +14,7 @@ struct ClientURLTests {
     func urls(text: String, url: String) throws {
         let settings = try ServeSettings(
             SettingValues(.server, flags: ["etcd-advertise": [text, "http://b:1"]], environment: [:]), hostName: "host")
-        #expect(settings.etcdAdvertise == [url, "http://b:1"])
+        #expect(settings.etcd.advertisedURLs == [url, "http://b:1"])
     }
 
     @Test(arguments: [

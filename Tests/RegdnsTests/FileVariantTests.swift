@@ -1,3 +1,5 @@
+import APISupport
+import EtcdAPI
 import Foundation
 import RegdnsTestKit
 import Testing
@@ -33,7 +35,8 @@ struct FileVariantTests {
     func off(word: String) throws {
         let names = ["dnstap", "consul-domain", "forward", "etcd", "query-log", "traces", "gossip", "catalog-files"]
         let settings = try settings(names.map { "\($0): \(word)\n" }.joined())
-        #expect(settings.telemetry.dnstap == .off && settings.forwarding.target == .off && settings.etcd.isEmpty)
+        #expect(
+            settings.telemetry.dnstap == .off && settings.forwarding.target == .off && settings.etcd.endpoints.isEmpty)
         #expect(
             settings.dns.consulDomain == nil && settings.telemetry.queryLog == nil && settings.discovery.sources.isEmpty
         )
@@ -104,7 +107,7 @@ struct FileVariantTests {
             let settings = try settings(yaml)
             #expect(try SecretFile(place: "", path: folder.path + "/jwt-secret-file").read() == Array("secret".utf8))
             #expect(settings.gossip?.keys.fromFile.count == 1 && settings.gossip?.keys.passphrase == "correct horse")
-            #expect(settings.tls != nil && settings.warnings.isEmpty)
+            #expect(settings.http.tls != nil && settings.warnings.isEmpty)
         }
     }
 

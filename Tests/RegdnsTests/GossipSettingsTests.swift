@@ -1,3 +1,4 @@
+import EtcdAPI
 import Foundation
 import Memberlist
 import NIOCore
@@ -58,8 +59,8 @@ struct GossipSettingsTests {
 
     @Test("--etcd-compare is safe unless it is set to local")
     func etcdCompare() throws {
-        #expect(try !settings([:]).etcdComparesLocally)
-        #expect(try settings(["etcd-compare": ["local"]]).etcdComparesLocally)
+        #expect(try !settings([:]).etcd.comparesLocally)
+        #expect(try settings(["etcd-compare": ["local"]]).etcd.comparesLocally)
         #expect(failure(["etcd-compare": ["global"]])?.contains("local") == true)
     }
 

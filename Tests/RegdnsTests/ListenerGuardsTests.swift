@@ -2,8 +2,10 @@ import Foundation
 import GRPC
 import NIOCore
 import RegdnsTestKit
+import Settings
 import Testing
 
+@testable import APISupport
 @testable import regdns
 
 /// The Origin, Host and initial-load checks on the listeners of a real server.
@@ -59,13 +61,13 @@ struct ListenerGuardsTests {
     @Test("Values that could never match are rejected")
     func settingValues() {
         for text in ["app.example", "null", "https://app.example/path", "https://*.example", "https://", "http://u@h"] {
-            #expect(!ListenerSettings.cors.spec.accepts(text), "\(text)")
+            #expect(!HTTPSettings.cors.spec.accepts(text), "\(text)")
         }
         for text in ["*", "http://localhost:3000/", "http://[::1]:3000"] {
-            #expect(ListenerSettings.cors.spec.accepts(text), "\(text)")
+            #expect(HTTPSettings.cors.spec.accepts(text), "\(text)")
         }
         for text in ["a.example:80", "http://a.example", ".example", "a.*.example", "*.", ""] {
-            #expect(!ListenerSettings.allowedHosts.spec.accepts(text), "\(text)")
+            #expect(!HTTPSettings.allowedHosts.spec.accepts(text), "\(text)")
         }
     }
 

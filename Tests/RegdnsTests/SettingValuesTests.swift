@@ -1,3 +1,4 @@
+import APISupport
 import EtcdStore
 import RegdnsTestKit
 import Testing
@@ -125,7 +126,7 @@ struct SettingValuesTests {
             "REGDNS_INSECURE": "true",
         ])
         let settings = try ServeSettings(values, hostName: "host")
-        #expect(settings.http.map(\.description) == ["0.0.0.0:9000"])
+        #expect(settings.http.endpoints.map(\.description) == ["0.0.0.0:9000"])
         #expect(settings.leaseDefault == .seconds(20))
         #expect(settings.leaseMax == .seconds(60))
         #expect("\(settings.logLevel)" == "critical")

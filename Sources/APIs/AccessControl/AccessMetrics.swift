@@ -3,20 +3,20 @@ import Metrics
 
 /// Builds the metrics for authentication and rate limiting.
 enum AccessMetrics {
-    static func tokens(_ memory: TokenCacheStatistics, refused: Int) -> [MetricFamily] {
+    static func tokens(_ statistics: TokenCacheStatistics, refused: Int) -> [MetricFamily] {
         [
             MetricFamily(
                 "regdns_tokens_known", .gauge, help: "Verified JWTs in the token cache.",
-                value: memory.kept),
+                value: statistics.cached),
             MetricFamily(
                 "regdns_tokens_forgotten_total", .counter, help: "JWTs evicted because the token cache was full.",
-                value: memory.dropped),
+                value: statistics.evicted),
             MetricFamily(
                 "regdns_tokens_total", .counter,
                 help: "Requests with a JWT, by cache hit (known) or miss (checked).",
                 samples: [
-                    MetricSample(memory.hits, labels: [("token", "known")]),
-                    MetricSample(memory.misses, labels: [("token", "checked")]),
+                    MetricSample(statistics.hits, labels: [("token", "known")]),
+                    MetricSample(statistics.misses, labels: [("token", "checked")]),
                 ]),
             MetricFamily(
                 "regdns_tokens_refused_total", .counter, help: "Requests with a rejected JWT.",

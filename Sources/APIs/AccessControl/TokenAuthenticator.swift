@@ -11,7 +11,7 @@ final class TokenAuthenticator: Authenticator {
         var keys: TokenKeys
         /// Incremented when the keys change, so that a token verified with the old keys is not cached afterwards.
         var generation = 0
-        var memory = TokenCache<Namespace>()
+        var cache = TokenCache<Namespace>()
         var refused = 0
     }
 
@@ -36,13 +36,13 @@ final class TokenAuthenticator: Authenticator {
         state.withLock { state in
             state.keys = keys
             state.generation += 1
-            state.memory.clear()
+            state.cache.clear()
         }
     }
 
     func metrics() -> [MetricFamily] {
-        let (memory, refused) = state.withLock { ($0.memory.counts, $0.refused) }
-        return AccessMetrics.tokens(memory, refused: refused)
+        let (cache, refused) = state.withLock { ($0.cache.counts, $0.refused) }
+        return AccessMetrics.tokens(cache, refused: refused)
     }
 
     func authenticate(_ credentials: Credentials) -> Deferred<AuthenticationVerdict> {
@@ -56,7 +56,7 @@ final class TokenAuthenticator: Authenticator {
     private func check(_ token: String) -> AuthenticationVerdict {
         let hash = TokenHash(token)
         let now = Double(clock.unixMilliseconds()) / 1_000
-        if let cached = state.withLock({ $0.memory.content(of: hash, at: now) }) { return .namespace(cached) }
+        if let cached = state.withLock({ $0.cache.content(of: hash, at: now) }) { return .namespace(cached) }
         return verify(allowsPrefix ? String(token.trimmingPrefix("jwt.")) : token, cachingAs: hash, at: now)
     }
 
@@ -68,7 +68,7 @@ final class TokenAuthenticator: Authenticator {
             let claims = try keys.claims(of: token, at: now, requiring: requirements)
             let namespace = Namespace(claims.namespace)
             state.withLock { state in
-                if state.generation == generation { state.memory.keep(namespace, until: claims.end, of: hash) }
+                if state.generation == generation { state.cache.insert(namespace, until: claims.end, of: hash) }
             }
             return .namespace(namespace)
         } catch {

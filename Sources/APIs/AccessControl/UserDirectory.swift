@@ -23,7 +23,7 @@ final class UserDirectory: Sendable {
         var users: UserFile
         /// Incremented when the users or the operator token change, which invalidates checks that are in progress.
         var generation = 0
-        var passwords = TokenCache<Holder>(bound: 16_384)
+        var passwords = TokenCache<Holder>(capacity: 16_384)
         var sessions = TokenCache<Holder>()
         var waiting = 0
         var refused = 0
@@ -87,7 +87,7 @@ final class UserDirectory: Sendable {
             state.waiting -= 1
             guard state.generation == generation else { return false }
             switch verdict {
-            case .known(let holder): state.passwords.keep(holder, until: now + Self.sessionSeconds, of: hash)
+            case .known(let holder): state.passwords.insert(holder, until: now + Self.sessionSeconds, of: hash)
             case .refused: state.refused += 1
             case .busy: break
             }
@@ -105,7 +105,7 @@ final class UserDirectory: Sendable {
             queue.async {
                 do throws(CryptographyError) {
                     // Check a dummy hash for unknown users, so that timing does not reveal which users exist.
-                    let isGood = try (user?.password ?? Self.dummyHash)?.isOf(password) ?? false
+                    let isGood = try (user?.password ?? Self.dummyHash)?.matches(password) ?? false
                     continuation.resume(returning: isGood && user != nil ? .known(.user(name)) : .refused)
                 } catch {
                     // scrypt ran out of memory.
@@ -125,7 +125,7 @@ final class UserDirectory: Sendable {
     func openSession(_ holder: Holder) -> String {
         let token = Self.sessionPrefix + Base64URL.encode([UInt8].random(count: 32))
         let end = now() + Self.sessionSeconds
-        state.withLock { $0.sessions.keep(holder, until: end, of: TokenHash(token)) }
+        state.withLock { $0.sessions.insert(holder, until: end, of: TokenHash(token)) }
         return token
     }
 
@@ -135,7 +135,7 @@ final class UserDirectory: Sendable {
         let (hash, now) = (TokenHash(token), now())
         return state.withLock { state in
             guard let holder = state.sessions.content(of: hash, at: now) else { return .refused }
-            state.sessions.keep(holder, until: now + Self.sessionSeconds, of: hash)
+            state.sessions.insert(holder, until: now + Self.sessionSeconds, of: hash)
             return .known(holder)
         }
     }

@@ -21,7 +21,7 @@ struct UserFileLocation: Sendable {
         let why: String
         do {
             return try UserFile(text())
-        } catch let error as UserFile.Fault {
+        } catch let error as UserFile.ParseError {
             why = "line \(error.line): \(error.why)"
         } catch {
             why = (error as? TextFile.ReadError)?.why ?? "cannot be read"

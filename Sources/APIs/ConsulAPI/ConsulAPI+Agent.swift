@@ -10,12 +10,12 @@ extension ConsulAPI {
 
     func registerAtAgent(_ request: ConsulRequest) async throws(APIError) -> HTTPResponse {
         let body = try ServiceRecord.members(of: request.body)
-        var record = try ServiceRecord(body, nameMember: "Name", on: changes.ownNode)
+        var record = try ServiceRecord(body, nameMember: "Name", on: changes.agentNode)
         try record.readChecks(body)
         for (index, check) in record.checks.enumerated() {
             record.checks[index] = try admit(check, of: record, request)
         }
-        let replaces = try request.truth("replace-existing-checks") ?? false
+        let replaces = try request.boolean("replace-existing-checks") ?? false
         try await changes.register(record, replacesChecks: replaces, in: request.namespace)
         return Self.done
     }
@@ -41,10 +41,10 @@ extension ConsulAPI {
     private func admit(_ check: Check, of record: ServiceRecord, _ request: ConsulRequest) throws(APIError) -> Check {
         try checkTTLIsSupported(check)
         guard check.ttl == nil else { return check }
-        guard let question = ActiveCheck(check) else {
+        guard let activeCheck = ActiveCheck(check) else {
             throw APIError(.badRequest, "Invalid check", detail: "expected host:port to probe")
         }
-        try question.check(isAt: record.effectiveAddress, isLocalRequest: request.isLocalRequest)
+        try activeCheck.check(isAt: record.effectiveAddress, isLocalRequest: request.isLocalRequest)
         var check = check
         if request.isLocalRequest { changes.registrants.markLocal(&check, of: record, in: request.namespace) }
         return check
@@ -54,7 +54,7 @@ extension ConsulAPI {
     func maintain(
         _ request: ConsulRequest, _ holder: ConsulChanges.Holder, id: String, name: String
     ) async throws(APIError) -> HTTPResponse {
-        guard request.value("enable")?.isEmpty == false, let isOn = try request.truth("enable") else {
+        guard request.value("enable")?.isEmpty == false, let isOn = try request.boolean("enable") else {
             throw APIError(.badRequest, "Missing value for enable", detail: "expected true or false")
         }
         let reason = request.value("reason") ?? ""
@@ -114,7 +114,7 @@ extension ConsulAPI {
                     .badRequest, "CheckID \"\(id)\" does not have associated TTL",
                     detail: "only the status of a TTL check can be set")
             }
-            (check.status, check.output) = (status, Check.kept(output: output))
+            (check.status, check.output) = (status, Check.truncated(output: output))
         }
         return Self.done
     }
@@ -133,7 +133,7 @@ extension ConsulAPI {
         }
         let skipsNode = try body.bool("SkipNodeUpdate") ?? false
         let ofNode = checks.filter { $0.service.isEmpty }.map(\.check)
-        try await changes.change(node: node.name, in: request.namespace, beats: []) { known in
+        try await changes.change(node: node.name, in: request.namespace, heartbeats: []) { known in
             var changed = skipsNode ? known ?? node : node
             changed.checks = ((known?.checks ?? []) + ofNode).withoutDuplicates
             return changed
@@ -150,7 +150,7 @@ extension ConsulAPI {
             let storeID = ServiceRecord.storeID(node: node.name, id: service)
             try await changes.replace(checks: checks.map(\.check), ofService: storeID, in: request.namespace)
         }
-        return .truth(true)
+        return .boolean(true)
     }
 
     /// Handles `catalog/deregister`: removes a service, a check or a whole node.
@@ -169,7 +169,7 @@ extension ConsulAPI {
         } else {
             try await changes.deregister(node: node, in: request.namespace)
         }
-        return .truth(true)
+        return .boolean(true)
     }
 }
 
@@ -177,7 +177,7 @@ extension Check {
     /// The maximum size of a check's output in bytes, as in Consul.
     private static let maxOutputBytes = 4096
 
-    static func kept(output: String) -> String {
+    static func truncated(output: String) -> String {
         output.utf8.count <= maxOutputBytes
             ? output : String(decoding: output.utf8.prefix(maxOutputBytes), as: UTF8.self)
     }

@@ -75,7 +75,7 @@ extension ConsulAPI {
             service: instance.service, id: instance.id, tags: instance.tags, status: status,
             endpointType: instance.endpointType, endpoint: instance.endpoint, metadata: instance.metadata,
             extra: record.extra.serialized(), origin: instance.origin)
-        let intents = changes.beats(
+        let intents = changes.heartbeatIntents(
             record.checks.idsWithNewTTL(comparedTo: current), node: record.node, service: record.storeID, from: current,
             to: record.checks, in: namespace)
         let warning = unauthorized.map {
@@ -116,7 +116,7 @@ extension ConsulAPI {
         else { throw APIError(.badRequest, "Invalid Consul node", detail: "expected a name in Node, and valid Checks") }
         guard !isDryRun else { return }
         let started = saved.checks.idsWithNewTTL(comparedTo: changes.node(saved.name, in: namespace)?.checks ?? [])
-        try await changes.change(node: saved.name, in: namespace, beats: started) { current in
+        try await changes.change(node: saved.name, in: namespace, heartbeats: started) { current in
             var node = saved
             node.checks = saved.checks.keepingStatus(of: current?.checks ?? [])
             return node
@@ -129,7 +129,7 @@ extension ConsulAPI {
         guard let node = changes.node(name, in: namespace), node.name == name else { return }
         if !node.checks.isEmpty {
             // Otherwise a critical node check would keep the remaining services unhealthy.
-            try await changes.change(node: name, in: namespace, beats: []) { _ in
+            try await changes.change(node: name, in: namespace, heartbeats: []) { _ in
                 NodeRecord(name: node.name, address: node.address)
             }
         }

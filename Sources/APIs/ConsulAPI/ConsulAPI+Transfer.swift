@@ -78,17 +78,17 @@ extension ConsulAPI {
         let put = Intent.put(
             namespace: namespace, key: changes.registry.layout.primaryKey(service: instance.service, id: instance.id),
             value: .registration(registration), lease: lease)
-        let beats = changes.beats(
+        let heartbeats = changes.heartbeatIntents(
             record.checks.map(\.id), node: record.node, service: record.storeID, from: known?.checks ?? [],
             to: record.checks, in: namespace)
-        try await changes.apply([put] + beats)
+        try await changes.apply([put] + heartbeats)
     }
 
     package func importNode(_ value: JSONValue, in namespace: Namespace) async throws(APIError) {
         guard let node = NodeRecord(stored: value), !node.name.isEmpty,
             node.checks.count == value.member("Checks")?.arrayValue?.count ?? 0
         else { throw Self.invalid("consul_node: expected a name in Node, and valid Checks") }
-        try await changes.change(node: node.name, in: namespace, beats: node.checks.map(\.id)) { _ in node }
+        try await changes.change(node: node.name, in: namespace, heartbeats: node.checks.map(\.id)) { _ in node }
     }
 
     package func importSession(_ value: JSONValue, in namespace: Namespace) async throws(APIError) {
@@ -110,7 +110,7 @@ extension ConsulAPI {
     ) async throws(APIError) {
         guard let name = KeyValues.name(ofKey: key) else { throw KeyValues.missingName }
         let exported = KeyAttributes(stored: exported)
-        try await changes.again {
+        try await changes.applyWithRetry {
             var attributes = keys.attributes(of: name, tenant)
             attributes.flags = exported.flags
             attributes.lockIndex = max(attributes.lockIndex, exported.lockIndex)

@@ -13,7 +13,7 @@ package struct ConsulAPI: Sendable {
     let catalog: ConsulCatalog
     let keys: KeyValues
     let index: ChangeIndex
-    private let rounds: CheckScheduler
+    private let scheduler: CheckScheduler
     private let writer: any RegistryWriter
     let dialect: ConsulDialect
     let roundTrips: @Sendable () async -> [String: Int64]
@@ -23,12 +23,12 @@ package struct ConsulAPI: Sendable {
     ///   - dialect: The listener's default dialect.
     ///   - requiresTokens: Whether credentials select the request's namespace.
     ///   - supportsConditionalWrites: Whether conditional writes are safe. False in a gossip cluster.
-    ///   - waitingMax: The maximum number of concurrent blocking queries.
+    ///   - maxWaiting: The maximum number of concurrent blocking queries.
     ///   - checkSigner: Required when clients can write the store directly; see `CheckRegistrants`.
     ///   - roundTrips: Returns the round-trip times to other nodes, by node name.
     package init(
         registry: Registry, writer: any RegistryWriter, agent: ConsulAgent, dialect: any APIDialect,
-        requiresTokens: Bool, supportsConditionalWrites: Bool = true, waitingMax: Int = 16_384,
+        requiresTokens: Bool, supportsConditionalWrites: Bool = true, maxWaiting: Int = 16_384,
         checkSigner: CheckSigner? = nil,
         roundTrips: @escaping @Sendable () async -> [String: Int64] = { [:] }
     ) {
@@ -40,8 +40,8 @@ package struct ConsulAPI: Sendable {
             registrants: CheckRegistrants(node: agent.node, sign: checkSigner))
         catalog = ConsulCatalog(registry: registry, agent: agent)
         keys = KeyValues(registry: registry, writer: writer, supportsConditionalWrites: supportsConditionalWrites)
-        index = ChangeIndex(registry: registry, waitingMax: waitingMax)
-        rounds = CheckScheduler(catalog: catalog, changes: changes, index: index)
+        index = ChangeIndex(registry: registry, maxWaiting: maxWaiting)
+        scheduler = CheckScheduler(catalog: catalog, changes: changes, index: index)
         self.dialect = ConsulDialect(base: dialect, requiresTokens: requiresTokens)
     }
 
@@ -62,7 +62,7 @@ package struct ConsulAPI: Sendable {
         _ handle: @escaping Handler
     ) {
         let operation = Operation("Consul\(name)", access: .tenant, dialect: dialect) { invocation in
-            let answer: @Sendable () async -> Operation.Outcome = {
+            let work: @Sendable () async -> Operation.Outcome = {
                 do throws(APIError) {
                     let request = try ConsulRequest(invocation, datacenter: agent.datacenter)
                     try writer.checkContent(failing: "The registry is not ready")
@@ -72,20 +72,20 @@ package struct ConsulAPI: Sendable {
                 }
             }
             // A read may block, so it is cancelled when the client disconnects. A write always runs to completion.
-            return method == .get ? .longPoll(answer) : .later(answer)
+            return method == .get ? .longPoll(work) : .later(work)
         }
         routes.add(method, pattern, operation)
     }
 
     /// Runs the active checks until the task is cancelled.
-    package func runChecks(_ ask: @escaping @Sendable (ActiveCheck) async -> CheckOutcome) async {
-        await rounds.run(ask)
+    package func runChecks(_ probe: @escaping @Sendable (ActiveCheck) async -> CheckOutcome) async {
+        await scheduler.run(probe)
     }
 
     /// The number of active checks that this node runs.
-    package var checkCount: Int { rounds.count }
+    package var checkCount: Int { scheduler.count }
     /// Probes that were not sent because their target is not allowed.
-    package var blockedProbeCount: Int { rounds.blockedCount }
+    package var blockedProbeCount: Int { scheduler.blockedCount }
 
     package var counts: ConsulStatistics { index.counts }
 
@@ -97,14 +97,14 @@ package struct ConsulAPI: Sendable {
         func read(
             _ pattern: String, _ name: String, needing missing: String? = nil,
             _ topics: @escaping @Sendable (ConsulRequest) -> [Topic],
-            _ look: @escaping @Sendable (ConsulRequest) throws(APIError) -> HTTPResponse
+            _ evaluate: @escaping @Sendable (ConsulRequest) throws(APIError) -> HTTPResponse
         ) {
             add(.get, pattern, name, to: &routes) { request throws(APIError) in
                 if let missing, request.name.isEmpty { throw APIError(.badRequest, missing, detail: "") }
-                let answer = try await index.answer(request, { topics(request) }) { () throws(APIError) in
-                    try look(request)
+                let response = try await index.respond(request, { topics(request) }) { () throws(APIError) in
+                    try evaluate(request)
                 }
-                return try await nearestFirst(answer, to: request, by: look)
+                return try await nearestFirst(response, to: request, by: evaluate)
             }
         }
         let ofService: @Sendable (ConsulRequest) -> [Topic] = { catalog.topics(ofService: $0.name, $0.namespace) }
@@ -143,7 +143,8 @@ package struct ConsulAPI: Sendable {
     private func addKeyRoutes(to routes: inout RouteTable<Operation>) {
         let keys = keys
         add(.get, "/v1/kv/{key...}", "GetKey", to: &routes) { request throws(APIError) in
-            try await index.answer(request, { keys.topics(request) }) { () throws(APIError) in try keys.answer(request)
+            try await index.respond(request, { keys.topics(request) }) { () throws(APIError) in
+                try keys.respond(request)
             }
         }
         add(.put, "/v1/kv/{key...}", "PutKey", to: &routes) { request throws(APIError) in try await keys.put(request) }

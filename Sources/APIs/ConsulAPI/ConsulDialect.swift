@@ -30,15 +30,15 @@ struct ConsulDialect: APIDialect {
     }
 
     func response(for error: APIError) -> HTTPResponse {
-        var answer = base.response(for: error)
-        answer.headers[.contentType] = "text/plain; charset=utf-8"
+        var response = base.response(for: error)
+        response.headers[.contentType] = "text/plain; charset=utf-8"
         let text = error.detail.isEmpty ? error.message : "\(error.message): \(error.detail)"
-        answer.body = .bytes(Array(text.utf8))
-        if error.detail.isEmpty { answer.headers[.errorDetail] = nil }
-        return answer
+        response.body = .bytes(Array(text.utf8))
+        if error.detail.isEmpty { response.headers[.errorDetail] = nil }
+        return response
     }
 
-    func complete(_ answer: inout HTTPResponse, to call: HTTPCall) { base.complete(&answer, to: call) }
+    func complete(_ response: inout HTTPResponse, to call: HTTPCall) { base.complete(&response, to: call) }
 }
 
 extension APIError {

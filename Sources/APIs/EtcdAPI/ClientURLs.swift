@@ -48,8 +48,8 @@ struct ClientURLs: Sendable {
         let addresses = listening()
         guard let arrival else { return addresses.filter { !$0.isWildcard }.map(\.url) }
         if addresses.isEmpty { return [arrival.url] }
-        if let own = addresses.first(where: { $0.port == arrival.port }) {
-            return [EtcdAddress(host: arrival.host, port: arrival.port, isTLS: own.isTLS).url]
+        if let listener = addresses.first(where: { $0.port == arrival.port }) {
+            return [EtcdAddress(host: arrival.host, port: arrival.port, isTLS: listener.isTLS).url]
         }
         var urls: [String] = []
         for address in addresses {

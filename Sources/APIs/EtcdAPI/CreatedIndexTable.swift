@@ -36,9 +36,9 @@ struct CreatedIndexTable: Sendable {
     private var writesUntilPrune = 0
     /// The number of notes that were rejected or dropped because of the limit.
     private(set) var forgotten = 0
-    let bound: Int
+    let capacity: Int
 
-    init(bound: Int) { self.bound = bound }
+    init(capacity: Int) { self.capacity = capacity }
 
     /// Returns the `createdIndex` of the version of `key` that was written at `modifiedIndex`.
     func createdIndex(of key: [UInt8], modifiedIndex: Int64) -> Int64 {
@@ -47,21 +47,23 @@ struct CreatedIndexTable: Sendable {
     }
 
     /// Whether stale notes should be pruned to make room for a note on `key`.
-    func needsPruning(for key: [UInt8]) -> Bool { notes[key] == nil && notes.count >= bound && writesUntilPrune <= 0 }
+    func needsPruning(for key: [UInt8]) -> Bool {
+        notes[key] == nil && notes.count >= capacity && writesUntilPrune <= 0
+    }
 
     /// Replaces the notes with those that are still valid, and returns the keys of the dropped ones.
-    mutating func prune(to kept: [[UInt8]: Note]) -> [[UInt8]] {
-        let gone = notes.keys.filter { kept[$0] == nil }
+    mutating func prune(to current: [[UInt8]: Note]) -> [[UInt8]] {
+        let gone = notes.keys.filter { current[$0] == nil }
         forgotten += gone.count
-        notes = kept
+        notes = current
         // Avoid rescanning on every write when the table is full of valid notes.
-        writesUntilPrune = bound / 4
+        writesUntilPrune = capacity / 4
         return gone
     }
 
     /// Records a note. Returns false if there is no room.
-    mutating func keep(_ note: Note, of key: [UInt8]) -> Bool {
-        guard notes[key] != nil || notes.count < bound else {
+    mutating func insert(_ note: Note, of key: [UInt8]) -> Bool {
+        guard notes[key] != nil || notes.count < capacity else {
             writesUntilPrune -= 1
             forgotten += 1
             return false

@@ -76,17 +76,17 @@ final class DirectoryChangeQueue: RegistryObserver {
             items.append(.taken(operation.path))
         }
         // A marker that is put and deleted in the same batch serves only to advance the revision.
-        var wasThere: [[UInt8]: Bool] = [:]
+        var existedBefore: [[UInt8]: Bool] = [:]
         var last: [[UInt8]: Entry?] = [:]
         for change in batch.changes where change.namespace == markers {
             guard let path = DirectoryMarker.path(of: change.key) else { continue }
-            if wasThere[path] == nil { wasThere[path] = change.previous != nil }
+            if existedBefore[path] == nil { existedBefore[path] = change.previous != nil }
             last[path] = .some(change.current)
         }
         for (path, entry) in last {
             if let entry {
                 items.append(put(path, entry))
-            } else if wasThere[path] == true {
+            } else if existedBefore[path] == true {
                 items.append(.released(path))
             }
         }

@@ -17,23 +17,24 @@ struct DirectoryExpiryQueue: Sendable {
 
     mutating func add(_ path: [UInt8], end: Int64) {
         items.append(Item(end: end, path: path))
-        var place = items.count - 1
-        while place > 0, items[place].precedes(items[(place - 1) / 2]) {
-            items.swapAt(place, (place - 1) / 2)
-            place = (place - 1) / 2
+        var offset = items.count - 1
+        while offset > 0, items[offset].precedes(items[(offset - 1) / 2]) {
+            items.swapAt(offset, (offset - 1) / 2)
+            offset = (offset - 1) / 2
         }
     }
 
     mutating func removeFirst() {
         guard let last = items.popLast(), !items.isEmpty else { return }
         items[0] = last
-        var place = 0
+        var offset = 0
         while true {
-            let children = (2 * place + 1)..<min(2 * place + 3, max(items.count, 2 * place + 1))
-            guard let least = children.min(by: { items[$0].precedes(items[$1]) }), items[least].precedes(items[place])
+            let children = (2 * offset + 1)..<min(2 * offset + 3, max(items.count, 2 * offset + 1))
+            guard let earliest = children.min(by: { items[$0].precedes(items[$1]) }),
+                items[earliest].precedes(items[offset])
             else { return }
-            items.swapAt(place, least)
-            place = least
+            items.swapAt(offset, earliest)
+            offset = earliest
         }
     }
 }

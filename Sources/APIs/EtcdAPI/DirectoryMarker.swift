@@ -31,7 +31,7 @@ struct DirectoryMarker: Sendable, Hashable {
 
     /// Returns where an external etcd cluster stores the default tenant's markers: under `_regdns`, which v2 listings
     /// hide and which is not a label of any name in the domain.
-    static func places(below prefix: [UInt8]) -> [MirrorKeyMapping] {
+    static func keyMappings(below prefix: [UInt8]) -> [MirrorKeyMapping] {
         [("_regdns/directories/", key(of: prefix)), ("_regdns/last", operationKey)].map { name, here in
             MirrorKeyMapping(
                 namespace: Namespace.default.with(.directories), prefix: here, storePrefix: prefix + Array(name.utf8))
@@ -78,15 +78,15 @@ struct DirectoryOperation: Sendable, Hashable {
     /// The directory before the operation, or nil if the path was not a directory.
     var previous: Directory?
 
-    /// Returns nil if `note` is not about a directory.
-    init?(_ note: V2WriteContext) {
-        guard let directory = note.directory else { return nil }
-        action = note.action
-        path = note.key
-        isRefresh = note.isRefresh
-        self.directory = Directory(created: directory.createdIndex, end: directory.life?.expiration)
-        if let before = note.previous, case .directory = before.kind {
-            previous = Directory(created: before.createdIndex, end: before.life?.expiration)
+    /// Returns nil if `writeContext` is not about a directory.
+    init?(_ writeContext: V2WriteContext) {
+        guard let directory = writeContext.directory else { return nil }
+        action = writeContext.action
+        path = writeContext.key
+        isRefresh = writeContext.isRefresh
+        self.directory = Directory(created: directory.createdIndex, end: directory.expiry?.expiration)
+        if let before = writeContext.previous, case .directory = before.kind {
+            previous = Directory(created: before.createdIndex, end: before.expiry?.expiration)
         }
     }
 
@@ -146,10 +146,10 @@ struct DirectoryOperation: Sendable, Hashable {
     var removes: Bool { action == .delete || action == .expire }
 
     /// Reconstructs the `V2WriteContext` of the node that performed the operation.
-    func note(life: (Int64) -> KeyspaceExpiry) -> V2WriteContext {
+    func writeContext(expiry: (Int64) -> KeyspaceExpiry) -> V2WriteContext {
         func node(_ directory: Directory) -> KeyspaceNode {
             KeyspaceNode(
-                key: path, kind: .directory(nodes: nil), life: directory.end.map(life),
+                key: path, kind: .directory(nodes: nil), expiry: directory.end.map(expiry),
                 modifiedIndex: directory.created, createdIndex: directory.created)
         }
         let directory = node(directory)

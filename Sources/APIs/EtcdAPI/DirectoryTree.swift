@@ -22,9 +22,9 @@ struct DirectoryTree: Sendable {
     private var queue = DirectoryExpiryQueue()
     private(set) var counts = Counts()
     /// The maximum number of directories.
-    let bound: Int
+    let capacity: Int
 
-    init(bound: Int) { self.bound = bound }
+    init(capacity: Int) { self.capacity = capacity }
 
     /// Returns the directory at a clean path. The root always exists.
     func directory(at path: ArraySlice<UInt8>) -> DirectoryTreeNode? {
@@ -64,16 +64,16 @@ struct DirectoryTree: Sendable {
     }
 
     private mutating func makeRoom(for missing: Int, hasKeys: ([UInt8]) -> Bool) -> Bool {
-        guard counts.directories + missing > bound else { return true }
+        guard counts.directories + missing > capacity else { return true }
         if writesUntilPrune <= 0 {
             root.prune(at: [], keeping: hasKeys)
             let left = root.size - 1
             counts.forgotten += counts.directories - left
             counts.directories = left
             // Avoid rescanning on every write when the tree is full of directories that are in use.
-            writesUntilPrune = bound / 4
+            writesUntilPrune = capacity / 4
         }
-        guard counts.directories + missing <= bound else {
+        guard counts.directories + missing <= capacity else {
             writesUntilPrune -= 1
             return false
         }
@@ -233,5 +233,5 @@ struct DirectoryExpiry: Sendable, Equatable {
         return DirectoryExpiry(monotonic: monotonic &+ more, unix: unix &+ more, length: length)
     }
 
-    func life(now: Int64) -> KeyspaceExpiry { KeyspaceExpiry(endsAt: unix, millisecondsLeft: monotonic &- now) }
+    func expiry(now: Int64) -> KeyspaceExpiry { KeyspaceExpiry(endsAt: unix, millisecondsLeft: monotonic &- now) }
 }

@@ -63,7 +63,7 @@ package struct EtcdCounters: Sendable, Equatable {
     package var rememberedCreations = 0
     package var treeForgotten = 0
     /// The counters of `FullKeyspace`, or nil if there is none.
-    package var wide: FullKeyspace.Counts?
+    package var fullKeyspace: FullKeyspace.Counts?
 
     package init() {}
 }
@@ -104,8 +104,8 @@ final class EtcdMetrics: Sendable {
     func count(_ change: (inout EtcdCounters) -> Void) { counters.withLock { change(&$0) } }
 
     func count(method: String, status: Int) {
-        let place = Self.methods.firstIndex(of: method) ?? Self.methods.count - 1
-        outcomes.withLock { $0[place].count(status: status) }
+        let offset = Self.methods.firstIndex(of: method) ?? Self.methods.count - 1
+        outcomes.withLock { $0[offset].count(status: status) }
     }
 
     var snapshot: EtcdCounters {

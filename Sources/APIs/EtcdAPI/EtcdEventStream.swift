@@ -8,7 +8,7 @@ package final class EtcdEventStream: Sendable {
     /// How the body ends after its last line.
     package enum End: Sendable, Hashable {
         /// The body ends normally.
-        case whole
+        case complete
         /// The connection must be closed without terminating the body, so that the client retries.
         case aborted
         /// The body ends with this error line.
@@ -47,7 +47,7 @@ package final class EtcdEventStream: Sendable {
                 return event.json(in: keyspace)
             },
             cancel: { withExtendedLifetime(slot) { keyspace.history.remove(queue) } },
-            end: { isDone.load(ordering: .relaxed) || queue.stream && queue.didOverflow ? .whole : .aborted })
+            end: { isDone.load(ordering: .relaxed) || queue.stream && queue.didOverflow ? .complete : .aborted })
     }
 
     deinit { cancel() }
@@ -67,7 +67,7 @@ package final class EtcdEventStream: Sendable {
         try await withTaskCancellationHandler {
             while let piece = await next() { try await send(piece) }
             switch end {
-            case .whole: break
+            case .complete: break
             case .aborted: throw StreamAbortedError()
             case .errorLine(let line): try await send(line)
             }

@@ -7,20 +7,21 @@ import RegistryStore
 extension EtcdHTTPHandler: HTTPResponder {
     package func plan(_ head: HTTPCall) -> HTTPPlan {
         guard head.headers[NamespaceHeader.name] == nil else {
-            return .answer(Self.rejection(NamespaceHeader.unsupported("use /v2/keys on the HTTP port")).reply.answer)
+            return .answer(
+                Self.rejection(NamespaceHeader.unsupported("use /v2/keys on the HTTP port")).reply.httpResponse)
         }
         switch pages?.decision(on: head) {
-        case nil: return .read { call in begin(call).map(\.answer) }
-        case .now(.refused(let refusal))?: return .answer(refusal.reply.answer)
-        case .now(.admitted(let namespace))?: return .read { call in answer(to: call, of: namespace) }
+        case nil: return .read { call in begin(call).map(\.httpResponse) }
+        case .now(.refused(let refusal))?: return .answer(refusal.reply.httpResponse)
+        case .now(.admitted(let namespace))?: return .read { call in respond(to: call, of: namespace) }
         case .later(let wait)?, .longPoll(let wait)?, .cancelOnDisconnect(let wait)?:
             return .read { call in
                 .longPoll {
                     switch await wait() {
-                    case .refused(let refusal): return refusal.reply.answer
+                    case .refused(let refusal): return refusal.reply.httpResponse
                     case .admitted(let namespace):
-                        switch answer(to: call, of: namespace) {
-                        case .now(let answer): return answer
+                        switch respond(to: call, of: namespace) {
+                        case .now(let response): return response
                         case .later(let wait), .longPoll(let wait), .cancelOnDisconnect(let wait): return await wait()
                         }
                     }
@@ -29,35 +30,35 @@ extension EtcdHTTPHandler: HTTPResponder {
         }
     }
 
-    private func answer(to call: HTTPCall, of namespace: Namespace) -> Deferred<HTTPResponse> {
-        guard !namespace.isOfSameTenant(as: .default) else { return begin(call).map(\.answer) }
+    private func respond(to call: HTTPCall, of namespace: Namespace) -> Deferred<HTTPResponse> {
+        guard !namespace.isOfSameTenant(as: .default) else { return begin(call).map(\.httpResponse) }
         // Never fall back to the default tenant's keys when a tenant's handler is unavailable.
-        guard let tenants = tenantHandlers?.tenants else { return .now(HTTPAuthorizer.unauthorized.reply.answer) }
-        return .longPoll { await tenants.answer(to: call, of: namespace) }
+        guard let tenants = tenantHandlers?.tenants else { return .now(HTTPAuthorizer.unauthorized.reply.httpResponse) }
+        return .longPoll { await tenants.respond(to: call, of: namespace) }
     }
 
     /// Returns the response that Go's HTTP server would send for a bad request, or an etcd error where the request
     /// would have reached etcd.
-    package func answer(to fault: RequestRejection, of call: HTTPCall?) -> HTTPResponse? {
-        let answer: EtcdResponse
-        switch fault {
-        case .hosts(0): answer = .refusal(400, "400 Bad Request: missing required Host header")
-        case .hosts: answer = .refusal(400, "400 Bad Request: too many Host headers")
-        case .malformed: answer = .badRequest
-        case .expectation: answer = .refusal(417, "417 Expectation Failed")
-        case .unsupportedTransferCoding: answer = .refusal(501, "Unsupported transfer encoding")
-        case .crossOrigin(let origin): answer = Self.rejection(.crossOrigin(origin))
-        case .foreignHost(let host): answer = Self.rejection(.foreignHost(host))
-        case .headTooLong: answer = .refusal(431, "431 Request Header Fields Too Large")
-        case .bodyTooLong(let bound): answer = Self.refusal(.tooLarge, "body: more than \(bound) bytes")
+    package func answer(to rejection: RequestRejection, of call: HTTPCall?) -> HTTPResponse? {
+        let response: EtcdResponse
+        switch rejection {
+        case .hosts(0): response = .refusal(400, "400 Bad Request: missing required Host header")
+        case .hosts: response = .refusal(400, "400 Bad Request: too many Host headers")
+        case .malformed: response = .badRequest
+        case .expectation: response = .refusal(417, "417 Expectation Failed")
+        case .unsupportedTransferCoding: response = .refusal(501, "Unsupported transfer encoding")
+        case .crossOrigin(let origin): response = Self.rejection(.crossOrigin(origin))
+        case .foreignHost(let host): response = Self.rejection(.foreignHost(host))
+        case .headTooLong: response = .refusal(431, "431 Request Header Fields Too Large")
+        case .bodyTooLong(let limit): response = Self.refusal(.tooLarge, "body: more than \(limit) bytes")
         case .noMemory:
             var refusal = Self.refusal(.overloaded, "too much request and response data in flight")
             refusal.fields.append((.retryAfter, "1"))
-            answer = refusal
+            response = refusal
         // The other errors occur only on listeners with routes and tenants, or close the connection without a response.
         default: return nil
         }
-        return answer.reply.answer
+        return response.reply.httpResponse
     }
 
     /// Whether only operators may make this request, judged by the decoded and normalized path that the handler uses.

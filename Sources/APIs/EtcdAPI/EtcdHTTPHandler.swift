@@ -13,7 +13,7 @@ package struct EtcdHTTPHandler: Sendable {
     /// The etcd version reported to clients. The test vectors were recorded from this version.
     package static let version = "3.4.23"
     /// The maximum request body size in bytes. Larger bodies are rejected with 413.
-    package static let bodyBytesMax = 1_572_864
+    package static let maxBodyBytes = 1_572_864
 
     let keyspace: Keyspace
     /// Shared by the handlers of all tenants.
@@ -30,7 +30,7 @@ package struct EtcdHTTPHandler: Sendable {
     /// Returns the server's metrics in Prometheus text format, or nil if they are not available.
     private let metricsPage: @Sendable () -> [UInt8]?
     /// Serves the v2 keys outside `keyspace`. Nil if `keyspace` has all keys.
-    package let wide: FullKeyspace?
+    package let fullKeyspace: FullKeyspace?
     /// Authorizes HTTP requests on the etcd port. Nil if authentication is disabled.
     let pages: HTTPAuthorizer?
     /// Provides the handlers of other tenants. Nil if authentication is disabled.
@@ -41,19 +41,19 @@ package struct EtcdHTTPHandler: Sendable {
     ///   - v3: The v3 services. If nil, the handler creates its own.
     ///   - proxy: Methods that forward v3 calls to an external cluster, used instead of `v3`.
     ///   - otherTenantsKeys: The range in which that cluster stores other tenants' keys.
-    ///   - wide: A view of all keys, if `keyspace` has only some of them.
+    ///   - fullKeyspace: A view of all keys, if `keyspace` has only some of them.
     ///   - advertised: The client URLs to advertise. If empty, they are derived from the connection.
     ///   - etcdAddresses: The etcd port's addresses, for clients on other listeners. May be empty.
     ///   - initialLoad: Whether the node has loaded the keys.
     ///   - isServing: The result that `/health` reports.
     ///   - metricsPage: Returns the server's metrics in Prometheus text format, or nil.
-    ///   - gate: Authenticates callers on the etcd port. If nil, every caller has full access.
+    ///   - authenticator: Authenticates callers on the etcd port. If nil, every caller has full access.
     package init(
         keyspace: Keyspace, v3: EtcdV3? = nil, proxy: GRPCRoutes? = nil, otherTenantsKeys: KeyRange? = nil,
-        wide: FullKeyspace? = nil, advertised: [String] = [],
+        fullKeyspace: FullKeyspace? = nil, advertised: [String] = [],
         etcdAddresses: @escaping @Sendable () -> [EtcdAddress] = { [] }, initialLoad: InitialLoad = .complete,
         isServing: @escaping @Sendable () -> Bool = { true }, metricsPage: @escaping @Sendable () -> [UInt8]? = { nil },
-        gate: (any EtcdAuthenticator)? = nil
+        authenticator: (any EtcdAuthenticator)? = nil
     ) {
         self.keyspace = keyspace
         metrics = EtcdMetrics()
@@ -71,17 +71,17 @@ package struct EtcdHTTPHandler: Sendable {
         }
         let context = self.v3?.context
         routes =
-            gate.map { gate in
+            authenticator.map { authenticator in
                 AuthorizedRoutes(
-                    gate: gate, context: context, tenantHandlers: tenantHandlers,
+                    authenticator: authenticator, context: context, tenantHandlers: tenantHandlers,
                     otherTenantsKeys: proxy.flatMap { _ in otherTenantsKeys }
                 )
                 .guarding(open)
             } ?? open
-        pages = gate.map { HTTPAuthorizer(gate: $0) }
-        self.tenantHandlers = gate == nil ? nil : tenantHandlers
+        pages = authenticator.map { HTTPAuthorizer(authenticator: $0) }
+        self.tenantHandlers = authenticator == nil ? nil : tenantHandlers
         gateway = V3Gateway(routes)
-        self.wide = wide
+        self.fullKeyspace = fullKeyspace
         self.isServing = isServing
         self.initialLoad = initialLoad
         self.metricsPage = metricsPage
@@ -94,13 +94,14 @@ package struct EtcdHTTPHandler: Sendable {
             numbers: base.numbers, shared: base.shared, clock: base.clock)
         metrics = other.metrics
         node = V2NodeEndpoints(keyspace: keyspace, urls: other.node.urls)
-        let own = EtcdV3(keyspace: keyspace, configuration: other.v3?.context.configuration ?? .init(), urls: node.urls)
-        v3 = other.v3 == nil ? nil : own
-        routes = other.v3 == nil ? own.routes(refusedWith: .defaultTenantOnly) : own.routes
+        let tenantV3 = EtcdV3(
+            keyspace: keyspace, configuration: other.v3?.context.configuration ?? .init(), urls: node.urls)
+        v3 = other.v3 == nil ? nil : tenantV3
+        routes = other.v3 == nil ? tenantV3.routes(refusedWith: .defaultTenantOnly) : tenantV3.routes
         gateway = V3Gateway(routes)
         pages = nil
         tenantHandlers = nil
-        wide = nil
+        fullKeyspace = nil
         isServing = other.isServing
         initialLoad = other.initialLoad
         metricsPage = other.metricsPage
@@ -113,20 +114,20 @@ package struct EtcdHTTPHandler: Sendable {
     /// A snapshot of the handler's counters.
     package var counters: EtcdCounters {
         var counters = metrics.snapshot
-        counters.add(ownCounters)
+        counters.add(tenantCounters)
         counters.historyBytes = keyspace.shared.history.bytes
-        counters.wide = wide?.counts
+        counters.fullKeyspace = fullKeyspace?.counts
         return counters
     }
 
     /// The counters that are specific to this handler's tenant.
-    var ownCounters: EtcdCounters {
+    var tenantCounters: EtcdCounters {
         var counters = EtcdCounters()
-        let memory = keyspace.withDirectoryTree { $0.counts }
+        let tree = keyspace.withDirectoryTree { $0.counts }
         let creations = keyspace.creationCounts
-        counters.rememberedDirectories = memory.directories
+        counters.rememberedDirectories = tree.directories
         counters.rememberedCreations = creations.notes
-        counters.treeForgotten = memory.forgotten + creations.forgotten
+        counters.treeForgotten = tree.forgotten + creations.forgotten
         let watches = keyspace.history.counts
         counters.watches = watches.watches
         counters.watchesRefused = watches.refused
@@ -146,15 +147,15 @@ package struct EtcdHTTPHandler: Sendable {
     /// Handles one request, synchronously if it does not have to wait.
     func begin(_ call: HTTPCall) -> Deferred<EtcdReply> {
         let method = call.method.text
-        return answer(to: call).map { counted($0, method) }
+        return respond(to: call).map { counted($0, method) }
     }
 
-    private func counted(_ answer: EtcdResponse, _ method: String) -> EtcdReply {
-        metrics.count(method: method, status: answer.status)
-        return answer.reply
+    private func counted(_ response: EtcdResponse, _ method: String) -> EtcdReply {
+        metrics.count(method: method, status: response.status)
+        return response.reply
     }
 
-    private func answer(to call: HTTPCall) -> PendingEtcdResponse {
+    private func respond(to call: HTTPCall) -> PendingEtcdResponse {
         let method = call.method.text
         let arrival = call.origin.arrival.map { EtcdAddress(host: $0.host, port: $0.port, isTLS: call.origin.isTLS) }
         if method == "OPTIONS" { return .now(EtcdResponse(status: 200)) }
@@ -173,29 +174,29 @@ package struct EtcdHTTPHandler: Sendable {
                 method: method,
                 key: key, query: target.query,
                 contentType: call.headers[.contentType] ?? "", body: call.body)
-            guard let wide, wide.isOutsidePrefix(key) else { return request.answer() }
-            return .later { await Self.answer(request, in: wide) }
+            guard let fullKeyspace, fullKeyspace.isOutsidePrefix(key) else { return request.respond() }
+            return .later { await Self.respond(request, in: fullKeyspace) }
         }
         let path = String(decoding: clean, as: UTF8.self)
         if V3Gateway.serves(clean) {
             if !initialLoad.isComplete, let response = gateway.responseWhileLoading(path) { return .now(response) }
             let metadata = call.headers[.authorization].map { [("authorization", $0)] } ?? []
-            return gateway.answer(path, method: method, body: call.body, metadata: metadata, arrival: arrival)
+            return gateway.respond(path, method: method, body: call.body, metadata: metadata, arrival: arrival)
         }
         // Rendering the metrics is slow and would block the event loop.
         if path == "/metrics" { return .later { metricsResponse(method) } }
         return .now(nodeResponse(path, method: method, arrival: arrival))
     }
 
-    private static func answer(_ request: KeysRequest, in wide: FullKeyspace) async -> EtcdResponse {
+    private static func respond(_ request: KeysRequest, in fullKeyspace: FullKeyspace) async -> EtcdResponse {
         var request = request
         do throws(V2Error) {
-            request.keyspace = try await wide.keyspace()
+            request.keyspace = try await fullKeyspace.keyspace()
         } catch {
             return request.refusal(error)
         }
-        switch request.answer() {
-        case .now(let answer): return answer
+        switch request.respond() {
+        case .now(let response): return response
         case .later(let wait), .longPoll(let wait), .cancelOnDisconnect(let wait): return await wait()
         }
     }
@@ -220,7 +221,7 @@ package struct EtcdHTTPHandler: Sendable {
             return EtcdResponse(
                 status: healthy ? 200 : 503, contentType: .text, body: Array("{\"health\":\"\(healthy)\"}".utf8))
         default:
-            return node.answer(path, method: method, arrival: arrival, counts: metrics.snapshot) ?? .notFound
+            return node.respond(path, method: method, arrival: arrival, counts: metrics.snapshot) ?? .notFound
         }
     }
 
@@ -243,7 +244,7 @@ package struct EtcdReply: Sendable {
     package let body: Body
 
     /// The response in the form that a listener sends.
-    package var answer: HTTPResponse {
+    package var httpResponse: HTTPResponse {
         switch body {
         case .bytes(let bytes): HTTPResponse(status: status, headers: headers, body: .bytes(bytes))
         case .events(let events):
@@ -297,9 +298,9 @@ struct EtcdResponse: Sendable {
 
     /// - Parameter allowed: The value of the `Allow` header.
     static func methodNotAllowed(_ allowed: String) -> EtcdResponse {
-        var answer = plain(405, "Method Not Allowed")
-        answer.fields.append((.allow, allowed))
-        return answer
+        var response = plain(405, "Method Not Allowed")
+        response.fields.append((.allow, allowed))
+        return response
     }
 
     /// Returns a response in the format of Go's `http.Error`.
@@ -313,12 +314,12 @@ struct EtcdResponse: Sendable {
     static func redirect(to path: String, query: ArraySlice<UInt8>, method: String) -> EtcdResponse {
         var location = path
         if !query.isEmpty { location += "?" + String(decoding: query, as: UTF8.self) }
-        var answer = EtcdResponse(status: 301, fields: [(.location, location)])
-        if method == "GET" || method == "HEAD" { answer.contentType = .html }
+        var response = EtcdResponse(status: 301, fields: [(.location, location)])
+        if method == "GET" || method == "HEAD" { response.contentType = .html }
         if method == "GET" {
-            answer.body = Array("<a href=\"\(htmlEscaped(location))\">Moved Permanently</a>.\n\n".utf8)
+            response.body = Array("<a href=\"\(htmlEscaped(location))\">Moved Permanently</a>.\n\n".utf8)
         }
-        return answer
+        return response
     }
 
     private static func htmlEscaped(_ text: String) -> String {

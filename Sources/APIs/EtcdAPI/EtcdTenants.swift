@@ -31,64 +31,64 @@ package final class EtcdTenants: Sendable {
     }
 
     private struct State {
-        var places: [Namespace: Slot] = [:]
+        var slots: [Namespace: Slot] = [:]
         var counts = Counts()
         /// The accumulated counters of evicted handlers.
-        var past = EtcdCounters()
+        var evictedCounters = EtcdCounters()
         /// The time of the next scan for tenants with expiring directories, in monotonic milliseconds.
         var nextScan = Int64.min
     }
 
     /// The default tenant's handler.
-    package let own: EtcdHTTPHandler
-    private let bound: Int
+    package let defaultHandler: EtcdHTTPHandler
+    private let maxTenants: Int
     /// The lock is held while a handler is created, so that a tenant never gets two.
     private let state = Mutex(State())
 
     /// The interval between scans. Another node may create a directory with a TTL and stop before it expires.
     private static let scanIntervalMilliseconds: Int64 = 10_000
 
-    /// - Parameter bound: The maximum number of handlers for non-default tenants.
-    package init(_ own: EtcdHTTPHandler, bound: Int = 256) {
-        self.own = own
-        self.bound = bound
-        own.tenantHandlers?.tenants = self
+    /// - Parameter maxTenants: The maximum number of handlers for non-default tenants.
+    package init(_ defaultHandler: EtcdHTTPHandler, maxTenants: Int = 256) {
+        self.defaultHandler = defaultHandler
+        self.maxTenants = maxTenants
+        defaultHandler.tenantHandlers?.tenants = self
     }
 
-    private var registry: Registry { own.keyspace.registry }
-    private var clock: RegistryClock { own.keyspace.clock }
+    private var registry: Registry { defaultHandler.keyspace.registry }
+    private var clock: RegistryClock { defaultHandler.keyspace.clock }
 
     package var counts: Counts {
         state.withLock { state in
             var counts = state.counts
-            counts.open = state.places.count
+            counts.open = state.slots.count
             return counts
         }
     }
 
     /// Adds the counters of all non-default tenants to `counters`.
     package func add(to counters: inout EtcdCounters) {
-        let (handlers, past) = state.withLock { ($0.places.values.map(\.handler), $0.past) }
-        counters.add(past)
-        for handler in handlers { counters.add(handler.ownCounters) }
+        let (handlers, evictedCounters) = state.withLock { ($0.slots.values.map(\.handler), $0.evictedCounters) }
+        counters.add(evictedCounters)
+        for handler in handlers { counters.add(handler.tenantCounters) }
     }
 
     // MARK: Requests
 
     /// Handles a request with the tenant's handler.
-    package func answer(to call: HTTPCall, of namespace: Namespace) async -> HTTPResponse {
-        guard !namespace.isOfSameTenant(as: .default) else { return await own.reply(to: call).answer }
+    package func respond(to call: HTTPCall, of namespace: Namespace) async -> HTTPResponse {
+        guard !namespace.isOfSameTenant(as: .default) else { return await defaultHandler.reply(to: call).httpResponse }
         let use: Use
         do throws(V2Error) {
             use = try enter(namespace.with(.registrations))
         } catch {
-            return EtcdResponse(status: error.httpStatus, contentType: .json, body: error.json).reply.answer
+            return EtcdResponse(status: error.httpStatus, contentType: .json, body: error.json).reply.httpResponse
         }
         defer { withExtendedLifetime(use) {} }
-        let answer = await use.handler.reply(to: call).answer
-        guard case .stream(let body) = answer.body else { return answer }
+        let response = await use.handler.reply(to: call).httpResponse
+        guard case .stream(let body) = response.body else { return response }
         return HTTPResponse(
-            status: answer.status, headers: answer.headers,
+            status: response.status, headers: response.headers,
             body: .stream { send in
                 try await body(send)
                 _ = use
@@ -108,41 +108,41 @@ package final class EtcdTenants: Sendable {
         do throws(RegistryError) {
             try tenant.checkName()
         } catch {
-            throw own.keyspace.v2Error(error)
+            throw defaultHandler.keyspace.v2Error(error)
         }
         let now = clock.monotonicMilliseconds()
         return try state.withLock { state throws(V2Error) in
             guard let handler = open(tenant, &state, now: now) else {
                 state.counts.refused += 1
-                throw V2Error(.overloaded, cause: "namespaces: at most \(bound) can be active concurrently")
+                throw V2Error(.overloaded, cause: "namespaces: at most \(maxTenants) can be active concurrently")
             }
-            let use = state.places[tenant]?.use ?? Use(handler)
-            state.places[tenant]?.use = use
+            let use = state.slots[tenant]?.use ?? Use(handler)
+            state.slots[tenant]?.use = use
             return use
         }
     }
 
     /// Returns a tenant's handler, creating it if necessary, or nil if there is no room.
     private func open(_ tenant: Namespace, _ state: inout State, now: Int64) -> EtcdHTTPHandler? {
-        if let place = state.places[tenant] {
-            state.places[tenant]?.lastUse = now
-            return place.handler
+        if let slot = state.slots[tenant] {
+            state.slots[tenant]?.lastUse = now
+            return slot.handler
         }
-        guard state.places.count < bound || makeRoom(&state) else { return nil }
-        let handler = own.api(of: tenant)
-        state.places[tenant] = Slot(handler: handler, lastUse: now)
+        guard state.slots.count < maxTenants || makeRoom(&state) else { return nil }
+        let handler = defaultHandler.api(of: tenant)
+        state.slots[tenant] = Slot(handler: handler, lastUse: now)
         return handler
     }
 
     private func makeRoom(_ state: inout State) -> Bool {
-        let idle = state.places.filter { $0.value.use == nil && !$0.value.handler.keyspace.hasDirectoriesToExpire }
-        guard let (tenant, place) = idle.min(by: { $0.value.lastUse < $1.value.lastUse }) else { return false }
+        let idle = state.slots.filter { $0.value.use == nil && !$0.value.handler.keyspace.hasDirectoriesToExpire }
+        guard let (tenant, slot) = idle.min(by: { $0.value.lastUse < $1.value.lastUse }) else { return false }
         registry.removeObservers(of: tenant)
-        state.places[tenant] = nil
-        var done = place.handler.ownCounters
+        state.slots[tenant] = nil
+        var done = slot.handler.tenantCounters
         // These are gauges, and their state is discarded with the handler.
         (done.rememberedDirectories, done.rememberedCreations) = (0, 0)
-        state.past.add(done)
+        state.evictedCounters.add(done)
         state.counts.dropped += 1
         return true
     }
@@ -156,14 +156,14 @@ package final class EtcdTenants: Sendable {
                 state.nextScan = now &+ Self.scanIntervalMilliseconds
                 openForDirectories(&state, now: now)
             }
-            return [own.keyspace] + state.places.values.map(\.handler.keyspace)
+            return [defaultHandler.keyspace] + state.slots.values.map(\.handler.keyspace)
         }
     }
 
     private func openForDirectories(_ state: inout State, now: Int64) {
         for namespace in registry.namespaces() where namespace.kind == .directories {
             let tenant = namespace.with(.registrations)
-            guard tenant != .default, state.places[tenant] == nil,
+            guard tenant != .default, state.slots[tenant] == nil,
                 DirectoryMarker.all(in: registry, of: namespace).contains(where: { DirectoryMarker($0).end != nil })
             else { continue }
             // If there is no room, the directories expire after a later scan.

@@ -8,7 +8,7 @@ import Synchronization
 /// buffers up to 100 undelivered events. A watch is a table entry, not a task or thread. Each event looks up the
 /// watches on its own path and its ancestors.
 final class EventHistory: RegistryObserver {
-    struct Bounds: Sendable {
+    struct Limits: Sendable {
         /// Events retained; the oldest are dropped first. `HistoryBudget` limits their memory.
         var events = 1000
         /// The maximum number of concurrent watches.
@@ -29,11 +29,11 @@ final class EventHistory: RegistryObserver {
     struct Views: Sendable {
         let namespace: Namespace
         /// Returns an entry's expiry from its lease deadline. Must not call the store.
-        let life: @Sendable (Entry) -> KeyspaceExpiry?
+        let expiry: @Sendable (Entry) -> KeyspaceExpiry?
         /// Returns the expiry that a write grants, for when the store does not have the deadline yet.
         let granted: @Sendable (V2WriteContext) -> KeyspaceExpiry?
         /// Returns the expiry of a directory from a deadline in Unix milliseconds.
-        let directoryLife: @Sendable (Int64) -> KeyspaceExpiry
+        let directoryExpiry: @Sendable (Int64) -> KeyspaceExpiry
         /// Returns the `createdIndex` of a key at a given `modifiedIndex`. Must not call the store.
         let createdIndex: @Sendable ([UInt8], Int64) -> Int64
     }
@@ -56,14 +56,14 @@ final class EventHistory: RegistryObserver {
     }
 
     private let state: Mutex<State>
-    private let bounds: Bounds
+    private let limits: Limits
     private let views: Views
     private let budget: HistoryBudget
     /// `State.bytes` as last reported to the budget; readable without the lock.
     private let chargedBytes = Atomic(0)
 
-    init(bounds: Bounds, views: Views, budget: HistoryBudget) {
-        self.bounds = bounds
+    init(limits: Limits, views: Views, budget: HistoryBudget) {
+        self.limits = limits
         self.views = views
         self.budget = budget
         state = Mutex(State())
@@ -73,7 +73,7 @@ final class EventHistory: RegistryObserver {
     deinit { budget.add(-chargedBytes.load(ordering: .relaxed)) }
 
     var counts: Counts { state.withLock { $0.counts } }
-    var maxWatches: Int { bounds.watches }
+    var maxWatches: Int { limits.watches }
 
     func countRefusedWatch() { state.withLock { $0.counts.refused += 1 } }
 
@@ -107,21 +107,21 @@ final class EventHistory: RegistryObserver {
     ) throws(V2Error) -> (queue: WatchQueue, index: Int64) {
         try state.withLock { (state) throws(V2Error) in
             let index = state.revision
-            var past: [HistoryEvent] = []
+            var backlog: [HistoryEvent] = []
             var first = index &+ 1
             if let since {
                 first = Int64(clamping: since)
                 let oldest = oldestIndex(state)
                 guard first >= oldest else { throw .cleared(oldest: oldest, asked: since, index: index) }
-                past = events(state, since: first, path, recursive: recursive, limit: stream ? .max : 1)
+                backlog = events(state, since: first, path, recursive: recursive, limit: stream ? .max : 1)
             }
             let queue = WatchQueue(
-                path: path, recursive: recursive, stream: stream, first: first, past: past,
-                bound: bounds.eventsPerWatch)
-            guard stream || past.isEmpty else { return (queue, index) }
-            guard state.counts.watches < bounds.watches else {
+                path: path, recursive: recursive, stream: stream, first: first, backlog: backlog,
+                capacity: limits.eventsPerWatch)
+            guard stream || backlog.isEmpty else { return (queue, index) }
+            guard state.counts.watches < limits.watches else {
                 state.counts.refused += 1
-                throw V2Error(.overloaded, cause: "watchers: at most \(bounds.watches)", index: index)
+                throw V2Error(.overloaded, cause: "watchers: at most \(limits.watches)", index: index)
             }
             state.watches[path, default: []].append(queue)
             state.counts.watches += 1
@@ -148,8 +148,8 @@ final class EventHistory: RegistryObserver {
     }
 
     private static func remove(_ queue: WatchQueue, from state: inout State) {
-        guard let place = state.watches[queue.path]?.firstIndex(where: { $0 === queue }) else { return }
-        state.watches[queue.path]?.remove(at: place)
+        guard let offset = state.watches[queue.path]?.firstIndex(where: { $0 === queue }) else { return }
+        state.watches[queue.path]?.remove(at: offset)
         if state.watches[queue.path]?.isEmpty == true { state.watches[queue.path] = nil }
         state.counts.watches -= 1
     }
@@ -166,7 +166,7 @@ final class EventHistory: RegistryObserver {
     ) -> [HistoryEvent] {
         var found: [HistoryEvent] = []
         for offset in 0..<state.count where found.count < limit {
-            guard let event = state.ring[(state.start + offset) % bounds.events], event.index >= first,
+            guard let event = state.ring[(state.start + offset) % limits.events], event.index >= first,
                 !event.isRefresh
             else { continue }
             if event.key == path || recursive && Self.isBelow(event.key, path)
@@ -187,29 +187,29 @@ final class EventHistory: RegistryObserver {
     /// Registers the note of a v2 write before it is sent to an external cluster, because its events arrive through the
     /// watch and not within the writer's call. Unregister it with `forget`. Another client's concurrent write to the
     /// same key may be reported with this note's action.
-    func expect(_ note: V2WriteContext) -> UInt64 { state.withLock { $0.expected.add(note) } }
+    func expect(_ writeContext: V2WriteContext) -> UInt64 { state.withLock { $0.expected.add(writeContext) } }
 
     func forget(_ token: UInt64) { state.withLock { $0.expected.remove(token) } }
 
     /// Fills the history from the store's retained changes, which record only put, delete or expiry and not the v2
     /// action. Call once, after registering as an observer.
-    func recall(from registry: Registry) {
+    func rebuild(from registry: Registry) {
         var revision = registry.counts().compactedRevision
         let begin = revision == 0 ? 0 : revision &+ 1
-        var past = State(hasBegun: true, begin: begin)
+        var rebuilt = State(hasBegun: true, begin: begin)
         while let batches = try? registry.changes(after: revision, limit: Self.changesPerPage), let last = batches.last
         {
-            for batch in batches { take(batch, nil, &past) }
+            for batch in batches { take(batch, nil, &rebuilt) }
             revision = last.revision
         }
-        past.counts = Counts()
+        rebuilt.counts = Counts()
         state.withLock { state in
-            // Events that arrived in the meantime are also in `past` and were already delivered, so discard `past`.
+            // Events that arrived in the meantime are also in `rebuilt` and were already delivered, so discard it.
             guard state.count == 0, state.watches.isEmpty, state.begin == 0 else {
                 return state.begin = state.revision &+ 1
             }
-            past.revision = max(state.revision, revision)
-            state = past
+            rebuilt.revision = max(state.revision, revision)
+            state = rebuilt
             charge(state.bytes)
         }
         budget.enforce()
@@ -220,7 +220,7 @@ final class EventHistory: RegistryObserver {
     var readsContent: Bool { false }
 
     func registryDidChange(_ batch: ChangeBatch) {
-        let own = V2WriteContext.current
+        let ownContext = V2WriteContext.current
         let ended = state.withLock { state -> [WatchQueue] in
             defer { charge(state.bytes) }
             state.revision = batch.revision
@@ -230,7 +230,7 @@ final class EventHistory: RegistryObserver {
                 state.hasBegun = true
                 return []
             }
-            take(batch, own, &state)
+            take(batch, ownContext, &state)
             return []
         }
         budget.enforce()
@@ -248,33 +248,36 @@ final class EventHistory: RegistryObserver {
         return ended
     }
 
-    private func take(_ batch: ChangeBatch, _ own: V2WriteContext?, _ state: inout State) {
+    private func take(_ batch: ChangeBatch, _ ownContext: V2WriteContext?, _ state: inout State) {
         let index = batch.revision
         // Fast path: most batches are a single write through another API.
-        if own == nil, batch.changes.count == 1, state.expected.isEmpty, batch.concerns(views.namespace) {
+        if ownContext == nil, batch.changes.count == 1, state.expected.isEmpty, batch.concerns(views.namespace) {
             let change = batch.changes[0]
             guard !change.isIDReassignment, Self.isPath(change.key) else { return }
             let event = event(of: change, index)
             append(event, to: &state)
             return notify(event, &state)
         }
-        let operation = own == nil ? DirectoryOperation(in: batch, of: views.namespace) : nil
-        let told = operation.map { state.expected.note(of: $0) ?? $0.note(life: views.directoryLife) }
-        if let note = own ?? told, let directory = note.directory {
-            let event = event(of: directory, note, index, in: batch)
+        let operation = ownContext == nil ? DirectoryOperation(in: batch, of: views.namespace) : nil
+        let replicatedContext = operation.map {
+            state.expected.writeContext(of: $0) ?? $0.writeContext(expiry: views.directoryExpiry)
+        }
+        if let writeContext = ownContext ?? replicatedContext, let directory = writeContext.directory {
+            let event = event(of: directory, writeContext, index, in: batch)
             append(event, to: &state)
             if !event.isRefresh { notify(event, &state) }
-            if event.removedDirectory { notifyBelow(event, batch, note.remembered, &state) }
+            if event.removedDirectory { notifyBelow(event, batch, writeContext.remembered, &state) }
             return
         }
         // If a batch is longer than the history and there are no watches, its first events could never be read, so skip
         // them.
-        let unheard = state.watches.isEmpty ? max(0, batch.changes.count - bounds.events) : 0
-        if unheard > 0 { skip(batch.changes.prefix(unheard), at: index, &state) }
-        for change in batch.changes.dropFirst(unheard) where isShown(change) {
+        let skippedCount = state.watches.isEmpty ? max(0, batch.changes.count - limits.events) : 0
+        if skippedCount > 0 { skip(batch.changes.prefix(skippedCount), at: index, &state) }
+        for change in batch.changes.dropFirst(skippedCount) where isShown(change) {
             let event: HistoryEvent
-            if let note = own ?? state.expected.note(of: change), note.key == change.key {
-                event = self.event(of: change, note, index)
+            if let writeContext = ownContext ?? state.expected.writeContext(of: change), writeContext.key == change.key
+            {
+                event = self.event(of: change, writeContext, index)
             } else {
                 event = self.event(of: change, index)
             }
@@ -298,30 +301,32 @@ final class EventHistory: RegistryObserver {
     }
 
     private func event(
-        of directory: KeyspaceNode, _ note: V2WriteContext, _ index: Int64, in batch: ChangeBatch
+        of directory: KeyspaceNode, _ writeContext: V2WriteContext, _ index: Int64, in batch: ChangeBatch
     ) -> HistoryEvent {
         var node = directory
         node.modifiedIndex = index
         if node.createdIndex == 0 { node.createdIndex = index }
         return HistoryEvent(
-            action: note.action, key: note.key, index: index, node: .node(node),
-            previous: note.previous.map { .node($0) }
-                ?? batch.changes.first { $0.namespace == views.namespace && $0.key == note.key }?.previous.map(side),
-            isRefresh: note.isRefresh)
+            action: writeContext.action, key: writeContext.key, index: index, node: .node(node),
+            previous: writeContext.previous.map { .node($0) }
+                ?? batch.changes.first { $0.namespace == views.namespace && $0.key == writeContext.key }?.previous.map(
+                    side),
+            isRefresh: writeContext.isRefresh)
     }
 
-    private func event(of change: Change, _ note: V2WriteContext, _ index: Int64) -> HistoryEvent {
+    private func event(of change: Change, _ writeContext: V2WriteContext, _ index: Int64) -> HistoryEvent {
         let previous = change.previous.map { entry -> HistoryEvent.Side in
-            if let node = note.previous, note.existing === entry { return .node(node) }
+            if let node = writeContext.previous, writeContext.existing === entry { return .node(node) }
             // If the entry's lease was replaced, this reports the new expiry.
             return side(of: entry)
         }
-        guard let current = change.current else { return event(of: change, note.action, over: previous, index) }
+        guard let current = change.current else { return event(of: change, writeContext.action, over: previous, index) }
         return HistoryEvent(
-            action: note.action, key: change.key, index: index,
+            action: writeContext.action, key: change.key, index: index,
             node: .entry(
-                current, views.life(current) ?? views.granted(note), createdIndex: note.preservedCreatedIndex ?? index),
-            previous: note.action == .create ? nil : previous, isRefresh: note.isRefresh)
+                current, views.expiry(current) ?? views.granted(writeContext),
+                createdIndex: writeContext.preservedCreatedIndex ?? index),
+            previous: writeContext.action == .create ? nil : previous, isRefresh: writeContext.isRefresh)
     }
 
     /// Returns the event for a change that was not made through the v2 API.
@@ -332,7 +337,7 @@ final class EventHistory: RegistryObserver {
         }
         return HistoryEvent(
             action: .set, key: current.key, index: index,
-            node: .entry(current, current.lease == nil ? nil : views.life(current), createdIndex: index),
+            node: .entry(current, current.lease == nil ? nil : views.expiry(current), createdIndex: index),
             previous: previous)
     }
 
@@ -353,7 +358,8 @@ final class EventHistory: RegistryObserver {
     private func side(of entry: Entry) -> HistoryEvent.Side {
         let modified = entry.modRevision
         return .entry(
-            entry, entry.lease == nil ? nil : views.life(entry), createdIndex: views.createdIndex(entry.key, modified))
+            entry, entry.lease == nil ? nil : views.expiry(entry), createdIndex: views.createdIndex(entry.key, modified)
+        )
     }
 
     private static func action(of change: Change) -> KeyspaceEvent.Action {
@@ -382,9 +388,9 @@ final class EventHistory: RegistryObserver {
 
     private func append(_ event: HistoryEvent, to state: inout State) {
         if event.action == .expire { state.counts.expirations += 1 }
-        if state.ring.isEmpty { state.ring = Array(repeating: nil, count: bounds.events) }
-        if state.count == bounds.events { dropOldest(&state) }
-        state.ring[(state.start + state.count) % bounds.events] = event
+        if state.ring.isEmpty { state.ring = Array(repeating: nil, count: limits.events) }
+        if state.count == limits.events { dropOldest(&state) }
+        state.ring[(state.start + state.count) % limits.events] = event
         state.count += 1
         state.bytes += event.bytes
         while state.bytes > budget.limit, state.count > 1 { dropOldest(&state) }
@@ -396,7 +402,7 @@ final class EventHistory: RegistryObserver {
             state.begin = event.index &+ 1
         }
         state.ring[state.start] = nil
-        state.start = (state.start + 1) % bounds.events
+        state.start = (state.start + 1) % limits.events
         state.count -= 1
         state.hasDropped = true
     }
@@ -464,8 +470,8 @@ final class EventHistory: RegistryObserver {
         }
         guard !left.isEmpty else { return }
         // Remove them in one pass: thousands of watches may be on one key, and the store's lock is held.
-        let staying = queues.filter { !left.contains(ObjectIdentifier($0)) }
-        state.watches[path] = staying.isEmpty ? nil : staying
+        let remaining = queues.filter { !left.contains(ObjectIdentifier($0)) }
+        state.watches[path] = remaining.isEmpty ? nil : remaining
         state.counts.watches -= left.count
     }
 }

@@ -61,7 +61,7 @@ package final class FullKeyspace: Sendable {
     private let make: @Sendable () -> Source
     private let state = Mutex(State())
 
-    private static let patience: Duration = .seconds(3)
+    private static let loadTimeout: Duration = .seconds(3)
     /// How long requests are rejected after the cluster was found to have too much data.
     private static let blockMilliseconds: Int64 = 60_000
 
@@ -81,13 +81,13 @@ package final class FullKeyspace: Sendable {
     }
 
     /// Returns where this mirror stores directory markers. Those under `prefix` are shared with the main mirror.
-    package static func places(besides prefix: [UInt8]) -> [MirrorKeyMapping] {
-        DirectoryMarker.places(below: prefix).map { place in
+    package static func keyMappings(besides prefix: [UInt8]) -> [MirrorKeyMapping] {
+        DirectoryMarker.keyMappings(below: prefix).map { mapping in
             // The cluster has two operation keys, which must map to distinct local keys.
-            guard place.prefix == DirectoryMarker.operationKey else { return place }
+            guard mapping.prefix == DirectoryMarker.operationKey else { return mapping }
             return MirrorKeyMapping(
-                namespace: place.namespace, prefix: place.prefix + prefix, storePrefix: place.storePrefix)
-        } + DirectoryMarker.places(below: Array("/".utf8))
+                namespace: mapping.namespace, prefix: mapping.prefix + prefix, storePrefix: mapping.storePrefix)
+        } + DirectoryMarker.keyMappings(below: Array("/".utf8))
     }
 
     package var counts: Counts {
@@ -105,7 +105,7 @@ package final class FullKeyspace: Sendable {
     func keyspace() async throws(V2Error) -> Keyspace {
         do throws(V2Error) {
             let following = try take()
-            try await following.waitForContent(within: Self.patience)
+            try await following.waitForContent(within: Self.loadTimeout)
             let revision = revision()
             if state.withLock({ $0.shown < revision }) {
                 await following.source.show(revision)
@@ -209,9 +209,9 @@ private final class RunningMirror: Sendable {
 
     func ended() async { await task.value }
 
-    func waitForContent(within patience: Duration) async throws(V2Error) {
+    func waitForContent(within loadTimeout: Duration) async throws(V2Error) {
         if source.hasContent() { return }
-        let deadline = ContinuousClock.now + patience
+        let deadline = ContinuousClock.now + loadTimeout
         while !source.hasContent() {
             guard !source.isOverLimit(), ContinuousClock.now < deadline else {
                 throw V2Error(.internalError, cause: "timed out reading keys from the etcd cluster")

@@ -66,9 +66,9 @@ final class HistoryEvent: Sendable {
     private static func node(of side: Side, in keyspace: Keyspace) -> KeyspaceNode {
         switch side {
         case .node(let node): node
-        case .entry(let entry, let life, let createdIndex):
+        case .entry(let entry, let expiry, let createdIndex):
             KeyspaceNode(
-                key: entry.key, kind: .file(value: keyspace.registry.value(of: entry)), life: life,
+                key: entry.key, kind: .file(value: keyspace.registry.value(of: entry)), expiry: expiry,
                 modifiedIndex: keyspace.index(of: entry.modRevision), createdIndex: createdIndex)
         }
     }

@@ -17,15 +17,17 @@ extension Keyspace {
     /// Returns where an external etcd cluster stores directory markers, for the store's configuration.
     ///
     /// - Parameter prefix: The prefix of all mirrored keys, including the trailing slash.
-    package static func places(below prefix: [UInt8]) -> [MirrorKeyMapping] { DirectoryMarker.places(below: prefix) }
+    package static func keyMappings(below prefix: [UInt8]) -> [MirrorKeyMapping] {
+        DirectoryMarker.keyMappings(below: prefix)
+    }
 
     private func marker(_ path: [UInt8]) -> Entry? {
         registry.entry(namespace: markers, key: DirectoryMarker.key(of: path))
     }
 
     /// Returns the intent that records the `DirectoryOperation` for other nodes. Empty without an external cluster.
-    private func operationIntents(_ note: V2WriteContext) -> [Intent] {
-        guard writer != nil, let operation = DirectoryOperation(note) else { return [] }
+    private func operationIntents(_ writeContext: V2WriteContext) -> [Intent] {
+        guard writer != nil, let operation = DirectoryOperation(writeContext) else { return [] }
         return [
             .put(
                 namespace: markers, key: DirectoryMarker.operationKey,
@@ -33,25 +35,26 @@ extension Keyspace {
         ]
     }
 
-    /// Plans creating a directory, replacing the key in `note.existing` if there is one, or updating a directory's TTL.
-    func putDirectory(_ path: [UInt8], _ write: KeyspaceWrite, _ note: V2WriteContext) throws(V2Error)
+    /// Plans creating a directory, replacing the key in `writeContext.existing` if there is one, or updating a
+    /// directory's TTL.
+    func putDirectory(_ path: [UInt8], _ write: KeyspaceWrite, _ writeContext: V2WriteContext) throws(V2Error)
         -> PlannedKeyspaceWrite
     {
         try checkDirectories(above: path)
         guard withDirectoryTree({ $0.hasRoom(for: path[...], hasKeys: { hasKeys(below: $0) }) }) else {
-            let bound = withDirectoryTree { $0.bound }
-            throw V2Error(.storeFull, cause: "directories: at most \(bound)", index: index)
+            let capacity = withDirectoryTree { $0.capacity }
+            throw V2Error(.storeFull, cause: "directories: at most \(capacity)", index: index)
         }
         try checkCapacity(forDirectory: path)
         let now = clock.now
         let end = write.ttl.map { now.unix &+ $0 &* 1000 }
-        var note = note
-        let created = note.action == .update ? note.previous?.createdIndex ?? 0 : 0
-        note.directory = KeyspaceNode(
-            key: path, kind: .directory(nodes: nil), life: end.map { life(until: $0) }, modifiedIndex: 0,
+        var writeContext = writeContext
+        let created = writeContext.action == .update ? writeContext.previous?.createdIndex ?? 0 : 0
+        writeContext.directory = KeyspaceNode(
+            key: path, kind: .directory(nodes: nil), expiry: end.map { expiry(until: $0) }, modifiedIndex: 0,
             createdIndex: created)
         var intents: [Intent] = []
-        if let existing = note.existing {
+        if let existing = writeContext.existing {
             intents.append(
                 .delete(
                     namespace: namespace, key: path, preconditions: [.modRevision(existing.modRevision)]))
@@ -61,14 +64,14 @@ extension Keyspace {
                 namespace: markers, key: DirectoryMarker.key(of: path),
                 value: .bytes(DirectoryMarker(end: end).value), lease: .permanent,
                 preconditions: [marker(path).map { .modRevision($0.modRevision) } ?? .absent]))
-        return PlannedKeyspaceWrite(intents: intents + operationIntents(note), note: note) {
-            [self, note] receipt throws(V2Error) in
-            if note.existing != nil { dropCreation(of: path) }
+        return PlannedKeyspaceWrite(intents: intents + operationIntents(writeContext), writeContext: writeContext) {
+            [self, writeContext] receipt throws(V2Error) in
+            if writeContext.existing != nil { dropCreation(of: path) }
             let index = index(of: receipt.revision)
-            var node = note.directory ?? directoryNode(path)
+            var node = writeContext.directory ?? directoryNode(path)
             node.modifiedIndex = index
             if node.createdIndex == 0 { node.createdIndex = index }
-            return KeyspaceEvent(action: note.action, node: node, previous: note.previous, index: index)
+            return KeyspaceEvent(action: writeContext.action, node: node, previous: writeContext.previous, index: index)
         }
     }
 
@@ -103,10 +106,10 @@ extension Keyspace {
                 intents.append(.delete(namespace: namespace, key: path))
             }
         }
-        let note = V2WriteContext(
+        let writeContext = V2WriteContext(
             action: action, key: path, previous: before, directory: before.removed, remembered: remembered)
-        intents += markerIntents(path, isConditional: isExpiry) + operationIntents(note)
-        return PlannedKeyspaceWrite(intents: intents, note: note) { [self] receipt throws(V2Error) in
+        intents += markerIntents(path, isConditional: isExpiry) + operationIntents(writeContext)
+        return PlannedKeyspaceWrite(intents: intents, writeContext: writeContext) { [self] receipt throws(V2Error) in
             // With an external cluster, the `DirectoryOperation` reports the removal in revision order.
             if writer == nil { withDirectoryTree { $0.forget(path[...]) } }
             return removal(of: before, action, revision: receipt.revision)
@@ -139,7 +142,7 @@ extension Keyspace {
 
     // MARK: Expiry
 
-    func life(until unix: Int64) -> KeyspaceExpiry {
+    func expiry(until unix: Int64) -> KeyspaceExpiry {
         KeyspaceExpiry(endsAt: unix, millisecondsLeft: unix &- clock.unixMilliseconds())
     }
 
@@ -173,7 +176,7 @@ extension Keyspace {
     /// Removes expired directories from an external cluster. Call from a single task. Returns false if a removal
     /// failed, in which case the caller should back off.
     package func expireDirectories(through writer: any RegistryWriter) async -> Bool {
-        for _ in 0..<withDirectoryTree({ $0.bound }) {
+        for _ in 0..<withDirectoryTree({ $0.capacity }) {
             let now = clock.monotonicMilliseconds()
             guard let path = firstExpired(now: now) else { return true }
             do throws(V2Error) {
@@ -198,19 +201,19 @@ extension Keyspace {
 
     // MARK: Applying marker changes
 
-    /// Applies the queued directory changes to `memory`.
-    func learn(_ news: DirectoryChangeQueue.Waiting, _ memory: inout DirectoryTree) {
-        if news.mustReload {
-            memory.reset()
-            learn(DirectoryMarker.all(in: registry, of: markers), &memory)
+    /// Applies the queued directory changes to `tree`.
+    func updateTree(_ directoryChanges: DirectoryChangeQueue.Waiting, _ tree: inout DirectoryTree) {
+        if directoryChanges.mustReload {
+            tree.reset()
+            updateTree(DirectoryMarker.all(in: registry, of: markers), &tree)
         }
-        for item in news.items { learn(item, &memory) }
+        for item in directoryChanges.items { updateTree(item, &tree) }
     }
 
-    private func learn(_ markers: [Entry], _ memory: inout DirectoryTree) {
+    private func updateTree(_ markers: [Entry], _ tree: inout DirectoryTree) {
         for marker in markers {
             guard let path = DirectoryMarker.path(of: marker.key) else { continue }
-            learn(self.news.put(path, marker), &memory)
+            updateTree(self.directoryChanges.put(path, marker), &tree)
         }
     }
 
@@ -218,21 +221,21 @@ extension Keyspace {
         externallyExpiredPrefix.map { path.starts(with: $0) } ?? false
     }
 
-    private func learn(_ item: DirectoryChangeQueue.Item, _ memory: inout DirectoryTree) {
+    private func updateTree(_ item: DirectoryChangeQueue.Item, _ tree: inout DirectoryTree) {
         switch item {
         case .put(let path, let marked, let end):
-            memory.remember(
+            tree.remember(
                 path[...], hasKeys: { hasKeys(below: $0) },
                 createdIndex: { path in
                     min(marked, firstEntry(below: Array(path)).map { index(of: $0.createRevision) } ?? marked)
                 })
-            memory.hold(path, until: end, expiresLocally: !isExpiredExternally(path))
-        case .released(let path): memory.release(path)
+            tree.hold(path, until: end, expiresLocally: !isExpiredExternally(path))
+        case .released(let path): tree.release(path)
         case .taken(let path):
-            memory.forget(path[...])
+            tree.forget(path[...])
             // Any client of the cluster can write a false operation record, so restore the directories that still have
             // markers.
-            learn(DirectoryMarker.all(in: registry, of: markers, at: path), &memory)
+            updateTree(DirectoryMarker.all(in: registry, of: markers, at: path), &tree)
         }
     }
 }

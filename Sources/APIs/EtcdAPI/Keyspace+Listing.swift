@@ -73,7 +73,7 @@ extension Keyspace {
                 var below = Children(directory: Array(key[..<slash]), meter: children.meter)
                 collect(entries[position..<end], into: &below, remembered: known)
                 addEmpties(of: known, into: &below, recursive: true)
-                children.add(directory: name, nodes: below.sorted(), created, life(of: known))
+                children.add(directory: name, nodes: below.sorted(), created, expiry(of: known))
             }
             position = end
         }
@@ -97,7 +97,7 @@ extension Keyspace {
             let name = Array(entry.key[start..<slash])
             let known = remembered?.children[name]
             children.add(
-                directory: name, nodes: nil, known?.createdIndex ?? index(of: entry.createRevision), life(of: known))
+                directory: name, nodes: nil, known?.createdIndex ?? index(of: entry.createRevision), expiry(of: known))
         }
         guard entries.count == Self.pageEntries, let last = entries.last else { return [] }
         return skipped.isEmpty ? last.key + [0] : skipped.dropLast() + [UInt8(ascii: "0")]
@@ -111,7 +111,7 @@ extension Keyspace {
             var below = Children(directory: path, meter: children.meter)
             if recursive { addEmpties(of: directory, into: &below, recursive: true) }
             children.add(
-                directory: name, nodes: recursive ? below.sorted() : nil, directory.createdIndex, life(of: directory))
+                directory: name, nodes: recursive ? below.sorted() : nil, directory.createdIndex, expiry(of: directory))
         }
     }
 }
@@ -168,25 +168,25 @@ private struct Children {
     }
 
     mutating func add(
-        directory name: [UInt8], nodes children: [KeyspaceNode]?, _ createdIndex: Int64, _ life: KeyspaceExpiry?
+        directory name: [UInt8], nodes children: [KeyspaceNode]?, _ createdIndex: Int64, _ expiry: KeyspaceExpiry?
     ) {
         guard accepts(name[...]), directories.insert(name).inserted else { return }
         append(
             KeyspaceNode(
-                key: directory + [UInt8(ascii: "/")] + name, kind: .directory(nodes: children), life: life,
+                key: directory + [UInt8(ascii: "/")] + name, kind: .directory(nodes: children), expiry: expiry,
                 modifiedIndex: createdIndex, createdIndex: createdIndex))
     }
 
     /// Returns the children sorted by key. If a file and a directory have the same name, the file is omitted.
     consuming func sorted() -> [KeyspaceNode] {
-        var kept = nodes
+        var result = nodes
         if !directories.isEmpty {
-            kept.removeAll { node in
+            result.removeAll { node in
                 guard case .file = node.kind else { return false }
                 return directories.contains(Array(node.key[prefixBytes...]))
             }
         }
-        kept.sort { $0.key.lexicographicallyPrecedes($1.key) }
-        return kept
+        result.sort { $0.key.lexicographicallyPrecedes($1.key) }
+        return result
     }
 }

@@ -54,7 +54,7 @@ enum KeyspaceOperation {
 /// receipt.
 struct PlannedKeyspaceWrite {
     let intents: [Intent]
-    let note: V2WriteContext
+    let writeContext: V2WriteContext
     let finish: (Receipt) throws(V2Error) -> KeyspaceEvent
 }
 
@@ -95,7 +95,7 @@ extension Keyspace {
     ) async throws(V2Error) -> KeyspaceEvent {
         for _ in 0..<Self.maxRemoteAttempts {
             let step = try withWriterLock(plan)
-            let token = history.expect(step.note)
+            let token = history.expect(step.writeContext)
             defer { history.forget(token) }
             let receipt: Receipt
             do throws(RegistryError) {
@@ -130,11 +130,11 @@ extension Keyspace {
         try checkNotRoot(path)
         let existing = try file(at: path)
         if existing == nil && write.refresh { throw missing(path, index: index) }
-        var note = V2WriteContext(action: .set, key: path, isRefresh: write.refresh)
-        note.existing = existing
-        note.previous = existing.map { node($0) }
-        if write.directory { return try putDirectory(path, write, note) }
-        return try put(path, write, note, preconditions: write.refresh ? [.exists] : [])
+        var writeContext = V2WriteContext(action: .set, key: path, isRefresh: write.refresh)
+        writeContext.existing = existing
+        writeContext.previous = existing.map { node($0) }
+        if write.directory { return try putDirectory(path, write, writeContext) }
+        return try put(path, write, writeContext, preconditions: write.refresh ? [.exists] : [])
     }
 
     private func create(_ path: [UInt8], _ write: KeyspaceWrite) throws(V2Error) -> PlannedKeyspaceWrite {
@@ -151,24 +151,24 @@ extension Keyspace {
     }
 
     private func create(fresh path: [UInt8], _ write: KeyspaceWrite) throws(V2Error) -> PlannedKeyspaceWrite {
-        let note = V2WriteContext(action: .create, key: path)
-        if write.directory { return try putDirectory(path, write, note) }
-        return try put(path, write, note, preconditions: [.absent])
+        let writeContext = V2WriteContext(action: .create, key: path)
+        if write.directory { return try putDirectory(path, write, writeContext) }
+        return try put(path, write, writeContext, preconditions: [.absent])
     }
 
     private func update(_ path: [UInt8], _ write: KeyspaceWrite) throws(V2Error) -> PlannedKeyspaceWrite {
         try checkNotRoot(path)
         guard let found = find(path) else { throw missing(path, index: index) }
-        var note = V2WriteContext(action: .update, key: path, isRefresh: write.refresh)
+        var writeContext = V2WriteContext(action: .update, key: path, isRefresh: write.refresh)
         guard case .file(let entry) = found else {
             guard write.value.isEmpty else { throw V2Error(.notAFile, cause: path, index: index) }
-            note.previous = directoryNode(path)
-            return try putDirectory(path, write, note)
+            writeContext.previous = directoryNode(path)
+            return try putDirectory(path, write, writeContext)
         }
-        note.existing = entry
-        note.previous = node(entry)
-        note.preservedCreatedIndex = note.previous?.createdIndex
-        return try put(path, write, note, preconditions: [.exists])
+        writeContext.existing = entry
+        writeContext.previous = node(entry)
+        writeContext.preservedCreatedIndex = writeContext.previous?.createdIndex
+        return try put(path, write, writeContext, preconditions: [.exists])
     }
 
     private func compareAndSwap(
@@ -176,11 +176,11 @@ extension Keyspace {
     ) throws(V2Error) -> PlannedKeyspaceWrite {
         try checkNotRoot(path)
         let entry = try compared(path, comparison)
-        var note = V2WriteContext(action: .compareAndSwap, key: path, isRefresh: write.refresh)
-        note.existing = entry
-        note.previous = node(entry)
-        note.preservedCreatedIndex = note.previous?.createdIndex
-        return try put(path, write, note, preconditions: [.modRevision(entry.modRevision)])
+        var writeContext = V2WriteContext(action: .compareAndSwap, key: path, isRefresh: write.refresh)
+        writeContext.existing = entry
+        writeContext.previous = node(entry)
+        writeContext.preservedCreatedIndex = writeContext.previous?.createdIndex
+        return try put(path, write, writeContext, preconditions: [.modRevision(entry.modRevision)])
     }
 
     private func delete(_ path: [UInt8], directory: Bool, recursive: Bool) throws(V2Error) -> PlannedKeyspaceWrite {
@@ -253,17 +253,18 @@ extension Keyspace {
 
     /// Plans a put.
     private func put(
-        _ path: [UInt8], _ write: KeyspaceWrite, _ note: V2WriteContext, preconditions: [Precondition]
+        _ path: [UInt8], _ write: KeyspaceWrite, _ writeContext: V2WriteContext, preconditions: [Precondition]
     ) throws(V2Error) -> PlannedKeyspaceWrite {
         try checkDirectories(above: path)
         let parent = path[..<(path.lastIndex(of: UInt8(ascii: "/")) ?? 0)]
         let known = createdIndices(above: parent)
         let intent = Intent.put(
-            namespace: namespace, key: path, value: value(of: write, over: note.existing), lease: write.lease,
+            namespace: namespace, key: path, value: value(of: write, over: writeContext.existing), lease: write.lease,
             preconditions: preconditions)
-        var note = note
-        note.seconds = write.ttl
-        return PlannedKeyspaceWrite(intents: [intent], note: note) { [self, note] receipt throws(V2Error) in
+        var writeContext = writeContext
+        writeContext.seconds = write.ttl
+        return PlannedKeyspaceWrite(intents: [intent], writeContext: writeContext) {
+            [self, writeContext] receipt throws(V2Error) in
             guard let change = receipt.changes.first(where: { $0.key == path && $0.current != nil }),
                 let entry = change.current
             else {
@@ -272,16 +273,19 @@ extension Keyspace {
             }
             let index = index(of: receipt.revision)
             remember(parent, known, index)
-            if let kept = note.preservedCreatedIndex {
-                keep(createdIndex: kept, of: path, modifiedIndex: index)
+            if let createdIndex = writeContext.preservedCreatedIndex {
+                save(createdIndex: createdIndex, of: path, modifiedIndex: index)
             } else {
                 dropCreation(of: path)
             }
             var node = node(entry)
-            node.createdIndex = note.preservedCreatedIndex ?? index
-            let previous = change.previous.map { $0 === note.existing ? note.previous ?? self.node($0) : self.node($0) }
+            node.createdIndex = writeContext.preservedCreatedIndex ?? index
+            let previous = change.previous.map {
+                $0 === writeContext.existing ? writeContext.previous ?? self.node($0) : self.node($0)
+            }
             return KeyspaceEvent(
-                action: note.action, node: node, previous: note.action == .create ? nil : previous, index: index)
+                action: writeContext.action, node: node, previous: writeContext.action == .create ? nil : previous,
+                index: index)
         }
     }
 
@@ -314,11 +318,11 @@ extension Keyspace {
 
     private func delete(_ entry: Entry, _ action: KeyspaceEvent.Action, isCompared: Bool) -> PlannedKeyspaceWrite {
         let before = node(entry)
-        let note = V2WriteContext(action: action, key: entry.key, existing: entry, previous: before)
+        let writeContext = V2WriteContext(action: action, key: entry.key, existing: entry, previous: before)
         let intent = Intent.delete(
             namespace: namespace, key: entry.key,
             preconditions: isCompared ? [.modRevision(entry.modRevision)] : [.exists])
-        return PlannedKeyspaceWrite(intents: [intent], note: note) { [self] receipt throws(V2Error) in
+        return PlannedKeyspaceWrite(intents: [intent], writeContext: writeContext) { [self] receipt throws(V2Error) in
             dropCreation(of: entry.key)
             return removal(of: before, action, revision: receipt.revision)
         }
@@ -333,7 +337,7 @@ extension Keyspace {
 
     /// Applies a planned write to the registry.
     private func apply(_ step: PlannedKeyspaceWrite) throws(V2Error) -> Receipt {
-        let result = V2WriteContext.$current.withValue(step.note) { () -> Result<Receipt, RegistryError> in
+        let result = V2WriteContext.$current.withValue(step.writeContext) { () -> Result<Receipt, RegistryError> in
             do throws(RegistryError) {
                 return .success(try registry.apply(step.intents))
             } catch {

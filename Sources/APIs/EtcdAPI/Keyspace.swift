@@ -41,15 +41,15 @@ package final class Keyspace: Sendable {
     /// Serializes the creation of in-order keys in an external cluster.
     let appends = WriterQueue()
     /// Hold this lock only for short lookups, which may call the store.
-    private let memory: Mutex<DirectoryTree>
-    /// The directory changes that have not been applied to `memory` yet.
-    let news: DirectoryChangeQueue
+    private let tree: Mutex<DirectoryTree>
+    /// The directory changes that have not been applied to `tree` yet.
+    let directoryChanges: DirectoryChangeQueue
     /// Hold this lock only for short lookups. Observers take it too, so the holder must not call the store.
     private let creations: Creations
 
     private final class Creations: Sendable {
-        let memory: Mutex<CreatedIndexTable>
-        init(bound: Int) { memory = Mutex(CreatedIndexTable(bound: bound)) }
+        let table: Mutex<CreatedIndexTable>
+        init(capacity: Int) { table = Mutex(CreatedIndexTable(capacity: capacity)) }
     }
 
     /// - Parameters:
@@ -72,21 +72,21 @@ package final class Keyspace: Sendable {
     ) {
         let numbers = numbers ?? RevisionNumbers(startUnixMilliseconds: clock.unixMilliseconds())
         let shared = shared ?? SharedLimits(registry.limits)
-        let creations = Creations(bound: rememberedDirectories)
+        let creations = Creations(capacity: rememberedDirectories)
         let deadlines = registry.deadlines
-        var bounds = EventHistory.Bounds()
-        bounds.watches = watches
+        var historyLimits = EventHistory.Limits()
+        historyLimits.watches = watches
         let views = EventHistory.Views(
             namespace: namespace,
-            life: { Self.life(of: $0, by: deadlines, now: clock.now) },
-            granted: { note in
-                note.seconds.map {
+            expiry: { Self.expiry(of: $0, by: deadlines, now: clock.now) },
+            granted: { writeContext in
+                writeContext.seconds.map {
                     KeyspaceExpiry(endsAt: clock.unixMilliseconds() &+ $0 &* 1000, millisecondsLeft: $0 &* 1000)
                 }
             },
-            directoryLife: { KeyspaceExpiry(endsAt: $0, millisecondsLeft: $0 &- clock.unixMilliseconds()) },
+            directoryExpiry: { KeyspaceExpiry(endsAt: $0, millisecondsLeft: $0 &- clock.unixMilliseconds()) },
             createdIndex: { key, modified in
-                creations.memory.withLock { $0.createdIndex(of: key, modifiedIndex: modified) }
+                creations.table.withLock { $0.createdIndex(of: key, modifiedIndex: modified) }
             })
         self.registry = registry
         self.writer = writer
@@ -97,17 +97,17 @@ package final class Keyspace: Sendable {
         self.numbers = numbers
         self.clock = clock
         self.clusterID = Self.identifier(of: registry.node)
-        self.memory = Mutex(DirectoryTree(bound: rememberedDirectories))
+        self.tree = Mutex(DirectoryTree(capacity: rememberedDirectories))
         self.creations = creations
         self.shared = shared
-        self.history = EventHistory(bounds: bounds, views: views, budget: shared.history)
-        news = DirectoryChangeQueue(namespace: namespace, clock: clock, index: { $0 })
+        self.history = EventHistory(limits: historyLimits, views: views, budget: shared.history)
+        directoryChanges = DirectoryChangeQueue(namespace: namespace, clock: clock, index: { $0 })
         loadCreatedIndices()
         // All tenants share one revision counter, and the default tenant's key space is always created first.
         if namespace == .default { numbers.begin(in: registry) }
         registry.addObserver(history, of: namespace)
-        history.recall(from: registry)
-        registry.addObserver(news, of: namespace)
+        history.rebuild(from: registry)
+        registry.addObserver(directoryChanges, of: namespace)
     }
 
     /// The cluster ID in v2's hexadecimal format.
@@ -126,47 +126,47 @@ package final class Keyspace: Sendable {
 
     /// Runs `body` with exclusive access to `DirectoryTree`, after applying any queued changes.
     func withDirectoryTree<Result>(_ body: (inout DirectoryTree) -> Result) -> Result {
-        memory.withLock { memory in
-            if let news = news.take() { learn(news, &memory) }
-            return body(&memory)
+        tree.withLock { tree in
+            if let directoryChanges = directoryChanges.take() { updateTree(directoryChanges, &tree) }
+            return body(&tree)
         }
     }
 
     /// Returns the `createdIndex` of the version of `key` that was written at `modifiedIndex`.
     func createdIndex(of key: [UInt8], modifiedIndex: Int64) -> Int64 {
-        creations.memory.withLock { $0.createdIndex(of: key, modifiedIndex: modifiedIndex) }
+        creations.table.withLock { $0.createdIndex(of: key, modifiedIndex: modifiedIndex) }
     }
 
     /// Records that an update preserved a key's `createdIndex`. The caller must hold the `writers` lock.
-    func keep(createdIndex: Int64, of key: [UInt8], modifiedIndex: Int64) {
-        let full = creations.memory.withLock { $0.needsPruning(for: key) ? $0.notes : nil }
-        let kept = full?.filter { key, note in
+    func save(createdIndex: Int64, of key: [UInt8], modifiedIndex: Int64) {
+        let full = creations.table.withLock { $0.needsPruning(for: key) ? $0.notes : nil }
+        let current = full?.filter { key, note in
             registry.entry(namespace: namespace, key: key).map { index(of: $0.modRevision) } == note.modifiedIndex
         }
         let note = CreatedIndexTable.Note(modifiedIndex: modifiedIndex, createdIndex: createdIndex)
-        let (gone, isKept) = creations.memory.withLock { memory -> ([[UInt8]], Bool) in
-            let gone = kept.map { memory.prune(to: $0) } ?? []
-            return (gone, memory.keep(note, of: key))
+        let (gone, isStored) = creations.table.withLock { table -> ([[UInt8]], Bool) in
+            let gone = current.map { table.prune(to: $0) } ?? []
+            return (gone, table.insert(note, of: key))
         }
-        for key in gone { durability?.keep(note: nil, of: place(ofNote: key)) }
-        if isKept { durability?.keep(note: note.bytes, of: place(ofNote: key)) }
+        for key in gone { durability?.keep(note: nil, of: storageKey(ofNote: key)) }
+        if isStored { durability?.keep(note: note.bytes, of: storageKey(ofNote: key)) }
     }
 
     func dropCreation(of key: [UInt8]) {
-        let isKnown = creations.memory.withLock { $0.drop(key) }
-        if isKnown { durability?.keep(note: nil, of: place(ofNote: key)) }
+        let isKnown = creations.table.withLock { $0.drop(key) }
+        if isKnown { durability?.keep(note: nil, of: storageKey(ofNote: key)) }
     }
 
     /// Returns the persistence key of a note. All tenants share one table: the default tenant uses the key itself,
     /// which is a path, and other tenants prefix it with their namespace between zero bytes.
-    private func place(ofNote key: [UInt8]) -> [UInt8] { startOfNotes + key }
+    private func storageKey(ofNote key: [UInt8]) -> [UInt8] { startOfNotes + key }
 
     private var startOfNotes: [UInt8] { namespace == .default ? [] : [0] + Array(namespace.text.utf8) + [0] }
 
-    private static func ownerOfNote(at place: [UInt8]) -> (namespace: Namespace, key: [UInt8]) {
-        guard place.first == 0 else { return (.default, place) }
-        let text = place.dropFirst().prefix { $0 != 0 }
-        return (Namespace(text: String(decoding: text, as: UTF8.self)), Array(place.dropFirst(text.count + 2)))
+    private static func ownerOfNote(at storageKey: [UInt8]) -> (namespace: Namespace, key: [UInt8]) {
+        guard storageKey.first == 0 else { return (.default, storageKey) }
+        let text = storageKey.dropFirst().prefix { $0 != 0 }
+        return (Namespace(text: String(decoding: text, as: UTF8.self)), Array(storageKey.dropFirst(text.count + 2)))
     }
 
     /// Loads the persisted notes that are still valid.
@@ -175,21 +175,21 @@ package final class Keyspace: Sendable {
     /// tenants may never send another request.
     private func loadCreatedIndices() {
         let start = startOfNotes
-        for (place, bytes) in durability?.persistedNotes ?? [:] where place.starts(with: start) {
-            let (owner, key) = Self.ownerOfNote(at: place)
+        for (storageKey, bytes) in durability?.persistedNotes ?? [:] where storageKey.starts(with: start) {
+            let (owner, key) = Self.ownerOfNote(at: storageKey)
             let note = CreatedIndexTable.Note(bytes).flatMap { note in
                 registry.entry(namespace: owner, key: key)?.modRevision == note.modifiedIndex ? note : nil
             }
-            let isKept = note.map { note in
-                owner != namespace || creations.memory.withLock { $0.keep(note, of: key) }
+            let isStored = note.map { note in
+                owner != namespace || creations.table.withLock { $0.insert(note, of: key) }
             }
-            if isKept != true { durability?.keep(note: nil, of: place) }
+            if isStored != true { durability?.keep(note: nil, of: storageKey) }
         }
     }
 
     /// The number of notes in `CreatedIndexTable`, and the number dropped because of its limit.
     var creationCounts: (notes: Int, forgotten: Int) {
-        creations.memory.withLock { ($0.notes.count, $0.forgotten) }
+        creations.table.withLock { ($0.notes.count, $0.forgotten) }
     }
 
     /// Runs `body` under the `writers` lock.
@@ -254,37 +254,37 @@ package final class Keyspace: Sendable {
                 remembered?.createdIndex ?? firstEntry(below: path).map { index(of: $0.createRevision) } ?? index
             }
         return KeyspaceNode(
-            key: path, kind: .directory(nodes: nodes), life: life(of: remembered), modifiedIndex: created,
+            key: path, kind: .directory(nodes: nodes), expiry: expiry(of: remembered), modifiedIndex: created,
             createdIndex: created)
     }
 
-    func life(of directory: DirectoryTreeNode?) -> KeyspaceExpiry? {
-        directory?.end?.life(now: clock.monotonicMilliseconds())
+    func expiry(of directory: DirectoryTreeNode?) -> KeyspaceExpiry? {
+        directory?.end?.expiry(now: clock.monotonicMilliseconds())
     }
 
     // MARK: Nodes
 
     /// The node of a stored key.
     func node(_ entry: Entry) -> KeyspaceNode {
-        node(entry, life: life(of: entry))
+        node(entry, expiry: expiry(of: entry))
     }
 
-    func node(_ entry: Entry, life: KeyspaceExpiry?) -> KeyspaceNode {
+    func node(_ entry: Entry, expiry: KeyspaceExpiry?) -> KeyspaceNode {
         let modified = index(of: entry.modRevision)
         let created = createdIndex(of: entry.key, modifiedIndex: modified)
         return KeyspaceNode(
-            key: entry.key, kind: .file(value: registry.value(of: entry)), life: life, modifiedIndex: modified,
+            key: entry.key, kind: .file(value: registry.value(of: entry)), expiry: expiry, modifiedIndex: modified,
             createdIndex: created)
     }
 
     /// Returns an entry's expiry, or nil if it is permanent or its lease is not running.
-    func life(of entry: Entry) -> KeyspaceExpiry? {
+    func expiry(of entry: Entry) -> KeyspaceExpiry? {
         guard let lease = registry.leaseInfo(of: entry), let left = lease.remainingMilliseconds else { return nil }
         return KeyspaceExpiry(endsAt: lease.renewedAt &+ lease.lengthMilliseconds, millisecondsLeft: left)
     }
 
-    /// Like `life(of:)`, but safe in observers because it does not call the store. It also works for a removed entry.
-    private static func life(of entry: Entry, by deadlines: LeaseDeadlines, now: Moment) -> KeyspaceExpiry? {
+    /// Like `expiry(of:)`, but safe in observers because it does not call the store. It also works for a removed entry.
+    private static func expiry(of entry: Entry, by deadlines: LeaseDeadlines, now: Moment) -> KeyspaceExpiry? {
         guard entry.lease != nil else { return nil }
         if deadlines.isPreserved(entry.deadlineSlot) { return KeyspaceExpiry(endsAt: now.unix, millisecondsLeft: 0) }
         let deadline = deadlines.deadline(entry.deadlineSlot)

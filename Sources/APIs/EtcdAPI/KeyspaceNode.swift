@@ -11,7 +11,7 @@ struct KeyspaceNode: Sendable {
     /// The whole path; empty for the root, which has no indices either.
     var key: [UInt8]
     var kind: Kind
-    var life: KeyspaceExpiry?
+    var expiry: KeyspaceExpiry?
     var modifiedIndex: Int64
     var createdIndex: Int64
 

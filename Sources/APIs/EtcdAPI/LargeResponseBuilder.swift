@@ -10,9 +10,9 @@ actor LargeResponseBuilder {
     /// millisecond.
     static let keys = 1000
 
-    func make<Answer: Sendable, Failure: Error>(
-        _ body: @Sendable () throws(Failure) -> Answer
-    ) throws(Failure) -> Answer {
+    func make<Output: Sendable, Failure: Error>(
+        _ body: @Sendable () throws(Failure) -> Output
+    ) throws(Failure) -> Output {
         try body()
     }
 }
@@ -21,19 +21,19 @@ extension V3Context {
     /// Builds a response immediately, or on `LargeResponseBuilder` if `isLong` is true.
     ///
     /// - Parameter mayWrite: Whether the response must wait until its writes are durable.
-    func answer(
+    func respond(
         isLong: Bool, mayWrite: Bool = false, _ body: @escaping @Sendable () throws(GRPCStatus) -> ByteBuffer
     ) throws(GRPCStatus) -> GRPCResponse {
-        guard isLong else { return mayWrite ? try kept(body) : .now(try body()) }
+        guard isLong else { return mayWrite ? try durably(body) : .now(try body()) }
         let largeResponseBuilder = keyspace.largeResponseBuilder
         return .later { () throws(GRPCStatus) in
-            let answer = try await largeResponseBuilder.make { () throws(GRPCStatus) in
+            let response = try await largeResponseBuilder.make { () throws(GRPCStatus) in
                 // The call may have been cancelled while it was queued.
                 if Task.isCancelled { throw GRPCStatus(.cancelled, "context canceled") }
                 return try body()
             }
             if mayWrite { try await self.settle() }
-            return answer
+            return response
         }
     }
 }

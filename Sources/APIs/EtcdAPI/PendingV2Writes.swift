@@ -3,36 +3,37 @@ import RegistryStore
 /// The notes of v2 writes in flight to an external cluster, used to recognize their events in the cluster's watch
 /// stream.
 struct PendingV2Writes: Sendable {
-    private var notes: [UInt64: V2WriteContext] = [:]
+    private var contexts: [UInt64: V2WriteContext] = [:]
     /// The token of the latest note for each key.
     private var byKey: [[UInt8]: UInt64] = [:]
     private var last: UInt64 = 0
 
-    var isEmpty: Bool { notes.isEmpty }
+    var isEmpty: Bool { contexts.isEmpty }
 
-    mutating func add(_ note: V2WriteContext) -> UInt64 {
+    mutating func add(_ writeContext: V2WriteContext) -> UInt64 {
         last += 1
-        notes[last] = note
-        byKey[note.key] = last
+        contexts[last] = writeContext
+        byKey[writeContext.key] = last
         return last
     }
 
     mutating func remove(_ token: UInt64) {
-        guard let note = notes.removeValue(forKey: token), byKey[note.key] == token else { return }
-        byKey[note.key] = nil
+        guard let writeContext = contexts.removeValue(forKey: token), byKey[writeContext.key] == token else { return }
+        byKey[writeContext.key] = nil
     }
 
     /// Returns the note of the write that caused `change`.
-    func note(of change: Change) -> V2WriteContext? {
-        guard !notes.isEmpty, let note = byKey[change.key].flatMap({ notes[$0] }), note.directory == nil,
-            note.action.removes == (change.current == nil)
+    func writeContext(of change: Change) -> V2WriteContext? {
+        guard !contexts.isEmpty, let writeContext = byKey[change.key].flatMap({ contexts[$0] }),
+            writeContext.directory == nil,
+            writeContext.action.removes == (change.current == nil)
         else { return nil }
-        return note
+        return writeContext
     }
 
     /// Returns the note of the directory write that `operation` describes.
-    func note(of operation: DirectoryOperation) -> V2WriteContext? {
-        notes.values.first { DirectoryOperation($0) == operation }
+    func writeContext(of operation: DirectoryOperation) -> V2WriteContext? {
+        contexts.values.first { DirectoryOperation($0) == operation }
     }
 }
 

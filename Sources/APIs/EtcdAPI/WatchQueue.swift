@@ -17,19 +17,19 @@ final class WatchQueue: Sendable {
     let stream: Bool
     /// The index of the first event to deliver.
     let first: Int64
-    private let bound: Int
+    private let capacity: Int
     private let state: Mutex<State>
 
     /// - Parameters:
-    ///   - past: Historical events to deliver first.
-    ///   - bound: The capacity in addition to `past`.
-    init(path: [UInt8], recursive: Bool, stream: Bool, first: Int64, past: [HistoryEvent], bound: Int) {
+    ///   - backlog: Historical events to deliver first.
+    ///   - capacity: The maximum number of queued events in addition to `backlog`.
+    init(path: [UInt8], recursive: Bool, stream: Bool, first: Int64, backlog: [HistoryEvent], capacity: Int) {
         self.path = path
         self.recursive = recursive
         self.stream = stream
         self.first = first
-        self.bound = past.count + bound
-        state = Mutex(State(events: past))
+        self.capacity = backlog.count + capacity
+        state = Mutex(State(events: backlog))
     }
 
     /// Enqueues an event. Returns false if the queue is full, in which case it ends after the events it already holds.
@@ -40,7 +40,7 @@ final class WatchQueue: Sendable {
                 state.waiter = nil
                 return (waiter, true)
             }
-            guard state.events.count < bound else {
+            guard state.events.count < capacity else {
                 state.hasEnded = true
                 state.didOverflow = true
                 return (nil, false)

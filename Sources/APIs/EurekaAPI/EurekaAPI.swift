@@ -91,12 +91,12 @@ package struct EurekaAPI: Sendable {
         }
         add(.get, "/apps/{app}", "GetApplication", mount, isList: true, to: &routes) { request throws(APIError) in
             let services = changes.services(request)
-            guard let answer = try await lists.application(request, services: services) else {
+            guard let response = try await lists.application(request, services: services) else {
                 throw APIError(
                     .notFound, "Failed to look-up application",
                     detail: "application \"\(request.name)\" has no instances")
             }
-            return answer
+            return response
         }
         add(.get, "/apps/{app}/{id}", "GetInstance", mount, to: &routes) { request throws(APIError) in
             let view = try await changes.seek(request, failing: "Failed to look up the instance")
@@ -143,11 +143,11 @@ package struct EurekaAPI: Sendable {
     // MARK: Reading
 
     private func vip(_ request: EurekaRequest, isSecure: Bool) async throws(APIError) -> HTTPResponse {
-        guard let answer = try await lists.vip(request, isSecure: isSecure) else {
+        guard let response = try await lists.vip(request, isSecure: isSecure) else {
             throw APIError(
                 .notFound, "Failed to enumerate vips", detail: "no instance has the VIP address \"\(request.name)\"")
         }
-        return answer
+        return response
     }
 
     /// Searches all applications for an instance ID.

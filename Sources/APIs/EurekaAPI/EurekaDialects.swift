@@ -16,7 +16,7 @@ struct TokenPathDialect: APIDialect {
     func accepts(contentType: String?) -> Bool { base.accepts(contentType: contentType) }
     func error(for fault: RequestRejection) -> APIError { base.error(for: fault) }
     func response(for error: APIError) -> HTTPResponse { base.response(for: error) }
-    func complete(_ answer: inout HTTPResponse, to call: HTTPCall) { base.complete(&answer, to: call) }
+    func complete(_ response: inout HTTPResponse, to call: HTTPCall) { base.complete(&response, to: call) }
 }
 
 /// The HTTP conventions of Netflix's routes.
@@ -45,15 +45,15 @@ struct NetflixDialect: APIDialect {
     /// Responds with one line of text, but with no body for 404: Spring's client would parse it as an instance, fail,
     /// and never register again.
     func response(for error: APIError) -> HTTPResponse {
-        var answer = base.response(for: error)
-        answer.headers[.contentType] = "text/plain; charset=utf-8"
-        answer.body = .bytes(error.status == .notFound ? [] : Array("\(error.message): \(error.detail)\n".utf8))
-        return answer
+        var response = base.response(for: error)
+        response.headers[.contentType] = "text/plain; charset=utf-8"
+        response.body = .bytes(error.status == .notFound ? [] : Array("\(error.message): \(error.detail)\n".utf8))
+        return response
     }
 
-    func complete(_ answer: inout HTTPResponse, to call: HTTPCall) {
-        if answer.headers[.contentType] == nil { answer.headers[.contentType] = DocumentWriter.xmlType }
-        answer.headers.append(.vary, "Accept")
-        base.complete(&answer, to: call)
+    func complete(_ response: inout HTTPResponse, to call: HTTPCall) {
+        if response.headers[.contentType] == nil { response.headers[.contentType] = DocumentWriter.xmlType }
+        response.headers.append(.vary, "Accept")
+        base.complete(&response, to: call)
     }
 }

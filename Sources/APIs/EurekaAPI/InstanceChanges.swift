@@ -70,10 +70,10 @@ struct InstanceChanges: Sendable {
     /// name, so an application whose name differs only in case would not resolve.
     private func serviceToJoin(_ app: String, _ request: EurekaRequest) -> String? {
         let service = app.lowercased()
-        let isThere =
+        let exists =
             !service.isExactly(app)
             && !registry.instances(namespace: request.namespace, service: service).isEmpty
-        return isThere ? service : nil
+        return exists ? service : nil
     }
 
     // MARK: Leases
@@ -240,8 +240,8 @@ struct InstanceChanges: Sendable {
             known?.lengthMilliseconds
             ?? leases.milliseconds(requestedSeconds: EurekaInstance.defaultLeaseSeconds)
         // Amalgam8 suspends the lease of an out-of-service instance. Netflix leaves it unchanged.
-        let isOut = instance.status.uppercased() == Self.outOfService
-        return Self.lease(length, isSuspended: isOut && (dialect == .amalgam8 || known?.isSuspended ?? true))
+        let isOutOfService = instance.status.uppercased() == Self.outOfService
+        return Self.lease(length, isSuspended: isOutOfService && (dialect == .amalgam8 || known?.isSuspended ?? true))
     }
 
     private static func lease(_ milliseconds: Int64, isSuspended: Bool) -> LeaseRequest {

@@ -1,51 +1,61 @@
-import DNSServer
+package import DNSServer
 import EtcdAPI
 import EtcdStore
 import RedisStore
-import RegistryStore
+package import RegistryStore
+package import ServerRuntime
 
-/// Builds the connection to an external store.
-extension Composition {
-    /// Returns the configured external store, or nil if the in-process registry is the store.
-    func makeStore(_ registry: Registry, _ view: DNSView) -> ExternalStoreService? {
+extension ExternalStoreService {
+    /// Creates the configured external store, or returns nil if the in-process registry is the store.
+    ///
+    /// - Parameter unreadSettings: The key of the shared settings, if they could not be read at startup.
+    package init?(
+        _ configuration: StoreConfiguration, context: ServerContext, registry: Registry, view: DNSView,
+        clock: RegistryClock, unreadSettings: [UInt8]?
+    ) {
+        let logs = context.logs
         let connection: StoreConnection
-        switch settings.store {
+        switch configuration {
         case .memory: return nil
-        case .etcd(let cluster): connection = makeEtcdStore(cluster, registry)
+        case .etcd(let cluster): connection = Self.connect(to: cluster, registry: registry, clock: clock, logs: logs)
         case .redis(let servers):
             let store = RedisStore(
                 servers.configuration, registry: registry, clock: clock, logger: logs.logger("store"))
             connection = StoreConnection(store: store, tls: servers.tls)
         }
-        return ExternalStoreService(
-            connection, noun: settings.store.account.noun, view: view, logger: logs.logger("store"),
-            unreadSettings: settings.unreadSettings.map { ($0, registry) })
+        self.init(
+            connection, noun: configuration.kind.noun, view: view, logger: logs.logger("store"),
+            unreadSettings: unreadSettings.map { ($0, registry) })
     }
 
-    private func makeEtcdStore(_ cluster: EtcdCluster, _ registry: Registry) -> StoreConnection {
+    private static func connect(to cluster: EtcdCluster, registry: Registry, clock: RegistryClock, logs: LogFactory)
+        -> StoreConnection
+    {
         var configuration = cluster.configuration(prefix: registry.layout.prefixBytes)
-        configuration.places = Keyspace.places(below: configuration.prefix)
+        configuration.places = Keyspace.keyMappings(below: configuration.prefix)
         configuration.tenants = EtcdStoreConfiguration.tenants(below: configuration.prefix)
         let store = EtcdStore(configuration, registry: registry, clock: clock, logger: logs.logger("store"))
         return StoreConnection(
             store: store, tls: cluster.tls,
             etcd: EtcdClientAccess(
                 v3: store.proxyRoutes, otherTenantsKeys: KeyRange(prefix: configuration.tenants ?? []),
-                wide: makeWide(cluster, registry)))
+                fullKeyspace: makeFullKeyspace(cluster, registry: registry, clock: clock, logs: logs)))
     }
 
     /// Creates the mirror of the etcd keys outside the path prefix, for etcd v2 clients.
     ///
     /// Returns nil if the cluster requires credentials. This node does not authenticate v2 clients against the cluster,
     /// so it must not lend them its own access to keys outside the prefix.
-    private func makeWide(_ cluster: EtcdCluster, _ registry: Registry) -> FullKeyspace? {
+    private static func makeFullKeyspace(
+        _ cluster: EtcdCluster, registry: Registry, clock: RegistryClock, logs: LogFactory
+    ) -> FullKeyspace? {
         guard cluster.credentials == nil else { return nil }
         let prefix = registry.layout.prefixBytes
         var configuration = cluster.configuration(prefix: Array("/".utf8))
-        configuration.places = FullKeyspace.places(besides: prefix)
+        configuration.places = FullKeyspace.keyMappings(besides: prefix)
         configuration.tenants = EtcdStoreConfiguration.tenants(below: prefix)
-        configuration.keysMax = Self.maxWideKeys
-        configuration.bytesMax = Self.maxWideBytes
+        configuration.keysMax = Self.maxMirroredKeys
+        configuration.bytesMax = Self.maxMirroredBytes
         configuration.proxiesCalls = false
         let logger = logs.logger("store-v2")
         return FullKeyspace(besides: prefix, clock: clock, revision: { registry.revision }) { [clock, configuration] in
@@ -66,6 +76,6 @@ extension Composition {
         }
     }
 
-    private static let maxWideKeys = 200_000
-    private static let maxWideBytes = 256 << 20
+    private static let maxMirroredKeys = 200_000
+    private static let maxMirroredBytes = 256 << 20
 }

@@ -94,7 +94,7 @@ struct V3LeaseTests {
     }
 
     @Test("A lease lives while it is renewed, and then expires with its keys")
-    func life() throws {
+    func expiry() throws {
         let lease = try granted(10).id
         try api.put("k", "v", lease: lease)
         api.wait(seconds: 8)

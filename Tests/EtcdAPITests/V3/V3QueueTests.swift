@@ -60,7 +60,7 @@ struct V3QueueTests {
     }
 
     /// Waits until the queue has `count` keys and `waiting` blocked calls. Each blocked call has two watches.
-    private func places(_ count: Int, waiting: Int) async throws {
+    private func expectQueue(_ count: Int, waiting: Int) async throws {
         while try api.range("q/", "q0").count != count || api.v3.counters.watchers != 2 * waiting {
             try await Task.sleep(for: .milliseconds(1))
         }
@@ -79,14 +79,14 @@ struct V3QueueTests {
                     held.yield(lease)
                     try await unlock(key)
                 }
-                try await places(before + 2, waiting: before + 1)
+                try await expectQueue(before + 2, waiting: before + 1)
             }
             try await unlock("q/1")
             try await group.waitForAll()
         }
         held.finish()
         #expect(await holders.reduce(into: []) { $0.append($1) } == [3, 2, 4])
-        try await places(0, waiting: 0)
+        try await expectQueue(0, waiting: 0)
     }
 
     @Test("An expired lease releases its lock or fails its wait")
@@ -94,16 +94,16 @@ struct V3QueueTests {
         for (lease, seconds) in [(1, 20), (2, 5), (3, 60)] { _ = try api.grant(Int64(seconds), id: Int64(lease)) }
         _ = try await lock("q", 1)
         async let short = lock("q", 2)
-        try await places(2, waiting: 1)
+        try await expectQueue(2, waiting: 1)
         async let long = lock("q", 3)
-        try await places(3, waiting: 2)
+        try await expectQueue(3, waiting: 2)
         api.wait(seconds: 6)
         do {
             Issue.record("a lock was won without a lease: \(try await short)")
         } catch {
             #expect(error as? GRPCStatus == GRPCStatus(.unknown, "mutex: session is expired"))
         }
-        try await places(2, waiting: 1)
+        try await expectQueue(2, waiting: 1)
         api.wait(seconds: 15)
         #expect(try await long == "q/3")
     }
@@ -113,16 +113,16 @@ struct V3QueueTests {
         for lease in 1...3 { _ = try api.grant(60, id: Int64(lease)) }
         _ = try await lock("q", 1)
         let first = Task { try await lock("q", 2) }
-        try await places(2, waiting: 1)
+        try await expectQueue(2, waiting: 1)
         let again = Task { try await lock("q", 2) }
-        try await places(2, waiting: 2)
+        try await expectQueue(2, waiting: 2)
         async let last = lock("q", 3)
-        try await places(3, waiting: 3)
+        try await expectQueue(3, waiting: 3)
         first.cancel()
         await #expect(throws: GRPCStatus(.cancelled, "context canceled")) { _ = try await first.value }
-        try await places(3, waiting: 2)
+        try await expectQueue(3, waiting: 2)
         again.cancel()
-        try await places(2, waiting: 1)
+        try await expectQueue(2, waiting: 1)
         try await unlock("q/1")
         #expect(try await last == "q/3")
     }
@@ -136,7 +136,7 @@ struct V3QueueTests {
         }
         gone.cancel()
         await #expect(throws: GRPCStatus(.cancelled, "context canceled")) { _ = try await gone.value }
-        try await places(0, waiting: 0)
+        try await expectQueue(0, waiting: 0)
         #expect(try await lock("q", 2) == "q/2")
     }
 
@@ -146,7 +146,7 @@ struct V3QueueTests {
         let lease = try #require(Int64(key.dropFirst(2), radix: 16))
         #expect(try api.timeToLive(lease).grantedTtl == 60)
         await #expect(throws: GRPCStatus.leaseNotFound) { _ = try await lock("q", 77) }
-        try await places(1, waiting: 0)
+        try await expectQueue(1, waiting: 0)
     }
 
     @Test("Candidates become leader in order, and only the leader can proclaim")
@@ -157,7 +157,7 @@ struct V3QueueTests {
         #expect(try await campaign("q", 1, "b") == first)
         #expect(try await leader("q") == "q/1=b")
         async let next = campaign("q", 2, "c")
-        try await places(2, waiting: 1)
+        try await expectQueue(2, waiting: 1)
         try await proclaim(first, "d")
         #expect(try await leader("q") == "q/1=d")
         try await resign(first)

@@ -1,3 +1,4 @@
+import APISupport
 import EtcdMessages
 import GRPC
 import HTTPServer
@@ -82,7 +83,7 @@ struct V3TenantTests {
         init(others: String) async throws {
             self.others = others
             api = try V3Fixture()
-            handler = EtcdHTTPHandler(keyspace: api.keyspace, v3: api.v3, gate: Gate())
+            handler = EtcdHTTPHandler(keyspace: api.keyspace, v3: api.v3, authenticator: Gate())
             tenants = EtcdTenants(handler)
             for (path, request) in [
                 ("Lease/LeaseGrant", V3TenantTests.lease(7)), ("Lease/LeaseGrant", V3TenantTests.lease(8)),

@@ -19,7 +19,7 @@ package struct ListenerGuards: Service, ServerPart {
 
     /// - Parameters:
     ///   - advertisedHosts: Host names that this node advertises to clients. They pass the Host check.
-    ///   - domains: The DNS domains that this node serves, without the final dot. All names in them pass the Host check.
+    ///   - domains: The served DNS domains, without the final dot. All names in them pass the Host check.
     ///   - hasInitialState: Whether the node has loaded its state from its store or cluster, which must already have
     ///     been started. It is called on event loops.
     ///   - verifiesSecret: Whether credentials prove knowledge of a secret, which a web page cannot make up.

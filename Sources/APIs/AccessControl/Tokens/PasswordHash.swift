@@ -10,7 +10,7 @@ package struct PasswordHash: Sendable, CustomStringConvertible {
     private let salt: [UInt8]
     private let key: SecretBytes
 
-    private static let octets = 32
+    private static let keyBytes = 32
     /// The maximum memory that verifying a password may use. `maxParallelism` limits the CPU time.
     private static let maxMemoryBytes = 256 << 20
     private static let maxParallelism = 16
@@ -44,12 +44,12 @@ package struct PasswordHash: Sendable, CustomStringConvertible {
     package init(of password: String) throws(CryptographyError) {
         let salt = [UInt8].random(count: 16)
         let scrypt = Scrypt(rounds: 1 << 15, blockSize: 8)
-        let key = try scrypt.key(passphrase: Array(password.utf8), salt: salt, count: Self.octets)
+        let key = try scrypt.key(passphrase: Array(password.utf8), salt: salt, count: Self.keyBytes)
         self.init(15, 8, 1, salt, key)
     }
 
     /// Returns whether `password` matches this hash. This is slow, so do not call it on an event loop.
-    package func isOf(_ password: String) throws(CryptographyError) -> Bool {
+    package func matches(_ password: String) throws(CryptographyError) -> Bool {
         let scrypt = Scrypt(rounds: 1 << roundsLog, blockSize: blockSize, parallelism: parallelism)
         return try scrypt.key(passphrase: Array(password.utf8), salt: salt, count: key.count) == key
     }

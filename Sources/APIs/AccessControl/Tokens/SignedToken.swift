@@ -14,16 +14,16 @@ struct SignedToken {
     let signature: [UInt8]?
 
     init(_ text: String) throws(TokenError) {
-        let octets = Array(text.utf8)
-        guard octets.count <= TokenKeys.octetsMax else { throw .tooLong(octets.count) }
-        let parts = octets.split(separator: UInt8(ascii: "."), omittingEmptySubsequences: false)
+        let bytes = Array(text.utf8)
+        guard bytes.count <= TokenKeys.maxTokenBytes else { throw .tooLong(bytes.count) }
+        let parts = bytes.split(separator: UInt8(ascii: "."), omittingEmptySubsequences: false)
         guard parts.count == 3 else { throw .malformed("expected 3 parts, got \(parts.count)") }
         let head = try TokenObject(base64: parts[0], "header")
         claims = try TokenObject(base64: parts[1], "payload")
         algorithm = head["alg"]?.stringValue
         keyID = head["kid"]?.stringValue
         hasExtensions = head["crit"] != nil
-        message = Array(octets[..<parts[1].endIndex])
+        message = Array(bytes[..<parts[1].endIndex])
         signature = Base64URL.decode(parts[2])
     }
 }
@@ -36,8 +36,8 @@ struct TokenObject {
     private let members: [(String, JSONValue)]
 
     init(base64: ArraySlice<UInt8>, _ part: String) throws(TokenError) {
-        guard let octets = Base64URL.decode(base64) else { throw .malformed("the \(part) is not valid base64url") }
-        guard String(validating: octets, as: UTF8.self) != nil, let value = try? JSONValue.parse(octets),
+        guard let bytes = Base64URL.decode(base64) else { throw .malformed("the \(part) is not valid base64url") }
+        guard String(validating: bytes, as: UTF8.self) != nil, let value = try? JSONValue.parse(bytes),
             let object = TokenObject(value)
         else { throw .malformed("the \(part) is not a JSON object") }
         self = object

@@ -7,50 +7,50 @@ struct TokenCache<Content: Sendable>: Sendable {
     private struct CacheEntry {
         let content: Content
         /// The expiry time in seconds since 1970, or nil if the token never expires.
-        let end: Double?
+        let expiry: Double?
     }
 
-    private let half: Int
+    private let generationCapacity: Int
     private var newer: [TokenHash: CacheEntry] = [:]
     private var older: [TokenHash: CacheEntry] = [:]
-    private var past = TokenCacheStatistics()
+    private var statistics = TokenCacheStatistics()
 
-    /// - Parameter bound: The maximum number of cached tokens.
-    init(bound: Int = 65_536) { half = max(1, bound / 2) }
+    /// - Parameter capacity: The maximum number of cached tokens.
+    init(capacity: Int = 65_536) { generationCapacity = max(1, capacity / 2) }
 
     var counts: TokenCacheStatistics {
-        var counts = past
-        counts.kept = newer.count + older.count
+        var counts = statistics
+        counts.cached = newer.count + older.count
         return counts
     }
 
     /// Returns the cached content for a token, or nil if the token is unknown or has expired.
     mutating func content(of token: TokenHash, at now: Double) -> Content? {
         var found = newer[token]
-        if found == nil, let note = older.removeValue(forKey: token) {
-            found = note
-            keep(note, of: token)
+        if found == nil, let entry = older.removeValue(forKey: token) {
+            found = entry
+            insert(entry, of: token)
         }
-        guard let found, found.end.map({ now < $0 }) ?? true else {
+        guard let found, found.expiry.map({ now < $0 }) ?? true else {
             newer[token] = nil
-            past.misses += 1
+            statistics.misses += 1
             return nil
         }
-        past.hits += 1
+        statistics.hits += 1
         return found.content
     }
 
-    mutating func keep(_ content: Content, until end: Double?, of token: TokenHash) {
-        keep(CacheEntry(content: content, end: end), of: token)
+    mutating func insert(_ content: Content, until expiry: Double?, of token: TokenHash) {
+        insert(CacheEntry(content: content, expiry: expiry), of: token)
     }
 
-    private mutating func keep(_ note: CacheEntry, of token: TokenHash) {
-        if newer.count >= half, newer[token] == nil {
-            past.dropped += older.count
+    private mutating func insert(_ entry: CacheEntry, of token: TokenHash) {
+        if newer.count >= generationCapacity, newer[token] == nil {
+            statistics.evicted += older.count
             older = newer
             newer = [:]
         }
-        newer[token] = note
+        newer[token] = entry
     }
 
     /// Removes all tokens. Call it when keys or passwords change.
@@ -61,11 +61,11 @@ struct TokenCache<Content: Sendable>: Sendable {
 }
 
 struct TokenCacheStatistics: Hashable, Sendable {
-    var kept = 0
+    var cached = 0
     /// The number of lookups that found the token in the cache.
     var hits = 0
     /// The number of lookups that did not find the token, or found it expired.
     var misses = 0
     /// The number of tokens evicted because the cache was full.
-    var dropped = 0
+    var evicted = 0
 }

@@ -27,7 +27,7 @@ package enum TokenError: Error, Hashable, Sendable, CustomStringConvertible {
     package var description: String {
         switch self {
         case .malformed(let what): "not a JWT: \(what)"
-        case .tooLong(let octets): "the token is \(octets) bytes long; the limit is \(TokenKeys.octetsMax)"
+        case .tooLong(let bytes): "the token is \(bytes) bytes long; the limit is \(TokenKeys.maxTokenBytes)"
         case .algorithm(let name): "no configured key uses the algorithm \(name)"
         case .unknownKey(let id): "no configured key has the ID \(id)"
         case .extensions: "critical header extensions (crit) are not supported"

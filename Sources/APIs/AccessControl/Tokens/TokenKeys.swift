@@ -6,10 +6,10 @@ import RegistryStore
 package struct TokenKeys: Sendable {
     /// The maximum length of a token in bytes. Proxies and clients commonly apply this limit to all request headers
     /// together.
-    package static let octetsMax = 8_192
+    package static let maxTokenBytes = 8_192
     /// The maximum number of keys. It limits the work for a token without a `kid`, which is tried against every key
     /// with its algorithm.
-    package static let countMax = 32
+    package static let maxKeys = 32
 
     package let keys: [TokenKey]
 
@@ -77,8 +77,8 @@ extension TokenKeys {
     package init(file text: [UInt8]) throws(TokenKeyError) {
         let first = text.first { ![0x20, 0x09, 0x0a, 0x0d].contains($0) }
         let keys = first == UInt8(ascii: "{") ? try Self.webKeys(text) : try Self.pemKeys(text)
-        guard keys.count <= Self.countMax else {
-            throw TokenKeyError(why: "contains \(keys.count) keys", expected: "at most \(Self.countMax) keys")
+        guard keys.count <= Self.maxKeys else {
+            throw TokenKeyError(why: "contains \(keys.count) keys", expected: "at most \(Self.maxKeys) keys")
         }
         self.init(keys)
     }
@@ -89,9 +89,9 @@ extension TokenKeys {
         let mark = Array("-----BEGIN PUBLIC KEY-----".utf8)
         var keys: [TokenKey] = []
         var rest = text[...]
-        while let place = rest.firstRange(of: mark) {
-            let next = rest[place.upperBound...].firstRange(of: mark)?.lowerBound ?? rest.endIndex
-            guard let key = try? PublicKey(pem: Array(rest[place.lowerBound..<next])) else {
+        while let range = rest.firstRange(of: mark) {
+            let next = rest[range.upperBound...].firstRange(of: mark)?.lowerBound ?? rest.endIndex
+            guard let key = try? PublicKey(pem: Array(rest[range.lowerBound..<next])) else {
                 throw TokenKeyError(why: "key \(keys.count + 1) is not a valid public key", expected: expected)
             }
             keys.append(try TokenKey(key))

@@ -12,7 +12,7 @@ package struct UserFile: Sendable {
         package let prefixes: [[UInt8]]
     }
 
-    package struct Fault: Error, Hashable, Sendable {
+    package struct ParseError: Error, Hashable, Sendable {
         package let line: Int
         package let why: String
     }
@@ -22,25 +22,25 @@ package struct UserFile: Sendable {
     /// Creates an empty set of users.
     package init() { users = [:] }
 
-    package init(_ text: String) throws(Fault) {
+    package init(_ text: String) throws(ParseError) {
         var users: [String: User] = [:]
         // Split bytes rather than characters: a space followed by a combining accent is a single `Character`.
         let lines = text.utf8.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
         for (number, line) in lines.enumerated() {
             let words = line.split { [0x20, 0x09, 0x0d].contains($0) }.map { Substring($0) }
             guard let first = words.first, !first.hasPrefix("#") else { continue }
-            func fault(_ why: String) -> Fault { Fault(line: number + 1, why: why) }
+            func parseError(_ why: String) -> ParseError { ParseError(line: number + 1, why: why) }
             guard words.count >= 3 else {
-                throw fault("expected NAME HASH NAMESPACE, got \(words.count) of these 3 fields")
+                throw parseError("expected NAME HASH NAMESPACE, got \(words.count) of these 3 fields")
             }
             guard let password = PasswordHash(words[1]) else {
-                throw fault("the second field is not a valid password hash")
+                throw parseError("the second field is not a valid password hash")
             }
             let texts = words.map { Self.decode($0) }
             guard let name = String(validating: texts[0], as: UTF8.self),
                 let namespace = String(validating: texts[2], as: UTF8.self)
-            else { throw fault("the name or namespace is not valid UTF-8") }
-            guard users[name] == nil else { throw fault("the user is already defined on an earlier line") }
+            else { throw parseError("the name or namespace is not valid UTF-8") }
+            guard users[name] == nil else { throw parseError("the user is already defined on an earlier line") }
             users[name] = User(password: password, namespace: namespace, prefixes: Array(texts.dropFirst(3)))
         }
         self.users = users

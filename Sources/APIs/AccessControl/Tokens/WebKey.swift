@@ -21,14 +21,14 @@ struct WebKey {
             let id = members["kid"]?.stringValue
             switch (members["kty"]?.stringValue, members["crv"]?.stringValue) {
             case ("oct", _) where signs(by: "HS256"):
-                let secret = try octets("k")
-                guard !secret.isEmpty else { throw fault("\"k\" field") }
+                let secret = try decodedField("k")
+                guard !secret.isEmpty else { throw invalidField("\"k\" field") }
                 return TokenKey(secret: SecretBytes(secret), id: id)
             case ("RSA", _) where signs(by: "RS256"):
-                return try key(.rsa(modulus: octets("n"), exponent: octets("e")), id)
+                return try key(.rsa(modulus: decodedField("n"), exponent: decodedField("e")), id)
             case ("EC", "P-256") where signs(by: "ES256"): return try key(.p256(point(32)), id)
             case ("EC", "P-384") where signs(by: "ES384"): return try key(.p384(point(48)), id)
-            case ("OKP", "Ed25519") where signs(by: "EdDSA"): return try key(.ed25519(octets("x", count: 32)), id)
+            case ("OKP", "Ed25519") where signs(by: "EdDSA"): return try key(.ed25519(decodedField("x", count: 32)), id)
             default: return nil
             }
         }
@@ -42,22 +42,22 @@ struct WebKey {
     private func signs(by algorithm: String) -> Bool { [nil, algorithm].contains(members["alg"]?.stringValue) }
 
     private func key(_ parts: PublicKeyParts, _ id: String?) throws(TokenKeyError) -> TokenKey {
-        guard let key = try? PublicKey(parts) else { throw fault("value") }
+        guard let key = try? PublicKey(parts) else { throw invalidField("value") }
         return try TokenKey(key, id: id)
     }
 
     private func point(_ count: Int) throws(TokenKeyError) -> [UInt8] {
-        try octets("x", count: count) + octets("y", count: count)
+        try decodedField("x", count: count) + decodedField("y", count: count)
     }
 
-    private func octets(_ name: String, count: Int? = nil) throws(TokenKeyError) -> [UInt8] {
-        guard let octets = members[name]?.stringValue.flatMap({ Base64URL.decode($0.utf8) }),
-            count == nil || octets.count == count
-        else { throw fault("\"\(name)\" field") }
-        return octets
+    private func decodedField(_ name: String, count: Int? = nil) throws(TokenKeyError) -> [UInt8] {
+        guard let bytes = members[name]?.stringValue.flatMap({ Base64URL.decode($0.utf8) }),
+            count == nil || bytes.count == count
+        else { throw invalidField("\"\(name)\" field") }
+        return bytes
     }
 
-    private func fault(_ name: String) -> TokenKeyError {
+    private func invalidField(_ name: String) -> TokenKeyError {
         TokenKeyError(why: "key \(number) has an invalid \(name)", expected: "keys in the format of RFC 7518")
     }
 }

@@ -32,7 +32,7 @@ extension Check {
             definition.append(
                 ("DeregisterCriticalServiceAfter", .string(DurationText.format(.milliseconds(deregisterAfter)))))
         }
-        try Self.checkIsNoProgram(body)
+        try Self.rejectScriptCheck(body)
         if let ttl = try body.milliseconds("TTL"), ttl > 0 {
             self.ttl = ttl
             type = "ttl"
@@ -59,7 +59,7 @@ extension Check {
     }
 
     /// Rejects script and alias checks. regdns never runs programs that it receives over the network.
-    private static func checkIsNoProgram(_ body: JSONMembers) throws(APIError) {
+    private static func rejectScriptCheck(_ body: JSONMembers) throws(APIError) {
         let names = ["Args", "ScriptArgs", "Script", "DockerContainerID", "AliasNode", "AliasService", "OSService"]
         for name in names where isGiven(body.any(name)) {
             throw APIError(

@@ -70,7 +70,7 @@ struct Check: Sendable {
         if case .object(let members)? = value.member("Definition") { definition = members }
     }
 
-    var kept: JSONValue {
+    var storedJSON: JSONValue {
         var members = common
         if let ttl { members.append(("TTL", .number("\(ttl)"))) }
         if let deregisterAfter { members.append(("DeregisterAfter", .number("\(deregisterAfter)"))) }

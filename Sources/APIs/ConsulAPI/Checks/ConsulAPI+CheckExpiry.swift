@@ -5,39 +5,39 @@ import RegistryStore
 /// node that created them may have failed.
 extension ConsulAPI {
     /// The delay before retrying a failed write.
-    private static let pause: Duration = .seconds(1)
+    private static let retryDelay: Duration = .seconds(1)
     /// Changes are batched for this long, because each pass is a wake-up that takes the store's lock.
-    private static let gathering: Duration = .milliseconds(5)
+    private static let batchInterval: Duration = .milliseconds(5)
 
     /// Follows the store until the task is cancelled. This also wakes blocking queries.
     ///
     /// - Parameter report: Called with the error each time writes start to fail.
     package func follow(report: @Sendable (APIError) -> Void) async {
-        var open: [Entry] = []
-        var hasMissedSome = true
+        var pending: [Entry] = []
+        var needsFullScan = true
         while !Task.isCancelled {
             index.follow()
-            let news = index.takeEnded()
-            let wasOpen = !open.isEmpty
+            let ended = index.takeEnded()
+            let hadPending = !pending.isEmpty
             var failure: APIError?
-            (open, failure) = await end(open + news.entries)
-            hasMissedSome = hasMissedSome || news.hasMissedSome
-            if hasMissedSome {
+            (pending, failure) = await handleEnded(pending + ended.entries)
+            needsFullScan = needsFullScan || ended.needsFullScan
+            if needsFullScan {
                 do throws(APIError) {
                     try await keys.extendShortSessions()
                     try await restoreMissingHeartbeats()
                     try await keys.releaseOrphanedLocks()
-                    hasMissedSome = false
+                    needsFullScan = false
                 } catch {
                     failure = error
                 }
             }
             if let failure {
-                if !wasOpen { report(failure) }
-                try? await Task.sleep(for: Self.pause)
+                if !hadPending { report(failure) }
+                try? await Task.sleep(for: Self.retryDelay)
             } else {
-                await waitForChange(after: news.position)
-                try? await Task.sleep(for: Self.gathering)
+                await waitForChange(after: ended.position)
+                try? await Task.sleep(for: Self.batchInterval)
             }
         }
     }
@@ -47,38 +47,39 @@ extension ConsulAPI {
             _ = try await changes.registry.waitForChange(after: position)
         } catch {
             // The store has too many waiters, so poll instead.
-            try? await Task.sleep(for: Self.pause)
+            try? await Task.sleep(for: Self.retryDelay)
         }
     }
 
     /// Handles expired entries. Returns those whose follow-up write failed, and the last error.
-    private func end(_ entries: [Entry]) async -> (open: [Entry], failure: APIError?) {
-        var open: [Entry] = []
+    private func handleEnded(_ entries: [Entry]) async -> (pending: [Entry], failure: APIError?) {
+        var pending: [Entry] = []
         var failure: APIError?
         for entry in entries {
             do throws(APIError) {
-                try await end(entry)
+                try await handleEnded(entry)
             } catch {
-                open.append(entry)
+                pending.append(entry)
                 failure = error
             }
         }
-        return (open, failure)
+        return (pending, failure)
     }
 
-    private func end(_ entry: Entry) async throws(APIError) {
+    private func handleEnded(_ entry: Entry) async throws(APIError) {
         if let session = Session(entry) {
             return try await keys.releaseLocks(of: session, entry.namespace.with(.registrations))
         }
-        guard let beat = CheckHeartbeat(entry) else { return }
-        let holder: ConsulChanges.Holder = beat.service.isEmpty ? .node(beat.node) : .service(beat.service)
+        guard let heartbeat = CheckHeartbeat(entry) else { return }
+        let holder: ConsulChanges.Holder =
+            heartbeat.service.isEmpty ? .node(heartbeat.node) : .service(heartbeat.service)
         do throws(APIError) {
             try await changes.edit(
-                check: beat.check, of: holder, in: entry.namespace.with(.registrations)
+                check: heartbeat.check, of: holder, in: entry.namespace.with(.registrations)
             ) { check in
                 // Do nothing if heartbeats have resumed or the check is already critical.
-                let isBack = changes.registry.entry(namespace: entry.namespace, key: entry.key) != nil
-                if check.awaitsHeartbeats, !isBack { check.expireTTL() }
+                let hasResumed = changes.registry.entry(namespace: entry.namespace, key: entry.key) != nil
+                if check.awaitsHeartbeats, !hasResumed { check.expireTTL() }
             }
         } catch  where error.status == .notFound {
             // The check was deleted along with its heartbeat entry.
@@ -89,12 +90,12 @@ extension ConsulAPI {
     /// if no heartbeat arrives.
     private func restoreMissingHeartbeats() async throws(APIError) {
         for namespace in changes.registry.namespaces() where namespace.kind == .registrations {
-            for record in catalog.ownServices(namespace) {
+            for record in catalog.localServices(namespace) {
                 for check in record.checks where check.awaitsHeartbeats {
-                    let beat = CheckHeartbeat(node: record.node, check: check.id, service: record.storeID)
+                    let heartbeat = CheckHeartbeat(node: record.node, check: check.id, service: record.storeID)
                     let key = CheckHeartbeat.key(node: record.node, check: check.id)
                     guard changes.registry.entry(namespace: namespace.with(.consul), key: key) == nil else { continue }
-                    try await changes.apply([beat.intent(for: check, in: namespace)])
+                    try await changes.apply([heartbeat.intent(for: check, in: namespace)])
                 }
             }
         }
@@ -105,6 +106,6 @@ extension Check {
     fileprivate mutating func expireTTL() {
         status = .critical
         let last = output.isEmpty ? "" : " (last output before timeout follows): \(output)"
-        output = Self.kept(output: "TTL expired" + last)
+        output = Self.truncated(output: "TTL expired" + last)
     }
 }

@@ -6,7 +6,7 @@ import RegistryStore
 /// validation applies, and the caller tracks its status.
 package struct DiscoveredCheck: Sendable {
     /// The probe and its interval; nil for a TTL check.
-    package let question: (text: ActiveCheck, interval: Duration)?
+    package let probe: (check: ActiveCheck, interval: Duration)?
     /// How long a heartbeat is valid; nil for an active check.
     package let ttl: Duration?
     /// Whether the service counts as healthy before the first result.
@@ -23,15 +23,15 @@ package struct DiscoveredCheck: Sendable {
         deregisterAfter = check.deregisterAfter.map { .milliseconds($0) }
         ttl = check.ttl.map { .milliseconds($0) }
         guard ttl == nil else {
-            question = nil
+            probe = nil
             return
         }
-        guard let question = ActiveCheck(check) else {
+        guard let active = ActiveCheck(check) else {
             throw APIError(.badRequest, "Invalid check", detail: "expected host:port to probe")
         }
         // Sources are configured on this machine, so they count as local registrants.
-        try question.check(isAt: address, isLocalRequest: true)
-        self.question = (question, question.interval)
+        try active.check(isAt: address, isLocalRequest: true)
+        probe = (active, active.interval)
     }
 }
 

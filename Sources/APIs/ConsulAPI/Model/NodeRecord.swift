@@ -39,7 +39,7 @@ struct NodeRecord: Sendable {
     var stored: JSONValue {
         var members: [(String, JSONValue)] = [
             ("Node", .string(name)), ("Address", .string(address)), ("ID", .string(id)), ("Meta", metaShown),
-            ("Checks", .array(checks.map(\.kept))),
+            ("Checks", .array(checks.map(\.storedJSON))),
         ]
         if let taggedAddresses { members.append(("TaggedAddresses", taggedAddresses)) }
         return .object(members)

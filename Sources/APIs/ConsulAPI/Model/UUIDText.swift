@@ -12,17 +12,17 @@ enum UUIDText {
         hash.append(name)
         let high = hash.value()
         hash.append(high)
-        let octets = [high, hash.value()].flatMap { half in
+        let bytes = [high, hash.value()].flatMap { half in
             stride(from: 56, through: 0, by: -8).map { UInt8(truncatingIfNeeded: half >> UInt64($0)) }
         }
-        return text(octets, version: 8)
+        return text(bytes, version: 8)
     }
 
-    private static func text(_ octets: [UInt8], version: UInt8) -> String {
-        var octets = octets
-        octets[6] = octets[6] & 0x0f | version << 4
-        octets[8] = octets[8] & 0x3f | 0x80
-        let digits = HexText.lower(octets)
+    private static func text(_ bytes: [UInt8], version: UInt8) -> String {
+        var bytes = bytes
+        bytes[6] = bytes[6] & 0x0f | version << 4
+        bytes[8] = bytes[8] & 0x3f | 0x80
+        let digits = HexText.lower(bytes)
         let ends = [8, 12, 16, 20, 32]
         return zip([0] + ends, ends).map { start, end in
             String(decoding: digits.utf8.dropFirst(start).prefix(end - start), as: UTF8.self)

@@ -36,7 +36,7 @@ extension ConsulAPI {
 
     private func health(of entries: [Entry], _ tenant: Namespace) -> some Sequence<Health> {
         let node = changes.node(agent.node, in: tenant)?.checks ?? []
-        return catalog.ownServices(among: entries).lazy.map { Health($0, node, on: agent.node) }
+        return catalog.localServices(among: entries).lazy.map { Health($0, node, on: agent.node) }
     }
 
     func healthByID(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
@@ -46,26 +46,26 @@ extension ConsulAPI {
         let unknown = JSONValue.object([
             ("AggregatedStatus", .string(Check.Status.critical.rawValue)), ("Service", .null), ("Checks", .null),
         ])
-        return answer(found, try .consul(found?.shown() ?? unknown, request), request)
+        return respond(found, try .consul(found?.shown() ?? unknown, request), request)
     }
 
     func healthByName(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
         let entries = changes.registry.instances(namespace: request.namespace, ofServiceInAnyCase: request.name)
         let found = health(of: entries, request.namespace)
         let worst = found.max { $0.status.code < $1.status.code }
-        return answer(worst, try .consul(list: found.lazy.map { $0.shown() }, request), request)
+        return respond(worst, try .consul(list: found.lazy.map { $0.shown() }, request), request)
     }
 
-    private func answer(_ worst: Health?, _ json: HTTPResponse, _ request: ConsulRequest) -> HTTPResponse {
-        var answer = json
+    private func respond(_ worst: Health?, _ json: HTTPResponse, _ request: ConsulRequest) -> HTTPResponse {
+        var response = json
         if request.value("format") == "text" {
             let word = worst?.word ?? "Service \"\(request.name)\" not found"
-            answer = HTTPResponse(
+            response = HTTPResponse(
                 status: .ok, headers: [.contentType: "text/plain; charset=utf-8"], body: .bytes(Array(word.utf8)))
         }
         // The worst health has the highest status code: 200, 429, 503.
-        answer.status = worst?.status ?? .notFound
-        return answer
+        response.status = worst?.status ?? .notFound
+        return response
     }
 }
 

@@ -36,10 +36,10 @@ extension HTTPResponse {
         return HTTPResponse(status: .ok, headers: [.contentType: "application/json"], body: .bytes(bytes))
     }
 
-    static func truth(_ truth: Bool) -> HTTPResponse {
+    static func boolean(_ flag: Bool) -> HTTPResponse {
         HTTPResponse(
             status: .ok, headers: [.contentType: "application/json"],
-            body: .bytes(Array((truth ? "true" : "false").utf8)))
+            body: .bytes(Array((flag ? "true" : "false").utf8)))
     }
 }
 

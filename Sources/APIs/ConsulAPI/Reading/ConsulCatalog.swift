@@ -53,7 +53,7 @@ struct ConsulCatalog: Sendable {
 
     func nodes(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
         let nodes = nodes(request.namespace).filter { has($0, request.values("node-meta")) }
-        return try answer(nodes.lazy.map { $0.shown(agent.datacenter) }, request)
+        return try respond(nodes.lazy.map { $0.shown(agent.datacenter) }, request)
     }
 
     /// Whether a node matches every `name:value` pair of `?node-meta=`.
@@ -68,7 +68,7 @@ struct ConsulCatalog: Sendable {
     func node(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
         let items = items(onNode: request.name, request.namespace)
         guard let node = node(named: request.name, items, request.namespace) else { return try .consul(.null, request) }
-        return try answer(node.shown(agent.datacenter), request) { (json) throws(APIError) in
+        return try respond(node.shown(agent.datacenter), request) { (json) throws(APIError) in
             try json.write(fields: items.lazy.map { ($0.record.id, $0.record.shown($0.indexes)) })
         }
     }
@@ -78,12 +78,12 @@ struct ConsulCatalog: Sendable {
         let items = items(onNode: request.name, request.namespace)
         let node = node(named: request.name, items, request.namespace)?.shown(agent.datacenter) ?? .null
         let matches = try request.filter()
-        return try answer(node, request) { (json) throws(APIError) in
+        return try respond(node, request) { (json) throws(APIError) in
             try json.write(list: items.lazy.map { $0.record.shown($0.indexes) }.filter(matches))
         }
     }
 
-    private func answer(
+    private func respond(
         _ node: JSONValue, _ request: ConsulRequest, services: (inout JSONWriter) throws(APIError) -> Void
     ) throws(APIError) -> HTTPResponse {
         var json = JSONWriter()
@@ -178,15 +178,15 @@ struct ConsulCatalog: Sendable {
     }
 
     func service(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
-        try answer(items(request).lazy.map { $0.record.listed(on: $0.node, agent.datacenter, $0.indexes) }, request)
+        try respond(items(request).lazy.map { $0.record.listed(on: $0.node, agent.datacenter, $0.indexes) }, request)
     }
 
     // MARK: Health
 
     func health(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
-        let isPassing = try request.truth("passing") ?? false
+        let isPassing = try request.boolean("passing") ?? false
         let items = items(request).lazy.filter { !isPassing || $0.status == .passing }
-        return try answer(
+        return try respond(
             items.map { item in
                 JSONValue.object([
                     ("Node", item.node.shown(agent.datacenter)), ("Service", item.record.shown(item.indexes)),
@@ -197,7 +197,7 @@ struct ConsulCatalog: Sendable {
 
     /// Responds with a service's checks, excluding those of its nodes.
     func checks(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
-        try answer(items(request).lazy.flatMap(serviceChecks), request)
+        try respond(items(request).lazy.flatMap(serviceChecks), request)
     }
 
     private func serviceChecks(_ item: Item) -> [JSONValue] {
@@ -207,8 +207,8 @@ struct ConsulCatalog: Sendable {
     /// Responds with the checks of a node and of its services.
     func nodeChecks(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
         let items = items(onNode: request.name, request.namespace)
-        let own = node(named: request.name, items, request.namespace).map(ownChecks) ?? []
-        return try answer(checks(own, then: items), request)
+        let local = node(named: request.name, items, request.namespace).map(nodeLevelChecks) ?? []
+        return try respond(checks(local, then: items), request)
     }
 
     private func checks(_ ofNodes: some Sequence<JSONValue>, then items: AnySequence<Item>) -> some Sequence<JSONValue>
@@ -216,7 +216,7 @@ struct ConsulCatalog: Sendable {
         [AnySequence(ofNodes), AnySequence(items.lazy.flatMap(serviceChecks))].joined()
     }
 
-    private func ownChecks(_ node: NodeRecord) -> [JSONValue] {
+    private func nodeLevelChecks(_ node: NodeRecord) -> [JSONValue] {
         node.checks.map { $0.shown(node: node.name, service: nil, NodeRecord.indexes(of: node.entry)) }
     }
 
@@ -224,17 +224,17 @@ struct ConsulCatalog: Sendable {
     func state(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
         let nodes = registeredNodes(request.namespace).values.sorted { $0.name < $1.name }
         let items = items(registry.instances(namespace: request.namespace), request.namespace)
-        let checks = checks(AnySequence(nodes).lazy.flatMap(ownChecks), then: items)
+        let checks = checks(AnySequence(nodes).lazy.flatMap(nodeLevelChecks), then: items)
         let wanted = request.name
-        return try answer(
+        return try respond(
             checks.lazy.filter { wanted == "any" || $0.member("Status")?.stringValue == wanted }, request)
     }
 
-    private func answer(_ list: some Sequence<JSONValue>, _ request: ConsulRequest) throws(APIError) -> HTTPResponse {
+    private func respond(_ list: some Sequence<JSONValue>, _ request: ConsulRequest) throws(APIError) -> HTTPResponse {
         try .consul(list: list.lazy.filter(try request.filter()), request)
     }
 
-    private func answer(
+    private func respond(
         fields: some Sequence<(String, JSONValue)>, _ request: ConsulRequest
     ) throws(APIError) -> HTTPResponse {
         let matches = try request.filter()
@@ -244,20 +244,21 @@ struct ConsulCatalog: Sendable {
     // MARK: The agent
 
     /// Returns the services registered at this agent.
-    func ownServices(_ tenant: Namespace, where isWanted: (Entry) -> Bool = { _ in true }) -> AnySequence<ServiceRecord>
-    {
-        ownServices(among: registry.instances(namespace: tenant).filter(isWanted))
+    func localServices(_ tenant: Namespace, where isWanted: (Entry) -> Bool = { _ in true }) -> AnySequence<
+        ServiceRecord
+    > {
+        localServices(among: registry.instances(namespace: tenant).filter(isWanted))
     }
 
-    func ownServices(among entries: [Entry]) -> AnySequence<ServiceRecord> {
-        let own = entries.filter {
+    func localServices(among entries: [Entry]) -> AnySequence<ServiceRecord> {
+        let local = entries.filter {
             $0.instance?.origin == ServiceRecord.origin && ServiceRecord.node(of: $0) == agent.node
         }
-        return AnySequence(AnySequence(own).lazy.compactMap { ServiceRecord($0) })
+        return AnySequence(AnySequence(local).lazy.compactMap { ServiceRecord($0) })
     }
 
     func agentServices(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
-        try answer(fields: ownServices(request.namespace).lazy.map { ($0.id, shown($0)) }, request)
+        try respond(fields: localServices(request.namespace).lazy.map { ($0.id, shown($0)) }, request)
     }
 
     func agentService(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
@@ -272,13 +273,13 @@ struct ConsulCatalog: Sendable {
     }
 
     func agentChecks(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
-        let own =
+        let local =
             registry.entry(namespace: request.namespace.with(.consul), key: NodeRecord.key(of: agent.node))
             .flatMap { NodeRecord($0) }?.checks ?? []
-        let ofNode = own.map { ($0.id, $0.shown(node: agent.node, service: nil, [])) }
-        let ofServices = ownServices(request.namespace).lazy.flatMap { record in
+        let ofNode = local.map { ($0.id, $0.shown(node: agent.node, service: nil, [])) }
+        let ofServices = localServices(request.namespace).lazy.flatMap { record in
             record.checks.map { ($0.id, $0.shown(node: agent.node, service: record, [])) }
         }
-        return try answer(fields: [AnySequence(ofNode), AnySequence(ofServices)].joined(), request)
+        return try respond(fields: [AnySequence(ofNode), AnySequence(ofServices)].joined(), request)
     }
 }

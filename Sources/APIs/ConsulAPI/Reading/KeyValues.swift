@@ -37,13 +37,13 @@ struct KeyValues: Sendable {
     /// Returns the topic that a query depends on: one key, or the folder that contains the requested prefix.
     func topics(_ request: ConsulRequest) -> [ChangeIndex.Topic] {
         let name = Array(request.name.utf8)[...]
-        return [.keys(request.namespace, Self.isOfMany(request) ? ChangeIndex.folder(ofPrefix: name) : name)]
+        return [.keys(request.namespace, Self.isListing(request) ? ChangeIndex.folder(ofPrefix: name) : name)]
     }
 
-    private static func isOfMany(_ request: ConsulRequest) -> Bool { request.has("recurse") || request.has("keys") }
+    private static func isListing(_ request: ConsulRequest) -> Bool { request.has("recurse") || request.has("keys") }
 
-    func answer(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
-        guard Self.isOfMany(request) else { return try one(request) }
+    func respond(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
+        guard Self.isListing(request) else { return try one(request) }
         let range = KeyRange(prefix: Self.key(of: request.name.utf8))
         let found = registry.range(
             namespace: namespace(of: request.namespace), lower: range.lower, upper: range.upper
@@ -89,12 +89,12 @@ struct KeyValues: Sendable {
     /// Returns the key names, each truncated after the first separator that follows the prefix.
     private func names(_ entries: [Entry], _ request: ConsulRequest) -> some Sequence<JSONValue> {
         let separator = Array((request.value("separator") ?? "").utf8)
-        let asked = request.name.utf8.count
+        let prefixLength = request.name.utf8.count
         var names: [ArraySlice<UInt8>] = []
         for entry in entries {
             guard var name = Self.name(ofKey: entry.key) else { continue }
-            if !separator.isEmpty, let place = name.dropFirst(asked).firstRange(of: separator) {
-                name = name[..<place.upperBound]
+            if !separator.isEmpty, let range = name.dropFirst(prefixLength).firstRange(of: separator) {
+                name = name[..<range.upperBound]
             }
             if names.last != name { names.append(name) }
         }

@@ -7,24 +7,25 @@ extension ConsulAPI {
     /// Sorts a list response by `?near=`. This happens after blocking, because round-trip times change constantly and
     /// must not wake a blocking query.
     func nearestFirst(
-        _ answer: HTTPResponse, to request: ConsulRequest, by look: (ConsulRequest) throws(APIError) -> HTTPResponse
+        _ response: HTTPResponse, to request: ConsulRequest,
+        by evaluate: (ConsulRequest) throws(APIError) -> HTTPResponse
     ) async throws(APIError) -> HTTPResponse {
-        guard let near = request.value("near"), !near.isEmpty, answer.status == .ok else { return answer }
+        guard let near = request.value("near"), !near.isEmpty, response.status == .ok else { return response }
         var request = request
         request.distances = await distances(from: near.lowercased())
-        var answer = answer
-        answer.body = try look(request).body
-        return answer
+        var response = response
+        response.body = try evaluate(request).body
+        return response
     }
 
     /// Returns the distances from `node` by lowercase name. For a node other than this one, only its distance to itself
     /// is known.
     private func distances(from node: String) async -> [String: Int64] {
-        let own = agent.node.lowercased()
-        guard node == "_agent" || node == own else { return [node: 0] }
+        let localNode = agent.node.lowercased()
+        guard node == "_agent" || node == localNode else { return [node: 0] }
         var distances: [String: Int64] = [:]
         for (name, time) in await roundTrips() { distances[name.lowercased()] = time }
-        distances[own] = 0
+        distances[localNode] = 0
         return distances
     }
 }

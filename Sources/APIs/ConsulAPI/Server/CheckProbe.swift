@@ -11,7 +11,7 @@ import TLS
 package struct CheckProbe: Sendable {
     package init() {}
 
-    package func ask(_ check: ActiveCheck) async -> CheckOutcome {
+    package func run(_ check: ActiveCheck) async -> CheckOutcome {
         switch check.kind {
         case .http(let url, let method, let headers, let body):
             await probeHTTP(url, method, headers, body, within: check.timeout)
@@ -65,15 +65,15 @@ package struct CheckProbe: Sendable {
             // HealthCheckRequest and HealthCheckResponse have one field each (grpc/health/v1/health.proto).
             let name = Array(service.utf8.prefix(127))
             let request = name.isEmpty ? [] : [0x0a, UInt8(name.count)] + name
-            let answer: Result<ByteBuffer, GRPCStatus>
+            let response: Result<ByteBuffer, GRPCStatus>
             do throws(GRPCStatus) {
-                answer = .success(
+                response = .success(
                     try await client.unary("/grpc.health.v1.Health/Check", ByteBuffer(bytes: request), timeout: time))
             } catch {
-                answer = .failure(error)
+                response = .failure(error)
             }
             await client.close()
-            let isServing = try answer.get().readableBytesView.elementsEqual([0x08, 1])
+            let isServing = try response.get().readableBytesView.elementsEqual([0x08, 1])
             return isServing ? .passing("\(what): success") : .critical("\(what): service is not serving")
         } catch {
             return .critical("\(what): \(error.message)")

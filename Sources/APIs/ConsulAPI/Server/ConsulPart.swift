@@ -52,7 +52,7 @@ package struct ConsulPart: Service, ServerPart {
 
     package func run() async throws {
         await cancelWhenGracefulShutdown {
-            async let checks: Void = api.runChecks(CheckProbe().ask)
+            async let checks: Void = api.runChecks(CheckProbe().run)
             await api.follow { error in
                 logger.warning(
                     "failed to update the status of Consul checks", metadata: ["reason": "\(error.detail)"])
@@ -85,7 +85,7 @@ package struct ConsulPart: Service, ServerPart {
             MetricFamily(
                 "regdns_consul_questions", .gauge,
                 help: "Consul queries whose last result is tracked to detect changes.",
-                value: counts.questions),
+                value: counts.queries),
         ]
     }
 }

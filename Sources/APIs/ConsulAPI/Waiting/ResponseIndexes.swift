@@ -5,32 +5,32 @@ import RegistryStore
 struct ResponseIndexes {
     /// The maximum number of queries tracked. Beyond it, the half that changed least recently is evicted, and their
     /// clients may receive an unchanged response once more.
-    static let questionsMax = 65_536
+    static let maxQueries = 65_536
 
-    private struct Known {
+    private struct LastResponse {
         var digest: UInt64
         var number: Int64
     }
 
-    private var known: [UInt64: Known] = [:]
+    private var known: [UInt64: LastResponse] = [:]
 
     var count: Int { known.count }
 
     /// Returns the index for a response, given its digest.
     ///
     /// - Parameter revision: The last revision at which any of the query's topics changed.
-    mutating func number(ofAnswer digest: UInt64, to question: UInt64, changedAt revision: Int64) -> Int64 {
+    mutating func number(ofResponse digest: UInt64, to query: UInt64, changedAt revision: Int64) -> Int64 {
         var number = revision
-        if let last = known[question] {
+        if let last = known[query] {
             if last.digest == digest { return last.number }
             // Revisions can decrease when an external store is reset.
             number = max(revision, last.number &+ 1)
-        } else if known.count >= Self.questionsMax {
+        } else if known.count >= Self.maxQueries {
             let numbers = known.values.map(\.number).sorted()
             let middle = numbers[numbers.count / 2]
             known = known.filter { $0.value.number > middle }
         }
-        known[question] = Known(digest: digest, number: number)
+        known[query] = LastResponse(digest: digest, number: number)
         return number
     }
 }

@@ -20,7 +20,7 @@ struct ConsulChanges: Sendable {
         case node(String)
     }
 
-    var ownNode: NodeRecord { NodeRecord(name: agent.node, address: agent.address) }
+    var agentNode: NodeRecord { NodeRecord(name: agent.node, address: agent.address) }
 
     // MARK: Services
 
@@ -35,7 +35,7 @@ struct ConsulChanges: Sendable {
     func register(
         _ record: ServiceRecord, replacesChecks: Bool, keepsStatus: Bool = true, in namespace: Namespace
     ) async throws(APIError) {
-        try await change(.service(record.storeID), in: namespace, beats: record.checks.map(\.id)) { known in
+        try await change(.service(record.storeID), in: namespace, heartbeats: record.checks.map(\.id)) { known in
             var record = record
             guard let known else { return record }
             let (oldChecks, newChecks) = (known.checks.byID, record.checks.byID)
@@ -57,10 +57,10 @@ struct ConsulChanges: Sendable {
         // Instances from other APIs have IDs without a node prefix.
         let entry = registry.entry(namespace: namespace, id: storeID) ?? foreign(id, on: node, in: namespace)
         guard let entry, let record = ServiceRecord(entry) else { return false }
-        let beats = record.checks.filter { $0.ttl != nil }.map { check in
+        let heartbeats = record.checks.filter { $0.ttl != nil }.map { check in
             CheckHeartbeat(node: record.node, check: check.id, service: storeID).intent(for: nil, in: namespace)
         }
-        try await apply([.delete(namespace: namespace, key: entry.key)] + beats)
+        try await apply([.delete(namespace: namespace, key: entry.key)] + heartbeats)
         return true
     }
 
@@ -83,8 +83,8 @@ struct ConsulChanges: Sendable {
     /// Returns the service or node of this agent that has the check.
     func holder(ofCheck id: String, in namespace: Namespace) -> Holder? {
         let key = CheckHeartbeat.key(node: agent.node, check: id)
-        if let beat = registry.entry(namespace: namespace.with(.consul), key: key).flatMap(CheckHeartbeat.init) {
-            return beat.service.isEmpty ? .node(beat.node) : .service(beat.service)
+        if let heartbeat = registry.entry(namespace: namespace.with(.consul), key: key).flatMap(CheckHeartbeat.init) {
+            return heartbeat.service.isEmpty ? .node(heartbeat.node) : .service(heartbeat.service)
         }
         func has(_ entry: Entry?) -> Bool {
             entry.flatMap { ServiceRecord($0) }?.checks.contains { $0.id == id } ?? false
@@ -126,13 +126,14 @@ struct ConsulChanges: Sendable {
         }
         switch holder {
         case .service:
-            try await change(holder, in: namespace, beats: [id], reasserts: false) { (known) throws(APIError) in
+            try await change(holder, in: namespace, heartbeats: [id], reasserts: false) { (known) throws(APIError) in
                 guard var record = known else { throw Self.unknown(check: id) }
                 record.checks = try changed(record.checks)
                 return record
             }
         case .node(let name):
-            try await change(node: name, in: namespace, beats: [id], reasserts: false) { (known) throws(APIError) in
+            try await change(node: name, in: namespace, heartbeats: [id], reasserts: false) {
+                (known) throws(APIError) in
                 guard var record = known else { throw Self.unknown(check: id) }
                 record.checks = try changed(record.checks)
                 return record
@@ -156,13 +157,13 @@ struct ConsulChanges: Sendable {
         }
         switch holder {
         case .service(let service):
-            try await change(holder, in: namespace, beats: [id]) { (known) throws(APIError) in
+            try await change(holder, in: namespace, heartbeats: [id]) { (known) throws(APIError) in
                 guard var record = known else { throw Self.unknown(service: service) }
                 record.checks = changed(record.checks)
                 return record
             }
         case .node(let name):
-            try await change(node: name, in: namespace, beats: [id]) { known in
+            try await change(node: name, in: namespace, heartbeats: [id]) { known in
                 var record = known ?? NodeRecord(name: name, address: agent.address)
                 record.checks = changed(record.checks)
                 return record
@@ -173,7 +174,7 @@ struct ConsulChanges: Sendable {
     /// Adds checks to a service. Each replaces the check with the same ID, including its status.
     func replace(checks: [Check], ofService service: String, in namespace: Namespace) async throws(APIError) {
         let checks = checks.withoutDuplicates
-        try await change(.service(service), in: namespace, beats: checks.map(\.id)) { (known) throws(APIError) in
+        try await change(.service(service), in: namespace, heartbeats: checks.map(\.id)) { (known) throws(APIError) in
             guard var record = known else { throw Self.unknown(service: service) }
             let (old, new) = (record.checks.byID, checks.byID)
             record.checks = record.checks.map { new[$0.id] ?? $0 } + checks.filter { old[$0.id] == nil }
@@ -215,15 +216,15 @@ struct ConsulChanges: Sendable {
     /// Passes the current node, or nil, to `body` and writes the result. Retries on a conflict.
     ///
     /// - Parameters:
-    ///   - beats: The checks whose TTL restarts.
+    ///   - heartbeats: The checks whose TTL restarts.
     ///   - reasserts: Whether an unchanged record still counts as a write in a cluster. Check results do not.
     func change(
-        node name: String, in namespace: Namespace, beats: [String], reasserts: Bool = true,
+        node name: String, in namespace: Namespace, heartbeats: [String], reasserts: Bool = true,
         by body: (NodeRecord?) throws(APIError) -> NodeRecord
     ) async throws(APIError) {
         let key = NodeRecord.key(of: name)
         var affectsServices = false
-        try await again { () throws(APIError) in
+        try await applyWithRetry { () throws(APIError) in
             let known = node(name, in: namespace)
             let record = try body(known)
             if record.checks.count > known?.checks.count ?? 0 { try Check.checkCount(record.checks.count) }
@@ -240,8 +241,8 @@ struct ConsulChanges: Sendable {
                 intents.append(.reassert(namespace: namespace.with(.consul), key: key))
             }
             return intents
-                + self.beats(
-                    beats, node: name, service: "", from: known?.checks ?? [], to: record.checks, in: namespace)
+                + self.heartbeatIntents(
+                    heartbeats, node: name, service: "", from: known?.checks ?? [], to: record.checks, in: namespace)
         }
         if affectsServices { try await writeServices(ofNode: name, in: namespace) }
     }
@@ -252,7 +253,8 @@ struct ConsulChanges: Sendable {
         where entry.instance?.origin == ServiceRecord.origin && ServiceRecord.node(of: entry) == name {
             guard let id = entry.identity?.id else { continue }
             do throws(APIError) {
-                try await change(.service(id), in: namespace, beats: [], reasserts: false) { (known) throws(APIError) in
+                try await change(.service(id), in: namespace, heartbeats: [], reasserts: false) {
+                    (known) throws(APIError) in
                     guard let known else { throw Self.unknown(service: id) }
                     return known
                 }
@@ -265,10 +267,11 @@ struct ConsulChanges: Sendable {
     /// Deregisters a node and all of its services.
     func deregister(node name: String, in namespace: Namespace) async throws(APIError) {
         let entries = registry.instances(namespace: namespace).filter { ServiceRecord.node(of: $0) == name }
-        let beats = KeyRange(prefix: CheckHeartbeat.key(node: name, check: ""))
+        let heartbeats = KeyRange(prefix: CheckHeartbeat.key(node: name, check: ""))
         var intents = entries.map { Intent.delete(namespace: namespace, key: $0.key) }
         intents.append(.delete(namespace: namespace.with(.consul), key: NodeRecord.key(of: name)))
-        intents.append(.deleteRange(namespace: namespace.with(.consul), lower: beats.lower, upper: beats.upper))
+        intents.append(
+            .deleteRange(namespace: namespace.with(.consul), lower: heartbeats.lower, upper: heartbeats.upper))
         let services = DeleteSelector.idPrefix(ServiceRecord.storeID(node: name, id: ""), origin: ServiceRecord.origin)
         intents += registry.intents(deletingUnseen: services, in: namespace)
         try await apply(intents)
@@ -280,12 +283,12 @@ struct ConsulChanges: Sendable {
     ///
     /// - Parameter reasserts: Whether an unchanged record still counts as a write in a cluster. Check results do not.
     private func change(
-        _ holder: Holder, in namespace: Namespace, beats: [String], reasserts: Bool = true,
+        _ holder: Holder, in namespace: Namespace, heartbeats: [String], reasserts: Bool = true,
         by body: (ServiceRecord?) throws(APIError) -> ServiceRecord
     ) async throws(APIError) {
         guard case .service(let storeID) = holder else { return }
         try await seek(storeID, in: namespace)
-        try await again { () throws(APIError) in
+        try await applyWithRetry { () throws(APIError) in
             let entry = registry.entry(namespace: namespace, id: storeID)
             let known = entry.flatMap { ServiceRecord($0) }?.withoutDerivedChecks()
             var record = try body(known)
@@ -312,8 +315,8 @@ struct ConsulChanges: Sendable {
                 intents.append(.reassert(namespace: namespace, key: entry.key))
             }
             return intents
-                + self.beats(
-                    beats, node: record.node, service: storeID, from: known?.checks ?? [], to: record.checks,
+                + self.heartbeatIntents(
+                    heartbeats, node: record.node, service: storeID, from: known?.checks ?? [], to: record.checks,
                     in: namespace)
         }
     }
@@ -327,7 +330,7 @@ struct ConsulChanges: Sendable {
 
     /// Returns the intents that restart the TTLs of the checks in `ids` and delete the heartbeat entries of removed
     /// checks.
-    func beats(
+    func heartbeatIntents(
         _ ids: [String], node: String, service: String, from old: [Check], to new: [Check], in namespace: Namespace
     ) -> [Intent] {
         let (oldChecks, newChecks, named) = (old.byID, new.byID, Set(ids))
@@ -335,17 +338,17 @@ struct ConsulChanges: Sendable {
         return (ids + gone).compactMap { id in
             let (before, after) = (oldChecks[id], newChecks[id])
             guard before?.ttl != nil || after?.ttl != nil else { return nil }
-            let beat = CheckHeartbeat(node: node, check: id, service: service)
+            let heartbeat = CheckHeartbeat(node: node, check: id, service: service)
             let key = CheckHeartbeat.key(node: node, check: id)
             let known = registry.entry(namespace: namespace.with(.consul), key: key)
             guard let after, after.awaitsHeartbeats else {
-                return known == nil ? nil : beat.intent(for: nil, in: namespace)
+                return known == nil ? nil : heartbeat.intent(for: nil, in: namespace)
             }
             // A renewal publishes no change event.
             if let known, before?.ttl == after.ttl, before?.awaitsHeartbeats == true {
                 return .renew(namespace: known.namespace, key: key)
             }
-            return beat.intent(for: after, in: namespace)
+            return heartbeat.intent(for: after, in: namespace)
         }
     }
 
@@ -365,7 +368,7 @@ struct ConsulChanges: Sendable {
     }
 
     /// Applies the intents that `body` returns, and calls it again on a conflict.
-    func again(_ body: () throws(APIError) -> [Intent]) async throws(APIError) {
+    func applyWithRetry(_ body: () throws(APIError) -> [Intent]) async throws(APIError) {
         for _ in 0..<Self.maxAttempts {
             let intents = try body()
             if intents.isEmpty { return }

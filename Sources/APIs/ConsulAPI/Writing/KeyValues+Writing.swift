@@ -5,7 +5,7 @@ import RegistryStore
 
 extension KeyValues {
     /// The maximum size of a value in bytes, as in Consul.
-    private static let valueMax = 512 << 10
+    private static let maxValueBytes = 512 << 10
     /// The maximum number of attempts when a write conflicts with a concurrent one.
     private static let maxAttempts = 8
 
@@ -17,14 +17,14 @@ extension KeyValues {
                 .badRequest, "Conflicting flags", detail: "only one of cas, acquire and release is allowed")
         }
         if !conditions.isEmpty { try requireConditionalWrites() }
-        guard request.body.count <= Self.valueMax else {
+        guard request.body.count <= Self.maxValueBytes else {
             throw APIError(
                 .contentTooLarge, "Request body(\(request.body.count) bytes) too large",
-                detail: "max size: \(Self.valueMax) bytes")
+                detail: "max size: \(Self.maxValueBytes) bytes")
         }
         let flags = try request.number("flags")
         let index = try request.number("cas")
-        return try await again(request.namespace) { () throws(APIError) in
+        return try await applyWithRetry(request.namespace) { () throws(APIError) in
             var attributes = attributes(request)
             if let session = request.value("acquire") {
                 guard try acquire(session, &attributes, request.namespace) else { return nil }
@@ -78,14 +78,14 @@ extension KeyValues {
                 (namespace(of: request.namespace), KeyRange(prefix: Self.key(of: name))),
                 (request.namespace.with(.consul), KeyRange(prefix: Self.attributesKey(of: name))),
             ]
-            return try await again(request.namespace) {
+            return try await applyWithRetry(request.namespace) {
                 ranges.map { .deleteRange(namespace: $0.0, lower: $0.1.lower, upper: $0.1.upper) }
             }
         }
         guard !request.name.isEmpty else { throw Self.missingName }
         let index = try request.number("cas")
         if index != nil { try requireConditionalWrites() }
-        return try await again(request.namespace) {
+        return try await applyWithRetry(request.namespace) {
             guard let known = entry(request) else {
                 // Another node may have the key, so the delete has to leave tombstones.
                 guard index == nil, registry.isReplicating else { return [] }
@@ -114,22 +114,22 @@ extension KeyValues {
 
     /// Applies the intents that `body` returns, and calls it again on a conflict. Responds `false` if `body` returns
     /// nil or all attempts conflict.
-    private func again(
+    private func applyWithRetry(
         _ tenant: Namespace, _ body: () throws(APIError) -> [Intent]?
     ) async throws(APIError) -> HTTPResponse {
         for _ in 0..<Self.maxAttempts {
-            guard let intents = try body() else { return .truth(false) }
-            if intents.isEmpty { return .truth(true) }
+            guard let intents = try body() else { return .boolean(false) }
+            if intents.isEmpty { return .boolean(true) }
             do throws(RegistryError) {
                 try await writer.apply(intents)
-                return .truth(true)
+                return .boolean(true)
             } catch .preconditionFailed {
                 continue
             } catch {
                 throw APIError(ofConsul: error, failing: "The key was not changed")
             }
         }
-        return .truth(false)
+        return .boolean(false)
     }
 
     // MARK: Sessions
@@ -137,7 +137,7 @@ extension KeyValues {
     func create(_ request: ConsulRequest, node: String) async throws(APIError) -> HTTPResponse {
         try requireConditionalWrites()
         let session = try Session(request.body, node: node)
-        _ = try await again(request.namespace) { [session.intent(in: request.namespace)] }
+        _ = try await applyWithRetry(request.namespace) { [session.intent(in: request.namespace)] }
         return try .consul(.object([("ID", .string(session.id))]), request)
     }
 
@@ -161,7 +161,7 @@ extension KeyValues {
         for namespace in registry.namespaces() where namespace.kind == .consul {
             let tenant = namespace.with(.registrations)
             for id in sessions(of: tenant).filter(\.hasShortLease).map(\.id) {
-                _ = try await again(tenant) {
+                _ = try await applyWithRetry(tenant) {
                     guard let session = session(id, tenant), session.hasShortLease, let entry = session.entry else {
                         return []
                     }
@@ -190,10 +190,12 @@ extension KeyValues {
     func destroy(_ request: ConsulRequest) async throws(APIError) -> HTTPResponse {
         let namespace = request.namespace.with(.consul)
         if let session = session(request.name, request.namespace) {
-            _ = try await again(request.namespace) { [.delete(namespace: namespace, key: Session.key(of: session.id))] }
+            _ = try await applyWithRetry(request.namespace) {
+                [.delete(namespace: namespace, key: Session.key(of: session.id))]
+            }
             try await releaseLocks(of: session, request.namespace)
         }
-        return .truth(true)
+        return .boolean(true)
     }
 
     /// Releases the locks of sessions that no longer exist and whose expiry was missed.
@@ -216,7 +218,7 @@ extension KeyValues {
     func releaseLocks(of session: Session, _ tenant: Namespace) async throws(APIError) {
         for entry in allAttributes(tenant) where KeyAttributes(entry).session == session.id {
             guard let name = Self.name(ofAttributes: entry.key) else { continue }
-            _ = try await again(tenant) {
+            _ = try await applyWithRetry(tenant) {
                 guard let known = registry.entry(namespace: entry.namespace, key: entry.key) else { return nil }
                 var attributes = KeyAttributes(known)
                 guard attributes.session == session.id else { return nil }

@@ -6,7 +6,7 @@ import RegistryStore
 
 /// Wraps the v3 methods so that each one authorizes the caller before it runs.
 struct AuthorizedRoutes: Sendable {
-    let gate: any EtcdAuthenticator
+    let authenticator: any EtcdAuthenticator
     /// The context of the default tenant's keys, or nil if an external etcd cluster serves v3.
     let context: V3Context?
     let tenantHandlers: TenantHandlers
@@ -33,13 +33,13 @@ struct AuthorizedRoutes: Sendable {
         case .immediate, .immediateOrLater:
             return .immediateOrLater { request, call throws(GRPCStatus) in
                 let caller = try caller(of: call, need)
-                try caller.rights?.check(name, request)
+                try caller.permissions?.check(name, request)
                 return try Self.begin(caller.method(path, method), request, admitted(call), caller.api)
             }
         case .unary:
             return .unary { request, call async throws(GRPCStatus) in
                 let caller = try caller(of: call, need)
-                try caller.rights?.check(name, request)
+                try caller.permissions?.check(name, request)
                 return try await Self.begin(caller.method(path, method), request, admitted(call), caller.api).bytes()
             }
         case .streaming:
@@ -47,13 +47,13 @@ struct AuthorizedRoutes: Sendable {
                 let caller = try caller(of: call, need)
                 // Reject before the handler starts, because it would not be notified that the call has ended. Any
                 // caller that knows a lease ID may renew the lease.
-                guard caller.rights == nil || name == "Watch" || name == "LeaseKeepAlive" else {
+                guard caller.permissions == nil || name == "Watch" || name == "LeaseKeepAlive" else {
                     throw .permissionDenied
                 }
                 var handler = try Self.open(caller.method(path, method), stream, admitted(call))
                 if let api = caller.api { handler = TenantStream(handler, api) }
-                guard let rights = caller.rights, name == "Watch" else { return handler }
-                return AuthorizedWatch(handler, on: stream, rights)
+                guard let permissions = caller.permissions, name == "Watch" else { return handler }
+                return AuthorizedWatch(handler, on: stream, permissions)
             }
         }
     }
@@ -70,9 +70,9 @@ struct AuthorizedRoutes: Sendable {
     ) throws(GRPCStatus) -> GRPCResponse {
         let begun: GRPCResponse
         switch method {
-        case .immediate(let answer): begun = .now(try answer(request, call))
-        case .immediateOrLater(let answer): begun = try answer(request, call)
-        case .unary(let answer): begun = .later { () async throws(GRPCStatus) in try await answer(request, call) }
+        case .immediate(let handle): begun = .now(try handle(request, call))
+        case .immediateOrLater(let handle): begun = try handle(request, call)
+        case .unary(let handle): begun = .later { () async throws(GRPCStatus) in try await handle(request, call) }
         case .streaming: throw .permissionDenied
         }
         if case .now = begun { return begun }
@@ -100,14 +100,14 @@ struct AuthorizedRoutes: Sendable {
         /// The tenant's handler, or nil for the default tenant.
         var api: EtcdTenants.Use?
         /// The caller's key restrictions, or nil if it may access all keys.
-        var rights: KeyPermissions?
+        var permissions: KeyPermissions?
 
         /// Returns the method that operates on the caller's keys. Throws if the tenant's handler does not have the
         /// method.
         ///
-        /// - Parameter own: The default tenant's method.
-        func method(_ path: String, _ own: GRPCMethod) throws(GRPCStatus) -> GRPCMethod {
-            guard let api else { return own }
+        /// - Parameter defaultMethod: The default tenant's method.
+        func method(_ path: String, _ defaultMethod: GRPCMethod) throws(GRPCStatus) -> GRPCMethod {
+            guard let api else { return defaultMethod }
             guard let method = api.handler.routes.methods[path] else { throw .permissionDenied }
             return method
         }
@@ -116,11 +116,11 @@ struct AuthorizedRoutes: Sendable {
     /// Authenticates the caller. Throws if it does not have the required access level.
     private func caller(of call: GRPCCall, _ need: EtcdAccessLevel) throws(GRPCStatus) -> Caller {
         guard call.metadata("x-regdns-namespace") == nil else { throw .namespaceUnsupported }
-        if case .operators = need, gate.isOperator(peer: call.peerAddress, field: { call.metadata($0) }) {
+        if case .operators = need, authenticator.isOperator(peer: call.peerAddress, field: { call.metadata($0) }) {
             return Caller()
         }
         let token = try Self.token(of: call)
-        switch gate.admit(token: token) {
+        switch authenticator.admit(token: token) {
         case .admitted(.operators): return Caller()
         case .admitted(.keys(let namespace, let prefixes)):
             guard case .tenant = need else { throw .permissionDenied }
@@ -128,9 +128,9 @@ struct AuthorizedRoutes: Sendable {
             let otherTenantsKeys = api == nil ? otherTenantsKeys : nil
             guard !prefixes.isEmpty || otherTenantsKeys != nil else { return Caller(api: api) }
             let context = api.map { $0.handler.v3?.context } ?? context
-            let rights = KeyPermissions(
+            let permissions = KeyPermissions(
                 prefixes: prefixes.isEmpty ? [[]] : prefixes, otherTenantsKeys: otherTenantsKeys, context: context)
-            return Caller(api: api, rights: rights)
+            return Caller(api: api, permissions: permissions)
         case .refused: throw token == nil ? .userEmpty : .invalidToken
         case .busy: throw .tooManyRequests
         }
@@ -149,7 +149,7 @@ struct AuthorizedRoutes: Sendable {
             service: "etcdserverpb.Auth", "Authenticate",
             .unary { buffer, _ async throws(GRPCStatus) in
                 let request: EtcdAuthenticateRequest = try Messages.read(buffer)
-                switch await gate.openSession(user: request.name, password: request.password) {
+                switch await authenticator.openSession(user: request.name, password: request.password) {
                 case .open(let token):
                     var response = EtcdAuthenticateResponse()
                     response.token = token
@@ -163,14 +163,14 @@ struct AuthorizedRoutes: Sendable {
             service: "etcdserverpb.Auth", "AuthStatus",
             .immediateOrLater { buffer, call throws(GRPCStatus) in
                 let begun = try Self.begin(status, buffer, admitted(call), nil)
-                if case .now(let answer) = begun { return .now(try Self.enabled(answer)) }
+                if case .now(let message) = begun { return .now(try Self.enabled(message)) }
                 return .later { () async throws(GRPCStatus) in try Self.enabled(await begun.bytes()) }
             })
     }
 
     /// Marks authentication as enabled in an `AuthStatus` response, even if an external cluster reports otherwise.
-    private static func enabled(_ answer: ByteBuffer) throws(GRPCStatus) -> ByteBuffer {
-        var response: EtcdAuthStatusResponse = try Messages.read(answer)
+    private static func enabled(_ message: ByteBuffer) throws(GRPCStatus) -> ByteBuffer {
+        var response: EtcdAuthStatusResponse = try Messages.read(message)
         response.enabled = true
         return try Messages.write(response)
     }

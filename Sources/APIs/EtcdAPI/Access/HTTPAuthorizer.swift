@@ -4,7 +4,7 @@ import RegistryStore
 
 /// Authorizes the plain HTTP requests on the etcd port.
 struct HTTPAuthorizer: Sendable {
-    let gate: any EtcdAuthenticator
+    let authenticator: any EtcdAuthenticator
 
     enum Decision: Sendable {
         /// The request may proceed, and sees this tenant's keys.
@@ -22,19 +22,19 @@ struct HTTPAuthorizer: Sendable {
         switch need {
         case .nobody: return .now(.admitted(.default))
         case .operators:
-            let isOperator = gate.isOperator(peer: head.origin.peer ?? "") { head.headers[HeaderName($0)] }
+            let isOperator = authenticator.isOperator(peer: head.origin.peer ?? "") { head.headers[HeaderName($0)] }
             if isOperator { return .now(.admitted(.default)) }
         case .tenant: break
         }
         switch Credentials.basic(in: head.headers) {
         case .password(let user, let password):
-            return .later { decision(await gate.admit(user: user, password: password), need, path) }
-        case .none: return .now(decision(gate.admit(token: nil), need, path))
+            return .later { decision(await authenticator.admit(user: user, password: password), need, path) }
+        case .none: return .now(decision(authenticator.admit(token: nil), need, path))
         case .malformed, .token:
             guard case .token(let token) = Credentials.bearer(in: head.headers) else {
                 return .now(.refused(Self.unauthorized))
             }
-            return .now(decision(gate.admit(token: token), need, path))
+            return .now(decision(authenticator.admit(token: token), need, path))
         }
     }
 
@@ -49,9 +49,9 @@ struct HTTPAuthorizer: Sendable {
             return isAllowed ? .admitted(namespace) : .refused(Self.unauthorized)
         case .refused: return .refused(Self.unauthorized)
         case .busy:
-            var answer = Self.errorResponse(429, "Too many requests")
-            answer.fields.append((.retryAfter, "1"))
-            return .refused(answer)
+            var response = Self.errorResponse(429, "Too many requests")
+            response.fields.append((.retryAfter, "1"))
+            return .refused(response)
         }
     }
 

@@ -83,12 +83,12 @@ struct KeyPermissions: Sendable {
 final class AuthorizedWatch: GRPCStreamHandler {
     private let inner: any GRPCStreamHandler
     private let stream: any GRPCServerStream
-    private let rights: KeyPermissions
+    private let permissions: KeyPermissions
 
-    init(_ inner: any GRPCStreamHandler, on stream: any GRPCServerStream, _ rights: KeyPermissions) {
+    init(_ inner: any GRPCStreamHandler, on stream: any GRPCServerStream, _ permissions: KeyPermissions) {
         self.inner = inner
         self.stream = stream
-        self.rights = rights
+        self.permissions = permissions
     }
 
     func received(_ message: ByteBuffer) {
@@ -98,7 +98,7 @@ final class AuthorizedWatch: GRPCStreamHandler {
         } catch {
             return stream.finish(error)
         }
-        if case .createRequest(let creation)? = request.requestUnion, !rights.admits(creation) {
+        if case .createRequest(let creation)? = request.requestUnion, !permissions.admits(creation) {
             return stream.finish(.permissionDenied)
         }
         inner.received(message)

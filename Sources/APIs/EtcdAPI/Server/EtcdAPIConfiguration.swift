@@ -8,7 +8,7 @@ package struct EtcdAPIConfiguration: Sendable {
     /// The client URLs in the etcd member list. If empty, the address that the client connected to is used.
     package let advertisedURLs: [String]
     /// Whether `--etcd-compare` is `local`.
-    let comparesLocally: Bool
+    package let comparesLocally: Bool
 
     package init(_ values: SettingValues) {
         endpoints = values.endpoints(EtcdSettings.etcd)

@@ -9,11 +9,11 @@ package struct EtcdClientAccess: Sendable {
     let otherTenantsKeys: KeyRange
     /// A mirror of all the cluster's keys, for v2 clients that store keys outside the path prefix. Nil if that is not
     /// allowed.
-    package let wide: FullKeyspace?
+    package let fullKeyspace: FullKeyspace?
 
-    package init(v3: GRPCRoutes, otherTenantsKeys: KeyRange, wide: FullKeyspace?) {
+    package init(v3: GRPCRoutes, otherTenantsKeys: KeyRange, fullKeyspace: FullKeyspace?) {
         self.v3 = v3
         self.otherTenantsKeys = otherTenantsKeys
-        self.wide = wide
+        self.fullKeyspace = fullKeyspace
     }
 }

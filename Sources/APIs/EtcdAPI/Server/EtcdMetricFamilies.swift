@@ -52,7 +52,7 @@ enum EtcdMetricFamilies {
             counter(
                 "regdns_etcd_malformed_requests_total", "Malformed HTTP requests to the etcd port.",
                 counters.malformedRequests),
-        ] + grpc(counters.grpc) + v3(counters.v3) + (counters.wide.map(wide) ?? [])
+        ] + grpc(counters.grpc) + v3(counters.v3) + (counters.fullKeyspace.map(fullKeyspace) ?? [])
     }
 
     static func make(_ counts: EtcdTenants.Counts) -> [MetricFamily] {
@@ -70,7 +70,7 @@ enum EtcdMetricFamilies {
         ]
     }
 
-    private static func wide(_ counts: FullKeyspace.Counts) -> [MetricFamily] {
+    private static func fullKeyspace(_ counts: FullKeyspace.Counts) -> [MetricFamily] {
         [
             gauge(
                 "regdns_etcd_wide_followed",

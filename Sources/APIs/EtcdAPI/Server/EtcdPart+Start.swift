@@ -58,10 +58,10 @@ extension EtcdPart {
                 etcdAddresses: { listening.addresses }) : nil
         let handler = EtcdHTTPHandler(
             keyspace: keyspace, v3: v3, proxy: access?.v3, otherTenantsKeys: access?.otherTenantsKeys,
-            wide: access?.wide,
+            fullKeyspace: access?.fullKeyspace,
             advertised: configuration.advertisedURLs, etcdAddresses: { listening.addresses },
             initialLoad: guards.initialLoad, isServing: { parts.readiness.isReady },
-            metricsPage: { MetricText.render(parts.metrics()) }, gate: authenticator)
+            metricsPage: { MetricText.render(parts.metrics()) }, authenticator: authenticator)
         let tenants = EtcdTenants(handler)
         guard !configuration.endpoints.isEmpty else { return EtcdPart(tenants: tenants, server: nil, tls: nil) }
         do {

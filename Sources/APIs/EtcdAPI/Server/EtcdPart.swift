@@ -22,7 +22,7 @@ package struct EtcdPart: ServerPart {
     }
 
     package func metrics() -> [MetricFamily] {
-        var counters = server?.counters ?? tenants.own.counters
+        var counters = server?.counters ?? tenants.defaultHandler.counters
         tenants.add(to: &counters)
         return EtcdMetricFamilies.make(counters) + EtcdMetricFamilies.make(tenants.counts)
     }

@@ -19,7 +19,7 @@ package struct EtcdServerConfiguration: Sendable {
         limits.headerFieldBytes = 32_768
         limits.headerBytes = 65_536
         limits.headerFields = 256
-        limits.bodyBytes = EtcdHTTPHandler.bodyBytesMax
+        limits.bodyBytes = EtcdHTTPHandler.maxBodyBytes
         limits.headTimeout = .seconds(30)
         limits.bodyTimeout = .seconds(30)
         limits.idleTimeout = .seconds(120)

@@ -11,7 +11,7 @@ extension EtcdTenants {
         let operation = Operation("Etcd", access: .tenant, dialect: dialect) { invocation in
             // Always use a task, even for quick requests, because this port's event loops must never wait for the
             // store.
-            .longPoll { .success(await self.answer(to: invocation.call, of: invocation.namespace)) }
+            .longPoll { .success(await self.respond(to: invocation.call, of: invocation.namespace)) }
         }
         // The handler checks the initial load itself, because it knows which paths are keys.
         let route = operation.operational.forOperators { EtcdHTTPHandler.needsOperator($0) }
@@ -32,8 +32,8 @@ private struct EtcdDialect: APIDialect {
 
     func accepts(contentType: String?) -> Bool { true }
 
-    func error(for fault: RequestRejection) -> APIError {
-        switch fault {
+    func error(for rejection: RequestRejection) -> APIError {
+        switch rejection {
         case .issuerUnavailable: APIError(.serviceUnavailable, "etcdserver: request timed out", detail: "")
         case .operatorsOnly: APIError(.forbidden, "Insufficient credentials", detail: "")
         case .namespaceRejected(let error): APIError(error.status, "\(error.message): \(error.detail)", detail: "")
@@ -44,10 +44,10 @@ private struct EtcdDialect: APIDialect {
     }
 
     func response(for error: APIError) -> HTTPResponse {
-        var answer = HTTPResponse.json(error.status) { $0.member("message", error.message) }
-        if let seconds = error.retryAfterSeconds { answer.headers[.retryAfter] = "\(seconds)" }
-        return answer
+        var response = HTTPResponse.json(error.status) { $0.member("message", error.message) }
+        if let seconds = error.retryAfterSeconds { response.headers[.retryAfter] = "\(seconds)" }
+        return response
     }
 
-    func complete(_ answer: inout HTTPResponse, to call: HTTPCall) {}
+    func complete(_ response: inout HTTPResponse, to call: HTTPCall) {}
 }

@@ -2,7 +2,7 @@ import ServerRuntime
 import ServiceLifecycle
 
 /// Mirrors all keys of an external etcd cluster for as long as v2 clients need them.
-package struct WideKeyspacePart: Service, ServerPart {
+package struct FullKeyspacePart: Service, ServerPart {
     private let keyspace: FullKeyspace
 
     package init(_ keyspace: FullKeyspace) { self.keyspace = keyspace }

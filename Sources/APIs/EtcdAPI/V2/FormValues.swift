@@ -103,8 +103,8 @@ enum PercentEncoding {
     }
 
     static func decode(_ text: ArraySlice<UInt8>, plusIsSpace: Bool) throws(EscapeError) -> [UInt8] {
-        try PercentText.decode(text, plusIsSpace: plusIsSpace) { (place) throws(EscapeError) in
-            throw EscapeError(text: Array(text[place..<min(place + 3, text.endIndex)]))
+        try PercentText.decode(text, plusIsSpace: plusIsSpace) { (offset) throws(EscapeError) in
+            throw EscapeError(text: Array(text[offset..<min(offset + 3, text.endIndex)]))
         }
     }
 

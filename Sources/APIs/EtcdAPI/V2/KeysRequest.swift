@@ -19,11 +19,11 @@ struct KeysRequest {
 
     /// Handles the request. The response is deferred for large results and for writes that wait for the disk or an
     /// external cluster.
-    func answer() -> PendingEtcdResponse {
+    func respond() -> PendingEtcdResponse {
         guard Self.methods.contains(method) else { return .now(.methodNotAllowed(Self.methods.joined(separator: ","))) }
         do throws(V2Error) {
-            guard body.count <= EtcdHTTPHandler.bodyBytesMax else {
-                throw V2Error(.tooLarge, cause: "body: more than \(EtcdHTTPHandler.bodyBytesMax) bytes")
+            guard body.count <= EtcdHTTPHandler.maxBodyBytes else {
+                throw V2Error(.tooLarge, cause: "body: more than \(EtcdHTTPHandler.maxBodyBytes) bytes")
             }
             let parameters = try KeysParameters(method: method, form: form())
             if parameters.wait { return .now(try wait(parameters)) }
@@ -31,7 +31,7 @@ struct KeysRequest {
             let withNodes = !(parameters.noValueOnSuccess && action.writesValue)
             guard let operation = operation(action, parameters) else {
                 let read: @Sendable () -> EtcdResponse = {
-                    answer(action, withNodes) { () throws(V2Error) in
+                    respond(action, withNodes) { () throws(V2Error) in
                         try keyspace.read(key, recursive: parameters.recursive)
                     }
                 }
@@ -44,10 +44,10 @@ struct KeysRequest {
                 throw V2Error(.compareFailed, cause: ComparisonRule.refusal, index: keyspace.index)
             }
             if let writer = keyspace.writer {
-                return .later { await answer(action, withNodes, operation, through: writer) }
+                return .later { await respond(action, withNodes, operation, through: writer) }
             }
             let write: @Sendable () -> EtcdResponse = {
-                answer(action, withNodes) { () throws(V2Error) in try keyspace.write(operation) }
+                respond(action, withNodes) { () throws(V2Error) in try keyspace.write(operation) }
             }
             let isLong = action == .delete && parameters.recursive && keyspace.hasManyKeys(below: key)
             return isLong ? slowWriteResponse(write) : durableResponse(write)
@@ -56,28 +56,28 @@ struct KeysRequest {
         }
     }
 
-    private func answer(
+    private func respond(
         _ action: KeyspaceEvent.Action, _ withNodes: Bool, _ run: () throws(V2Error) -> KeyspaceEvent
     ) -> EtcdResponse {
         do throws(V2Error) {
-            return answer(.success(try run()), action, withNodes)
+            return respond(.success(try run()), action, withNodes)
         } catch {
-            return answer(.failure(error), action, withNodes)
+            return respond(.failure(error), action, withNodes)
         }
     }
 
-    private func answer(
+    private func respond(
         _ action: KeyspaceEvent.Action, _ withNodes: Bool, _ operation: KeyspaceOperation,
         through writer: any RegistryWriter
     ) async -> EtcdResponse {
         do throws(V2Error) {
-            return answer(.success(try await keyspace.write(operation, through: writer)), action, withNodes)
+            return respond(.success(try await keyspace.write(operation, through: writer)), action, withNodes)
         } catch {
-            return answer(.failure(error), action, withNodes)
+            return respond(.failure(error), action, withNodes)
         }
     }
 
-    private func answer(
+    private func respond(
         _ result: Result<KeyspaceEvent, V2Error>, _ action: KeyspaceEvent.Action, _ withNodes: Bool
     ) -> EtcdResponse {
         switch result {
@@ -85,7 +85,7 @@ struct KeysRequest {
             // Only listings can be too large: a write that was applied is always reported as such.
             let limit = action == .get ? keyspace.shared.responseBytes : .max
             guard let body = event.json(withNodes: withNodes, limit: limit) else {
-                return answer(.failure(.responseTooLarge(limit: limit, index: event.index)), action, withNodes)
+                return respond(.failure(.responseTooLarge(limit: limit, index: event.index)), action, withNodes)
             }
             keyspace.statistics.count(action, succeeded: true)
             return EtcdResponse(
@@ -108,7 +108,7 @@ struct KeysRequest {
     private func durableResponse(_ write: @escaping @Sendable () -> EtcdResponse) -> PendingEtcdResponse {
         guard let durability = keyspace.durability else { return .now(write()) }
         let outcome = durability.run(write) { $0.status >= 400 }
-        if case .done(let answer) = outcome { return .now(answer) }
+        if case .done(let response) = outcome { return .now(response) }
         return .later {
             do throws(RegistryError) {
                 return try await durability.value(of: outcome)
@@ -121,13 +121,13 @@ struct KeysRequest {
     /// Like `durableResponse`, but runs a slow write off the event loop.
     private func slowWriteResponse(_ write: @escaping @Sendable () -> EtcdResponse) -> PendingEtcdResponse {
         .later {
-            let answer = await keyspace.largeResponseBuilder.make(write)
+            let response = await keyspace.largeResponseBuilder.make(write)
             do throws(RegistryError) {
                 try await keyspace.durability?.settle()
             } catch {
                 return refusal(keyspace.v2Error(error))
             }
-            return answer
+            return response
         }
     }
 
@@ -136,9 +136,9 @@ struct KeysRequest {
     private func wait(_ parameters: KeysParameters) throws(V2Error) -> EtcdResponse {
         let (events, index) = try keyspace.watch(
             key, recursive: parameters.recursive, stream: parameters.stream, since: parameters.waitIndex)
-        var answer = EtcdResponse(status: 200, contentType: .json, fields: fields(index: index))
-        answer.events = events
-        return answer
+        var response = EtcdResponse(status: 200, contentType: .json, fields: fields(index: index))
+        response.events = events
+        return response
     }
 
     /// Parses the parameters. The body is used only for `PUT` and `POST`, and only if it is a URL-encoded form.

@@ -48,9 +48,9 @@ extension JSONWriter {
         case .removed(let wasDirectory):
             if wasDirectory { member("dir", json: true) }
         }
-        if let life = node.life {
-            member("expiration", CivilTime(unixMilliseconds: life.expiration).rfc3339)
-            if life.secondsLeft != 0, !isExpired { member("ttl", life.secondsLeft) }
+        if let expiry = node.expiry {
+            member("expiration", CivilTime(unixMilliseconds: expiry.expiration).rfc3339)
+            if expiry.secondsLeft != 0, !isExpired { member("ttl", expiry.secondsLeft) }
         }
         if !children.isEmpty {
             name("nodes")

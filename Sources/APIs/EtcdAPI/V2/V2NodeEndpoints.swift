@@ -21,7 +21,7 @@ struct V2NodeEndpoints: Sendable {
     }
 
     /// Returns the response for a clean path, or nil if it is not one of these routes.
-    func answer(_ path: String, method: String, arrival: EtcdAddress?, counts: EtcdCounters) -> EtcdResponse? {
+    func respond(_ path: String, method: String, arrival: EtcdAddress?, counts: EtcdCounters) -> EtcdResponse? {
         switch path {
         case "/v2/machines":
             guard method == "GET" || method == "HEAD" else { return .methodNotAllowed("GET,HEAD") }

@@ -12,23 +12,23 @@ struct ElectionService: Sendable {
 
     /// Waits until the client's lease becomes the leader.
     func campaign(_ request: EtcdCampaignRequest) async throws(GRPCStatus) -> EtcdCampaignResponse {
-        let place = try queue.enter(request.name, lease: request.lease, value: request.value)
+        let ticket = try queue.enter(request.name, lease: request.lease, value: request.value)
         var leader = EtcdLeaderKey()
         leader.name = request.name
-        leader.key = place.key
-        leader.rev = place.createRevision
-        leader.lease = place.lease
-        if let old = place.oldValue, old != request.value {
+        leader.key = ticket.key
+        leader.rev = ticket.createRevision
+        leader.lease = ticket.lease
+        if let old = ticket.oldValue, old != request.value {
             do throws(GRPCStatus) {
                 try proclaim(request.value, as: leader)
             } catch {
-                try queue.leave(place)
+                try queue.leave(ticket)
                 throw error
             }
         }
-        _ = try await queue.waitUntilFirst(of: place)
+        _ = try await queue.waitUntilFirst(of: ticket)
         var response = EtcdCampaignResponse()
-        response.header = place.header
+        response.header = ticket.header
         response.leader = leader
         return response
     }

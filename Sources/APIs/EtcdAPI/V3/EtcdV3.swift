@@ -55,7 +55,7 @@ package struct EtcdV3: Sendable {
         routes.add(service: "etcdserverpb.KV", "Compact", .plain(kv.compact))
         routes.add(
             service: "etcdserverpb.Lease", "LeaseGrant",
-            context.kept { buffer, _ throws(GRPCStatus) in
+            context.durably { buffer, _ throws(GRPCStatus) in
                 try Messages.write(try lease.grant(try Messages.read(buffer)))
             })
         routes.add(service: "etcdserverpb.Lease", "LeaseRevoke", lease.revokeMethod)

@@ -38,7 +38,7 @@ final class GatewayStream: GRPCServerStream {
         loop.execute { GatewayStream(eventLoop: loop, lines: lines, write: write).begin(request, make) }
         return EtcdEventStream(
             next: { await lines.next() }, cancel: { lines.end() },
-            end: { lines.isFinished ? .whole : .errorLine(GatewayJSON.streamError(transportClosing)) })
+            end: { lines.isFinished ? .complete : .errorLine(GatewayJSON.streamError(transportClosing)) })
     }
 
     /// The error that etcd's gateway reports when its server shuts down.

@@ -8,15 +8,15 @@ import SwiftProtobuf
 extension KVService {
     /// `Put`, with the response encoded directly instead of through a message object.
     var putMethod: GRPCMethod {
-        context.kept { buffer, _ throws(GRPCStatus) in
+        context.durably { buffer, _ throws(GRPCStatus) in
             let request = try WirePut.read(buffer)
             let receipt = try write(request, bytes: buffer.readableBytes)
-            var answer = ByteBufferAllocator().buffer(capacity: 64)
-            context.wireHeader(receipt.revision).write(into: &answer)
+            var response = ByteBufferAllocator().buffer(capacity: 64)
+            context.wireHeader(receipt.revision).write(into: &response)
             if request.prevKv, let previous = receipt.changes.last?.previous {
-                context.wireKeyValue(previous).write(2, into: &answer)
+                context.wireKeyValue(previous).write(2, into: &response)
             }
-            return answer
+            return response
         }
     }
 
@@ -24,7 +24,7 @@ extension KVService {
     var rangeMethod: GRPCMethod {
         .immediateOrLater { buffer, _ throws(GRPCStatus) in
             let query = try RangeQuery(try Messages.read(buffer), context)
-            return try context.answer(isLong: isLong(query)) { () throws(GRPCStatus) in try bytes(of: query) }
+            return try context.respond(isLong: isLong(query)) { () throws(GRPCStatus) in try bytes(of: query) }
         }
     }
 
@@ -32,7 +32,7 @@ extension KVService {
         .immediateOrLater { buffer, _ throws(GRPCStatus) in
             let request: EtcdDeleteRangeRequest = try Messages.read(buffer)
             let isLong = hasManyKeys(KeyRange(key: request.key, end: request.rangeEnd))
-            return try context.answer(isLong: isLong, mayWrite: true) { () throws(GRPCStatus) in
+            return try context.respond(isLong: isLong, mayWrite: true) { () throws(GRPCStatus) in
                 try Messages.write(try deleteRange(request, bytes: buffer.readableBytes))
             }
         }
@@ -41,7 +41,7 @@ extension KVService {
     var txnMethod: GRPCMethod {
         .immediateOrLater { buffer, _ throws(GRPCStatus) in
             let request: EtcdTxnRequest = try Messages.read(buffer)
-            return try context.answer(isLong: isLong(request), mayWrite: !TxnCheck.isReadOnly(request)) {
+            return try context.respond(isLong: isLong(request), mayWrite: !TxnCheck.isReadOnly(request)) {
                 () throws(GRPCStatus) in
                 try Messages.write(try txn(request, bytes: buffer.readableBytes))
             }
@@ -50,24 +50,24 @@ extension KVService {
 
     private func bytes(of query: RangeQuery) throws(GRPCStatus) -> ByteBuffer {
         let (found, revision) = try find(query)
-        var room = ResponseSizeBudget()
-        var answer = ByteBuffer()
-        context.wireHeader(revision).write(into: &answer)
+        var budget = ResponseSizeBudget()
+        var response = ByteBuffer()
+        context.wireHeader(revision).write(into: &response)
         for entry in found.entries {
             let keyValue = context.wireKeyValue(entry, withValue: found.withValues)
-            try room.take(keyValue.bytes)
-            keyValue.write(2, into: &answer)
+            try budget.take(keyValue.bytes)
+            keyValue.write(2, into: &response)
         }
-        answer.writeField(3, found.more)
-        answer.writeField(4, Int64(found.count))
-        return answer
+        response.writeField(3, found.more)
+        response.writeField(4, Int64(found.count))
+        return response
     }
 
     // MARK: Cost estimates
 
     private func isLong(_ query: RangeQuery) -> Bool {
         // A historical read may have to scan every change since that revision, even for a single key.
-        query.past != nil || query.storeLimit > LargeResponseBuilder.keys && hasManyKeys(query.keys)
+        query.pastRevision != nil || query.storeLimit > LargeResponseBuilder.keys && hasManyKeys(query.keys)
     }
 
     /// Whether a range currently has enough keys to count as large.
@@ -81,28 +81,28 @@ extension KVService {
     }
 
     private func isLong(_ request: EtcdTxnRequest) -> Bool {
-        var room = LargeResponseBuilder.keys
-        take(request, from: &room)
-        return room < 0
+        var budget = LargeResponseBuilder.keys
+        take(request, from: &budget)
+        return budget < 0
     }
 
-    /// Subtracts a transaction's worst-case cost from `room`, stopping once it is negative. Every lookup costs at least
-    /// 1, even if it finds nothing.
-    private func take(_ request: EtcdTxnRequest, from room: inout Int) {
-        for compare in request.compare where room >= 0 {
-            room -= 1 + count(KeyRange(key: compare.key, end: compare.rangeEnd))
+    /// Subtracts a transaction's worst-case cost from `budget`, stopping once it is negative. Every lookup costs at
+    /// least 1, even if it finds nothing.
+    private func take(_ request: EtcdTxnRequest, from budget: inout Int) {
+        for compare in request.compare where budget >= 0 {
+            budget -= 1 + count(KeyRange(key: compare.key, end: compare.rangeEnd))
         }
-        for operation in request.success + request.failure where room >= 0 { take(operation, from: &room) }
+        for operation in request.success + request.failure where budget >= 0 { take(operation, from: &budget) }
     }
 
-    private func take(_ operation: EtcdRequestOp, from room: inout Int) {
-        room -= 1
+    private func take(_ operation: EtcdRequestOp, from budget: inout Int) {
+        budget -= 1
         switch operation.request {
         case .requestRange(let request):
             let keys = KeyRange(key: request.key, end: request.rangeEnd)
-            room -= request.revision > 0 ? LargeResponseBuilder.keys + 1 : request.countOnly ? 0 : count(keys)
-        case .requestDeleteRange(let request): room -= count(KeyRange(key: request.key, end: request.rangeEnd))
-        case .requestTxn(let request): take(request, from: &room)
+            budget -= request.revision > 0 ? LargeResponseBuilder.keys + 1 : request.countOnly ? 0 : count(keys)
+        case .requestDeleteRange(let request): budget -= count(KeyRange(key: request.key, end: request.rangeEnd))
+        case .requestTxn(let request): take(request, from: &budget)
         case .requestPut, nil: break
         }
     }
@@ -111,14 +111,14 @@ extension KVService {
 /// Tracks the remaining size budget of a response.
 struct ResponseSizeBudget {
     /// The buffer limit of one connection. A larger response could not be sent.
-    static let bytesMax = GRPCServerConfiguration().maxConnectionBytes
-    private var left = bytesMax
+    static let maxBytes = GRPCServerConfiguration().maxConnectionBytes
+    private var left = maxBytes
 
     mutating func take(_ bytes: Int) throws(GRPCStatus) {
         left -= bytes
         if left < 0 {
             throw GRPCStatus(
-                .resourceExhausted, "regdns: the response exceeds \(Self.bytesMax) bytes; request fewer keys")
+                .resourceExhausted, "regdns: the response exceeds \(Self.maxBytes) bytes; request fewer keys")
         }
     }
 }

@@ -44,7 +44,7 @@ extension KVService {
             let query = try RangeQuery(request, context)
             return .range(
                 namespace: context.namespace, lower: query.keys.lower, upper: query.keys.upper,
-                limit: query.storeLimit, at: query.past)
+                limit: query.storeLimit, at: query.pastRevision)
         case .requestPut(let request): return .intent(intent(WirePut(request)))
         case .requestDeleteRange(let request): return .intent(intent(request))
         case .requestTxn(let request): return try step(request)
@@ -59,7 +59,7 @@ extension KVService {
         let before: Int64
         var hasWritten = false
         /// The size budget shared by the responses of all operations.
-        var room = ResponseSizeBudget()
+        var budget = ResponseSizeBudget()
         var revision: Int64 { hasWritten ? before + 1 : before }
     }
 
@@ -72,8 +72,8 @@ extension KVService {
             var response = EtcdResponseOp()
             switch (operation.request, result) {
             case (.requestRange(let request), .range(let found)):
-                let answer = try RangeQuery(request, context).answer(found, context)
-                response.responseRange = try self.response(answer, header: innerHeader(progress), &progress.room)
+                let selection = try RangeQuery(request, context).selection(found, context)
+                response.responseRange = try self.response(selection, header: innerHeader(progress), &progress.budget)
             case (.requestPut(let request), .changes(let changes)):
                 progress.hasWritten = true
                 var put = EtcdPutResponse()
@@ -83,7 +83,7 @@ extension KVService {
             case (.requestDeleteRange(let request), .changes(let changes)):
                 if !changes.isEmpty { progress.hasWritten = true }
                 response.responseDeleteRange = try self.response(
-                    to: request, changes, header: innerHeader(progress), &progress.room)
+                    to: request, changes, header: innerHeader(progress), &progress.budget)
             case (.requestTxn(let request), .branch(let succeeded, let inner)):
                 var txn = EtcdTxnResponse()
                 txn.header = EtcdResponseHeader()

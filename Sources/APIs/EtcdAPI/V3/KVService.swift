@@ -17,19 +17,19 @@ struct KVService: Sendable {
     // MARK: Reading
 
     func range(_ request: EtcdRangeRequest) throws(GRPCStatus) -> EtcdRangeResponse {
-        let (answer, revision) = try find(try RangeQuery(request, context))
-        var room = ResponseSizeBudget()
-        return try response(answer, header: context.header(revision), &room)
+        let (selection, revision) = try find(try RangeQuery(request, context))
+        var budget = ResponseSizeBudget()
+        return try response(selection, header: context.header(revision), &budget)
     }
 
     /// Returns the matching entries and the store's revision at the time of the read.
-    func find(_ query: RangeQuery) throws(GRPCStatus) -> (RangeQuery.Answer, revision: Int64) {
+    func find(_ query: RangeQuery) throws(GRPCStatus) -> (RangeQuery.Selection, revision: Int64) {
         let found: RangeResult
-        if let past = query.past {
+        if let pastRevision = query.pastRevision {
             do throws(RegistryError) {
                 found = try registry.range(
                     namespace: namespace, lower: query.keys.lower, upper: query.keys.upper, limit: query.storeLimit,
-                    at: past)
+                    at: pastRevision)
             } catch {
                 throw GRPCStatus(error)
             }
@@ -37,17 +37,17 @@ struct KVService: Sendable {
             found = registry.range(
                 namespace: namespace, lower: query.keys.lower, upper: query.keys.upper, limit: query.storeLimit)
         }
-        return (query.answer(found, context), found.revision)
+        return (query.selection(found, context), found.revision)
     }
 
     func response(
-        _ answer: RangeQuery.Answer, header: EtcdResponseHeader, _ room: inout ResponseSizeBudget
+        _ selection: RangeQuery.Selection, header: EtcdResponseHeader, _ budget: inout ResponseSizeBudget
     ) throws(GRPCStatus) -> EtcdRangeResponse {
         var response = EtcdRangeResponse()
         response.header = header
-        response.kvs = try keyValues(answer.entries, withValues: answer.withValues, &room)
-        response.more = answer.more
-        response.count = Int64(answer.count)
+        response.kvs = try keyValues(selection.entries, withValues: selection.withValues, &budget)
+        response.more = selection.more
+        response.count = Int64(selection.count)
         return response
     }
 
@@ -89,31 +89,31 @@ struct KVService: Sendable {
         } catch {
             throw GRPCStatus(error)
         }
-        var room = ResponseSizeBudget()
-        return try response(to: request, receipt.changes, header: context.header(receipt.revision), &room)
+        var budget = ResponseSizeBudget()
+        return try response(to: request, receipt.changes, header: context.header(receipt.revision), &budget)
     }
 
     func response(
         to request: EtcdDeleteRangeRequest, _ changes: [Change], header: EtcdResponseHeader,
-        _ room: inout ResponseSizeBudget
+        _ budget: inout ResponseSizeBudget
     ) throws(GRPCStatus) -> EtcdDeleteRangeResponse {
         var response = EtcdDeleteRangeResponse()
         response.header = header
         response.deleted = Int64(changes.count)
         if request.prevKv {
-            response.prevKvs = try keyValues(changes.compactMap(\.previous), withValues: true, &room)
+            response.prevKvs = try keyValues(changes.compactMap(\.previous), withValues: true, &budget)
         }
         return response
     }
 
     private func keyValues(
-        _ entries: [Entry], withValues: Bool, _ room: inout ResponseSizeBudget
+        _ entries: [Entry], withValues: Bool, _ budget: inout ResponseSizeBudget
     ) throws(GRPCStatus) -> [EtcdKeyValue] {
         var keyValues: [EtcdKeyValue] = []
         keyValues.reserveCapacity(entries.count)
         for entry in entries {
             let keyValue = context.keyValue(entry, withValue: withValues)
-            try room.take(keyValue.key.count + keyValue.value.count)
+            try budget.take(keyValue.key.count + keyValue.value.count)
             keyValues.append(keyValue)
         }
         return keyValues

@@ -15,9 +15,9 @@ final class KeepAliveStream: GRPCStreamHandler {
 
     func received(_ message: ByteBuffer) {
         do throws(GRPCStatus) {
-            let answer = try Messages.write(try service.keepAlive(try Messages.read(message)))
+            let response = try Messages.write(try service.keepAlive(try Messages.read(message)))
             guard unread.admit(stream, service.context) else { return }
-            stream.send(answer)
+            stream.send(response)
             stream.flush()
         } catch {
             stream.finish(error)

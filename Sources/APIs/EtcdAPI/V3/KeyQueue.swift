@@ -27,7 +27,7 @@ final class KeyQueue: Sendable {
     }
 
     /// A position in a queue.
-    struct Place: Sendable {
+    struct Ticket: Sendable {
         let queue: Data
         let key: Data
         let lease: Int64
@@ -52,7 +52,7 @@ final class KeyQueue: Sendable {
     /// Joins the end of the queue, or returns the lease's existing position.
     ///
     /// - Parameter lease: The lease ID, or 0 to grant a new lease.
-    func enter(_ queue: Data, lease: Int64, value: Data = Data()) throws(GRPCStatus) -> Place {
+    func enter(_ queue: Data, lease: Int64, value: Data = Data()) throws(GRPCStatus) -> Ticket {
         let lease = lease == 0 ? try grantLease() : lease
         let key = Self.key(of: lease, in: queue)
         var put = EtcdPutRequest()
@@ -73,7 +73,7 @@ final class KeyQueue: Sendable {
         }
         let response = try result.get()
         let old = response.succeeded ? nil : response.responses.first?.responseRange.kvs.first
-        return Place(
+        return Ticket(
             queue: queue, key: key, lease: lease, createRevision: old?.createRevision ?? response.header.revision,
             header: response.header, oldValue: old?.value)
     }
@@ -84,41 +84,41 @@ final class KeyQueue: Sendable {
         return try lease.grant(request).id
     }
 
-    /// Waits until `place` is first in its queue. Leaves the queue on failure or cancellation.
+    /// Waits until `ticket` is first in its queue. Leaves the queue on failure or cancellation.
     ///
     /// - Returns: The header of the read that found it first.
-    func waitUntilFirst(of place: Place) async throws(GRPCStatus) -> EtcdResponseHeader {
+    func waitUntilFirst(of ticket: Ticket) async throws(GRPCStatus) -> EtcdResponseHeader {
         do throws(GRPCStatus) {
-            let header = try await wait(at: place)
+            let header = try await wait(at: ticket)
             // The client would never learn that it holds the lock, and the others would wait for it.
             if Task.isCancelled { throw GRPCStatus(.cancelled, "context canceled") }
             // The lock is now held, so another call that ends must not release it.
-            waiting.withLock { $0[place.key] = nil }
+            waiting.withLock { $0[ticket.key] = nil }
             return header
         } catch {
-            try leave(place)
+            try leave(ticket)
             throw error
         }
     }
 
-    private func wait(at place: Place) async throws(GRPCStatus) -> EtcdResponseHeader {
+    private func wait(at ticket: Ticket) async throws(GRPCStatus) -> EtcdResponseHeader {
         // If the key were not durable, another client could get the lock after a restart.
         try await kv.context.settle()
-        var own = EtcdRangeRequest()
-        own.key = place.key
+        var ticketRequest = EtcdRangeRequest()
+        ticketRequest.key = ticket.key
         while true {
             // Read the predecessor before our own key. No new key can get ahead of ours.
-            let ahead = try lastBefore(place)
-            let present = try kv.range(own)
-            guard present.kvs.first?.createRevision == place.createRevision else { throw .sessionExpired }
-            guard let last = ahead.kvs.first else { return present.header }
-            try await removals.wait(for: [last.key, place.key], after: ahead.header.revision)
+            let predecessors = try lastBefore(ticket)
+            let present = try kv.range(ticketRequest)
+            guard present.kvs.first?.createRevision == ticket.createRevision else { throw .sessionExpired }
+            guard let last = predecessors.kvs.first else { return present.header }
+            try await removals.wait(for: [last.key, ticket.key], after: predecessors.header.revision)
         }
     }
 
-    private func lastBefore(_ place: Place) throws(GRPCStatus) -> EtcdRangeResponse {
-        var request = EtcdRangeRequest(Self.keys(of: place.queue))
-        request.maxCreateRevision = place.createRevision - 1
+    private func lastBefore(_ ticket: Ticket) throws(GRPCStatus) -> EtcdRangeResponse {
+        var request = EtcdRangeRequest(Self.keys(of: ticket.queue))
+        request.maxCreateRevision = ticket.createRevision - 1
         request.sortTarget = .create
         request.sortOrder = .descend
         request.limit = 1
@@ -127,17 +127,17 @@ final class KeyQueue: Sendable {
     }
 
     /// Leaves the queue, unless another call of the same client is still waiting on the key or has acquired the lock.
-    func leave(_ place: Place) throws(GRPCStatus) {
+    func leave(_ ticket: Ticket) throws(GRPCStatus) {
         let result = waiting.withLock { waiting -> Result<Void, GRPCStatus> in
-            guard let count = waiting[place.key] else { return .success(()) }
-            waiting[place.key] = count > 1 ? count - 1 : nil
+            guard let count = waiting[ticket.key] else { return .success(()) }
+            waiting[ticket.key] = count > 1 ? count - 1 : nil
             guard count == 1 else { return .success(()) }
             do throws(GRPCStatus) {
                 // An existing position with no predecessor already held the lock before this call.
-                if place.oldValue != nil, try lastBefore(place).kvs.isEmpty { return .success(()) }
+                if ticket.oldValue != nil, try lastBefore(ticket).kvs.isEmpty { return .success(()) }
                 var delete = EtcdDeleteRangeRequest()
-                delete.key = place.key
-                _ = try kv.txn(.when(place.key, wasCreatedAt: place.createRevision, .requestDeleteRange(delete)))
+                delete.key = ticket.key
+                _ = try kv.txn(.when(ticket.key, wasCreatedAt: ticket.createRevision, .requestDeleteRange(delete)))
                 return .success(())
             } catch {
                 return .failure(error)

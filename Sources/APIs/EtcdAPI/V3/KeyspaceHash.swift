@@ -22,7 +22,8 @@ struct KeyspaceHash: Sendable {
 
     /// Hashes the keys at the requested revision, where 0 means the current one.
     func upToRevision(_ request: EtcdHashKVRequest) async throws(GRPCStatus) -> EtcdHashKVResponse {
-        let revision = request.revision > 0 ? try context.past(request.revision) : context.registry.revision
+        let revision =
+            request.revision > 0 ? try context.storeRevision(ofPast: request.revision) : context.registry.revision
         var response = EtcdHashKVResponse()
         response.hash = try await hash(at: revision)
         // The oldest revision that client compaction has left readable, or 0 if no client has compacted.

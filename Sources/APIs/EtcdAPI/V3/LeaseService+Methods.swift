@@ -7,7 +7,7 @@ extension LeaseService {
     var revokeMethod: GRPCMethod {
         .immediateOrLater { buffer, _ throws(GRPCStatus) in
             let request: EtcdLeaseRevokeRequest = try Messages.read(buffer)
-            return try context.answer(isLong: hasManyKeys(request.id), mayWrite: true) { () throws(GRPCStatus) in
+            return try context.respond(isLong: hasManyKeys(request.id), mayWrite: true) { () throws(GRPCStatus) in
                 try Messages.write(try revoke(request))
             }
         }
@@ -16,7 +16,7 @@ extension LeaseService {
     var timeToLiveMethod: GRPCMethod {
         .immediateOrLater { buffer, _ throws(GRPCStatus) in
             let request: EtcdLeaseTimeToLiveRequest = try Messages.read(buffer)
-            return try context.answer(isLong: request.keys && hasManyKeys(request.id)) { () throws(GRPCStatus) in
+            return try context.respond(isLong: request.keys && hasManyKeys(request.id)) { () throws(GRPCStatus) in
                 try Messages.write(try timeToLive(request))
             }
         }
@@ -26,7 +26,7 @@ extension LeaseService {
         .immediateOrLater { buffer, _ throws(GRPCStatus) in
             let request: EtcdLeaseLeasesRequest = try Messages.read(buffer)
             let isLong = context.registry.counts().leases > LargeResponseBuilder.keys
-            return try context.answer(isLong: isLong) { () throws(GRPCStatus) in
+            return try context.respond(isLong: isLong) { () throws(GRPCStatus) in
                 try Messages.write(try leases(request))
             }
         }

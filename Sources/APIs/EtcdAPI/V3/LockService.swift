@@ -8,10 +8,10 @@ struct LockService: Sendable {
 
     /// Waits until the client's lease holds the lock, and returns the key to unlock.
     func lock(_ request: EtcdLockRequest) async throws(GRPCStatus) -> EtcdLockResponse {
-        let place = try queue.enter(request.name, lease: request.lease)
+        let ticket = try queue.enter(request.name, lease: request.lease)
         var response = EtcdLockResponse()
-        response.header = try await queue.waitUntilFirst(of: place)
-        response.key = place.key
+        response.header = try await queue.waitUntilFirst(of: ticket)
+        response.key = ticket.key
         return response
     }
 

@@ -6,7 +6,7 @@ import RegistryStore
 struct RangeQuery {
     let keys: KeyRange
     /// The revision to read at, or nil for the current one.
-    let past: Int64?
+    let pastRevision: Int64?
     /// The maximum number of entries to read from the store.
     let storeLimit: Int
     private let request: EtcdRangeRequest
@@ -15,7 +15,7 @@ struct RangeQuery {
         guard !request.key.isEmpty else { throw .emptyKey }
         self.request = request
         keys = KeyRange(key: request.key, end: request.rangeEnd)
-        past = request.revision > 0 ? try context.past(request.revision) : nil
+        pastRevision = request.revision > 0 ? try context.storeRevision(ofPast: request.revision) : nil
         let selects =
             request.sortOrder != .none || request.minModRevision != 0 || request.maxModRevision != 0
             || request.minCreateRevision != 0 || request.maxCreateRevision != 0
@@ -30,16 +30,16 @@ struct RangeQuery {
     }
 
     /// The result after filtering, sorting and limiting.
-    struct Answer {
+    struct Selection {
         var entries: [Entry]
         var more = false
         let count: Int
         let withValues: Bool
     }
 
-    func answer(_ found: RangeResult, _ context: V3Context) -> Answer {
+    func selection(_ found: RangeResult, _ context: V3Context) -> Selection {
         var entries = found.entries
-        if request.countOnly { return Answer(entries: [], count: found.totalCount, withValues: false) }
+        if request.countOnly { return Selection(entries: [], count: found.totalCount, withValues: false) }
         select(&entries, context.keyspace)
         sort(&entries, context.registry)
         var more = false
@@ -47,17 +47,17 @@ struct RangeQuery {
             entries.removeLast(entries.count - Int(request.limit))
             more = true
         }
-        return Answer(entries: entries, more: more, count: found.totalCount, withValues: !request.keysOnly)
+        return Selection(entries: entries, more: more, count: found.totalCount, withValues: !request.keysOnly)
     }
 
     private func select(_ entries: inout [Entry], _ keyspace: Keyspace) {
-        func keep(_ bound: Int64, _ holds: (Entry) -> Bool) {
-            if bound != 0 { entries.removeAll { !holds($0) } }
+        func filter(_ limit: Int64, _ holds: (Entry) -> Bool) {
+            if limit != 0 { entries.removeAll { !holds($0) } }
         }
-        keep(request.maxModRevision) { keyspace.index(of: $0.modRevision) <= request.maxModRevision }
-        keep(request.minModRevision) { keyspace.index(of: $0.modRevision) >= request.minModRevision }
-        keep(request.maxCreateRevision) { keyspace.index(of: $0.createRevision) <= request.maxCreateRevision }
-        keep(request.minCreateRevision) { keyspace.index(of: $0.createRevision) >= request.minCreateRevision }
+        filter(request.maxModRevision) { keyspace.index(of: $0.modRevision) <= request.maxModRevision }
+        filter(request.minModRevision) { keyspace.index(of: $0.modRevision) >= request.minModRevision }
+        filter(request.maxCreateRevision) { keyspace.index(of: $0.createRevision) <= request.maxCreateRevision }
+        filter(request.minCreateRevision) { keyspace.index(of: $0.createRevision) >= request.minCreateRevision }
     }
 
     /// Sorts the entries. Ties stay in key order, even when descending, because Swift's sort is stable.

@@ -9,27 +9,27 @@ enum TxnCheck {
     static let maxOperations = 128
 
     static func check(_ request: EtcdTxnRequest) throws(GRPCStatus) {
-        try checkForm(request, room: maxOperations)
+        try checkForm(request, remaining: maxOperations)
         _ = try WriteSet(request.success)
         _ = try WriteSet(request.failure)
     }
 
-    /// Checks that keys are not empty, flags are consistent and the operation limit is met. `room` shrinks at each
+    /// Checks that keys are not empty, flags are consistent and the operation limit is met. `remaining` shrinks at each
     /// level, which bounds the recursion, as does the decoder's depth limit.
-    private static func checkForm(_ request: EtcdTxnRequest, room: Int) throws(GRPCStatus) {
+    private static func checkForm(_ request: EtcdTxnRequest, remaining: Int) throws(GRPCStatus) {
         let count = max(request.compare.count, request.success.count, request.failure.count)
-        guard count <= room else { throw .tooManyOperations }
+        guard count <= remaining else { throw .tooManyOperations }
         for compare in request.compare where compare.key.isEmpty { throw .emptyKey }
-        for operation in request.success { try checkForm(operation, room: room - count) }
-        for operation in request.failure { try checkForm(operation, room: room - count) }
+        for operation in request.success { try checkForm(operation, remaining: remaining - count) }
+        for operation in request.failure { try checkForm(operation, remaining: remaining - count) }
     }
 
-    private static func checkForm(_ operation: EtcdRequestOp, room: Int) throws(GRPCStatus) {
+    private static func checkForm(_ operation: EtcdRequestOp, remaining: Int) throws(GRPCStatus) {
         switch operation.request {
         case .requestRange(let request): if request.key.isEmpty { throw .emptyKey }
         case .requestPut(let request): try WirePut(request).check()
         case .requestDeleteRange(let request): if request.key.isEmpty { throw .emptyKey }
-        case .requestTxn(let request): try checkForm(request, room: room)
+        case .requestTxn(let request): try checkForm(request, remaining: remaining)
         case nil: throw .keyNotFound
         }
     }
@@ -51,13 +51,13 @@ enum TxnCheck {
         var deletes = KeyRangeSet()
 
         init(_ operations: [EtcdRequestOp]) throws(GRPCStatus) {
-            var own: [KeyRange] = []
+            var branchRanges: [KeyRange] = []
             for case .requestDeleteRange(let request)? in operations.map(\.request) {
                 let (key, end) = (Array(request.key), Array(request.rangeEnd))
                 // In this check a range end of one zero byte is an ordinary key, so `[a, \0)` is empty.
-                own.append(KeyRange(lower: key, upper: end.isEmpty ? key + [0] : end))
+                branchRanges.append(KeyRange(lower: key, upper: end.isEmpty ? key + [0] : end))
             }
-            deletes.add(own)
+            deletes.add(branchRanges)
             for case .requestTxn(let request)? in operations.map(\.request) {
                 let then = try WriteSet(request.success)
                 let otherwise = try WriteSet(request.failure)

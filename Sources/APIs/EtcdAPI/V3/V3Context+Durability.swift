@@ -4,39 +4,39 @@ import RegistryStore
 
 extension V3Context {
     /// Wraps a method that may write, so that it responds only after its writes are durable.
-    func kept(
+    func durably(
         _ body: @escaping @Sendable (ByteBuffer, GRPCCall) throws(GRPCStatus) -> ByteBuffer
     ) -> GRPCMethod {
         guard keyspace.durability != nil else { return .immediate(body) }
         return .immediateOrLater { buffer, call throws(GRPCStatus) in
-            try self.kept { () throws(GRPCStatus) in try body(buffer, call) }
+            try self.durably { () throws(GRPCStatus) in try body(buffer, call) }
         }
     }
 
     /// Runs `body`, and responds once its writes are durable.
-    func kept(
+    func durably(
         _ body: @escaping @Sendable () throws(GRPCStatus) -> ByteBuffer
     ) throws(GRPCStatus) -> GRPCResponse {
         guard let durability = keyspace.durability else { return .now(try body()) }
         let run = { @Sendable () -> Result<ByteBuffer, GRPCStatus> in
             do throws(GRPCStatus) { return .success(try body()) } catch { return .failure(error) }
         }
-        let outcome = durability.run(run) { answer in
-            if case .failure = answer { true } else { false }
+        let outcome = durability.run(run) { result in
+            if case .failure = result { true } else { false }
         }
         switch outcome {
-        case .done(let answer): return .now(try answer.get())
-        case .written(.success(let answer)):
-            return .after(answer) { done in durability.whenSettled { done($0.map { GRPCStatus($0) }) } }
+        case .done(let result): return .now(try result.get())
+        case .written(.success(let result)):
+            return .after(result) { done in durability.whenSettled { done($0.map { GRPCStatus($0) }) } }
         case .written, .waiting:
             return .later { () throws(GRPCStatus) in
-                let answer: Result<ByteBuffer, GRPCStatus>
+                let result: Result<ByteBuffer, GRPCStatus>
                 do throws(RegistryError) {
-                    answer = try await durability.value(of: outcome)
+                    result = try await durability.value(of: outcome)
                 } catch {
                     throw GRPCStatus(error)
                 }
-                return try answer.get()
+                return try result.get()
             }
         }
     }

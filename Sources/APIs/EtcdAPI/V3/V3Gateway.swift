@@ -140,7 +140,7 @@ struct V3Gateway: Sendable {
     /// - Parameters:
     ///   - metadata: The call's metadata, with lowercase names.
     ///   - arrival: The local address of the request's connection, or nil if unknown.
-    func answer(
+    func respond(
         _ path: String, method: String, body: [UInt8], metadata: [(name: String, value: String)] = [],
         arrival: EtcdAddress? = nil
     ) -> PendingEtcdResponse {
@@ -170,35 +170,35 @@ struct V3Gateway: Sendable {
     private func run(_ route: Route, _ request: ByteBuffer, _ call: GRPCCall) throws(GRPCStatus) -> PendingEtcdResponse
     {
         switch route.method {
-        case .immediate(let answer):
-            return .now(try Self.answered(route, try answer(request, call)))
-        case .immediateOrLater(let answer):
-            let answer = try answer(request, call)
-            if case .now(let bytes) = answer { return .now(try Self.answered(route, bytes)) }
-            return .later { await Self.answer(route, answer.bytes) }
-        case .unary(let answer):
-            let answered: @Sendable () async -> EtcdResponse = {
-                await Self.answer(route) { () throws(GRPCStatus) in try await answer(request, call) }
+        case .immediate(let handle):
+            return .now(try Self.successResponse(route, try handle(request, call)))
+        case .immediateOrLater(let handle):
+            let result = try handle(request, call)
+            if case .now(let bytes) = result { return .now(try Self.successResponse(route, bytes)) }
+            return .later { await Self.respond(route, result.bytes) }
+        case .unary(let handle):
+            let work: @Sendable () async -> EtcdResponse = {
+                await Self.respond(route) { () throws(GRPCStatus) in try await handle(request, call) }
             }
-            return route.waits ? .longPoll(answered) : .later(answered)
+            return route.waits ? .longPoll(work) : .later(work)
         case .streaming(let make):
-            var answer = EtcdResponse(status: 200, contentType: .json)
-            answer.events = GatewayStream.start(request, write: route.write) { stream throws(GRPCStatus) in
+            var response = EtcdResponse(status: 200, contentType: .json)
+            response.events = GatewayStream.start(request, write: route.write) { stream throws(GRPCStatus) in
                 try make(stream, call)
             }
-            return .now(answer)
+            return .now(response)
         }
     }
 
-    private static func answered(_ route: Route, _ bytes: ByteBuffer) throws(GRPCStatus) -> EtcdResponse {
+    private static func successResponse(_ route: Route, _ bytes: ByteBuffer) throws(GRPCStatus) -> EtcdResponse {
         EtcdResponse(status: 200, contentType: .json, body: try route.write(bytes))
     }
 
-    private static func answer(
-        _ route: Route, _ answer: () async throws(GRPCStatus) -> ByteBuffer
+    private static func respond(
+        _ route: Route, _ body: () async throws(GRPCStatus) -> ByteBuffer
     ) async -> EtcdResponse {
         do throws(GRPCStatus) {
-            return try answered(route, try await answer())
+            return try successResponse(route, try await body())
         } catch {
             return failed(error)
         }

@@ -23,9 +23,9 @@ extension ByteBuffer {
     mutating func readVarint() -> UInt64? {
         var value: UInt64 = 0
         for shift in stride(from: UInt64(0), to: 63, by: 7) {
-            guard let octet = readInteger(as: UInt8.self) else { return nil }
-            value |= UInt64(octet & 0x7f) << shift
-            if octet < 0x80 { return value }
+            guard let byte = readInteger(as: UInt8.self) else { return nil }
+            value |= UInt64(byte & 0x7f) << shift
+            if byte < 0x80 { return value }
         }
         return nil
     }

@@ -19,27 +19,27 @@ struct DeltaList: Sendable {
 
     /// - Parameter changes: the namespace's instance changes, oldest first.
     init(_ changes: [Change], in registry: Registry, _ namespace: Namespace) {
-        var places: [Name: Int] = [:]
+        var offsets: [Name: Int] = [:]
         for change in changes {
             for (entry, action) in [(change.previous, "MODIFIED"), (change.current, "ADDED")] {
                 guard let entry, let identity = entry.identity, let view = EurekaView(entry) else { continue }
                 let name = Name(service: identity.service, id: identity.id)
-                if let place = places[name] {
-                    items[place].view = view
+                if let offset = offsets[name] {
+                    items[offset].view = view
                 } else {
-                    places[name] = items.count
+                    offsets[name] = items.count
                     items.append(ListedInstance(view: view, action: action))
                 }
             }
         }
         // A change may have moved an entry to another key, so use the current state.
-        for (name, place) in places {
+        for (name, offset) in offsets {
             if let entry = registry.entry(namespace: namespace, id: name.id), entry.identity?.service == name.service,
                 let view = EurekaView(entry)
             {
-                items[place].view = view
+                items[offset].view = view
             } else {
-                items[place].action = "DELETED"
+                items[offset].action = "DELETED"
             }
         }
         // An instance that moved to a service whose name differs only in case is not deleted from the client's point of

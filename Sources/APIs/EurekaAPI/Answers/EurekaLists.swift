@@ -23,15 +23,15 @@ struct EurekaLists: Sendable {
 
     private func groups(_ items: [ListedInstance], in dialect: Dialect) -> [Group] {
         var groups: [Group] = []
-        var places: [String: Int] = [:]
+        var offsets: [String: Int] = [:]
         for item in items {
             let name = dialect.shown(app: item.view.service)
-            let place = places[name] ?? groups.count
-            if place == groups.count {
-                places[name] = place
+            let offset = offsets[name] ?? groups.count
+            if offset == groups.count {
+                offsets[name] = offset
                 groups.append(Group(name: name))
             }
-            groups[place].items.append(item)
+            groups[offset].items.append(item)
         }
         return groups
     }
@@ -55,7 +55,7 @@ struct EurekaLists: Sendable {
         let revision = registry.revision
         let entries = registry.instances(namespace: request.namespace)
         return try await LargeListLimiter.shared.write(of: entries.count) { () async throws(APIError) in
-            try await answer(request, await instances(entries) { _ in true }, revision: revision)
+            try await respond(request, await instances(entries) { _ in true }, revision: revision)
         }
     }
 
@@ -68,7 +68,7 @@ struct EurekaLists: Sendable {
             () async throws(APIError) -> HTTPResponse? in
             let found = await instances(entries) { $0.has(vip: request.name, isSecure: isSecure, in: request.dialect) }
             if found.isEmpty, request.dialect == .netflix { return nil }
-            return try await answer(request, found, revision: revision)
+            return try await respond(request, found, revision: revision)
         }
     }
 
@@ -87,17 +87,17 @@ struct EurekaLists: Sendable {
         let revision = registry.revision
         guard let changes = deltaLog.changes(in: request.namespace) else {
             // No list has this hash code, so every client fetches the full list.
-            var answer = try await self.answer(request, [], revision: revision, hash: "INCOMPLETE_1_")
-            answer.headers[.errorDetail] = "the delta is incomplete; fetch the full list from apps"
-            return answer
+            var response = try await self.respond(request, [], revision: revision, hash: "INCOMPLETE_1_")
+            response.headers[.errorDetail] = "the delta is incomplete; fetch the full list from apps"
+            return response
         }
         let list = DeltaList(changes, in: registry, request.namespace)
         let hash = Self.hash(of: registry.instances(namespace: request.namespace))
-        return try await answer(request, list.items, revision: revision, hash: hash)
+        return try await respond(request, list.items, revision: revision, hash: hash)
     }
 
     /// - Parameter hash: The hash code to report; nil computes it from `items`.
-    private func answer(
+    private func respond(
         _ request: EurekaRequest, _ items: [ListedInstance], revision: Int64, hash: String? = nil
     ) async throws(APIError) -> HTTPResponse {
         var writer = request.writer
@@ -118,7 +118,7 @@ struct EurekaLists: Sendable {
             writer.endList()
         }
         writer.endObject()
-        return writer.answer()
+        return writer.response()
     }
 
     /// Returns Eureka's hash code of a list: the number of instances per status, such as `DOWN_1_UP_2_`.
@@ -147,7 +147,7 @@ struct EurekaLists: Sendable {
             writer.beginObject("application")
             try await write(group, request.dialect, into: &writer)
             writer.endObject()
-            return writer.answer()
+            return writer.response()
         }
     }
 
@@ -156,6 +156,6 @@ struct EurekaLists: Sendable {
         writer.beginObject("instance")
         writer.members(view.members(registry.leaseInfo(of: view.entry), in: request.dialect))
         writer.endObject()
-        return writer.answer()
+        return writer.response()
     }
 }

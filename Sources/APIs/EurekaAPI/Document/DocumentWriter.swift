@@ -57,7 +57,7 @@ struct DocumentWriter {
         }
     }
 
-    consuming func answer() -> HTTPResponse {
+    consuming func response() -> HTTPResponse {
         if isXML { return HTTPResponse(status: .ok, headers: [.contentType: Self.xmlType], body: .bytes(xml.bytes)) }
         json.endObject()
         return .json(.ok, json)

@@ -11,12 +11,12 @@ enum FriendlyName {
             case "_": text += "__"
             case "$": text += "_-"
             case _ where scalar.isASCII:
-                let octet = UInt8(truncatingIfNeeded: scalar.value)
+                let byte = UInt8(truncatingIfNeeded: scalar.value)
                 // A colon would be read as a namespace separator.
-                if scalar != ":", XMLText.isInName(octet, isFirst: text.isEmpty) {
+                if scalar != ":", XMLText.isInName(byte, isFirst: text.isEmpty) {
                     text.unicodeScalars.append(scalar)
                 } else {
-                    text += escape(UInt16(octet))
+                    text += escape(UInt16(byte))
                 }
             default: for unit in String(scalar).utf16 { text += escape(unit) }
             }
@@ -64,7 +64,7 @@ enum FriendlyName {
         guard units.count == 4 else { return nil }
         var value: UInt16 = 0
         for unit in units {
-            guard let octet = UInt8(exactly: unit), let digit = HexText.value(octet) else { return nil }
+            guard let byte = UInt8(exactly: unit), let digit = HexText.value(byte) else { return nil }
             value = value << 4 | UInt16(digit)
         }
         return value

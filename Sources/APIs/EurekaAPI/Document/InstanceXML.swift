@@ -65,7 +65,7 @@ enum InstanceXML {
     static func text(of value: JSONValue) -> String {
         switch value {
         case .string(let text), .number(let text): text
-        case .bool(let truth): truth ? "true" : "false"
+        case .bool(let flag): flag ? "true" : "false"
         case .null: ""
         case .array, .object: String(decoding: value.serialized(), as: UTF8.self)
         }

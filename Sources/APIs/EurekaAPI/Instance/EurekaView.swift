@@ -39,16 +39,16 @@ struct EurekaView: Sendable {
     /// Whether the instance has a VIP address. It may have a comma-separated list, and the default is its service name.
     func has(vip: String, isSecure: Bool, in dialect: Dialect) -> Bool {
         let fields = registration.instance.map(InstanceFields.init(of:)) ?? InstanceFields()
-        let own = isSecure ? secureVIP(fields) : fields.text(.vipAddress)
-        let addresses = own.isEmpty && !isSecure ? service : own
+        let declared = isSecure ? secureVIP(fields) : fields.text(.vipAddress)
+        let addresses = declared.isEmpty && !isSecure ? service : declared
         return addresses.split(separator: ",").contains { address in
             dialect == .netflix ? address.uppercased() == vip.uppercased() : address.isExactly(vip)
         }
     }
 
     private func secureVIP(_ fields: InstanceFields) -> String {
-        let own = fields.text(.secureVipAddress)
-        return own.isEmpty && registration.instance?.isOfEureka != true && isSecure ? service : own
+        let declared = fields.text(.secureVipAddress)
+        return declared.isEmpty && registration.instance?.isOfEureka != true && isSecure ? service : declared
     }
 
     private var isSecure: Bool { registration.instance?.endpointType == "https" }
@@ -83,7 +83,7 @@ struct EurekaView: Sendable {
         add(.port, Port(number: registration.port, isEnabled: registration.port != 0 && !isSecure).json)
         add(.securePort, Port(number: registration.port, isEnabled: registration.port != 0 && isSecure).json)
         add(.countryID, .number("1"))
-        add(.dataCenter, Self.ownDataCenter)
+        add(.dataCenter, Self.defaultDataCenter)
         members.append(("leaseInfo", leaseMembers(lease, fields, in: dialect)))
         members.append(("metadata", metadata(in: dialect)))
         for name in [InstanceFields.Name.homePageUrl, .statusPageUrl, .healthCheckUrl, .secureHealthCheckUrl] {
@@ -109,7 +109,7 @@ struct EurekaView: Sendable {
         return text.isEmpty ? registration.instance?.endpoint ?? "" : text
     }
 
-    private static let ownDataCenter = JSONValue.object([
+    private static let defaultDataCenter = JSONValue.object([
         (InstanceFields.className, .string("com.netflix.appinfo.InstanceInfo$DefaultDataCenterInfo")),
         ("name", .string("MyOwn")),
     ])

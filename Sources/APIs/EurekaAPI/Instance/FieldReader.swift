@@ -46,10 +46,10 @@ struct FieldReader {
         return number
     }
 
-    func truth(_ name: String) throws(APIError) -> Bool? {
+    func boolean(_ name: String) throws(APIError) -> Bool? {
         guard let value = value(name) else { return nil }
         switch value {
-        case .bool(let truth): return truth
+        case .bool(let flag): return flag
         case .string(let text) where text.lowercased() == "true": return true
         case .string(let text) where text.isEmpty || text.lowercased() == "false": return false
         default: throw mismatch(name, value, expected: "true or false")
@@ -78,7 +78,7 @@ struct FieldReader {
         }
         let reader = FieldReader(value, path: "\(path)\(name).", failure: failure)
         let number = try reader.number("$", in: 0...65_535) ?? 0
-        return Port(number: Int(number), isEnabled: try reader.truth("@enabled") ?? isEnabledByDefault)
+        return Port(number: Int(number), isEnabled: try reader.boolean("@enabled") ?? isEnabledByDefault)
     }
 }
 

@@ -36,20 +36,20 @@ struct InstanceFields: Sendable {
     }
 
     /// The fields that the Eureka API may also set on instances from other APIs.
-    private static let ownNames = [Name.overriddenStatus, .lastDirty, .actionType].map(\.rawValue)
+    private static let reservedNames = [Name.overriddenStatus, .lastDirty, .actionType].map(\.rawValue)
 
     private(set) var members: [(String, JSONValue)] = []
 
     init() {}
 
-    /// Reads the fields from `extra`. For an instance from another API, only `ownNames` are read; the rest belongs to
-    /// that API.
+    /// Reads the fields from `extra`. For an instance from another API, only `reservedNames` are read; the rest belongs
+    /// to that API.
     init(of instance: InstanceAttributes) {
         guard let extra = instance.extra, let value = try? JSONValue.parse(extra), case .object(let members) = value
         else { return }
         self.members = members
         if !instance.isOfEureka {
-            self.members.removeAll { !Self.ownNames.contains($0.0) }
+            self.members.removeAll { !Self.reservedNames.contains($0.0) }
         }
     }
 
@@ -84,7 +84,7 @@ struct InstanceFields: Sendable {
         if instance.origin != EurekaInstance.origin, let extra = instance.extra,
             case .object(let others)? = try? JSONValue.parse(extra)
         {
-            all = others.filter { !Self.ownNames.contains($0.0) } + members
+            all = others.filter { !Self.reservedNames.contains($0.0) } + members
         }
         return all.isEmpty ? nil : JSONValue.object(all).serialized()
     }

@@ -7,7 +7,7 @@ import XML
 /// a list.
 package struct ApplicationList: Sendable {
     /// The response is not a valid application list.
-    package struct Fault: Error, Hashable, Sendable {
+    package struct ParseError: Error, Hashable, Sendable {
         /// The message, which is logged after the server's name.
         package let reason: String
     }
@@ -21,24 +21,24 @@ package struct ApplicationList: Sendable {
     package static let accept = "application/json, application/xml;q=0.5"
 
     /// The maximum response size. It holds several hundred thousand instances, more than Eureka's own clients read.
-    package static let bytesMax = 256 << 20
+    package static let maxBytes = 256 << 20
     private static let limits: XMLLimits = {
         var limits = XMLLimits()
-        limits.bytes = bytesMax
+        limits.bytes = maxBytes
         limits.elements = 20_000_000
         return limits
     }()
 
-    package init(parsing body: [UInt8]) throws(Fault) {
+    package init(parsing body: [UInt8]) throws(ParseError) {
         let first = body.first { ![0x20, 0x09, 0x0a, 0x0d, 0xef, 0xbb, 0xbf].contains($0) }
-        let whole = first == UInt8(ascii: "<") ? try Self.xml(body) : try Self.json(body)
+        let document = first == UInt8(ascii: "<") ? try Self.xml(body) : try Self.json(body)
         func text(_ names: [String]) -> String? {
-            names.lazy.compactMap { whole.member($0) }.first.map { InstanceXML.text(of: $0) }
+            names.lazy.compactMap { document.member($0) }.first.map { InstanceXML.text(of: $0) }
         }
         // An empty registry has an empty hash code.
         hash = text(["apps__hashcode", "apps_hashcode"])
         hasChanges = hash != nil && text(["versions__delta", "versions_delta"]) != "-1"
-        instances = Self.list(whole.member("application")).flatMap { application in
+        instances = Self.list(document.member("application")).flatMap { application in
             let name = application.member("name")?.stringValue ?? ""
             return Self.list(application.member("instance")).map { RemoteEurekaInstance($0, app: name) }
         }
@@ -59,26 +59,26 @@ package struct ApplicationList: Sendable {
         }
     }
 
-    private static func json(_ body: [UInt8]) throws(Fault) -> JSONValue {
+    private static func json(_ body: [UInt8]) throws(ParseError) -> JSONValue {
         do throws(JSONError) {
             let applications = try JSONValue.parse(body).member("applications")
             if case .object? = applications, let applications { return applications }
         } catch {
-            throw Fault(reason: "returned invalid JSON: \(error)")
+            throw ParseError(reason: "returned invalid JSON: \(error)")
         }
-        throw Fault(reason: "did not return a Eureka application list")
+        throw ParseError(reason: "did not return a Eureka application list")
     }
 
     /// Converts an XML response to the JSON form.
-    private static func xml(_ body: [UInt8]) throws(Fault) -> JSONValue {
+    private static func xml(_ body: [UInt8]) throws(ParseError) -> JSONValue {
         let root: XMLElement
         do throws(XMLError) {
             root = try XMLReader.parse(body, limits: limits)
         } catch {
-            throw Fault(reason: "returned invalid XML: \(error)")
+            throw ParseError(reason: "returned invalid XML: \(error)")
         }
         guard root.name == "applications" else {
-            throw Fault(reason: "did not return a Eureka application list")
+            throw ParseError(reason: "did not return a Eureka application list")
         }
         return .object(
             [("application", .array(root.children.filter { $0.name == "application" }.map(Self.application)))]

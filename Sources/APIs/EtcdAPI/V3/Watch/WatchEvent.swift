@@ -47,7 +47,7 @@ struct WatchResponses {
     let context: V3Context
     /// The size above which a response is split: between revisions, or between any events if the watch allows
     /// fragments.
-    static let bytesMax = 1_572_864
+    static let maxBytes = 1_572_864
     /// The size above which even a single revision is split. Clients end the stream on messages over 4 MiB, and a new
     /// node's initial sync from its peers is one revision that can be larger.
     static let maxSingleRevisionBytes = 4_000_000
@@ -58,15 +58,15 @@ struct WatchResponses {
         var responses: [ByteBuffer] = []
         var start = 0
         var size = 0
-        for (place, event) in events.enumerated() {
+        for (offset, event) in events.enumerated() {
             let bytes = event.bytes(withPrevious: interest.withPrevious, context).readableBytes
-            let mayCut =
+            let canSplit =
                 interest.fragments || size + bytes > Self.maxSingleRevisionBytes
-                || (place > 0 && events[place - 1].revision != event.revision)
-            if place > start, size + bytes > Self.bytesMax, mayCut {
+                || (offset > 0 && events[offset - 1].revision != event.revision)
+            if offset > start, size + bytes > Self.maxBytes, canSplit {
                 responses.append(
-                    response(events[start..<place], size, id, interest, revision, isFragment: interest.fragments))
-                start = place
+                    response(events[start..<offset], size, id, interest, revision, isFragment: interest.fragments))
+                start = offset
                 size = 0
             }
             size += bytes

@@ -60,12 +60,12 @@ struct WatchIndex {
     }
 
     private mutating func count(_ length: Int, _ change: Int) {
-        let place = lengths.firstIndex { $0.length >= length } ?? lengths.count
-        if place < lengths.count, lengths[place].length == length {
-            lengths[place].count += change
-            if lengths[place].count == 0 { lengths.remove(at: place) }
+        let offset = lengths.firstIndex { $0.length >= length } ?? lengths.count
+        if offset < lengths.count, lengths[offset].length == length {
+            lengths[offset].count += change
+            if lengths[offset].count == 0 { lengths.remove(at: offset) }
         } else {
-            lengths.insert((length, change), at: place)
+            lengths.insert((length, change), at: offset)
         }
     }
 }

@@ -21,9 +21,9 @@ final class Watcher {
     let stream: WatchStream
     /// The revision up to which the watch has received events. Maintained only while the watch is unsynced.
     var position: Int64
-    /// The watch's group, or nil while it is unsynced. `place` is its index in the group's members.
+    /// The watch's group, or nil while it is unsynced. `offset` is its index in the group's members.
     var group: WatchGroup?
-    var place = 0
+    var offset = 0
     /// Whether no event was sent since the last progress tick.
     var isQuiet = true
 
@@ -47,15 +47,15 @@ final class WatchGroup {
 
     func insert(_ watcher: Watcher) {
         watcher.group = self
-        watcher.place = members.count
+        watcher.offset = members.count
         members.append(watcher)
     }
 
     func remove(_ watcher: Watcher) {
         let last = members.removeLast()
         if last !== watcher {
-            members[watcher.place] = last
-            last.place = watcher.place
+            members[watcher.offset] = last
+            last.offset = watcher.offset
         }
         watcher.group = nil
     }

@@ -69,9 +69,9 @@ final class HubActiveFlag: Sendable {
 final class WatcherCount: Sendable {
     private let count = Atomic(0)
 
-    /// Increments the count. Returns false, without incrementing, if it would exceed `bound`.
-    func add(bound: Int) -> Bool {
-        if count.add(1, ordering: .relaxed).newValue <= bound { return true }
+    /// Increments the count. Returns false, without incrementing, if it would exceed `limit`.
+    func add(limit: Int) -> Bool {
+        if count.add(1, ordering: .relaxed).newValue <= limit { return true }
         remove(1)
         return false
     }

@@ -106,7 +106,7 @@ final class WatchStream: GRPCStreamHandler {
             id: id, interest: interest, wantsProgress: request.progressNotify, stream: self,
             position: start == 0 ? hub.position : max(start, 1) - 1)
         watchers[id] = watcher
-        answer(hub.responses.notice(id: id, revision: hub.position, created: true))
+        enqueue(hub.responses.notice(id: id, revision: hub.position, created: true))
         if request.progressNotify { startTicker() }
         let first = hub.firstWatchable
         if start != 0, first > 0, start < first { return endCompacted(watcher, at: first) }
@@ -124,13 +124,13 @@ final class WatchStream: GRPCStreamHandler {
     }
 
     private func refuse(_ reason: String) {
-        answer(hub.responses.notice(id: -1, revision: hub.position, created: true, canceled: true, reason: reason))
+        enqueue(hub.responses.notice(id: -1, revision: hub.position, created: true, canceled: true, reason: reason))
     }
 
     private func cancel(_ id: Int64) {
         guard let watcher = watchers[id] else { return }
         remove(watcher)
-        answer(hub.responses.notice(id: id, revision: hub.position, canceled: true))
+        enqueue(hub.responses.notice(id: id, revision: hub.position, canceled: true))
     }
 
     /// Cancels a watch whose position was compacted or is not in this node's history. The client must list again.
@@ -139,7 +139,7 @@ final class WatchStream: GRPCStreamHandler {
     private func endCompacted(_ watcher: Watcher, at revision: Int64) {
         remove(watcher)
         context.metrics.count { $0.watchersCompacted += 1 }
-        answer(
+        enqueue(
             hub.responses.notice(
                 id: watcher.id, revision: hub.position, canceled: true,
                 compactRevision: context.keyspace.index(of: revision)))
@@ -184,7 +184,7 @@ final class WatchStream: GRPCStreamHandler {
         stream.flush()
     }
 
-    private func answer(_ response: ByteBuffer) {
+    private func enqueue(_ response: ByteBuffer) {
         guard !isClosed, unread.admit(stream, context) else { return }
         put(response)
         hasUnflushed = true
@@ -251,7 +251,7 @@ final class WatchStream: GRPCStreamHandler {
     /// Responds to pending progress requests once no watch is behind the hub.
     private func respondToProgressRequests() {
         guard progressRequests > 0, !unsynced.contains(where: { $0.position < hub.position }) else { return }
-        for _ in 0..<progressRequests { answer(hub.responses.notice(id: -1, revision: hub.position)) }
+        for _ in 0..<progressRequests { enqueue(hub.responses.notice(id: -1, revision: hub.position)) }
         progressRequests = 0
     }
 
@@ -269,7 +269,7 @@ final class WatchStream: GRPCStreamHandler {
         hub.catchUp()
         for watcher in watchers.values where watcher.wantsProgress {
             if watcher.isQuiet, watcher.group != nil, stream.isWritable {
-                answer(hub.responses.notice(id: watcher.id, revision: hub.position))
+                enqueue(hub.responses.notice(id: watcher.id, revision: hub.position))
             }
             watcher.isQuiet = true
         }
