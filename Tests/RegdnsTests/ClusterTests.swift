@@ -26,7 +26,7 @@ struct ClusterTests {
             let node = try await ClusterNode("late\(round)", join: [first])
             let server = try #require(SocketEndpoint.parse(node.server.dns, defaultPort: 53))
             let question = Question(name: try DomainName("web.skydns.local"), type: .a)
-            let reply = try await DNSLookup(server: server).ask(question)
+            let reply = try await DNSLookup(server: server).send(question)
             #expect(reply.message.rcode == .noError && reply.message.answers.count == 1)
         }
     }

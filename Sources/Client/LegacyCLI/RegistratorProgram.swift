@@ -197,7 +197,7 @@ struct RegistratorProgram {
 
     private func target() throws(UserError) -> any RegistryTarget {
         func file(_ variable: String) -> CertificateFiles.File? {
-            environment[variable].flatMap { $0.isEmpty ? nil : CertificateFiles.File(place: variable, path: $0) }
+            environment[variable].flatMap { $0.isEmpty ? nil : CertificateFiles.File(location: variable, path: $0) }
         }
         let files = try CertificateFiles(
             authorities: file("CONSUL_CACERT"), certificate: file("CONSUL_TLSCERT"), key: file("CONSUL_TLSKEY"),

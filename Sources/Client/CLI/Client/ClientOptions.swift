@@ -102,7 +102,7 @@ package struct ClientOptions: ParsableArguments {
             throw UserError(
                 what: "--token-file", why: "cannot be combined with --token", remedy: "use only one of them")
         }
-        let text = String(decoding: try SecretFile(place: "--token-file", path: tokenFile).read(), as: UTF8.self)
+        let text = String(decoding: try SecretFile(location: "--token-file", path: tokenFile).read(), as: UTF8.self)
         guard ServerLink.isToken(text) else {
             throw UserError(
                 what: "--token-file \(tokenFile)", why: "does not contain a valid token",
@@ -118,14 +118,14 @@ extension CertificateFiles {
         authorities: String? = nil, certificate: String? = nil, key: String? = nil
     ) throws(UserError) -> CertificateFiles {
         func file(_ flag: String, _ path: String?, _ variable: String) -> File? {
-            if let path { return File(place: flag, path: path) }
+            if let path { return File(location: flag, path: path) }
             return ProcessEnvironment.environment[variable].flatMap {
-                $0.isEmpty ? nil : File(place: variable, path: $0)
+                $0.isEmpty ? nil : File(location: variable, path: $0)
             }
         }
         let certificate = file("--cert", certificate, ClientVariables.certificate)
         // As with curl, one file may hold both the certificate and the key.
-        let both = certificate.map { File(place: "\($0.place) (without --key)", path: $0.path) }
+        let both = certificate.map { File(location: "\($0.location) (without --key)", path: $0.path) }
         return try CertificateFiles(
             authorities: file("--cacert", authorities, ClientVariables.authorities), certificate: certificate,
             key: file("--key", key, ClientVariables.key) ?? both, flags: ("--cert", "--key"))

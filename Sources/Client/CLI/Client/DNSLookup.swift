@@ -7,7 +7,7 @@ struct DNSLookup: Sendable {
     let server: SocketEndpoint
 
     /// Sends a query and returns the complete response.
-    func ask(_ question: Question) async throws(UserError) -> NameServer.Reply {
+    func send(_ question: Question) async throws(UserError) -> NameServer.Reply {
         guard let address = server.socketAddress else { throw failure("is not a usable address") }
         do {
             return try await NameServer(address).ask(question)

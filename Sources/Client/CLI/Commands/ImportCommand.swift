@@ -68,7 +68,7 @@ struct ImportCommand: AsyncParsableCommand {
             StandardStreams.print(PlainText.oneLine("\(outcome.rawValue) \(entry.name)"))
         }
         work.existing = existing
-        let size = isStandardInput ? 0 : FileStatus(inputName)?.octets ?? 0
+        let size = isStandardInput ? 0 : FileStatus(inputName)?.size ?? 0
         var failure: (any Error)?
         do {
             var count = 0

@@ -84,7 +84,7 @@ struct KeygenCommand: ParsableCommand {
         }
         let password: String
         if let passwordFile {
-            let bytes = try SecretFile(place: "--password-file", path: passwordFile).read()
+            let bytes = try SecretFile(location: "--password-file", path: passwordFile).read()
             guard let text = String(validating: bytes, as: UTF8.self) else {
                 throw UserError(
                     what: "--password-file \(passwordFile)", why: "is not valid UTF-8",

@@ -55,7 +55,7 @@ struct LookupCommand: AsyncParsableCommand {
                 what: "--dns", why: "\(PlainText.quoted(dns ?? "")) is not the address of a DNS server",
                 remedy: "use IP:PORT, such as 127.0.0.1:5354")
         }
-        let reply = try await DNSLookup(server: server).ask(question)
+        let reply = try await DNSLookup(server: server).send(question)
         switch client.output ?? .table {
         case .table:
             for record in reply.message.answers {

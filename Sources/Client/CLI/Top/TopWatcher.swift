@@ -54,7 +54,7 @@ final class TopWatcher: Sendable {
             do throws(UserError) {
                 try await refresh()
             } catch {
-                if !Task.isCancelled { state.withLock { $0.connectionError = "\(error.place); retrying" } }
+                if !Task.isCancelled { state.withLock { $0.connectionError = "\(error.summary); retrying" } }
             }
         }
     }

@@ -63,25 +63,25 @@ enum RegistryCLIProgram {
                 .refused, what: name, why: "\(PlainText.quoted(word)) is not a valid command",
                 remedy: "see '\(name) --help'")
         }
-        let subline = try GoFlags(
+        let options = try GoFlags(
             line.rest.dropFirst(), of: "\(name) \(subcommand.rawValue)", flags: subcommand.flags)
-        if subline.isHelpRequested {
+        if options.isHelpRequested {
             StandardStreams.print(help(subcommand))
             return .done
         }
         let count = subcommand.usage.split(separator: " ").count { !$0.hasPrefix("[") }
-        guard subline.rest.count == count else {
+        guard options.rest.count == count else {
             throw UserError(
                 what: "\(name) \(subcommand.rawValue)",
                 why:
-                    "expected \(count) argument\(count == 1 ? "" : "s") after the flags, got \(subline.rest.count)",
+                    "expected \(count) argument\(count == 1 ? "" : "s") after the flags, got \(options.rest.count)",
                 remedy: "use '\(name) \(subcommand.rawValue) \(subcommand.usage)'")
         }
         let api = try APIClient(
             servers: servers(line), token: ProcessEnvironment.environment[ClientVariables.token],
             certificates: .ofClient())
         do throws(UserError) {
-            try await run(subcommand, subline, api)
+            try await run(subcommand, options, api)
             return .done
         } catch  where error.status == .unreachable && error.what.hasPrefix("server") {
             throw UserError(

@@ -1,0 +1,40 @@
+package import HTTPClient
+package import NIOHTTP1
+import RegistryClient
+package import Settings
+
+/// The servers that a subcommand can fail over between. All of them serve the same registry.
+package struct ServerPool: Sendable {
+    let clients: [ServerClient]
+    let client: RegdnsClient
+    private let first: ServerClient
+
+    /// Creates a pool that tries `first` before `others`.
+    init(_ first: ServerClient, others: [ServerClient] = []) {
+        self.first = first
+        clients = [first] + others
+        var settings = RegdnsClient.Settings()
+        settings.onNotice = { ClientNotice.report($0) }
+        client = RegdnsClient(first.link, others: others.map(\.link), settings: settings)
+    }
+
+    /// The server that is tried first: the last one to respond, or the initial one if none has.
+    var current: ServerClient {
+        let address = client.servers.current.address
+        return clients.first { $0.server.address == address } ?? first
+    }
+    package var server: ServerURL { current.server }
+
+    /// Sends a request, failing over until a server responds.
+    ///
+    /// A server that failed may already have applied the request, so use this only for idempotent requests.
+    package func send(_ method: HTTPMethod, _ path: String, json body: [UInt8]? = nil) async throws(UserError)
+        -> HTTPReply
+    {
+        do throws(RegdnsError) {
+            return try await client.servers.send(method, path, json: body).reply
+        } catch {
+            throw UserError(error)
+        }
+    }
+}
