@@ -99,7 +99,7 @@ for number in 0..<names {
 for number in 0..<50 { try register("fifty", "f\(number)", tags: [], names + number) }
 
 /// Publishes one A record the way the forwarder's cache does for the worker threads.
-func keep(_ name: String, in kept: ForwardCache) throws {
+func cache(_ name: String, in forwardCache: ForwardCache) throws {
     let question = try DomainName(name).wire + [0, 1, 0, 1]
     var answer = ComposedAnswer(type: .a, authoritative: false)
     answer.cachedSince = now - 10_000
@@ -107,16 +107,17 @@ func keep(_ name: String, in kept: ForwardCache) throws {
     answer.answerCount = 1
     answer.records = [.init(ttlOffset: 6, end: 16, deadlineSlot: LeaseDeadlines.none, ttl: 3600)]
     answer.body = [0xC0, 12, 0, 1, 0, 1, 0, 0, 14, 16, 0, 4, 192, 0, 2, 1]
-    kept.publish(answer, for: QuestionKey(question: question, dnssecOK: false, checkingDisabled: false))
+    forwardCache.publish(answer, for: QuestionKey(question: question, dnssecOK: false, checkingDisabled: false))
 }
 let now = clock.monotonicMilliseconds()
-let kept = ForwardCache(ndots: 2)
-kept.clients = IPNetwork.privateUse
-for number in 0..<names { try keep("www.host\(number).example.org", in: kept) }
+let forwardCache = ForwardCache(ndots: 2)
+forwardCache.clients = IPNetwork.privateUse
+for number in 0..<names { try cache("www.host\(number).example.org", in: forwardCache) }
 
 guard
     let value = AnswerEngine(
-        view: view, deadlines: registry.deadlines, stubs: stubs, kept: kept, udpSizes: UDPSizes(), version: "cost")
+        view: view, deadlines: registry.deadlines, stubs: stubs, forwardCache: forwardCache, udpSizes: UDPSizes(),
+        version: "cost")
 else { fatalError("no place for a reader") }
 let engine = EngineBox(value)
 let out = unsafe RawBlock.allocate(8192)

@@ -67,7 +67,7 @@ import Testing
             // This caches a record-based response, which takes precedence from now on.
             let folded = try DomainName(question.name).folded.wire
             let notes = AnswerNotes(
-                folded, domains: server.view.domains, made: server.view.names.made, tenant: 0)
+                folded, domains: server.view.domains, derivedNames: server.view.names.derivedNames, tenant: 0)
             _ = try Self.octets(server, question.name, question.type, edns: question.edns, tcp: true, notes: notes)
             let records = try Self.octets(server, question.name, question.type, edns: question.edns, tcp: false)
             #expect(octets == records, "\(question)")

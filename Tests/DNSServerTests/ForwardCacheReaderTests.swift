@@ -26,7 +26,8 @@ import Testing
             }
             forwarder.sharedCache.clients = clients
             let engine = AnswerEngine(
-                view: harness.view, deadlines: harness.registry.deadlines, stubs: nil, kept: forwarder.sharedCache,
+                view: harness.view, deadlines: harness.registry.deadlines, stubs: nil,
+                forwardCache: forwarder.sharedCache,
                 udpSizes: UDPSizes(), version: "test")
             guard let engine else { throw ViewHarness.HarnessError.noReader }
             self.engine = EngineBox(engine)

@@ -36,7 +36,7 @@ import Testing
             ClientAddress(try SocketAddress(ipAddress: text, port: 53))
         }
         let wanted = try Set(each.places.map { LocalEndpoint(address: try address($0), port: 53) })
-        #expect(sockets.places(at: try Self.own.map(address)) == wanted)
+        #expect(sockets.endpoints(at: try Self.own.map(address)) == wanted)
         for place in wanted { #expect(sockets.socket(for: place.address, port: 53) != nil) }
         #expect(sockets.socket(for: try address("192.0.2.1"), port: 54) == nil)
         held = []

@@ -40,7 +40,7 @@ import Testing
             for type in [RRType.a, .srv, .aaaa] {
                 let notes = AnswerNotes(
                     try DomainName(question).folded.wire, domains: harness.view.domains,
-                    made: harness.view.names.made, tenant: 0)
+                    derivedNames: harness.view.names.derivedNames, tenant: 0)
                 // The order matters, because the general path caches its response.
                 let short = try harness.ask(question, type, edns: 4096, tcp: true)
                 let long = try harness.ask(question, type, edns: 4096, tcp: true, notes: notes)

@@ -75,8 +75,8 @@ import Testing
                             below: node, isWildcard: isWildcard, changes: server.view.changeCount)
                         return (found, tree.names(of: found ?? []).map(\.address))
                     }
-                    let known = server.view.look { look(&$0) }
-                    let new = server.view.look { tree in
+                    let known = server.view.readTree { look(&$0) }
+                    let new = server.view.readTree { tree in
                         let kept = tree.known
                         tree.known = MemberCache()
                         defer { tree.known = kept }
@@ -96,7 +96,7 @@ import Testing
                 for type in [RRType.a, .srv] {
                     let notes = AnswerNotes(
                         try DomainName(question).folded.wire, domains: server.view.domains,
-                        made: server.view.names.made, tenant: question.contains("blue") ? 1 : 0)
+                        derivedNames: server.view.names.derivedNames, tenant: question.contains("blue") ? 1 : 0)
                     let short = try server.ask(question, type, tcp: true)
                     let long = try server.ask(question, type, tcp: true, notes: notes)
                     // Above 1,000 members, each response may be a different sample.

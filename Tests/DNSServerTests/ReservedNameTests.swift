@@ -171,7 +171,7 @@ import Testing
         let tenants = [
             Tenant(.default, domain: try OwnerName("a.test")), Tenant(Namespace("b"), domain: try OwnerName("b.test")),
         ]
-        var reserved = ReservedNames(made: DerivedNames(domains: Domains(tenants)), limit: 2)
+        var reserved = ReservedNames(derivedNames: DerivedNames(domains: Domains(tenants)), limit: 2)
         let all = try ["one.b.test", "one.a.test", "two.a.test", "three.a.test"].map {
             Reservation(.service, try OwnerName($0).wire)
         }

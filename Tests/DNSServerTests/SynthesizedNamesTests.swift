@@ -8,7 +8,7 @@ import Testing
 
 /// Caching of responses for synthesized names.
 @Suite struct SynthesizedNamesTests {
-    private static func server(responseBytes: Int = AnswerMemory.usual) throws -> ViewHarness {
+    private static func server(responseBytes: Int = AnswerMemory.defaultLimit) throws -> ViewHarness {
         let consul = try OwnerName("consul")
         let server = try ViewHarness(responseBytes: responseBytes) {
             let domain = ConsulDomain(name: consul, datacenter: "dc1") { _ in
@@ -70,7 +70,7 @@ import Testing
     func agree() throws {
         for round in 0..<4 * SeededRandom.effort {
             var random = SeededRandom(test: "synthesized names round \(round)")
-            let server = try Self.server(responseBytes: random.oneIn(2) ? 8_000 : AnswerMemory.usual)
+            let server = try Self.server(responseBytes: random.oneIn(2) ? 8_000 : AnswerMemory.defaultLimit)
             for _ in 0..<400 {
                 let id = "i\(random.below(5))"
                 let service = ["web", "api", "none"][random.below(3)]
@@ -86,7 +86,8 @@ import Testing
                 let name = Self.names[random.below(Self.names.count)]
                 let type = Self.types[random.below(Self.types.count)]
                 let folded = try DomainName(name).folded.wire
-                let notes = AnswerNotes(folded, domains: server.view.domains, made: server.view.names.made, tenant: 0)
+                let notes = AnswerNotes(
+                    folded, domains: server.view.domains, derivedNames: server.view.names.derivedNames, tenant: 0)
                 let kept = try server.ask(name, type, tcp: true)
                 let anew = try server.ask(name, type, tcp: true, notes: notes)
                 #expect(kept.texts == anew.texts && kept.rcode == anew.rcode, "\(name) \(type), seed \(random.seed)")

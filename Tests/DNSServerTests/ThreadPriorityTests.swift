@@ -9,9 +9,9 @@ import Testing
     /// `ran` is the CPU time in milliseconds during a 50 ms interval.
     @Test(arguments: [(0, true), (37, true), (38, false), (50, false)])
     func share(ran: Int64, isRaised: Bool) {
-        var precedence = ThreadPriority()
-        #expect(precedence.judge(now: 1_000, ran: 7_000_000) == nil)
-        #expect(precedence.judge(now: 1_050, ran: 7_000_000 + ran * 1_000_000) == isRaised)
+        var threadPriority = ThreadPriority()
+        #expect(threadPriority.judge(now: 1_000, ran: 7_000_000) == nil)
+        #expect(threadPriority.judge(now: 1_050, ran: 7_000_000 + ran * 1_000_000) == isRaised)
     }
 
     private static var level: Int32 { getpriority(.init(PRIO_PROCESS.rawValue), 0) }
@@ -22,15 +22,15 @@ import Testing
             // Use a dedicated thread, because the nice level is per thread.
             Thread.detachNewThread {
                 var levels = [Self.level]
-                var precedence = ThreadPriority()
-                precedence.look(now: 0)
-                precedence.look(now: 10_000)
+                var threadPriority = ThreadPriority()
+                threadPriority.adjust(now: 0)
+                threadPriority.adjust(now: 10_000)
                 levels.append(Self.level)
-                #expect(precedence.isRaised == (levels[0] == 0 && levels[1] == -20))
+                #expect(threadPriority.isRaised == (levels[0] == 0 && levels[1] == -20))
                 let end = ContinuousClock.now + .milliseconds(200)
                 while ContinuousClock.now < end {}
                 // Report only 50 ms as elapsed, so that the thread appears fully busy.
-                precedence.look(now: 10_050)
+                threadPriority.adjust(now: 10_050)
                 levels.append(Self.level)
                 continuation.resume(returning: levels)
             }

@@ -18,7 +18,7 @@ final class ViewHarness: @unchecked Sendable {
     ///   - responseBytes: The memory limit for cached responses, in bytes.
     init(
         domain: String = "skydns.local", isMirror: Bool = false, udpSizes: UDPSizes = UDPSizes(),
-        observer: (any RegistryObserver)? = nil, responseBytes: Int = AnswerMemory.usual,
+        observer: (any RegistryObserver)? = nil, responseBytes: Int = AnswerMemory.defaultLimit,
         _ change: (inout ViewConfiguration) -> Void = { _ in }
     ) throws {
         self.udpSizes = udpSizes

@@ -17,7 +17,7 @@ import Testing
         let rounds = max(1, Self.steps / 10_000)
         for round in 0..<rounds {
             // A small memory limit forces evictions.
-            let octets = round.isMultiple(of: 2) ? AnswerMemory.usual : 2_000
+            let octets = round.isMultiple(of: 2) ? AnswerMemory.defaultLimit : 2_000
             var run = try ViewRun(seed: random.next(), hasTwoTenants: hasTwoTenants, responseBytes: octets)
             for step in 0..<(Self.steps / rounds) {
                 let fault = try run.step()

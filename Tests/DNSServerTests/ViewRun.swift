@@ -16,7 +16,7 @@ struct ViewRun {
     private let apexes: [String]
     private static let hosts = ["a", "b", "x", "y.x", "z.y.x", "deep.er.w", "w", "*.w", "*", "*.x"]
 
-    init(seed: UInt64, hasTwoTenants: Bool = false, responseBytes: Int = AnswerMemory.usual) throws {
+    init(seed: UInt64, hasTwoTenants: Bool = false, responseBytes: Int = AnswerMemory.defaultLimit) throws {
         random = SeededRandom(seed: seed)
         let apexes = ["example.test", "part.example.test", "other.test", "skydns.local", "s1.skydns.local"]
         guard hasTwoTenants else {

@@ -177,14 +177,14 @@ package final class DNSServerService: Service {
     ) throws -> (XDPInterface, [UDPWorker]) {
         do {
             let interface = try XDPInterface(name: name, ordinary: ordinary)
-            guard interface.isAsked else {
+            guard interface.hasEndpoints else {
                 throw DNSServerError(
                     flag: "--dns-xdp", value: name, reason: "no --dns address is reachable from the network")
             }
             let queues = interface.queueCount
             let workers = try (0..<UInt32(min(queues, configuration.threads))).map { queue in
                 try UDPWorker(
-                    address: interface.place,
+                    address: interface.label,
                     bind: { () throws(SystemCallError) -> any DatagramTransport in try interface.open(queue: queue) },
                     engine: try makeEngine(XDPSocket.sizes), deferred: deferred, totals: totals, clock: clock,
                     logger: logger)
@@ -208,7 +208,7 @@ package final class DNSServerService: Service {
     ) throws -> EngineBox {
         guard
             let engine = AnswerEngine(
-                view: view, deadlines: registry.deadlines, stubs: stubs, kept: forwarder.sharedCache,
+                view: view, deadlines: registry.deadlines, stubs: stubs, forwardCache: forwarder.sharedCache,
                 udpSizes: sizes ?? configuration.udpSizes, version: configuration.version)
         else {
             throw DNSServerError(
@@ -388,7 +388,7 @@ package final class DNSServerService: Service {
 
     /// The UDP threads that currently have no socket, grouped by address.
     package var lostSockets: [LostSockets] {
-        guard let (workers, xdp) = bound.withLock({ $0.map { ($0.workers, $0.xdp.map(\.place)) } }) else { return [] }
+        guard let (workers, xdp) = bound.withLock({ $0.map { ($0.workers, $0.xdp.map(\.label)) } }) else { return [] }
         return Dictionary(grouping: workers, by: \.address).compactMap { address, workers in
             let reasons = workers.compactMap(\.lostSocket)
             guard let reason = reasons.first else { return nil }

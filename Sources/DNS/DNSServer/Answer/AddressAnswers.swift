@@ -15,9 +15,9 @@ extension Resolver {
         _ lookup: inout Lookup
     ) -> Sections {
         // Resolvers use only addresses from the additional section, so hosts keep their own names there, as in SkyDNS.
-        let isAsked = types == [lookup.type]
+        let isQueriedType = types == [lookup.type]
         let isAlias =
-            mayAlias && (members.count == 1 || (!isAsked && members.allSatisfy { $0.registration.host.isName }))
+            mayAlias && (members.count == 1 || (!isQueriedType && members.allSatisfy { $0.registration.host.isName }))
         var sections = Sections()
         sections.answers.reserveCapacity(members.count)
         var unsure: (member: Member, alias: PlainRecord, end: ChainEnd)?
@@ -42,11 +42,11 @@ extension Resolver {
             guard isAlias || followed.insert(TreeName.folded(target)).inserted else { continue }
             let found = follow(target, types: types, chain: chain, &lookup)
             if isAlias {
-                guard !found.answers.isEmpty || (isAsked && !isHidden(found.end)) else { continue }
+                guard !found.answers.isEmpty || (isQueriedType && !isHidden(found.end)) else { continue }
                 lookup.notes?.use(member)
                 sections.answers.append(alias)
                 sections.answers += found.answers
-                if isAsked { sections.end = found.end }
+                if isQueriedType { sections.end = found.end }
                 continue
             }
             let addresses = addresses(in: found.answers, for: alias, types: types, &lookup)
@@ -66,7 +66,7 @@ extension Resolver {
                 // Return a CNAME to one host, which the client may be able to resolve, instead of denying them all.
                 // Don't if any host is known: A and AAAA may differ, and a CNAME for one type would hide the other.
                 sections.end = mayAlias ? unsure.end : .notQueried
-                if mayAlias && isAsked {
+                if mayAlias && isQueriedType {
                     sections.answers = [unsure.alias]
                     lookup.notes?.use(unsure.member)
                 }
@@ -74,8 +74,8 @@ extension Resolver {
         }
         if isIncomplete {
             // Use a short TTL, because the missing addresses may be available again soon.
-            for place in sections.answers.indices {
-                sections.answers[place].ttl = min(sections.answers[place].ttl, configuration.minTTL)
+            for index in sections.answers.indices {
+                sections.answers[index].ttl = min(sections.answers[index].ttl, configuration.minTTL)
             }
         }
         return sections

@@ -60,7 +60,7 @@ extension Resolver {
         if exact?.node == nil, exact?.file?.hasRecords != true, isSynthesized(folded, &lookup) {
             return Sections(end: .notQueried)
         }
-        guard let place = exact ?? coveringWildcard(folded) else {
+        guard let location = exact ?? coveringWildcard(folded) else {
             guard let zone else { return outside(target, types: types, &lookup) }
             // The zone file could not be read, so the name may exist.
             guard zones.zones[zone]?.authority.isKnown ?? true else { return Sections(end: .unanswered) }
@@ -70,7 +70,7 @@ extension Resolver {
             }
             return Sections(end: .denied(.nxDomain, zone: zone))
         }
-        var sections = sections(at: place, owner: target, types: types, chain: chain + [folded], &lookup)
+        var sections = sections(at: location, owner: target, types: types, chain: chain + [folded], &lookup)
         if sections.answers.isEmpty, case .records = sections.end { sections.end = .denied(.noError, zone: zone) }
         return sections
     }
@@ -200,7 +200,7 @@ extension Resolver {
         // external name is an alias for all types.
         let registration = member.registration
         let isService = registration.port != 0 || registration.mail || !registration.text.isEmpty
-        guard !isService || zone(of: folded) != nil || place(of: folded, for: lookup.tenant) != nil else {
+        guard !isService || zone(of: folded) != nil || location(of: folded, for: lookup.tenant) != nil else {
             return Sections()
         }
         var sections = follow(target, types: [lookup.type], chain: chain, &lookup)

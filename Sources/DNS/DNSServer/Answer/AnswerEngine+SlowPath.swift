@@ -88,7 +88,7 @@ extension AnswerEngine {
         return unsafe compose(request, externals: externals, notes: notes)
     }
 
-    /// Handles ANY queries, malformed messages, and the opcodes, types and EDNS versions that the engine does not serve.
+    /// Handles ANY queries, malformed messages, and unsupported opcodes, types and EDNS versions.
     @inline(never)
     mutating func answerUnusual(_ request: RequestContext) -> AnswerResult {
         let parsed = request.parsed

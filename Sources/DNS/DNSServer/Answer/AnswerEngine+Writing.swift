@@ -107,11 +107,12 @@ extension AnswerEngine {
         var writtenAuthorities = authorities
         var rotation = Rotation()
         let since = block.cachedSince
-        if flags & AnswerBlock.Flag.turns != 0, since == nil || rotatesAddresses {
-            rotation = Rotation(block, from: block.firstTurning, end: answers, random: nextRandom())
+        if flags & AnswerBlock.Flag.rotatesAnswers != 0, since == nil || rotatesAddresses {
+            rotation = Rotation(block, from: block.firstRotating, end: answers, random: nextRandom())
         }
         let isPlain = !parsed.hasEDNS && output.limit <= WireFormat.maxClassicUDPSize
-        let maxAnswers = isPlain && flags & AnswerBlock.Flag.limitsAnswerCount != 0 ? AnswerBlock.maxAnswersWithoutEDNS : answers
+        let maxAnswers =
+            isPlain && flags & AnswerBlock.Flag.limitsAnswerCount != 0 ? AnswerBlock.maxAnswersWithoutEDNS : answers
         if bytes > room || answers > maxAnswers {
             additionals = 0
             bytes = block.start(answers &+ authorities)
@@ -249,8 +250,8 @@ extension AnswerEngine {
         guard forwards, parsed.disposition == .answer, parsed.qtype != .ptr,
             !forwardedAnswers.isTooShort(labels: parsed.labelCount, parsed.qtype)
         else { return nil }
-        if !kept.isInside { kept.enter(forwardedAnswers) }
-        guard kept.allows(client) else { return nil }
+        if !forwardReader.isInside { forwardReader.enter(forwardedAnswers) }
+        guard forwardReader.allows(client) else { return nil }
         // The cache key is the name followed by a flags byte, which temporarily replaces the first padding byte.
         let end = name &+ parsed.nameLength
         unsafe scratch.store(
@@ -262,7 +263,7 @@ extension AnswerEngine {
             let block = published(at: node, type: parsed.qtype, variant: nil, isForwarded: true),
             parsed.bodyOffset &+ block.bodyBytes &+ parsed.optSize <= output.maxLength
         else { return nil }
-        kept.noteAnswer()
+        forwardReader.noteAnswer()
         ForwardCache.noteUse(of: node)
         let result = unsafe write(block, for: parsed, query: query, to: output)
         // The forwarder's metrics count this response.
@@ -281,7 +282,7 @@ extension AnswerEngine {
         let end = first &+ authorities &+ additionals
         var additionalRotation = Rotation()
         if additionals > 0, block.flags & AnswerBlock.Flag.rotatesAdditionals != 0 {
-            additionalRotation = Rotation(block, from: block.firstTurningAdditional, end: end, random: nextRandom())
+            additionalRotation = Rotation(block, from: block.firstRotatingAdditional, end: end, random: nextRandom())
             if additionalRotation.isRotated {
                 unsafe copy(additionalRotation, from: source, to: body, upTo: additionalRotation.upper)
             }

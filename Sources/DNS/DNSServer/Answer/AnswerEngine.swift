@@ -44,7 +44,7 @@ struct AnswerEngine: ~Copyable {
     let forwardedAnswers: ForwardCache
     /// The table of `forwardedAnswers`, stored separately to avoid reference counting on each query.
     let forwardedTable: NameTable
-    var kept: ForwardCacheReader
+    var forwardReader: ForwardCacheReader
     let udpSizes: UDPSizes
     /// Whether external names are forwarded.
     private(set) var forwards: Bool
@@ -82,19 +82,22 @@ struct AnswerEngine: ~Copyable {
 
     /// Returns nil if the view has no free reader slot.
     init?(
-        view: DNSView, deadlines: LeaseDeadlines, stubs: StubMatcher?, kept: ForwardCache = ForwardCache(ndots: 0),
+        view: DNSView, deadlines: LeaseDeadlines, stubs: StubMatcher?,
+        forwardCache: ForwardCache = ForwardCache(ndots: 0),
         udpSizes: UDPSizes, version: String
     ) {
-        guard let reader = view.epochs.register(), let reading = ForwardCacheReader(kept) else { return nil }
+        guard let reader = view.epochs.register(), let cacheReader = ForwardCacheReader(forwardCache) else {
+            return nil
+        }
         self.view = view
         table = view.table
         synthesizedTable = view.synthesizedNames.table
         self.deadlines = deadlines
         self.reader = reader
         self.stubs = stubs
-        self.kept = reading
-        forwardedAnswers = kept
-        forwardedTable = kept.table
+        self.forwardReader = cacheReader
+        forwardedAnswers = forwardCache
+        forwardedTable = forwardCache.table
         isGuarded = unsafe view.guarded != nil
         configurationCount = view.configurationCount
         // Copy the lists so that threads don't contend on their reference counts.
@@ -138,7 +141,7 @@ struct AnswerEngine: ~Copyable {
     /// Leaves the epoch. Call this after each batch.
     mutating func leave() {
         view.epochs.leave(reader)
-        kept.leave(forwardedAnswers)
+        forwardReader.leave(forwardedAnswers)
     }
 
     // MARK: Prefetching
@@ -287,7 +290,7 @@ struct AnswerEngine: ~Copyable {
 
     /// Handles every query that the fast path does not, including malformed and refused ones.
     ///
-    /// NXDOMAIN and forwarded responses are frequent, so a `RequestContext` is created only once the caches have missed.
+    /// NXDOMAIN and forwarded responses are frequent, so they are written without creating a `RequestContext`.
     @inline(never)
     private mutating func answerOther(
         _ slot: Int, _ parsed: ParsedQuery, query: UnsafeRawPointer, length: Int, out: UnsafeMutableRawPointer,

@@ -12,16 +12,16 @@ extension Resolver {
         // Only reverse names are answered outside our zones.
         let types = zone(of: lookup.question) == nil ? [.ptr] : Self.wantedTypes + otherTypes(of: lookup.question)
         var some = Sections()
-        var keeper: Place?
+        var keeper: NameLocation?
         for type in types {
             // An alias has no other RRsets, and the client most likely wants the target's addresses.
             let isAlias = some.answers.contains { $0.type == .cname }
             guard Self.addressTypes.contains(type) || (!isAlias && lookup.missing.isEmpty) else { break }
             lookup.type = type
             let found = find(&lookup)
-            guard case .sections(let more, let place) = found else { return found }
+            guard case .sections(let more, let location) = found else { return found }
             // Cache the response where a single-type one would be cached, because it is expensive for a large set.
-            if type == types.first { keeper = place }
+            if type == types.first { keeper = location }
             switch more.end {
             // This outcome applies to all types, even if the parent side has a DS record.
             case .delegated where more.answers.isEmpty, .denied(.yxDomain, _): return found
@@ -45,7 +45,7 @@ extension Resolver {
 
     /// Returns the types at `name` that only a zone file can provide.
     private func otherTypes(of name: [UInt8]) -> [RRType] {
-        let types = place(of: name)?.file?.types ?? []
+        let types = location(of: name)?.file?.types ?? []
         return types.filter { !Self.wantedTypes.contains($0) && ![.cname, .rrsig, .nsec, .nsec3].contains($0) }
     }
 

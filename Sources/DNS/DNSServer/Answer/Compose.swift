@@ -8,21 +8,21 @@ extension Resolver {
         var writer = BodyWriter(question: lookup.question)
         let answers = deduplicated(sections.answers, lookup)
         // The offset of each target written so far, for compressing the owner names of later records.
-        var places: [[UInt8]: Int] = [:]
-        answer.rotating = writeAnswers(answers, to: &writer, &places, &lookup)
+        var positions: [[UInt8]: Int] = [:]
+        answer.rotating = writeAnswers(answers, to: &writer, &positions, &lookup)
         answer.answerCount = writer.records.count
-        if !writer.append(sections.authorities, &places) { lookup.isPartial = true }
+        if !writer.append(sections.authorities, &positions) { lookup.isPartial = true }
         answer.authorityCount = writer.records.count - answer.answerCount
         let additionals = deduplicated(sections.additionals, lookup).filter { !answers.contains(shortly: $0) }
         for record in Self.aliasesFirst(additionals) {
-            writer.append(record, at: places[record.owner])
+            writer.append(record, at: positions[record.owner])
             if writer.body.count > BodyWriter.maxBytes {
                 // Drop the whole additional section if it doesn't fit, as SkyDNS does. A partial one would look
                 // complete.
                 writer.rollBack(records: answer.answerCount + answer.authorityCount)
                 break
             }
-            if let target = writer.lastTarget, target.offset < 0x4000 { places[target.name] = target.offset }
+            if let target = writer.lastTarget, target.offset < 0x4000 { positions[target.name] = target.offset }
         }
         answer.additionalCount = writer.records.count - answer.answerCount - answer.authorityCount
         if answer.additionalCount > 0 { answer.rotatingAdditionals = rotating(additionals, end: writer.records.count) }
@@ -41,16 +41,16 @@ extension Resolver {
     /// Merges duplicate records and keeps only the first CNAME of each owner (RFC 2181 section 10.1).
     private func deduplicated(_ records: [PlainRecord], _ lookup: Lookup) -> [PlainRecord] {
         guard records.count > 1 else { return records }
-        var places: [PlainRecord: Int] = [:]
-        places.reserveCapacity(records.count)
+        var positions: [PlainRecord: Int] = [:]
+        positions.reserveCapacity(records.count)
         var aliases = Set<[UInt8]>()
         var found: [PlainRecord] = []
         found.reserveCapacity(records.count)
         for record in records {
-            if let place = places[record] {
-                found[place].merge(record, lookup)
+            if let position = positions[record] {
+                found[position].merge(record, lookup)
             } else if record.type != .cname || aliases.insert(TreeName.folded(record.owner)).inserted {
-                places[record] = found.count
+                positions[record] = found.count
                 found.append(record)
             }
         }
@@ -76,30 +76,30 @@ extension Resolver {
     /// Writes the answer section and returns the range of records that may be rotated. Aliases stay first because
     /// clients process them in order.
     private func writeAnswers(
-        _ answers: [PlainRecord], to writer: inout BodyWriter, _ places: inout [[UInt8]: Int], _ lookup: inout Lookup
+        _ answers: [PlainRecord], to writer: inout BodyWriter, _ positions: inout [[UInt8]: Int], _ lookup: inout Lookup
     ) -> Range<Int> {
         let aliases = answers.filter(\.isAlias)
         var others = answers.filter { !$0.isAlias }
-        guard writer.append(aliases, &places) else {
+        guard writer.append(aliases, &positions) else {
             lookup.isPartial = true
             return 0..<0
         }
-        let fixed = places
+        let fixed = positions
         // A set too large for any message shows a different subset each time. A sample is recomposed periodically
         // anyway.
         let isSample = lookup.validUntil != .max
         if isSample { others = others.rotated() }
-        if !writer.append(others, &places, rotating: true) {
+        if !writer.append(others, &positions, rotating: true) {
             lookup.markSampled()
             if !isSample {
-                places = fixed
+                positions = fixed
                 writer.rollBack(records: aliases.count)
                 others = others.rotated()
-                _ = writer.append(others, &places, rotating: true)
+                _ = writer.append(others, &positions, rotating: true)
             }
         }
         // Rotation could move a target beyond the range of compression pointers.
-        if writer.messageBytes > 0x4000 { places = fixed }
+        if writer.messageBytes > 0x4000 { positions = fixed }
         return configuration.roundRobin ? aliases.count..<writer.records.count : 0..<0
     }
 
@@ -122,17 +122,17 @@ extension BodyWriter {
     /// Appends whole records while they fit, and returns false if any were omitted. If `rotating` is true the records
     /// will be rotated, so they never point to each other.
     fileprivate mutating func append(
-        _ more: [PlainRecord], _ places: inout [[UInt8]: Int], rotating: Bool = false
+        _ more: [PlainRecord], _ positions: inout [[UInt8]: Int], rotating: Bool = false
     ) -> Bool {
-        let fixed = places
+        let fixed = positions
         for record in more {
             let before = records.count
-            append(record, at: rotating ? fixed[record.owner] : places[record.owner])
+            append(record, at: rotating ? fixed[record.owner] : positions[record.owner])
             if body.count > Self.maxBytes {
                 rollBack(records: before)
                 return false
             }
-            if let target = lastTarget, target.offset < 0x4000 { places[target.name] = target.offset }
+            if let target = lastTarget, target.offset < 0x4000 { positions[target.name] = target.offset }
         }
         return true
     }

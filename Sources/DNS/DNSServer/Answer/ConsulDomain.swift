@@ -128,7 +128,7 @@ extension Resolver {
         guard let name = ConsulName(owner, in: domain) else { return .nxdomain(zone: zone) }
         lookup.notes?.note(name)
         var sections = Sections(unifiesTTL: false)
-        var place: Place?
+        var location: NameLocation?
         switch name {
         case .address(let host):
             sections.answers = [Self.address(host, at: owner)].compactMap { $0 }.filter { $0.type == lookup.type }
@@ -151,15 +151,15 @@ extension Resolver {
             } else if Self.addressTypes.contains(lookup.type) {
                 sections = addressSections(
                     of: members, owner: owner, types: [lookup.type], chain: [owner], mayAlias: true, &lookup)
-                for place in sections.answers.indices { sections.answers[place].ttl = 0 }
+                for index in sections.answers.indices { sections.answers[index].ttl = 0 }
             } else if lookup.type == .cname {
                 sections = self.sections(of: members, owner: owner, &lookup)
                 for index in sections.answers.indices { sections.answers[index].ttl = 0 }
             }
             sections.limitsAnswerCount = true
-            if !dependsOnNodes { place = .asked }
+            if !dependsOnNodes { location = .synthesized }
         }
-        return .sections(sections, place)
+        return .sections(sections, location)
     }
 
     /// Returns the instances of a service, optionally filtered by tag. An instance without an address uses its node's
@@ -169,7 +169,7 @@ extension Resolver {
     ) -> (members: [Member], dependsOnNodes: Bool) {
         guard let name = TreeName.make(labels: [label], under: domains.tenants[Domains.defaultTenant].domain.wire),
             let node = names.node(of: name),
-            var own = look(&lookup, { $0.ownName(of: node) }).flatMap(ServiceLabel.init)
+            var own = readTree(&lookup, { $0.ownName(of: node) }).flatMap(ServiceLabel.init)
         else { return ([], false) }
         var dependsOnNodes = false
         let members = members(below: node, &lookup) { member in
@@ -203,23 +203,23 @@ extension Resolver {
     }
 
     private func target(of member: Member, in domain: ConsulDomain) -> [UInt8]? {
-        func made(_ labels: [[UInt8]], _ kind: String) -> [UInt8]? {
+        func makeName(_ labels: [[UInt8]], _ kind: String) -> [UInt8]? {
             TreeName.make(labels: labels + [Array(kind.utf8), domain.datacenter], under: domain.name.wire)
         }
         if let node = domain.nodeAlone(member.entry), domain.node(node) != nil {
-            return made(node.utf8.split(separator: UInt8(ascii: ".")).map(Array.init), "node")
+            return makeName(node.utf8.split(separator: UInt8(ascii: ".")).map(Array.init), "node")
         }
         switch member.registration.host {
         case .none: return nil
         case .name(let text): return TreeName.make(text: text)
         case .ipv4(let address):
             let octets = [24, 16, 8, 0].map { UInt8(truncatingIfNeeded: address >> $0) }
-            return made([Array(HexText.lower(octets).utf8)], "addr")
+            return makeName([Array(HexText.lower(octets).utf8)], "addr")
         case .ipv6(let high, let low):
             let octets = [high, low].flatMap { half in
                 stride(from: 56, through: 0, by: -8).map { UInt8(truncatingIfNeeded: half >> UInt64($0)) }
             }
-            return made([Array(HexText.lower(octets).utf8)], "addr")
+            return makeName([Array(HexText.lower(octets).utf8)], "addr")
         }
     }
 

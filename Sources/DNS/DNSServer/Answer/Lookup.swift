@@ -129,7 +129,7 @@ struct Lookup {
 /// The result of a lookup, before it is encoded as a response.
 enum Finding {
     /// Zero or more records. If a location is given, the response is cached there.
-    case sections(Resolver.Sections, Resolver.Place?)
+    case sections(Resolver.Sections, Resolver.NameLocation?)
     case nxdomain(zone: Int)
     /// The name is outside our zones.
     case forward
@@ -169,8 +169,8 @@ extension Lookup {
 
 /// The outcome of resolving a query.
 enum Resolution {
-    /// Records or NODATA. If `place` is given, the response is cached there.
-    case answer(ComposedAnswer, place: Resolver.Place?)
+    /// Records or NODATA. If `location` is given, the response is cached there.
+    case answer(ComposedAnswer, location: Resolver.NameLocation?)
     case nxdomain(zone: Int)
     /// The name is outside our zones.
     case forward

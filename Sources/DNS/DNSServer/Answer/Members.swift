@@ -59,7 +59,7 @@ extension Resolver {
             return []
         }
         guard canWalk(below: node, &lookup) else { return [] }
-        guard let part = look(&lookup, { $0.members(below: node) }) else {
+        guard let part = readTree(&lookup, { $0.members(below: node) }) else {
             lookup.hasLostName = true
             return []
         }
@@ -68,9 +68,9 @@ extension Resolver {
         if !part.isWhole { noteSample(of: node, &lookup) }
         let members = Self.members(of: part.elements)
         if let notes = lookup.notes {
-            let (top, total) = look(&lookup) { ($0.ownName(of: node), $0.memberCount(of: node)) }
+            let (top, total) = readTree(&lookup) { ($0.ownName(of: node), $0.memberCount(of: node)) }
             notes.find(members, at: node, named: top, of: part.isWhole ? nil : total)
-            let (others, hidden) = look(&lookup) { $0.hiddenMembers(below: node) }
+            let (others, hidden) = readTree(&lookup) { $0.hiddenMembers(below: node) }
             notes.hide(Self.members(of: others), hidden, at: node, keeping: members)
         }
         let wanted = members.compactMap(choose)
@@ -81,7 +81,7 @@ extension Resolver {
     /// registration of the whole set has an explicit weight, so that they do not change from sample to sample.
     func noteSample(of node: NameNode, _ lookup: inout Lookup) {
         lookup.markSampled()
-        if look(&lookup, { $0.hasExplicitWeights(below: node) }) { lookup.scalesWeights = false }
+        if readTree(&lookup, { $0.hasExplicitWeights(below: node) }) { lookup.scalesWeights = false }
     }
 
     private static func members(of found: [ViewTree.Found]) -> [Member] {
@@ -97,19 +97,19 @@ extension Resolver {
     /// Merges duplicate members, keeping the one with the smallest key.
     static func collapse(_ members: [Member]) -> [Member] {
         guard members.count > 1 else { return members }
-        var places: [Member.Identity: Int] = [:]
-        places.reserveCapacity(members.count)
-        var kept: [Member] = []
-        kept.reserveCapacity(members.count)
+        var positions: [Member.Identity: Int] = [:]
+        positions.reserveCapacity(members.count)
+        var selected: [Member] = []
+        selected.reserveCapacity(members.count)
         for member in members {
-            if let place = places[member.identity] {
-                if Member.precedes(member, kept[place]) { kept[place] = member }
+            if let position = positions[member.identity] {
+                if Member.precedes(member, selected[position]) { selected[position] = member }
             } else {
-                places[member.identity] = kept.count
-                kept.append(member)
+                positions[member.identity] = selected.count
+                selected.append(member)
             }
         }
-        return kept
+        return selected
     }
 
     /// Applies SkyDNS's group rule: keeps the group of the shortest key and all ungrouped members. If the shortest keys
@@ -120,20 +120,20 @@ extension Resolver {
             .sorted { $0.depth != $1.depth ? $0.depth < $1.depth : Member.precedes($0.member, $1.member) }
         let group = sorted[0].member.registration.group
         if group.isEmpty { return members }
-        var kept: [Member] = []
+        var selected: [Member] = []
         for (depth, member) in sorted {
             let own = member.registration.group
             if depth == sorted[0].depth && !own.isEmpty && own != group { return members }
-            if own.isEmpty || own == group { kept.append(member) }
+            if own.isEmpty || own == group { selected.append(member) }
         }
-        return kept
+        return selected
     }
 
     /// Applies the group rule and records the omitted members in the explanation.
     func grouped(_ members: [Member], _ lookup: inout Lookup) -> [Member] {
-        let kept = Self.grouped(members)
-        if let notes = lookup.notes, kept.count < members.count { notes.group(members, kept) }
-        return kept
+        let selected = Self.grouped(members)
+        if let notes = lookup.notes, selected.count < members.count { notes.group(members, selected) }
+        return selected
     }
 
     func ttl(of member: Member) -> UInt32 {

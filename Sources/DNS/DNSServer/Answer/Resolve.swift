@@ -7,7 +7,7 @@ extension Resolver {
     func resolve(_ lookup: inout Lookup) -> Resolution {
         if lookup.variant == .plain, let plain = plainAnswer(&lookup) { return plain }
         switch lookup.type == .any ? findAny(&lookup) : find(&lookup) {
-        case .sections(let sections, let place): return finish(sections, place: place, &lookup)
+        case .sections(let sections, let location): return finish(sections, location: location, &lookup)
         case .nxdomain(let zone): return .nxdomain(zone: zone)
         case .forward: return .forward
         }
@@ -27,10 +27,10 @@ extension Resolver {
         }
         if let local = configuration.local, isLocalAlias(name) {
             lookup.notes?.note(name, standsFor: local.wire)
-            guard domains.mayShow(local.wire, lookup.tenant), let place = exactLocation(of: local.wire) else {
+            guard domains.mayShow(local.wire, lookup.tenant), let location = exactLocation(of: local.wire) else {
                 return .nxdomain(zone: number)
             }
-            return find(at: place, isKept: false, &lookup)
+            return find(at: location, isCacheable: false, &lookup)
         }
         let found = exactLocation(of: name)
         let isReverse = ReverseName.isReverse(name)
@@ -45,18 +45,18 @@ extension Resolver {
             return findVirtual(service, found: found, zone: number, &lookup)
         }
         // With client restrictions, another client may get PTR records that this one does not.
-        if let found { return find(at: found, isKept: !isReverse || domains.isOpenToAll, &lookup) }
+        if let found { return find(at: found, isCacheable: !isReverse || domains.isOpenToAll, &lookup) }
         lookup.isOpenEnded = true
-        if let wildcard = coveringWildcard(name) { return find(at: wildcard, isKept: false, &lookup) }
+        if let wildcard = coveringWildcard(name) { return find(at: wildcard, isCacheable: false, &lookup) }
         return .nxdomain(zone: number)
     }
 
-    /// Returns the records of `place` under the query name.
-    private func find(at place: Place, isKept: Bool, _ lookup: inout Lookup) -> Finding {
+    /// Returns the records of `location` under the query name.
+    private func find(at location: NameLocation, isCacheable: Bool, _ lookup: inout Lookup) -> Finding {
         let name = lookup.question
-        let sections = sections(at: place, owner: name, types: [lookup.type], chain: [name], &lookup)
+        let sections = sections(at: location, owner: name, types: [lookup.type], chain: [name], &lookup)
         // A domain's SOA serial changes with time, so SOA responses are not cached.
-        return .sections(sections, isKept && lookup.type != .soa ? place : nil)
+        return .sections(sections, isCacheable && lookup.type != .soa ? location : nil)
     }
 
     /// Whether `*` and `any` act as SkyDNS wildcards. They always do in a registry domain. In other zones they do only
@@ -87,20 +87,20 @@ extension Resolver {
     /// Returns a name's records of `types`, from its zone file and from registrations at or below it. `chain` holds the
     /// lowercased names followed so far, including this one.
     func sections(
-        at place: Place, owner: [UInt8], types: Set<RRType>, chain: [[UInt8]], _ lookup: inout Lookup
+        at location: NameLocation, owner: [UInt8], types: Set<RRType>, chain: [[UInt8]], _ lookup: inout Lookup
     ) -> Sections {
-        var sections = fileSections(at: place, owner: owner, types: types, chain: chain, &lookup)
+        var sections = fileSections(at: location, owner: owner, types: types, chain: chain, &lookup)
         guard let first = sections.answers.first else {
-            return registrationSections(at: place, owner: owner, types: types, chain: chain, &lookup)
+            return registrationSections(at: location, owner: owner, types: types, chain: chain, &lookup)
         }
         // The zone file's CNAME, SOA and NS records exclude registrations. Other types are merged.
-        guard place.node != nil, ![.cname, .soa, .ns].contains(first.type) else {
+        guard location.node != nil, ![.cname, .soa, .ns].contains(first.type) else {
             sections.unifiesTTL = false
             return sections
         }
         let outerPriorities = lookup.zoneFilePriorities
         lookup.zoneFilePriorities = Set(sections.answers.compactMap(\.srvPriority))
-        let more = registrationSections(at: place, owner: owner, types: types, chain: chain, &lookup)
+        let more = registrationSections(at: location, owner: owner, types: types, chain: chain, &lookup)
         lookup.zoneFilePriorities = outerPriorities
         sections.answers += more.answers
         sections.additionals += more.additionals
@@ -109,9 +109,9 @@ extension Resolver {
 
     /// Returns the zone file's records at a name.
     private func fileSections(
-        at place: Place, owner: [UInt8], types: Set<RRType>, chain: [[UInt8]], _ lookup: inout Lookup
+        at location: NameLocation, owner: [UInt8], types: Set<RRType>, chain: [[UInt8]], _ lookup: inout Lookup
     ) -> Sections {
-        guard let file = place.file else { return Sections() }
+        guard let file = location.file else { return Sections() }
         let authority = file.zone.authority
         if file.isApex, types == [.soa], authority.isKnown {
             return Sections(answers: [soaRecord(of: authority, owner: owner, ttl: authority.ttl, &lookup)])
@@ -131,10 +131,11 @@ extension Resolver {
                 guard type != .cname, type != .ptr, let target = record.target else { continue }
                 let folded = TreeName.folded(target)
                 if zone(of: folded) != nil { lookup.dependsOnOthers = true }
-                guard let place = self.place(of: folded, for: lookup.tenant) else { continue }
+                guard let location = self.location(of: folded, for: lookup.tenant) else { continue }
                 let notes = lookup.suspendNotes()
                 sections.additionals +=
-                    self.sections(at: place, owner: target, types: Self.addressTypes, chain: [folded], &lookup).answers
+                    self.sections(at: location, owner: target, types: Self.addressTypes, chain: [folded], &lookup)
+                    .answers
                 lookup.notes = notes
             }
         }
@@ -159,18 +160,18 @@ extension Resolver {
 
     /// Returns the records of the registrations at or below a name.
     private func registrationSections(
-        at place: Place, owner: [UInt8], types: Set<RRType>, chain: [[UInt8]], _ lookup: inout Lookup
+        at location: NameLocation, owner: [UInt8], types: Set<RRType>, chain: [[UInt8]], _ lookup: inout Lookup
     ) -> Sections {
-        if types == [.ns], let file = place.file, file.isApex, file.zone.authority.isDomain,
+        if types == [.ns], let file = location.file, file.isApex, file.zone.authority.isDomain,
             TreeName.folded(owner) == file.zone.authority.apex
         {
             return nameServerRecords(owner: owner, &lookup)
         }
-        guard let node = place.node else { return Sections() }
+        guard let node = location.node else { return Sections() }
         // The host of a reverse key is the target of a PTR record, not of an alias.
         let isReverse = ReverseName.isReverse(node.name)
         if isReverse, types == [.ptr] { return Sections(answers: keyPointers(at: node, owner: owner, &lookup)) }
-        let mayAlias = place.file?.hasRecords != true && !isReverse
+        let mayAlias = location.file?.hasRecords != true && !isReverse
         let members = members(below: node, &lookup)
         if types == [.cname] {
             guard mayAlias else { return Sections() }
@@ -203,13 +204,13 @@ extension Resolver {
     // MARK: Finishing the response
 
     /// Composes the response, unless some questions must be forwarded first.
-    private func finish(_ found: Sections, place: Place?, _ lookup: inout Lookup) -> Resolution {
+    private func finish(_ found: Sections, location: NameLocation?, _ lookup: inout Lookup) -> Resolution {
         if !lookup.missing.isEmpty { return .external(lookup.missing) }
-        let place = lookup.externals.isEmpty ? place : nil
+        let location = lookup.externals.isEmpty ? location : nil
         if found.answers.isEmpty, !found.end.isInconclusive {
             var answer = ComposedAnswer.noData(lookup.type)
             answer.validUntil = lookup.validUntil
-            return .answer(answer, place: place)
+            return .answer(answer, location: location)
         }
         var sections = found
         var rcode = RCODE.noError
@@ -231,7 +232,7 @@ extension Resolver {
         var answer = compose(sections, &lookup)
         answer.rcode = rcode
         answer.authoritative = sections.isAuthoritative
-        return .answer(answer, place: place)
+        return .answer(answer, location: location)
     }
 
     /// Adds a delegation's NS records and the zone's glue for them.

@@ -16,8 +16,8 @@ struct Resolver {
     var table: NameTable { names.table }
 
     /// Reads the tree under the lock and adds the visited names to `lookup.steps`.
-    func look<Result: Sendable>(_ lookup: inout Lookup, _ body: (inout ViewTree) -> Result) -> Result {
-        let (result, steps) = view.look { tree in (body(&tree), tree.steps) }
+    func readTree<Result: Sendable>(_ lookup: inout Lookup, _ body: (inout ViewTree) -> Result) -> Result {
+        let (result, steps) = view.readTree { tree in (body(&tree), tree.steps) }
         lookup.steps += max(1, steps)
         return result
     }
@@ -25,22 +25,22 @@ struct Resolver {
     /// Whether a walk over the registrations at and below a node fits into the step budget. Checked before the walk.
     func canWalk(below node: NameNode, priority: SlowQueryQueue.Priority = .high, _ lookup: inout Lookup) -> Bool {
         guard lookup.stepBudget != nil else { return true }
-        return lookup.canAfford(steps: view.look { $0.walkCost(below: node) }, priority: priority)
+        return lookup.canAfford(steps: view.readTree { $0.walkCost(below: node) }, priority: priority)
     }
 
     // MARK: Names and zones
 
     /// The data at one name: registrations, zone file records, or both.
-    struct Place {
+    struct NameLocation {
         /// The tree node, if there are registrations at or below the name.
         var node: NameNode?
         var file: ZoneNode?
         /// Whether the query is a wildcard for everything below `node`. See `WildcardPattern.cacheType`.
         var isWildcard = false
         /// Whether the name is synthesized, so that its responses are cached in `SynthesizedNames`.
-        var isAsked = false
+        var isSynthesized = false
 
-        static let asked = Place(isAsked: true)
+        static let synthesized = NameLocation(isSynthesized: true)
     }
 
     /// Returns the index of the zone that contains a lowercased name.
@@ -81,33 +81,33 @@ struct Resolver {
     /// Whether there are registrations at a name or below.
     func hasMembers(_ name: [UInt8], _ lookup: inout Lookup) -> Bool {
         guard let node = node(of: name) else { return false }
-        return look(&lookup) { $0.hasMembers(node) }
+        return readTree(&lookup) { $0.hasMembers(node) }
     }
 
     /// Returns the data at `name`, or nil if the name does not exist. Wildcards are not considered.
-    func exactLocation(of name: [UInt8]) -> Place? {
+    func exactLocation(of name: [UInt8]) -> NameLocation? {
         var node = node(of: name)
         let file = zone(of: name).flatMap { zones.zones[$0] }?.find(name, table)
         // A name in a zone file takes precedence over a derived name.
-        if let given = node, given.isDerived, let file, file.hasRecords { node = nil }
-        return node == nil && file == nil ? nil : Place(node: node, file: file)
+        if let treeNode = node, treeNode.isDerived, let file, file.hasRecords { node = nil }
+        return node == nil && file == nil ? nil : NameLocation(node: node, file: file)
     }
 
     /// Returns the source of a name's records: the name itself, or the zone file wildcard that covers it (RFC 4592).
-    func place(of name: [UInt8]) -> Place? { exactLocation(of: name) ?? coveringWildcard(name) }
+    func location(of name: [UInt8]) -> NameLocation? { exactLocation(of: name) ?? coveringWildcard(name) }
 
-    /// Like `place(of:)`, for a target that a response for `tenant` refers to. Hides other tenants' names, and shows
+    /// Like `location(of:)`, for a target that a response for `tenant` refers to. Hides other tenants' names, and shows
     /// keys outside all zones only to the default tenant.
-    func place(of name: [UInt8], for tenant: Int?) -> Place? {
+    func location(of name: [UInt8], for tenant: Int?) -> NameLocation? {
         guard domains.mayShow(name, tenant), tenant == Domains.defaultTenant || zone(of: name) != nil else {
             return nil
         }
-        return place(of: name)
+        return location(of: name)
     }
 
     /// Returns the zone file wildcard below a nonexistent name's closest encloser. The encloser may be a name that
     /// exists only through registrations.
-    func coveringWildcard(_ name: [UInt8]) -> Place? {
+    func coveringWildcard(_ name: [UInt8]) -> NameLocation? {
         guard let zone = zone(of: name).flatMap({ zones.zones[$0] }) else { return nil }
         var encloser = name
         while let up = TreeName.parent(of: encloser), up.count >= zone.authority.apex.count {
@@ -115,7 +115,7 @@ struct Resolver {
             let file = zone.find(up, table)
             guard file != nil || node(of: up) != nil else { continue }
             guard let file, file.node.flags & NameNode.Flag.hasWildcard != 0 else { return nil }
-            return zone.find([1, UInt8(ascii: "*")] + up, table).map { Place(file: $0) }
+            return zone.find([1, UInt8(ascii: "*")] + up, table).map { NameLocation(file: $0) }
         }
         return nil
     }

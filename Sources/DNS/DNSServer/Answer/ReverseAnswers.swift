@@ -25,7 +25,7 @@ extension Resolver {
 
     /// Resolves a reverse name inside a zone, where registrations are served beside the records of the file. Nil if
     /// they add nothing to what `found` has.
-    func reverseSections(inZoneAt found: Place?, _ lookup: inout Lookup) -> Sections? {
+    func reverseSections(inZoneAt found: NameLocation?, _ lookup: inout Lookup) -> Sections? {
         let name = lookup.question
         // A CNAME excludes other data (RFC 2317 delegations).
         guard found?.file?[.cname] == nil else { return nil }
@@ -34,7 +34,8 @@ extension Resolver {
             lookup.dependsOnOthers = true
             let records = instancePointers(&lookup) + keyPointers(&lookup)
             if !records.isEmpty {
-                let ofFile = sections(at: Place(file: found?.file), owner: name, types: [.ptr], chain: [name], &lookup)
+                let ofFile = sections(
+                    at: NameLocation(file: found?.file), owner: name, types: [.ptr], chain: [name], &lookup)
                 return Sections(answers: ofFile.answers + records)
             }
         }
@@ -71,7 +72,7 @@ extension Resolver {
 
     /// The PTR records of the reverse keys at a node.
     func keyPointers(at node: NameNode, owner: [UInt8], _ lookup: inout Lookup) -> [PlainRecord] {
-        let entries = look(&lookup) { $0.entries(atLeaf: node) }
+        let entries = readTree(&lookup) { $0.entries(atLeaf: node) }
         return entries.compactMap { entry in
             entry.host.flatMap(Self.hostName).flatMap { pointer(of: entry, at: owner, to: $0, lookup) }
         }

@@ -31,11 +31,11 @@ struct Rotation {
 
     @inline(__always) var isRotated: Bool { start > lower }
 
-    /// Returns the original index of the record at `place` after rotation.
+    /// Returns the original index of the record at `position` after rotation.
     @inline(__always)
-    func record(at place: Int) -> Int {
-        guard place >= from, place < end else { return place }
-        let record = place &+ first &- from
+    func record(at position: Int) -> Int {
+        guard position >= from, position < end else { return position }
+        let record = position &+ first &- from
         return record < end ? record : record &- (end &- from)
     }
 

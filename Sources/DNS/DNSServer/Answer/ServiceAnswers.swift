@@ -102,9 +102,9 @@ extension Resolver {
         let notes = lookup.suspendNotes()
         defer { lookup.notes = notes }
         let folded = TreeName.folded(target)
-        if let place = place(of: folded, for: lookup.tenant) {
+        if let location = location(of: folded, for: lookup.tenant) {
             sections.additionals +=
-                self.sections(at: place, owner: target, types: Self.addressTypes, chain: [folded], &lookup).answers
+                self.sections(at: location, owner: target, types: Self.addressTypes, chain: [folded], &lookup).answers
         } else if zone(of: folded) == nil {
             if let answer = external(target, .a, &lookup) {
                 sections.additionals += answer.records.map(Self.targetRecord)

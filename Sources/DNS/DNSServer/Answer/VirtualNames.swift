@@ -49,7 +49,7 @@ enum VirtualName {
 extension Resolver {
     /// Resolves a virtual name. Registrations in the tree under the same name (`found`) are included.
     func findVirtual(
-        _ name: VirtualName, found: Place?, zone: Int, _ lookup: inout Lookup
+        _ name: VirtualName, found: NameLocation?, zone: Int, _ lookup: inout Lookup
     ) -> Finding {
         lookup.dependsOnOthers = true
         var members: [Member] = []
@@ -89,7 +89,7 @@ extension Resolver {
                 ]
             }
         }
-        return .sections(sections, found == nil ? .asked : nil)
+        return .sections(sections, found == nil ? .synthesized : nil)
     }
 
     /// Returns the instances at `<service>.<under>` whose endpoint uses the queried protocol.
@@ -99,7 +99,7 @@ extension Resolver {
     ) -> [Member] {
         guard let name = TreeName.make(labels: [label], under: under), domains.mayShow(name, lookup.tenant),
             let node = names.node(of: name),
-            var own = look(&lookup, { $0.ownName(of: node) }).flatMap(ServiceLabel.init)
+            var own = readTree(&lookup, { $0.ownName(of: node) }).flatMap(ServiceLabel.init)
         else { return [] }
         // A tag may have the same name as the service.
         return members(below: node, &lookup) { member in
@@ -121,7 +121,7 @@ extension Resolver {
     /// limit.
     private func browsedServices(domain: [UInt8], _ lookup: inout Lookup) -> [[UInt8]] {
         guard let top = node(of: domain), canWalk(below: top, &lookup) else { return [] }
-        let instances = look(&lookup) { $0.instances(below: top) }
+        let instances = readTree(&lookup) { $0.instances(below: top) }
         if !instances.isWhole { lookup.markSampled() }
         var found = Set<[UInt8]>()
         // The instances of one service are adjacent.

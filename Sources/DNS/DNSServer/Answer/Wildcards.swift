@@ -60,7 +60,7 @@ extension Resolver {
         lookup.dependsOnOthers = true
         lookup.notes?.notePattern()
         var members: [Member] = []
-        if look(&lookup, { $0.isLeaf(base) }) {
+        if readTree(&lookup, { $0.isLeaf(base) }) {
             // SkyDNS reads the base first and, if it is a leaf, returns it.
             members = self.members(below: base, &lookup)
         } else {
@@ -69,8 +69,8 @@ extension Resolver {
             if lookup.isPartial { noteSample(of: base, &lookup) }
         }
         let isAtBase = pattern.matchesAll && WildcardPattern.cacheType(lookup) != nil
-        let place = isAtBase ? Place(node: base, isWildcard: true) : .asked
-        return .sections(sections(of: members, owner: lookup.question, &lookup), isNew ? place : nil)
+        let location = isAtBase ? NameLocation(node: base, isWildcard: true) : .synthesized
+        return .sections(sections(of: members, owner: lookup.question, &lookup), isNew ? location : nil)
     }
 
     private func match(
@@ -85,18 +85,18 @@ extension Resolver {
             return
         }
         if let label {
-            if let child = look(&lookup, { $0.child(of: node, label) }) {
+            if let child = readTree(&lookup, { $0.child(of: node, label) }) {
                 match(child, descent.dropFirst(), &members, &lookup)
             }
             return
         }
         // `*.SERVICE` means the instances of the service, even if a tag has the same name.
-        if descent.count == 1, look(&lookup, { $0.isRestricted(node) }) {
+        if descent.count == 1, readTree(&lookup, { $0.isRestricted(node) }) {
             let depth = TreeName.labelCount(node.name)
             members += self.members(below: node, &lookup) { $0.depth > depth ? $0 : nil }
             return
         }
-        let children = look(&lookup) { $0.children(of: node) }
+        let children = readTree(&lookup) { $0.children(of: node) }
         if !children.isWhole { lookup.markSampled() }
         for child in children.elements { match(child, descent.dropFirst(), &members, &lookup) }
     }

@@ -5,7 +5,7 @@ import RegistryStore
 struct AbsentRegistrations {
     private let registry: Registry
     private let names: EntryNames
-    private let made: DerivedNames
+    private let derivedNames: DerivedNames
     private let namespace: Namespace
     /// The query name's labels from the root, without virtual labels such as `_tcp`.
     private let asked: [[UInt8]]
@@ -36,7 +36,7 @@ struct AbsentRegistrations {
         self.registry = registry
         self.namespace = namespace
         names = view.entryNames
-        made = view.names.made
+        derivedNames = view.names.derivedNames
         asked = labels.reversed()
         domainLabels = TreeName.labelCount(domain)
     }

@@ -33,7 +33,7 @@ final class AnswerNotes: Sendable {
         /// The candidates in the order they were found.
         var candidates: [Candidate] = []
         /// Maps each entry to its index in `candidates`.
-        fileprivate var places: [ObjectIdentifier: Int] = [:]
+        fileprivate var positions: [ObjectIdentifier: Int] = [:]
         var reasons: [AnswerReason] = []
         fileprivate var texts: Set<String> = []
         var source: AnswerExplanation.Source?
@@ -50,7 +50,7 @@ final class AnswerNotes: Sendable {
     private static let maxReasons = 100
 
     let domains: Domains
-    let made: DerivedNames
+    let derivedNames: DerivedNames
     let question: [UInt8]
     /// The requesting tenant, or nil if its namespace has no domain.
     let tenant: Int?
@@ -59,10 +59,10 @@ final class AnswerNotes: Sendable {
     private let state = Mutex(Contents())
 
     /// - Parameter question: The lowercased query name.
-    init(_ question: [UInt8], domains: Domains, made: DerivedNames, tenant: Int?) {
+    init(_ question: [UInt8], domains: Domains, derivedNames: DerivedNames, tenant: Int?) {
         self.question = question
         self.domains = domains
-        self.made = made
+        self.derivedNames = derivedNames
         self.tenant = tenant
         isOwn = domains.owner(of: question).map { $0 == tenant } ?? true
     }
@@ -101,7 +101,7 @@ final class AnswerNotes: Sendable {
                 .part,
                 "\(text(top)) has \(total) instances; each response has a rotating sample of \(members.count).")
         }
-        state.withLock { state in for member in members { _ = place(of: member, top, &state) } }
+        state.withLock { state in for member in members { _ = position(of: member, top, &state) } }
     }
 
     /// Notes the registrations below a name that its scope hides. Those in `kept` are returned for another reason.
@@ -127,22 +127,23 @@ final class AnswerNotes: Sendable {
         let stay = Set(kept.map { ObjectIdentifier($0.entry) })
         state.withLock { state in
             for member in members where !stay.contains(ObjectIdentifier(member.entry)) {
-                guard let place = place(of: member, nil, &state), !state.candidates[place].use.isAnswered else {
+                guard let position = position(of: member, nil, &state), !state.candidates[position].use.isAnswered
+                else {
                     continue
                 }
-                state.candidates[place].use = .leftOut(why(member))
+                state.candidates[position].use = .leftOut(why(member))
             }
         }
     }
 
     /// Returns a registration's index in the candidates, adding it if needed. Returns nil if it belongs to another
     /// tenant or the list is full.
-    private func place(of member: Member, _ top: [UInt8]?, _ state: inout Contents) -> Int? {
+    private func position(of member: Member, _ top: [UInt8]?, _ state: inout Contents) -> Int? {
         guard isOwn, domains.number(of: member.entry.namespace) == tenant else { return nil }
         let id = ObjectIdentifier(member.entry)
-        if let place = state.places[id] { return place }
+        if let position = state.positions[id] { return position }
         guard state.candidates.count < Self.maxCandidates else { return nil }
-        state.places[id] = state.candidates.count
+        state.positions[id] = state.candidates.count
         state.candidates.append(Candidate(member: member, top: top))
         return state.candidates.count - 1
     }
@@ -159,8 +160,8 @@ final class AnswerNotes: Sendable {
     func use(_ member: Member, priority: Int? = nil, weights: SRVWeights? = nil) {
         settle(.registry)
         state.withLock { state in
-            guard let place = place(of: member, nil, &state) else { return }
-            state.candidates[place].use = priority.map { .served(priority: $0, weights: weights) } ?? .answered
+            guard let position = position(of: member, nil, &state) else { return }
+            state.candidates[position].use = priority.map { .served(priority: $0, weights: weights) } ?? .answered
         }
     }
 
@@ -200,18 +201,19 @@ final class AnswerNotes: Sendable {
     /// Records the use of an RRset from a zone file.
     func note(_ file: ZoneNode, _ type: RRType, at owner: [UInt8]) {
         if file.zone.authority.apex != Localhost.name { settle(.zone) }
-        let place = text(file.node.name)
+        let nodeName = text(file.node.name)
         let zone = text(file.zone.authority.apex)
         if type == .ns, file.isDelegation {
-            note(.record, "The zone file for \(zone) delegates \(place) to other name servers.")
+            note(.record, "The zone file for \(zone) delegates \(nodeName) to other name servers.")
         } else if type == .dname {
-            note(.record, "The zone file for \(zone) has a DNAME at \(place), which redirects all names below it.")
+            note(.record, "The zone file for \(zone) has a DNAME at \(nodeName), which redirects all names below it.")
         } else if file.node.isWildcard, file.node.name != TreeName.folded(owner) {
             note(
-                .record, "The zone file for \(zone) has \(type) records for \(text(owner)) from the wildcard \(place)."
+                .record,
+                "The zone file for \(zone) has \(type) records for \(text(owner)) from the wildcard \(nodeName)."
             )
         } else {
-            note(.record, "The zone file for \(zone) has \(type) records at \(place).")
+            note(.record, "The zone file for \(zone) has \(type) records at \(nodeName).")
         }
     }
 
@@ -253,7 +255,7 @@ final class AnswerNotes: Sendable {
 
     /// Formats a name as a client would query it, without the trailing dot.
     func text(_ name: [UInt8]) -> String {
-        let asked = (try? OwnerName(wire: name)) ?? made.plain(name).flatMap { try? OwnerName(wire: $0) }
+        let asked = (try? OwnerName(wire: name)) ?? derivedNames.plain(name).flatMap { try? OwnerName(wire: $0) }
         return asked?.textWithoutFinalDot ?? "?"
     }
 }

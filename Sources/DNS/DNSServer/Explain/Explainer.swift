@@ -37,7 +37,7 @@ final class Explainer: Sendable {
         _ question: Question, for namespace: Namespace, from client: ClientAddress
     ) async -> AnswerExplanation {
         let notes = AnswerNotes(
-            question.name.folded.wire, domains: view.domains, made: view.names.made,
+            question.name.folded.wire, domains: view.domains, derivedNames: view.names.derivedNames,
             tenant: view.domains.number(of: namespace))
         let octets = await answer(question, notes, client)
         guard let message = try? Message(reading: octets) else {
@@ -65,7 +65,7 @@ final class Explainer: Sendable {
             case .response(let bytes): return bytes
             case .drop: return []
             case .deferred(.external(let missing)): known.merge(await deferred.answers(to: missing)) { $1 }
-            case .deferred(.forward), .deferred(.stub): return await ask(query, notes, client)
+            case .deferred(.forward), .deferred(.stub): return await forward(query, notes, client)
             // This engine has no step budget, and explanations do not use handlers.
             case .deferred(.slow), .deferred(.handler): return deferred.failure(.servFail, nil, Self.deferred(query))
             }
@@ -91,7 +91,7 @@ final class Explainer: Sendable {
     }
 
     /// Forwards the query and records where the response came from.
-    private func ask(_ query: [UInt8], _ notes: AnswerNotes, _ client: ClientAddress) async -> [UInt8] {
+    private func forward(_ query: [UInt8], _ notes: AnswerNotes, _ client: ClientAddress) async -> [UInt8] {
         let query = Self.deferred(query)
         // Try UDP first, as for most clients, because not every server supports TCP.
         guard var request = ForwardRequest(query: query.bytes, transport: .udp, limit: 65_535) else {
@@ -105,7 +105,7 @@ final class Explainer: Sendable {
                 "\(name) is in the stub zone \(zone.name.textWithoutFinalDot), which is forwarded to "
                     + "\(Self.text(zone.servers)).")
             notes.settle(.forward)
-            return await deferred.ask(request, of: query, at: zone)
+            return await deferred.forward(request, of: query, at: zone)
         }
         notes.note(.domain, "\(name) is outside this server's domains and zones.")
         let allowed = deferred.allowed
@@ -122,7 +122,7 @@ final class Explainer: Sendable {
             return deferred.failure(.refused, .prohibited, query)
         }
         let before = forwarder.origin(of: request)
-        let answer = await deferred.ask(request, of: query, at: nil)
+        let answer = await deferred.forward(request, of: query, at: nil)
         noteOrigin(before, forwarder.origin(of: request), name, notes)
         return answer
     }

@@ -169,10 +169,10 @@ final class DeferredAnswers: Sendable {
     private func note(_ query: DeferredQuery, _ answer: [UInt8]) {
         guard isTapped else { return }
         let now = SystemTime.unixNanoseconds()
-        let facts = QueryMetadata(
+        let metadata = QueryMetadata(
             ends: query.ends, isTCP: query.transport == .tcp, queryTime: now - Int64(query.age / .nanoseconds(1)),
             answeredAt: now)
-        engine.withLock { $0.note(facts, query.bytes, answer, now: clock.monotonicMilliseconds()) }
+        engine.withLock { $0.note(metadata, query.bytes, answer, now: clock.monotonicMilliseconds()) }
     }
 
     private func answer(_ query: DeferredQuery) async -> [UInt8] {
@@ -183,12 +183,12 @@ final class DeferredAnswers: Sendable {
             guard let name = questionName(query), let zone = stubs?.zone(for: name, client: query.client) else {
                 return failure(.servFail, nil, query)
             }
-            return await ask(request, of: query, at: zone)
+            return await forward(request, of: query, at: zone)
         }
         guard allowed.contains(where: { $0.contains(query.client) }) else {
             return failure(.refused, .prohibited, query)
         }
-        return await ask(request, of: query, at: nil)
+        return await forward(request, of: query, at: nil)
     }
 
     /// Converts a query to a forward request, or returns nil if it is malformed.
@@ -200,7 +200,7 @@ final class DeferredAnswers: Sendable {
     }
 
     /// Forwards an authorized query to a stub zone's servers or, if `zone` is nil, to the upstreams.
-    func ask(_ request: ForwardRequest, of query: DeferredQuery, at zone: StubZone?) async -> [UInt8] {
+    func forward(_ request: ForwardRequest, of query: DeferredQuery, at zone: StubZone?) async -> [UInt8] {
         if let zone { return bytes(await forwarder.forward(request, to: zone), query) }
         if forwarder.isTooShort(request.question), view.isAboveZone(request.question.name.folded.wire) {
             return failure(.noError, nil, query)

@@ -38,27 +38,27 @@ package struct DnstapFrames: Sendable {
 
     /// Appends a frame for the query and, if it got a response, one for the response.
     package func append(_ question: TappedQuery, to frames: inout [UInt8]) {
-        let isForwarded = question.facts.isForwarded
+        let isForwarded = question.metadata.isForwarded
         append(question, type: isForwarded ? 7 : 5, to: &frames)
         if !question.answer.isEmpty { append(question, type: isForwarded ? 8 : 6, to: &frames) }
     }
 
     /// - Parameter type: A dnstap `Message.Type`. Odd values are queries and even values are responses.
     private func append(_ question: TappedQuery, type: UInt64, to frames: inout [UInt8]) {
-        let facts = question.facts
+        let metadata = question.metadata
         let isAnswer = type & 1 == 0
         var message = ProtobufMessage()
         message.add(1, type)
-        let peer = facts.ends.client.bits == 0 ? facts.ends.server : facts.ends.client
+        let peer = metadata.ends.client.bits == 0 ? metadata.ends.server : metadata.ends.client
         message.add(2, peer.isIPv4 ? 1 : 2)
-        message.add(3, facts.isTCP ? 2 : 1)
-        if facts.ends.client.bits != 0 { message.add(4, facts.ends.client.octets) }
-        if facts.ends.server.bits != 0 { message.add(5, facts.ends.server.octets) }
-        if facts.ends.clientPort != 0 { message.add(6, UInt64(facts.ends.clientPort)) }
-        if facts.ends.serverPort != 0 { message.add(7, UInt64(facts.ends.serverPort)) }
-        message.add(8, time: facts.queryTime)
+        message.add(3, metadata.isTCP ? 2 : 1)
+        if metadata.ends.client.bits != 0 { message.add(4, metadata.ends.client.octets) }
+        if metadata.ends.server.bits != 0 { message.add(5, metadata.ends.server.octets) }
+        if metadata.ends.clientPort != 0 { message.add(6, UInt64(metadata.ends.clientPort)) }
+        if metadata.ends.serverPort != 0 { message.add(7, UInt64(metadata.ends.serverPort)) }
+        message.add(8, time: metadata.queryTime)
         if isAnswer {
-            message.add(12, time: facts.answeredAt)
+            message.add(12, time: metadata.answeredAt)
             message.add(14, question.answer)
         } else {
             message.add(10, question.query)

@@ -5,10 +5,10 @@ import RegistryStore
 /// The result of processing the buffered bytes of a TCP stream.
 struct StreamAnswers {
     /// The number of input bytes consumed.
-    var taken = 0
-    var questions = 0
+    var consumed = 0
+    var queryCount = 0
     /// The total size of the length-prefixed responses at the start of the scratch buffer.
-    var octets = 0
+    var byteCount = 0
     /// Whether an invalid frame made the rest of the stream unreadable.
     var isBroken = false
 }
@@ -28,29 +28,29 @@ extension EngineBox {
     ) -> StreamAnswers {
         var done = StreamAnswers()
         let isWanted = isWanted(now: value.now)
-        while done.octets < Self.maxStreamBytes {
+        while done.byteCount < Self.maxStreamBytes {
             let count = unsafe prepare(stream, &done)
             guard count > 0 else { break }
             value.lookAhead(count)
-            for slot in 0..<count where done.octets < Self.maxStreamBytes {
-                let query = unsafe Self.message(in: stream, at: done.taken)
+            for slot in 0..<count where done.byteCount < Self.maxStreamBytes {
+                let query = unsafe Self.message(in: stream, at: done.consumed)
                 guard let query = unsafe query, let bytes = query.baseAddress else { break }
                 let queryTime = isWanted ? SystemTime.unixNanoseconds() : 0
-                let out = unsafe scratch.pointer(at: done.octets, count: 2 + Self.answerSize)
+                let out = unsafe scratch.pointer(at: done.byteCount, count: 2 + Self.answerSize)
                 let result = unsafe value.answerPrepared(
                     slot, bytes, length: query.count, out: out + 2, capacity: Self.answerSize, transport: .tcp,
                     client: ends.client)
-                done.taken += 2 + query.count
-                done.questions += 1
+                done.consumed += 2 + query.count
+                done.queryCount += 1
                 if isWanted, result != .deferred {
-                    let facts = QueryMetadata(
+                    let metadata = QueryMetadata(
                         ends: ends, isTCP: true, queryTime: queryTime, answeredAt: SystemTime.unixNanoseconds())
                     unsafe note(
-                        facts, query, UnsafeRawBufferPointer(start: out + 2, count: result.length), now: value.now)
+                        metadata, query, UnsafeRawBufferPointer(start: out + 2, count: result.length), now: value.now)
                 }
                 if case .response(let length) = result {
                     unsafe out.storeBytes(of: UInt16(truncatingIfNeeded: length).bigEndian, as: UInt16.self)
-                    done.octets += 2 + length
+                    done.byteCount += 2 + length
                 } else if result == .deferred, let deferral = value.deferral, unsafe !wait([UInt8](query), deferral) {
                     return done
                 }
@@ -61,9 +61,9 @@ extension EngineBox {
 
     /// Prepares up to one batch of complete messages and returns their number.
     private func prepare(_ stream: UnsafeRawBufferPointer, _ done: inout StreamAnswers) -> Int {
-        var place = done.taken
+        var position = done.consumed
         for slot in 0..<AnswerEngine.slots {
-            guard let query = unsafe Self.message(in: stream, at: place), let bytes = query.baseAddress else {
+            guard let query = unsafe Self.message(in: stream, at: position), let bytes = query.baseAddress else {
                 return slot
             }
             guard query.count >= WireFormat.headerSize else {
@@ -71,17 +71,17 @@ extension EngineBox {
                 return slot
             }
             unsafe value.prepare(slot, bytes, length: query.count)
-            place += 2 + query.count
+            position += 2 + query.count
         }
         return AnswerEngine.slots
     }
 
-    /// Returns the message whose length prefix is at `place`, or nil if it is incomplete. A message shorter than a DNS
+    /// Returns the message whose length prefix is at `position`, or nil if it is incomplete. A message shorter than a DNS
     /// header is returned without waiting for its bytes.
-    static func message(in stream: UnsafeRawBufferPointer, at place: Int) -> UnsafeRawBufferPointer? {
-        guard stream.count - place >= 2 else { return nil }
-        let length = unsafe Int(UInt16(bigEndian: stream.loadUnaligned(fromByteOffset: place, as: UInt16.self)))
-        guard length < WireFormat.headerSize || stream.count - place - 2 >= length else { return nil }
-        return unsafe UnsafeRawBufferPointer(start: stream.baseAddress.map { unsafe $0 + place + 2 }, count: length)
+    static func message(in stream: UnsafeRawBufferPointer, at position: Int) -> UnsafeRawBufferPointer? {
+        guard stream.count - position >= 2 else { return nil }
+        let length = unsafe Int(UInt16(bigEndian: stream.loadUnaligned(fromByteOffset: position, as: UInt16.self)))
+        guard length < WireFormat.headerSize || stream.count - position - 2 >= length else { return nil }
+        return unsafe UnsafeRawBufferPointer(start: stream.baseAddress.map { unsafe $0 + position + 2 }, count: length)
     }
 }

@@ -102,14 +102,14 @@ final class EngineBox: @unchecked Sendable {
     ///
     /// - Parameter now: The current time in monotonic milliseconds.
     func note(
-        _ facts: QueryMetadata, _ query: UnsafeRawBufferPointer, _ answer: UnsafeRawBufferPointer, now: Int64
+        _ metadata: QueryMetadata, _ query: UnsafeRawBufferPointer, _ answer: UnsafeRawBufferPointer, now: Int64
     ) {
-        for tap in taps { unsafe tap.note(facts, query, answer, now: now) }
+        for tap in taps { unsafe tap.note(metadata, query, answer, now: now) }
     }
 
     /// Passes a query and its response, given as arrays, to the taps.
-    func note(_ facts: QueryMetadata, _ query: [UInt8], _ answer: [UInt8], now: Int64) {
-        for tap in taps { tap.note(facts, query, answer, now: now) }
+    func note(_ metadata: QueryMetadata, _ query: [UInt8], _ answer: [UInt8], now: Int64) {
+        for tap in taps { tap.note(metadata, query, answer, now: now) }
     }
 
     /// Calls `body` with the first `length` bytes of the scratch buffer.

@@ -46,7 +46,7 @@ final class OrdinarySockets: Sendable {
 
     /// Returns the non-loopback endpoints that clients can query. Wildcard listeners expand to the interface's
     /// addresses, `own`.
-    func places(at own: [ClientAddress]) -> Set<LocalEndpoint> {
+    func endpoints(at own: [ClientAddress]) -> Set<LocalEndpoint> {
         let all = listeners.withLock { $0 }
         return Set(
             all.flatMap { listener in

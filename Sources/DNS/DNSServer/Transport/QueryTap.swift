@@ -26,14 +26,14 @@ package final class QueryTap: Sendable {
     private let sample: QuerySampler?
     private let rings = Mutex<[TapRing]>([])
 
-    /// - Parameter choice: Which queries to collect. Nil collects none until `use` is called.
-    package init(_ choice: Selection?, of extent: Extent = .questions) {
+    /// - Parameter selection: Which queries to collect. Nil collects none until `use` is called.
+    package init(_ selection: Selection?, of extent: Extent = .questions) {
         self.extent = extent
-        sample = choice == .all && extent == .messages ? nil : QuerySampler(choice)
+        sample = selection == .all && extent == .messages ? nil : QuerySampler(selection)
     }
 
     /// Changes which queries are collected. A tap created for all messages cannot be changed.
-    package func use(_ choice: Selection?) { sample?.use(choice) }
+    package func use(_ selection: Selection?) { sample?.use(selection) }
 
     /// Whether the tap collects any queries.
     package var isOn: Bool { sample?.isOn ?? true }
@@ -58,33 +58,33 @@ package final class QueryTap: Sendable {
 final class QuerySampler: Sendable {
     private static let milliseconds: Int64 = 100
     /// 0 for none, 1 for sampled and 2 for all.
-    private let choice: Atomic<Int>
+    private let selection: Atomic<Int>
     /// The earliest time for the next sample, in monotonic milliseconds.
     private let next = Atomic<Int64>(.min)
 
-    init(_ choice: QueryTap.Selection?) { self.choice = Atomic(Self.number(choice)) }
+    init(_ selection: QueryTap.Selection?) { self.selection = Atomic(Self.number(selection)) }
 
-    private static func number(_ choice: QueryTap.Selection?) -> Int {
-        switch choice {
+    private static func number(_ selection: QueryTap.Selection?) -> Int {
+        switch selection {
         case nil: 0
         case .sampled: 1
         case .all: 2
         }
     }
 
-    func use(_ choice: QueryTap.Selection?) { self.choice.store(Self.number(choice), ordering: .relaxed) }
+    func use(_ selection: QueryTap.Selection?) { self.selection.store(Self.number(selection), ordering: .relaxed) }
 
-    var isOn: Bool { choice.load(ordering: .relaxed) != 0 }
+    var isOn: Bool { selection.load(ordering: .relaxed) != 0 }
 
     func isDue(now: Int64) -> Bool {
-        let choice = choice.load(ordering: .relaxed)
-        return choice == 1 ? now >= next.load(ordering: .relaxed) : choice == 2
+        let selection = selection.load(ordering: .relaxed)
+        return selection == 1 ? now >= next.load(ordering: .relaxed) : selection == 2
     }
 
     /// Whether to collect the query answered at `now`. When sampling, the first caller in an interval wins.
     func wants(now: Int64) -> Bool {
-        let choice = choice.load(ordering: .relaxed)
-        guard choice == 1 else { return choice == 2 }
+        let selection = selection.load(ordering: .relaxed)
+        guard selection == 1 else { return selection == 2 }
         let next = next.load(ordering: .relaxed)
         guard now >= next else { return false }
         return self.next.compareExchange(
@@ -116,17 +116,17 @@ struct QueryMetadata: Sendable, BitwiseCopyable {
 
 /// A query and its response, as collected by a `QueryTap`.
 package struct TappedQuery: Sendable {
-    let facts: QueryMetadata
+    let metadata: QueryMetadata
     /// The query bytes. Like `answer`, they may be shortened by the tap.
     let query: ArraySlice<UInt8>
     let answer: ArraySlice<UInt8>
 
     /// The time of the response in milliseconds since 1970-01-01 UTC.
-    package var time: Int64 { facts.answeredAt / 1_000_000 }
-    package var client: ClientAddress { facts.ends.client }
-    package var isTCP: Bool { facts.isTCP }
+    package var time: Int64 { metadata.answeredAt / 1_000_000 }
+    package var client: ClientAddress { metadata.ends.client }
+    package var isTCP: Bool { metadata.isTCP }
     /// The response size in bytes.
-    package var octets: Int { facts.answerLength }
+    package var octets: Int { metadata.answerLength }
 
     /// The question, or nil if it cannot be parsed.
     package var question: Question? {
@@ -138,7 +138,7 @@ package struct TappedQuery: Sendable {
     /// The number of records in the answer section.
     package var answers: Int { Int(octet(6)) << 8 | Int(octet(7)) }
 
-    private func octet(_ place: Int) -> UInt8 { place < answer.count ? answer[answer.startIndex + place] : 0 }
+    private func octet(_ offset: Int) -> UInt8 { offset < answer.count ? answer[answer.startIndex + offset] : 0 }
 }
 
 extension ClientAddress: CustomStringConvertible {

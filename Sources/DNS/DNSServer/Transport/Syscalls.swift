@@ -31,7 +31,7 @@ final class DatagramSocket: DatagramTransport, @unchecked Sendable {
     let descriptor: Int32
     private let batch: OpaquePointer
     /// The local address, which may be a wildcard, and port.
-    private let place: (address: ClientAddress, port: UInt16)
+    private let boundAddress: (address: ClientAddress, port: UInt16)
 
     /// Binds a socket that shares its port with the other threads' sockets.
     ///
@@ -55,7 +55,7 @@ final class DatagramSocket: DatagramTransport, @unchecked Sendable {
     private init(_ descriptor: Int32, at address: SocketAddress, answerSize: Int) throws(SystemCallError) {
         sendSize = max(4096, answerSize) + 128
         self.descriptor = descriptor
-        place = (ClientAddress(address), UInt16(truncatingIfNeeded: Self.port(of: descriptor)))
+        boundAddress = (ClientAddress(address), UInt16(truncatingIfNeeded: Self.port(of: descriptor)))
         let wildcard = address.isWildcard
         if wildcard {
             // Responses must come from the address that was queried, which only PKTINFO provides.
@@ -216,8 +216,8 @@ final class DatagramSocket: DatagramTransport, @unchecked Sendable {
             let asked = ClientAddress(local)
             return MessageEndpoints(
                 client: ClientAddress(peer), clientPort: ClientAddress.port(peer),
-                server: asked.bits == 0 ? socket?.place.address ?? asked : asked,
-                serverPort: socket?.place.port ?? ClientAddress.port(local))
+                server: asked.bits == 0 ? socket?.boundAddress.address ?? asked : asked,
+                serverPort: socket?.boundAddress.port ?? ClientAddress.port(local))
         }
     }
 }

@@ -109,14 +109,14 @@ final class TCPConnection: ChannelInboundHandler {
             let done = answerPending(context)
             engine.value.leave()
             engine.flush(to: totals)
-            if done.octets > 0 {
-                var answers = context.channel.allocator.buffer(capacity: done.octets)
+            if done.byteCount > 0 {
+                var answers = context.channel.allocator.buffer(capacity: done.byteCount)
                 // SAFETY: the scratch buffer holds the responses until the engine is called again.
-                unsafe engine.withAnswer(done.octets) { octets in _ = unsafe answers.writeBytes(octets) }
+                unsafe engine.withAnswer(done.byteCount) { bytes in _ = unsafe answers.writeBytes(bytes) }
                 context.writeAndFlush(wrapOutboundOut(answers), promise: nil)
-                if let start { engine.latency.add(start.duration(to: .now), answers: done.questions) }
+                if let start { engine.latency.add(start.duration(to: .now), answers: done.queryCount) }
             }
-            if done.questions > 0 {
+            if done.queryCount > 0 {
                 lastProgress = context.eventLoop.now
                 clearSilent()
             }
@@ -139,10 +139,10 @@ final class TCPConnection: ChannelInboundHandler {
         }
         if done.isBroken {
             input = .broken
-        } else if done.taken == 0 {
+        } else if done.consumed == 0 {
             pending = stream
-        } else if done.taken < readable.count {
-            stream.moveReaderIndex(forwardBy: done.taken)
+        } else if done.consumed < readable.count {
+            stream.moveReaderIndex(forwardBy: done.consumed)
             pending.writeBuffer(&stream)
         }
         return done

@@ -9,7 +9,7 @@ import Synchronization
 final class TapRing: @unchecked Sendable {
     /// The header that precedes each record's bytes.
     private struct Head: BitwiseCopyable {
-        var facts: QueryMetadata
+        var metadata: QueryMetadata
         var query: Int
         var answer: Int
     }
@@ -46,12 +46,12 @@ final class TapRing: @unchecked Sendable {
     ///
     /// - Parameter now: The time in monotonic milliseconds, for sampling.
     func note(
-        _ facts: QueryMetadata, _ query: UnsafeRawBufferPointer, _ answer: UnsafeRawBufferPointer, now: Int64
+        _ metadata: QueryMetadata, _ query: UnsafeRawBufferPointer, _ answer: UnsafeRawBufferPointer, now: Int64
     ) {
-        if !isWhole, unsafe answer.isEmpty || facts.isForwarded { return }
+        if !isWhole, unsafe answer.isEmpty || metadata.isForwarded { return }
         if let sample, !sample.wants(now: now) { return }
-        var head = Head(facts: facts, query: query.count, answer: answer.count)
-        head.facts.answerLength = answer.count
+        var head = Head(metadata: metadata, query: query.count, answer: answer.count)
+        head.metadata.answerLength = answer.count
         if !isWhole {
             head.query = min(head.query, Self.questionEnd)
             head.answer = min(head.answer, Self.headerSize)
@@ -69,16 +69,16 @@ final class TapRing: @unchecked Sendable {
     }
 
     /// Appends a query and its response, given as arrays.
-    func note(_ facts: QueryMetadata, _ query: [UInt8], _ answer: [UInt8], now: Int64) {
+    func note(_ metadata: QueryMetadata, _ query: [UInt8], _ answer: [UInt8], now: Int64) {
         unsafe query.withUnsafeBytes { query in
-            unsafe answer.withUnsafeBytes { answer in unsafe note(facts, query, answer, now: now) }
+            unsafe answer.withUnsafeBytes { answer in unsafe note(metadata, query, answer, now: now) }
         }
     }
 
-    /// Copies `count` bytes into the ring at `place`, wrapping around at the end.
-    private func copy(_ octets: UnsafeRawBufferPointer, _ count: Int, at place: Int) {
+    /// Copies `count` bytes into the ring at `position`, wrapping around at the end.
+    private func copy(_ octets: UnsafeRawBufferPointer, _ count: Int, at position: Int) {
         guard count > 0, let source = octets.baseAddress else { return }
-        let offset = place % capacity
+        let offset = position % capacity
         let first = min(count, capacity - offset)
         unsafe block.pointer(at: offset, count: first).copyMemory(from: source, byteCount: first)
         if first < count {
@@ -104,13 +104,15 @@ final class TapRing: @unchecked Sendable {
     var leftOut: Int { missed.load(ordering: .relaxed) }
 
     private func read(_ octets: [UInt8], _ body: (TappedQuery) -> Void) {
-        var place = 0
-        while place + MemoryLayout<Head>.size <= octets.count {
-            let head = unsafe octets.withUnsafeBytes { unsafe $0.loadUnaligned(fromByteOffset: place, as: Head.self) }
-            let query = place + MemoryLayout<Head>.size
+        var position = 0
+        while position + MemoryLayout<Head>.size <= octets.count {
+            let head = unsafe octets.withUnsafeBytes {
+                unsafe $0.loadUnaligned(fromByteOffset: position, as: Head.self)
+            }
+            let query = position + MemoryLayout<Head>.size
             let answer = query + head.query
-            place = answer + head.answer
-            body(TappedQuery(facts: head.facts, query: octets[query..<answer], answer: octets[answer..<place]))
+            position = answer + head.answer
+            body(TappedQuery(metadata: head.metadata, query: octets[query..<answer], answer: octets[answer..<position]))
         }
     }
 }

@@ -15,7 +15,7 @@ struct ThreadPriority {
     private var last: (now: Int64, ran: Int64)?
 
     /// Reevaluates the priority. Call this for each batch, with the time in monotonic milliseconds.
-    mutating func look(now: Int64) {
+    mutating func adjust(now: Int64) {
         let interval = isRaised ? Self.short : Self.long
         if !isPossible || last.map({ now &- $0.now < interval }) ?? false { return }
         guard let wanted = judge(now: now, ran: cdatagram_thread_time()), wanted != isRaised else { return }

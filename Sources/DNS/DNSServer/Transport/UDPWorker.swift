@@ -45,7 +45,7 @@ final class UDPWorker: @unchecked Sendable {
     private let loss: Mutex<SystemCallError?> = Mutex(nil)
     /// When an error was last logged. Used only by the worker thread.
     private var lastLoggedAt: Int64?
-    private var precedence = ThreadPriority()
+    private var threadPriority = ThreadPriority()
 
     /// Binds the first socket immediately, so that an unavailable address fails at startup.
     init(
@@ -166,7 +166,7 @@ final class UDPWorker: @unchecked Sendable {
     private func serve(_ count: Int, _ socket: some DatagramTransport) {
         var staged = 0
         let now = clock.monotonicMilliseconds()
-        precedence.look(now: now)
+        threadPriority.adjust(now: now)
         let start = engine.startMeasuring(now: now)
         let isWanted = engine.isWanted(now: now)
         let queryTime = isWanted ? SystemTime.unixNanoseconds() : 0
@@ -215,9 +215,9 @@ final class UDPWorker: @unchecked Sendable {
         _ query: UnsafeRawBufferPointer, _ answer: UnsafeRawBufferPointer, _ ends: MessageEndpoints, _ queryTime: Int64,
         _ now: Int64
     ) {
-        let facts = QueryMetadata(
+        let metadata = QueryMetadata(
             ends: ends, isTCP: false, queryTime: queryTime, answeredAt: SystemTime.unixNanoseconds())
-        unsafe engine.note(facts, query, answer, now: now)
+        unsafe engine.note(metadata, query, answer, now: now)
     }
 }
 

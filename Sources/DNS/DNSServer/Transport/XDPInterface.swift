@@ -12,13 +12,13 @@ final class XDPInterface: Sendable {
         /// Nil after `detach`, and while the interface does not exist.
         var program: cxdp_program?
         var index: UInt32 = 0
-        var places: Set<LocalEndpoint> = []
+        var endpoints: Set<LocalEndpoint> = []
         var isZeroCopy = false
     }
 
     let name: String
     /// The name shown to operators in lists of addresses.
-    var place: String { "\(name) (AF_XDP)" }
+    var label: String { "\(name) (AF_XDP)" }
     private let ordinary: OrdinarySockets
     private let state = Mutex(State())
     private let taken = Atomic<UInt64>(0)
@@ -39,7 +39,7 @@ final class XDPInterface: Sendable {
         state.withLock { state in
             if var program = state.program { unsafe cxdp_detach(&program) }
             state.program = nil
-            state.places = []
+            state.endpoints = []
         }
     }
 
@@ -47,7 +47,7 @@ final class XDPInterface: Sendable {
     var queueCount: Int { state.withLock { Int($0.program?.queues ?? 0) } }
 
     /// Whether any DNS endpoint may be reachable through this interface.
-    var isAsked: Bool { ordinary.hasWildcard || !state.withLock { $0.places.isEmpty } }
+    var hasEndpoints: Bool { ordinary.hasWildcard || !state.withLock { $0.endpoints.isEmpty } }
 
     /// The XDP mode, as shown to operators.
     var mode: String {
@@ -79,7 +79,7 @@ final class XDPInterface: Sendable {
     private static func attach(_ name: String, _ state: inout State) throws(SystemCallError) {
         if var old = state.program { unsafe cxdp_detach(&old) }
         state.program = nil
-        state.places = []
+        state.endpoints = []
         state.index = unsafe if_nametoindex(name)
         guard state.index != 0 else { throw SystemCallError(call: "if_nametoindex", code: errno) }
         var program = cxdp_program()
@@ -97,18 +97,19 @@ final class XDPInterface: Sendable {
             let index = state.withLock { Int($0.index) }
             own = devices.filter { $0.interfaceIndex == index }.map { ClientAddress($0.address) }
         }
-        let wanted = ordinary.places(at: own)
+        let wanted = ordinary.endpoints(at: own)
         state.withLock { state in
             guard var program = state.program else { return }
-            for place in state.places.symmetricDifference(wanted) {
-                let isWanted = wanted.contains(place)
-                var address = place.address.bits.bigEndian
+            for endpoint in state.endpoints.symmetricDifference(wanted) {
+                let isWanted = wanted.contains(endpoint)
+                var address = endpoint.address.bits.bigEndian
                 let result = unsafe withUnsafeBytes(of: &address) { bytes in
                     unsafe cxdp_ask(
-                        &program, bytes.baseAddress?.assumingMemoryBound(to: UInt8.self), place.port, isWanted ? 1 : 0)
+                        &program, bytes.baseAddress?.assumingMemoryBound(to: UInt8.self), endpoint.port,
+                        isWanted ? 1 : 0)
                 }
                 // A failed update is retried on the next refresh. Until then, the endpoint takes the normal path.
-                if result == 0, isWanted { state.places.insert(place) } else { state.places.remove(place) }
+                if result == 0, isWanted { state.endpoints.insert(endpoint) } else { state.endpoints.remove(endpoint) }
             }
         }
     }

@@ -52,12 +52,12 @@ struct IPv4Table {
     private let factor = UInt64.random(in: .min ... .max) | 1
 
     init(capacity: Int) {
-        let places = max(8, capacity * 5 / 4 + 1)
-        addresses = [UInt32](repeating: 0, count: places)
-        leaves = [Leaf](repeating: .none, count: places)
+        let slotCount = max(8, capacity * 5 / 4 + 1)
+        addresses = [UInt32](repeating: 0, count: slotCount)
+        leaves = [Leaf](repeating: .none, count: slotCount)
     }
 
-    subscript(address: UInt32) -> Leaf { leaves[place(of: address)] }
+    subscript(address: UInt32) -> Leaf { leaves[slot(of: address)] }
 
     fileprivate func mayContain(where matches: (UInt32) -> Bool) -> Bool {
         leaves.count > AddressIndex.maxScanSize
@@ -66,26 +66,26 @@ struct IPv4Table {
 
     mutating func change(_ address: UInt32, _ body: (inout Leaf) -> Void) {
         if (count + 1) * 5 > leaves.count * 4 { grow() }
-        let place = place(of: address)
-        let wasEmpty = leaves[place].isEmpty
-        addresses[place] = address
-        body(&leaves[place])
-        guard wasEmpty != leaves[place].isEmpty else { return }
+        let slot = slot(of: address)
+        let wasEmpty = leaves[slot].isEmpty
+        addresses[slot] = address
+        body(&leaves[slot])
+        guard wasEmpty != leaves[slot].isEmpty else { return }
         count += wasEmpty ? 1 : -1
-        if !wasEmpty { shiftBack(place) }
+        if !wasEmpty { shiftBack(slot) }
     }
 
     private func homeSlot(of address: UInt32) -> Int {
         Int(((UInt64(address) &* factor) >> 32 &* UInt64(leaves.count)) >> 32)
     }
 
-    private func after(_ place: Int) -> Int { place + 1 == leaves.count ? 0 : place + 1 }
+    private func after(_ slot: Int) -> Int { slot + 1 == leaves.count ? 0 : slot + 1 }
 
     /// Returns the slot that holds `address`, or the empty slot where it belongs.
-    private func place(of address: UInt32) -> Int {
-        var place = homeSlot(of: address)
-        while !leaves[place].isEmpty, addresses[place] != address { place = after(place) }
-        return place
+    private func slot(of address: UInt32) -> Int {
+        var slot = homeSlot(of: address)
+        while !leaves[slot].isEmpty, addresses[slot] != address { slot = after(slot) }
+        return slot
     }
 
     private mutating func grow() {
@@ -95,16 +95,16 @@ struct IPv4Table {
     }
 
     private mutating func shiftBack(_ start: Int) {
-        var (hole, place) = (start, after(start))
-        while !leaves[place].isEmpty {
-            let first = homeSlot(of: addresses[place])
+        var (hole, slot) = (start, after(start))
+        while !leaves[slot].isEmpty {
+            let first = homeSlot(of: addresses[slot])
             // Move the entry if its probe sequence passes through the hole.
-            if hole < place ? first <= hole || first > place : first <= hole && first > place {
-                leaves.swapAt(hole, place)
-                addresses[hole] = addresses[place]
-                hole = place
+            if hole < slot ? first <= hole || first > slot : first <= hole && first > slot {
+                leaves.swapAt(hole, slot)
+                addresses[hole] = addresses[slot]
+                hole = slot
             }
-            place = after(place)
+            slot = after(slot)
         }
     }
 }

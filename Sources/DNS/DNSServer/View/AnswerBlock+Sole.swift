@@ -44,9 +44,9 @@ extension AnswerBlock {
     /// Whether the block answers queries of this type.
     @inline(__always)
     func isFor(_ type: RRType) -> Bool {
-        let kept = self.type
-        return kept == type.rawValue
-            || kept == Self.soleType && (type.rawValue == Self.addressType || type.rawValue == Self.serviceType)
+        let storedType = self.type
+        return storedType == type.rawValue
+            || storedType == Self.soleType && (type.rawValue == Self.addressType || type.rawValue == Self.serviceType)
     }
 
     // The following accessors apply only to a `SoleRegistration` block.

@@ -58,7 +58,8 @@ struct AnswerBlock {
         static let authoritative: UInt16 = 1
         static let noData: UInt16 = 2
         static let uniformTTL: UInt16 = 4
-        static let turns: UInt16 = 8
+        /// The answer records are rotated.
+        static let rotatesAnswers: UInt16 = 8
         static let stamped: UInt16 = 16
         static let partial: UInt16 = 32
         static let rotatesAdditionals: UInt16 = 64
@@ -68,7 +69,7 @@ struct AnswerBlock {
         /// The block has an extension (`ExtensionOffset`).
         static let extended: UInt16 = 512
         /// The response is from the forward cache, and its TTLs count down.
-        static let kept: UInt16 = 2048
+        static let forwarded: UInt16 = 2048
         /// Only the TTLs differ between responses, and the body has at least 16 bytes.
         static let plain: UInt16 = 1024
         /// The block stores a `SoleRegistration` instead of records.
@@ -144,8 +145,8 @@ struct AnswerBlock {
         var flags: UInt16 = 0
         if answer.uniformTTLCap != nil { flags |= Flag.uniformTTL }
         if answer.viewStamp != nil { flags |= Flag.stamped }
-        if answer.cachedSince != nil { flags |= Flag.kept }
-        if answer.rotating.count > 1 { flags |= Flag.turns }
+        if answer.cachedSince != nil { flags |= Flag.forwarded }
+        if answer.rotating.count > 1 { flags |= Flag.rotatesAnswers }
         if answer.rotatingAdditionals.count > 1 { flags |= Flag.rotatesAdditionals }
         if flags != 0 || answer.validUntil != .max { flags |= Flag.extended }
         if answer.isNoData { flags |= Flag.noData }
@@ -212,12 +213,12 @@ struct AnswerBlock {
     @inline(__always) var viewStamp: UInt64 { more(ExtensionOffset.stamp, as: UInt64.self) ?? 0 }
     /// When a forwarded response was cached, or nil if the TTLs don't count down.
     @inline(__always) var cachedSince: Int64? {
-        flags & Flag.kept == 0 ? nil : more(ExtensionOffset.stamp, as: Int64.self)
+        flags & Flag.forwarded == 0 ? nil : more(ExtensionOffset.stamp, as: Int64.self)
     }
     @inline(__always) var validUntil: Int64 { more(ExtensionOffset.validUntil, as: Int64.self) ?? .max }
     @inline(__always) var ttlCap: UInt32 { more(ExtensionOffset.ttlCap, as: UInt32.self) ?? .max }
-    @inline(__always) var firstTurning: Int { Int(more(ExtensionOffset.firstRotating, as: UInt16.self) ?? 0) }
-    @inline(__always) var firstTurningAdditional: Int {
+    @inline(__always) var firstRotating: Int { Int(more(ExtensionOffset.firstRotating, as: UInt16.self) ?? 0) }
+    @inline(__always) var firstRotatingAdditional: Int {
         Int(more(ExtensionOffset.firstRotatingAdditional, as: UInt16.self) ?? 0)
     }
 

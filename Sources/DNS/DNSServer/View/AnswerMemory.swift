@@ -5,32 +5,32 @@ import Synchronization
 /// The counters are atomic because the responses of a removed zone are freed by whichever thread releases it last.
 final class AnswerMemory: Sendable {
     /// The default limit. It fits the responses for a million registrations (46 MiB) and some larger ones.
-    static let usual = 52 << 20
+    static let defaultLimit = 52 << 20
 
     /// The limit in bytes.
-    let most: Int
-    private let kept = Atomic<Int>(0)
+    let limit: Int
+    private let used = Atomic<Int>(0)
     private let dropped = Atomic<Int>(0)
 
-    init(most: Int = usual) { self.most = most }
+    init(limit: Int = defaultLimit) { self.limit = limit }
 
     /// The bytes used by published responses, including malloc overhead.
-    var octets: Int { kept.load(ordering: .relaxed) }
+    var octets: Int { used.load(ordering: .relaxed) }
 
     /// The number of evicted responses.
     var droppedCount: Int { dropped.load(ordering: .relaxed) }
 
-    func hasRoom(for answer: AnswerBlock) -> Bool { octets + answer.octets <= most }
+    func hasRoom(for answer: AnswerBlock) -> Bool { octets + answer.octets <= limit }
 
-    func note(kept answer: AnswerBlock) { kept.add(answer.octets, ordering: .relaxed) }
-    func note(gone answer: AnswerBlock) { kept.subtract(answer.octets, ordering: .relaxed) }
+    func note(added answer: AnswerBlock) { used.add(answer.octets, ordering: .relaxed) }
+    func note(removed answer: AnswerBlock) { used.subtract(answer.octets, ordering: .relaxed) }
     func note(dropped count: Int) { dropped.add(count, ordering: .relaxed) }
 }
 
 /// The clock hand for evicting cached responses. It cycles through the registered names and then the names of each zone
 /// file.
 struct EvictionHand {
-    fileprivate var place: ViewTree.Index = 0
+    fileprivate var treeIndex: ViewTree.Index = 0
     fileprivate var zone = 0
     /// The stamp of the zone being scanned. If the zone is replaced, the scan restarts at its first name.
     fileprivate var stamp: UInt32 = 0
@@ -44,10 +44,10 @@ extension ViewTree {
     /// Evicts other responses until `answer` fits. Returns false if the scan limit is reached first; the response is
     /// then not cached, and the next call continues the scan.
     mutating func makeRoom(for answer: AnswerBlock, _ zones: ZoneTable) -> Bool {
-        var left = Self.maxEvictionScan
+        var remaining = Self.maxEvictionScan
         while !retired.answers.hasRoom(for: answer) {
-            guard left > 0 else { return false }
-            left -= 1
+            guard remaining > 0 else { return false }
+            remaining -= 1
             dropNext(zones)
         }
         return true
@@ -55,10 +55,10 @@ extension ViewTree {
 
     /// Evicts the responses at the hand and advances it.
     private mutating func dropNext(_ zones: ZoneTable) {
-        if hand.place < slotCount {
-            if let name = self[hand.place].published { drop(name) }
-            for name in given(hand.place) { drop(name) }
-            hand.place += 1
+        if hand.treeIndex < slotCount {
+            if let name = self[hand.treeIndex].published { drop(name) }
+            for name in derivedNodes(hand.treeIndex) { drop(name) }
+            hand.treeIndex += 1
         } else if hand.zone < zones.zones.count {
             if hand.stamp != zones.stamp(hand.zone) { (hand.stamp, hand.offset) = (zones.stamp(hand.zone), 0) }
             if let (name, next) = zones.zones[hand.zone]?.names.name(at: hand.offset) {

@@ -47,7 +47,7 @@ extension DNSView {
             let resolver = self.resolver(base, &lookup)
             if !lookup.knowsRegistry, resolver.isInRegistryDomain(question) { return .failure(.notReady) }
             let resolution = resolver.resolve(&lookup)
-            if let priority = lookup.slowPriority { return .slow(Self.isKept(type) ? priority : .low) }
+            if let priority = lookup.slowPriority { return .slow(Self.isCacheable(type) ? priority : .low) }
             // The response took several tree reads and may mix states from before and after a change. Retry once.
             if !isLast, lookup.dependsOnOthers || lookup.hasLostName, changeCount != base.changes {
                 isLast = true
@@ -59,8 +59,8 @@ extension DNSView {
             case .nxdomain(let zone): return .nxdomain(zone: zone)
             case .forward: return .forward
             case .external(let missing): return .external(missing)
-            case .answer(let answer, let place):
-                return reply(answer, place, zone: resolver.zone(of: question), lookup, base)
+            case .answer(let answer, let location):
+                return reply(answer, location, zone: resolver.zone(of: question), lookup, base)
             }
         }
     }
@@ -74,29 +74,29 @@ extension DNSView {
 
     /// Packs a response, and publishes it if it is cacheable and its inputs have not changed since `base`.
     func reply(
-        _ answer: ComposedAnswer, _ place: Resolver.Place?, zone: Int?, _ lookup: Lookup, _ base: Base
+        _ answer: ComposedAnswer, _ location: Resolver.NameLocation?, zone: Int?, _ lookup: Lookup, _ base: Base
     ) -> Reply {
         var answer = answer
         answer.variant = lookup.variant
         if let zone { answer.zone = (UInt32(truncatingIfNeeded: zone), base.zones.stamp(zone)) }
-        if lookup.dependsOnOthers || place?.isAsked == true { answer.viewStamp = base.changes }
-        let kept = place.flatMap { Self.cacheType(lookup, at: $0) }
-        if let kept { answer.type = kept }
+        if lookup.dependsOnOthers || location?.isSynthesized == true { answer.viewStamp = base.changes }
+        let cacheType = location.flatMap { Self.cacheType(lookup, at: $0) }
+        if let cacheType { answer.type = cacheType }
         let block = AnswerBlock.make(answer)
-        guard zone != nil, let place, kept != nil, publish(block, lookup, at: place, base) else {
+        guard zone != nil, let location, cacheType != nil, publish(block, lookup, at: location, base) else {
             return .composed(block)
         }
         return .published(block)
     }
 
-    /// Returns the type under which a response is cached at `place`, or nil if it is not cached.
-    private static func cacheType(_ lookup: Lookup, at place: Resolver.Place) -> RRType? {
-        guard place.isWildcard else { return isKept(lookup.type) ? lookup.type : nil }
+    /// Returns the type under which a response is cached at `location`, or nil if it is not cached.
+    private static func cacheType(_ lookup: Lookup, at location: Resolver.NameLocation) -> RRType? {
+        guard location.isWildcard else { return isCacheable(lookup.type) ? lookup.type : nil }
         return WildcardPattern.cacheType(lookup)
     }
 
     /// Whether responses of this type are cached. A fixed set keeps clients from growing a name's list without limit.
-    private static func isKept(_ type: RRType) -> Bool {
+    private static func isCacheable(_ type: RRType) -> Bool {
         switch type {
         case .a, .aaaa, .srv, .txt, .mx, .cname, .ptr, .ns, .hinfo, .svcb, .https, .dnskey, .ds, .any: true
         default: false

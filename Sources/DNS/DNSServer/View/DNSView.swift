@@ -51,10 +51,10 @@ package final class DNSView: RegistryObserver, Sendable {
     /// - Parameter responseBytes: The memory limit for cached responses, in bytes.
     package init(
         configuration: ViewConfiguration, layout: KeyLayout, seed: UInt64 = .random(in: .min ... .max),
-        responseBytes: Int = AnswerMemory.usual, clock: RegistryClock = .system
+        responseBytes: Int = AnswerMemory.defaultLimit, clock: RegistryClock = .system
     ) {
         self.clock = clock
-        let memory = AnswerMemory(most: responseBytes)
+        let memory = AnswerMemory(limit: responseBytes)
         let table = NameTable(seed: seed, answers: memory)
         synthesizedNames = SynthesizedNames(seed: seed, answers: memory)
         let domains = configuration.domains
@@ -66,7 +66,7 @@ package final class DNSView: RegistryObserver, Sendable {
         permanentNames = others
         localAliases = Set(configuration.localAliases)
         entryNames = EntryNames(layout: layout, domains: domains)
-        names = RegisteredNames(table: table, made: DerivedNames(domains: domains))
+        names = RegisteredNames(table: table, derivedNames: DerivedNames(domains: domains))
         epochs = Epochs()
         guardedNames = domains.isOpenToAll ? nil : Self.names(of: domains, table)
         unsafe guarded = guardedNames?.slots
@@ -206,9 +206,9 @@ package final class DNSView: RegistryObserver, Sendable {
         let released = parts.withLock { parts in
             guard !parts.retired.isEmpty else { return [ZoneTable]() }
             // Advancing the epoch requires the view's lock.
-            let least = state.withLock { _ in epochs.advance() }
-            defer { parts.retired.removeAll { $0.epoch < least } }
-            return parts.retired.filter { $0.epoch < least }.map(\.table)
+            let oldest = state.withLock { _ in epochs.advance() }
+            defer { parts.retired.removeAll { $0.epoch < oldest } }
+            return parts.retired.filter { $0.epoch < oldest }.map(\.table)
         }
         // Freeing a large zone is slow, so do it outside the lock.
         withExtendedLifetime(released) {}
@@ -384,7 +384,7 @@ package final class DNSView: RegistryObserver, Sendable {
 
     /// Reads the tree under the lock. This blocks writers, so `body` should use only the limited operations in
     /// `ViewTree+Reads`.
-    func look<Result: Sendable>(_ body: (inout ViewTree) -> Result) -> Result {
+    func readTree<Result: Sendable>(_ body: (inout ViewTree) -> Result) -> Result {
         state.withLock { state in
             state.tree.steps = 0
             defer { state.maxReadSteps = max(state.maxReadSteps, state.tree.steps) }
@@ -400,7 +400,7 @@ package final class DNSView: RegistryObserver, Sendable {
     }
 
     /// Publishes a response. See `ViewState.publish`.
-    func publish(_ answer: AnswerBlock, _ lookup: Lookup, at place: Resolver.Place, _ base: Base) -> Bool {
-        state.withLock { $0.publish(answer, lookup, at: place, base, synthesizedNames) }
+    func publish(_ answer: AnswerBlock, _ lookup: Lookup, at location: Resolver.NameLocation, _ base: Base) -> Bool {
+        state.withLock { $0.publish(answer, lookup, at: location, base, synthesizedNames) }
     }
 }

@@ -160,10 +160,10 @@ struct ClientLists: Sendable {
 
     func allow(_ client: ClientAddress, _ tenant: Int) -> Bool {
         let range = range(tenant)
-        var place = range.lowerBound
-        while place < range.upperBound {
-            if networks[place].contains(client) { return true }
-            place += 1
+        var position = range.lowerBound
+        while position < range.upperBound {
+            if networks[position].contains(client) { return true }
+            position += 1
         }
         return range.isEmpty
     }

@@ -67,12 +67,12 @@ final class Epochs: @unchecked Sendable {
         assert(!isAdvancing.exchange(true, ordering: .relaxed), "concurrent writers advanced the epoch")
         defer { assert(isAdvancing.exchange(false, ordering: .relaxed)) }
         let next = global.add(1, ordering: .sequentiallyConsistent).newValue
-        var least = next
+        var oldest = next
         for reader in 0..<min(registered.load(ordering: .sequentiallyConsistent), Self.maxReaders) {
             // SAFETY: reader < maxReaders.
-            least = unsafe min(least, slots[reader &* Self.stride].load(ordering: .sequentiallyConsistent))
+            oldest = unsafe min(oldest, slots[reader &* Self.stride].load(ordering: .sequentiallyConsistent))
         }
-        return least
+        return oldest
     }
 }
 
@@ -105,10 +105,10 @@ struct RetiredBlocks {
 
     /// Frees every block whose readers are gone.
     mutating func reclaim(_ epochs: Epochs) {
-        let least = epochs.advance()
+        let oldest = epochs.advance()
         let pages = pages
         blocks.removeAll { block in
-            guard block.epoch < least else { return false }
+            guard block.epoch < oldest else { return false }
             if block.address & Self.pageMark == 0 {
                 unsafe RawBlock(allocatedAt: block.address).free()
             } else {

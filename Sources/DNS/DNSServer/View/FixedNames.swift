@@ -94,7 +94,7 @@ final class FixedNames: @unchecked Sendable {
         /// sequential from 0 unless `number` is given.
         mutating func add(_ wire: ArraySlice<UInt8>, number: UInt32? = nil) -> (number: UInt32, isNew: Bool) {
             unsafe name.copy(wire, at: 0)
-            for place in 0..<16 { unsafe name.store(UInt8(0), at: wire.count + place) }
+            for position in 0..<16 { unsafe name.store(UInt8(0), at: wire.count + position) }
             let text = unsafe UnsafeRawPointer(name.pointer(at: 0, count: wire.count + NameNode.slack))
             let hash = unsafe table.hash(text, wire.count)
             var slot = Int(truncatingIfNeeded: hash) & (slots.count - 1)
@@ -138,10 +138,10 @@ final class FixedNames: @unchecked Sendable {
 
         private mutating func growSlots() {
             var larger = [UInt32](repeating: 0, count: slots.count * 2)
-            for place in slots where place != 0 {
-                var slot = Int(truncatingIfNeeded: node((Int(place) - 1) * 16).hash) & (larger.count - 1)
+            for position in slots where position != 0 {
+                var slot = Int(truncatingIfNeeded: node((Int(position) - 1) * 16).hash) & (larger.count - 1)
                 while larger[slot] != 0 { slot = (slot + 1) & (larger.count - 1) }
-                larger[slot] = place
+                larger[slot] = position
             }
             slots = larger
         }
@@ -149,9 +149,9 @@ final class FixedNames: @unchecked Sendable {
         /// Returns the finished, immutable set.
         consuming func finish() -> FixedNames {
             let array = unsafe NameTable.makeArray(slots: slots.count)
-            for place in slots where place != 0 {
-                let node = node((Int(place) - 1) * 16)
-                unsafe NameTable.place(node, node.hash, in: array)
+            for position in slots where position != 0 {
+                let node = node((Int(position) - 1) * 16)
+                unsafe NameTable.addSlot(node, node.hash, in: array)
             }
             let names = unsafe FixedNames(
                 slots: array, nodes: nodes, octets: octets, count: count, answers: table.answers)

@@ -34,8 +34,8 @@ enum Leaf {
         case .none: return false
         case .one(let entry): return entry.hasSameKey(of: wanted)
         case .many(let entries):
-            let place = Self.place(of: wanted, in: entries)
-            return place < entries.count && entries[place].hasSameKey(of: wanted)
+            let position = Self.position(of: wanted, in: entries)
+            return position < entries.count && entries[position].hasSameKey(of: wanted)
         }
     }
 
@@ -46,7 +46,7 @@ enum Leaf {
             self = .many(other.precedes(entry) ? [other, entry] : [entry, other])
         case .many(var entries):
             self = .none
-            entries.insert(entry, at: Self.place(of: entry, in: entries))
+            entries.insert(entry, at: Self.position(of: entry, in: entries))
             self = .many(entries)
         }
     }
@@ -54,26 +54,26 @@ enum Leaf {
     /// Removes an entry, and returns whether one with its tenant and key was present.
     ///
     /// A key has two entries while the older one awaits removal (`ViewState.postpone`). The newer one comes first.
-    mutating func remove(_ gone: Entry) -> Bool {
+    mutating func remove(_ removed: Entry) -> Bool {
         switch self {
         case .none: return false
         case .one(let entry):
-            guard entry.hasSameKey(of: gone) else { return false }
+            guard entry.hasSameKey(of: removed) else { return false }
             self = .none
             return true
         case .many(var entries):
-            let place = Self.place(of: gone, in: entries)
-            let ofKey = entries[place...].prefix { $0.hasSameKey(of: gone) }
+            let position = Self.position(of: removed, in: entries)
+            let ofKey = entries[position...].prefix { $0.hasSameKey(of: removed) }
             guard !ofKey.isEmpty else { return false }
             self = .none
-            entries.remove(at: ofKey.firstIndex { $0 === gone } ?? place)
+            entries.remove(at: ofKey.firstIndex { $0 === removed } ?? position)
             self = entries.count == 1 ? .one(entries[0]) : .many(entries)
             return true
         }
     }
 
     /// Returns the index of the first entry that does not precede `wanted`.
-    private static func place(of wanted: Entry, in entries: [Entry]) -> Int {
+    private static func position(of wanted: Entry, in entries: [Entry]) -> Int {
         var low = 0
         var high = entries.count
         while low < high {

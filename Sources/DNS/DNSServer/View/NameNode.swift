@@ -38,7 +38,7 @@ struct NameNode: Equatable {
         /// Names below this one may exist although the zone does not have them (`Authority.hasOtherNames`).
         static let unknown: UInt16 = 4
         /// The name is derived from another tree name and points to that name's node.
-        static let given: UInt16 = 8
+        static let derived: UInt16 = 8
         /// The name is a valid host name.
         static let host: UInt16 = 16
         /// The name's suffix is stored in another node.
@@ -165,7 +165,7 @@ struct NameNode: Equatable {
         unsafe block.load(Offset.name, as: UInt8.self) == 1 && block.load(Offset.name + 1, as: UInt8.self) == 0x2A
     }
 
-    var isDerived: Bool { flags & Flag.given != 0 }
+    var isDerived: Bool { flags & Flag.derived != 0 }
     var isHost: Bool { flags & Flag.host != 0 }
 
     /// Whether this name is the parent of `other`.
@@ -192,13 +192,13 @@ struct NameNode: Equatable {
     ) -> Int {
         var address = answers
         guard address != 0 else { return 0 }
-        if let renewed { retired.answers.note(kept: renewed) }
+        if let renewed { retired.answers.note(added: renewed) }
         setAnswers(renewed?.address ?? 0)
         var count = 0
         while address != 0 {
             let answer = unsafe AnswerBlock(address: address)
             let next = answer.next
-            retired.answers.note(gone: answer)
+            retired.answers.note(removed: answer)
             retired.retire(address, epochs)
             address = next
             count += 1
@@ -220,13 +220,13 @@ struct NameNode: Equatable {
         _ type: RRType, variant: ResponseVariant?, by answer: AnswerBlock?, _ retired: inout RetiredBlocks,
         _ epochs: Epochs
     ) {
-        if let answer { retired.answers.note(kept: answer) }
-        var keep: [AnswerBlock] = []
+        if let answer { retired.answers.note(added: answer) }
+        var retained: [AnswerBlock] = []
         var replaces = false
         var address = answers
         while address != 0 {
             let old = unsafe AnswerBlock(address: address)
-            if old.type == type.rawValue, old.matches(variant) { replaces = true } else { keep.append(old) }
+            if old.type == type.rawValue, old.matches(variant) { replaces = true } else { retained.append(old) }
             address = old.next
         }
         guard replaces else {
@@ -235,9 +235,9 @@ struct NameNode: Equatable {
         }
         // Published blocks are immutable, so copy the others to relink them.
         var next: UInt = 0
-        for old in keep.reversed() {
+        for old in retained.reversed() {
             let copy = old.copy(next: next)
-            retired.answers.note(kept: copy)
+            retired.answers.note(added: copy)
             next = copy.address
         }
         dropAnswers(&retired, epochs)
@@ -252,7 +252,7 @@ struct NameNode: Equatable {
         while address != 0 {
             let answer = unsafe AnswerBlock(address: address)
             address = answer.next
-            memory.note(gone: answer)
+            memory.note(removed: answer)
             unsafe answer.free()
         }
     }

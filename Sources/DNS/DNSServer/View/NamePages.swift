@@ -100,10 +100,10 @@ final class NamePages: @unchecked Sendable {
         /// Returns a free block. The page must have room.
         func take() -> RawBlock {
             unsafe block.store(used + 1, at: Offset.usedCount)
-            let place = firstFree == 0 ? unused : firstFree
-            let taken = unsafe block.slice(at: Int(place), count: Int(size))
+            let position = firstFree == 0 ? unused : firstFree
+            let taken = unsafe block.slice(at: Int(position), count: Int(size))
             if firstFree == 0 {
-                unsafe block.store(place + size, at: Offset.firstUnused)
+                unsafe block.store(position + size, at: Offset.firstUnused)
             } else {
                 unsafe block.store(taken.load(0, as: UInt32.self), at: Offset.firstFree)
             }

@@ -157,7 +157,7 @@ final class NameTable: @unchecked Sendable {
         if (used + removed + 1) * 10 > slots * 6 {
             move(to: used * 10 > slots * 3 ? slots * 2 : slots, &retired, epochs)
         }
-        unsafe Self.place(node, hash, in: current)
+        unsafe Self.addSlot(node, hash, in: current)
         used += 1
     }
 
@@ -173,13 +173,13 @@ final class NameTable: @unchecked Sendable {
     private func move(to slots: Int, _ retired: inout RetiredBlocks, _ epochs: Epochs) {
         let block = unsafe current
         let grown = unsafe Self.makeArray(slots: slots)
-        forEach { unsafe Self.place($0, hash(of: $0), in: grown) }
+        forEach { unsafe Self.addSlot($0, hash(of: $0), in: grown) }
         unsafe array.store(grown.address, ordering: .releasing)
         unsafe retired.retire(block.address, epochs)
         removed = 0
     }
 
-    private static func place(_ word: UInt64, _ hash: UInt64, _ block: RawBlock) {
+    private static func addSlot(_ word: UInt64, _ hash: UInt64, _ block: RawBlock) {
         let mask = unsafe block.load(Self.maskOffset, as: UInt64.self)
         var index = hash & mask
         while unsafe slot(block, index).pointee.load(ordering: .relaxed) != empty { index = (index &+ 1) & mask }
@@ -187,8 +187,8 @@ final class NameTable: @unchecked Sendable {
     }
 
     /// Inserts a node into an array, which must have an empty slot left afterwards.
-    static func place(_ node: NameNode, _ hash: UInt64, in array: RawBlock) {
-        unsafe place((hash & ~addressMask) | UInt64(node.address), hash, array)
+    static func addSlot(_ node: NameNode, _ hash: UInt64, in array: RawBlock) {
+        unsafe addSlot((hash & ~addressMask) | UInt64(node.address), hash, array)
     }
 
     /// Unlinks a node; the caller retires it.

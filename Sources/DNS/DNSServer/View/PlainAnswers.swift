@@ -7,10 +7,10 @@ extension Resolver {
     /// Returns the A or SRV response for a name with only plain registrations, or nil if the general path is needed.
     func plainAnswer(_ lookup: inout Lookup) -> Resolution? {
         guard lookup.type == .a || lookup.type == .srv, lookup.notes == nil, lookup.tenant != nil,
-            let place = plainLocation(lookup), let node = place.node,
-            let (members, targets) = plainMembers(at: place, node, &lookup)
+            let location = plainLocation(lookup), let node = location.node,
+            let (members, targets) = plainMembers(at: location, node, &lookup)
         else { return nil }
-        if let sole = soleAnswer(members, at: place) { return .answer(sole, place: place) }
+        if let sole = soleAnswer(members, at: location) { return .answer(sole, location: location) }
         let defaults = configuration.defaults
         var answer = ComposedAnswer(type: lookup.type)
         answer.answerCount = members.count
@@ -27,17 +27,17 @@ extension Resolver {
         }
         if configuration.roundRobin { answer.rotating = 0..<members.count }
         if members.count > 1 { answer.uniformTTLCap = configuration.ttl }
-        return .answer(answer, place: place)
+        return .answer(answer, location: location)
     }
 
-    /// Returns the plain registrations at `place` and, for SRV queries, their names.
+    /// Returns the plain registrations at `location` and, for SRV queries, their names.
     private func plainMembers(
-        at place: Place, _ node: NameNode, _ lookup: inout Lookup
+        at location: NameLocation, _ node: NameNode, _ lookup: inout Lookup
     ) -> (members: [PlainMember], names: [NameNode])? {
         let needsNames = lookup.type == .srv
-        return look(&lookup) { tree in
+        return readTree(&lookup) { tree in
             // The read holds the lock, so the change count matches the tree.
-            tree.plainMembers(below: node, isWildcard: place.isWildcard, changes: view.changeCount).map {
+            tree.plainMembers(below: node, isWildcard: location.isWildcard, changes: view.changeCount).map {
                 ($0, needsNames ? tree.names(of: $0) : [])
             }
         }
@@ -46,7 +46,7 @@ extension Resolver {
     private static let questionOffset = 12
 
     /// Returns the location of the registrations if they alone determine the response, and nil otherwise.
-    private func plainLocation(_ lookup: Lookup) -> Place? {
+    private func plainLocation(_ lookup: Lookup) -> NameLocation? {
         let name = lookup.question
         guard let zone = zone(of: name).flatMap({ zones.zones[$0] }), zone.authority.isDomain,
             zone.authority.scheme == nil, !zone.hasCuts, zone.find(name, table) == nil, !isLocalAlias(name)
@@ -58,9 +58,9 @@ extension Resolver {
             guard name[label + 1] != UInt8(ascii: "_"), !Self.isWildcard(name, label) else { return nil }
             label += 1 + Int(name[label])
         }
-        guard isWildcard else { return lookup.node.map { Place(node: $0) } }
+        guard isWildcard else { return lookup.node.map { NameLocation(node: $0) } }
         guard lookup.node == nil, let above = TreeName.parent(of: name) else { return nil }
-        return node(of: above).map { Place(node: $0, isWildcard: true) }
+        return node(of: above).map { NameLocation(node: $0, isWildcard: true) }
     }
 
     /// Whether the label at offset `start` is a wildcard.

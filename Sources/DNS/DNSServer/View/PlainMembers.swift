@@ -4,7 +4,7 @@ import RegistryStore
 /// A registration with just an IPv4 address, a port and SRV parameters, which is alone at its name.
 struct PlainMember: Hashable, Sendable {
     /// The name's index in the tree.
-    fileprivate let place: ViewTree.Index
+    fileprivate let treeIndex: ViewTree.Index
     /// Never 0.
     let address: UInt32
     let ttl: UInt32
@@ -15,13 +15,13 @@ struct PlainMember: Hashable, Sendable {
     let hasExplicitWeight: Bool
 
     /// Returns nil if the registration has other data that can affect a response.
-    init?(_ entry: Entry, at place: ViewTree.Index) {
+    init?(_ entry: Entry, at treeIndex: ViewTree.Index) {
         guard let registration = entry.registration, case .ipv4(let address) = registration.host, address != 0,
             registration.text.isEmpty, registration.group.isEmpty, registration.targetStrip == 0,
             let priority = UInt16(exactly: registration.priority),
             let weight = UInt16(exactly: registration.weight)
         else { return nil }
-        self.place = place
+        self.treeIndex = treeIndex
         self.address = address
         ttl = registration.ttl
         deadlineSlot = entry.deadlineSlot
@@ -39,7 +39,7 @@ struct PlainMember: Hashable, Sendable {
 struct MemberCache {
     /// A changed node at or below a cached name.
     fileprivate struct ChangedNode {
-        let place: ViewTree.Index
+        let treeIndex: ViewTree.Index
         /// Whether registrations were added or removed there, possibly along with the node itself.
         var hasMoved: Bool
     }
@@ -52,13 +52,13 @@ struct MemberCache {
         /// The distinct changed nodes, or nil if there were too many to track.
         var changed: [ChangedNode]?
 
-        mutating func note(_ place: ViewTree.Index, hasMoved: Bool) {
+        mutating func note(_ treeIndex: ViewTree.Index, hasMoved: Bool) {
             // Mutate in place. Another reference to the array would force a copy.
             guard let count = changed?.count else { return }
-            if let known = changed?.firstIndex(where: { $0.place == place }) {
+            if let known = changed?.firstIndex(where: { $0.treeIndex == treeIndex }) {
                 if hasMoved { changed?[known].hasMoved = true }
             } else if count < MemberCache.maxChanged {
-                changed?.append(ChangedNode(place: place, hasMoved: hasMoved))
+                changed?.append(ChangedNode(treeIndex: treeIndex, hasMoved: hasMoved))
             } else {
                 changed = nil
             }
@@ -66,9 +66,9 @@ struct MemberCache {
     }
 
     /// The smallest set that is worth caching.
-    private static let least = 8
+    private static let minMembers = 8
     /// The limit on cached members across all names, at 28 bytes each. Exceeding it clears the other lists.
-    static let most = 262_144
+    static let maxMembers = 262_144
     /// The limit on tracked changes per name. Beyond it the whole subtree is rescanned, which is cheap when amortized.
     fileprivate static let maxChanged = 32
 
@@ -77,15 +77,15 @@ struct MemberCache {
 
     fileprivate subscript(top: ViewTree.Index) -> Members { names[top] ?? Members() }
 
-    /// Records a change at `place` for the list of `top`, which is at or above it.
-    mutating func note(_ place: ViewTree.Index, for top: ViewTree.Index, hasMoved: Bool) {
-        if count > 0 { names[top]?.note(place, hasMoved: hasMoved) }
+    /// Records a change at `treeIndex` for the list of `top`, which is at or above it.
+    mutating func note(_ treeIndex: ViewTree.Index, for top: ViewTree.Index, hasMoved: Bool) {
+        if count > 0 { names[top]?.note(treeIndex, hasMoved: hasMoved) }
     }
 
-    fileprivate mutating func keep(_ members: [PlainMember], of top: ViewTree.Index, changes: UInt64) {
-        guard members.count >= Self.least || names[top] != nil else { return }
+    fileprivate mutating func store(_ members: [PlainMember], of top: ViewTree.Index, changes: UInt64) {
+        guard members.count >= Self.minMembers || names[top] != nil else { return }
         count += members.count - (names[top]?.members.count ?? 0)
-        if count > Self.most {
+        if count > Self.maxMembers {
             names = [:]
             count = members.count
         }
@@ -137,13 +137,13 @@ extension ViewTree {
         case .unsure: break
         }
         guard let members = lookUp(below: top, count: count, known[top]), Self.areDistinct(members) else { return nil }
-        known.keep(members, of: top, changes: changes)
+        known.store(members, of: top, changes: changes)
         return members
     }
 
     /// Returns the members' name nodes, which are valid for the reader's epoch. Call this without releasing the lock
     /// after `plainMembers`.
-    func names(of members: [PlainMember]) -> [NameNode] { members.compactMap { self[$0.place].published } }
+    func names(of members: [PlainMember]) -> [NameNode] { members.compactMap { self[$0.treeIndex].published } }
 
     // MARK: Incremental updates
 
@@ -169,13 +169,13 @@ extension ViewTree {
         var renewed: [PlainMember] = []
         for each in changed where !each.hasMoved {
             // A node without a registration is an inner node whose derived name changed.
-            guard case .one(let entry) = self[each.place].leaf else { continue }
-            guard let member = PlainMember(entry, at: each.place) else { return .others }
+            guard case .one(let entry) = self[each.treeIndex].leaf else { continue }
+            guard let member = PlainMember(entry, at: each.treeIndex) else { return .others }
             renewed.append(member)
         }
         var new: [PlainMember] = []
         var child = firstChild(of: top)
-        while child != Self.none, changed.contains(where: { $0.place == child && $0.hasMoved }) {
+        while child != Self.none, changed.contains(where: { $0.treeIndex == child && $0.hasMoved }) {
             guard self[top].leaf.isEmpty, firstChild(of: child) == Self.none, case .one(let entry) = self[child].leaf
             else { return .unsure }
             guard let member = PlainMember(entry, at: child) else { return .others }
@@ -196,15 +196,15 @@ extension ViewTree {
         of members: [PlainMember], _ changed: [MemberCache.ChangedNode], _ renewed: [PlainMember],
         _ new: [PlainMember]
     ) -> [MemberUpdate]? {
-        let places = changed.reduce(0) { $0 | bit($1.place) }
+        let treeIndexes = changed.reduce(0) { $0 | bit($1.treeIndex) }
         let addresses = new.reduce(renewed.reduce(0) { $0 | bit($1.address) }) { $0 | bit($1.address) }
         var updates: [MemberUpdate] = []
         for position in members.indices {
-            let (place, address) = (members[position].place, members[position].address)
+            let (treeIndex, address) = (members[position].treeIndex, members[position].address)
             // Most members match neither filter.
-            guard places & bit(place) | addresses & bit(address) != 0 else { continue }
-            if changed.contains(where: { $0.place == place }) {
-                updates.append(MemberUpdate(position: position, member: renewed.first { $0.place == place }))
+            guard treeIndexes & bit(treeIndex) | addresses & bit(address) != 0 else { continue }
+            if changed.contains(where: { $0.treeIndex == treeIndex }) {
+                updates.append(MemberUpdate(position: position, member: renewed.first { $0.treeIndex == treeIndex }))
             } else if renewed.contains(where: { $0.address == address })
                 || new.contains(where: { $0.address == address })
             {
@@ -228,12 +228,12 @@ extension ViewTree {
         var next: Index? = top
         while let at = next {
             steps += 1
-            while nextKnown < known.members.count, known.members[nextKnown].place != at,
-                hasChanged(known.members[nextKnown].place, since: known.changes)
+            while nextKnown < known.members.count, known.members[nextKnown].treeIndex != at,
+                hasChanged(known.members[nextKnown].treeIndex, since: known.changes)
             {
                 nextKnown += 1
             }
-            let isKnown = nextKnown < known.members.count && known.members[nextKnown].place == at
+            let isKnown = nextKnown < known.members.count && known.members[nextKnown].treeIndex == at
             if isKnown, !hasChanged(at, since: known.changes) {
                 members.append(known.members[nextKnown])
             } else {
@@ -255,8 +255,8 @@ extension ViewTree {
     }
 
     /// Whether a node has been replaced, removed or modified (including below it) since change count `changes`.
-    private func hasChanged(_ place: Index, since changes: UInt64) -> Bool {
-        self[place].changed > changes || self[place].published == nil
+    private func hasChanged(_ treeIndex: Index, since changes: UInt64) -> Bool {
+        self[treeIndex].changed > changes || self[treeIndex].published == nil
     }
 
     /// Whether all members have different addresses.
@@ -264,14 +264,14 @@ extension ViewTree {
         guard members.count > 1 else { return true }
         // Open addressing, at most half full. 0 marks an empty slot.
         let bits = Int.bitWidth - members.count.leadingZeroBitCount + 1
-        var places = [UInt32](repeating: 0, count: 1 << bits)
+        var slots = [UInt32](repeating: 0, count: 1 << bits)
         for member in members {
-            var place = Int(truncatingIfNeeded: (member.address &* 0x9E37_79B1) >> UInt32(32 - bits))
-            while places[place] != 0 {
-                guard places[place] != member.address else { return false }
-                place = (place + 1) & (places.count - 1)
+            var slot = Int(truncatingIfNeeded: (member.address &* 0x9E37_79B1) >> UInt32(32 - bits))
+            while slots[slot] != 0 {
+                guard slots[slot] != member.address else { return false }
+                slot = (slot + 1) & (slots.count - 1)
             }
-            places[place] = member.address
+            slots[slot] = member.address
         }
         return true
     }
@@ -279,5 +279,5 @@ extension ViewTree {
 
 extension PlainMember {
     /// Whether the member is registered exactly at `name`, not below it or through a derived name.
-    func isAt(_ name: NameNode) -> Bool { place == name.number && !name.isDerived }
+    func isAt(_ name: NameNode) -> Bool { treeIndex == name.number && !name.isDerived }
 }

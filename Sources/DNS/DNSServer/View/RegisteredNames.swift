@@ -1,11 +1,11 @@
 /// Looks up registered names. Use it inside an epoch or under the view's lock.
 struct RegisteredNames: Sendable {
     let table: NameTable
-    let made: DerivedNames
+    let derivedNames: DerivedNames
 
     /// Prepares a name for insertion into the tree. Thread-safe.
     func make(_ name: [UInt8]) -> NewName {
-        NewName(name, hash: table.hash(name), kind: made.kind(of: name))
+        NewName(name, hash: table.hash(name), kind: derivedNames.kind(of: name))
     }
 
     /// Returns the node for a name, whether exact or derived.
@@ -18,19 +18,19 @@ struct RegisteredNames: Sendable {
 
     /// Returns a host name that resolves to the node of a tree name, or nil if there is none.
     func hostName(of name: [UInt8]) -> [UInt8]? {
-        let kind = made.kind(of: name)
+        let kind = derivedNames.kind(of: name)
         guard kind != .host else { return name }
         guard let exactNode = exactNode(of: name) else { return nil }
-        if let host = made.host(name), leads(host, to: exactNode) { return kind == .capitals ? name : host }
-        if let spare = made.spare(name), leads(spare, to: exactNode) { return spare }
-        return made.isQueryable(name) ? name : nil
+        if let host = derivedNames.host(name), leads(host, to: exactNode) { return kind == .capitals ? name : host }
+        if let spare = derivedNames.spare(name), leads(spare, to: exactNode) { return spare }
+        return derivedNames.isQueryable(name) ? name : nil
     }
 
     /// Returns the name that clients query for a tree name: its DNS label form if that resolves to the node, or else
     /// its host name.
     func plainName(of name: [UInt8]) -> [UInt8]? {
-        if made.kind(of: name) == .host { return name }
-        if let plain = made.plain(name), let exactNode = exactNode(of: name), leads(plain, to: exactNode) {
+        if derivedNames.kind(of: name) == .host { return name }
+        if let plain = derivedNames.plain(name), let exactNode = exactNode(of: name), leads(plain, to: exactNode) {
             return plain
         }
         return hostName(of: name)

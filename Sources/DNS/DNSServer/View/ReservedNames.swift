@@ -37,7 +37,7 @@ struct ReservedNames {
         }
     }
 
-    private let made: DerivedNames
+    private let derivedNames: DerivedNames
     private let limit: Int
     /// The number of entries that hold each reservation, by its ID; 0 while it is retained.
     private var holders: [Int: UInt32] = [:]
@@ -49,10 +49,10 @@ struct ReservedNames {
     /// Names that were released early because of the limit.
     private(set) var evictions = 0
 
-    init(made: DerivedNames, limit: Int = maxRetained) {
-        self.made = made
+    init(derivedNames: DerivedNames, limit: Int = maxRetained) {
+        self.derivedNames = derivedNames
         self.limit = limit
-        queues = made.domains.tenants.map { _ in Queue() }
+        queues = derivedNames.domains.tenants.map { _ in Queue() }
     }
 
     /// Names that are reserved although they have no instances.
@@ -116,11 +116,11 @@ struct ReservedNames {
     }
 
     private func derivedNames(of reservation: Reservation) -> [Reservation] {
-        guard made.kind(of: reservation.name) != .host else { return [] }
-        return made.claimed(by: reservation.name).map { Reservation(reservation.kind, $0.name) }
+        guard derivedNames.kind(of: reservation.name) != .host else { return [] }
+        return derivedNames.claimed(by: reservation.name).map { Reservation(reservation.kind, $0.name) }
     }
 
     private func tenant(of reservation: Reservation) -> Int {
-        made.domains.owner(of: reservation.name) ?? Domains.defaultTenant
+        derivedNames.domains.owner(of: reservation.name) ?? Domains.defaultTenant
     }
 }

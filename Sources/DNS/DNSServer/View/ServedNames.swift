@@ -35,7 +35,7 @@ extension ViewState {
                 add(above, for: names.role(of: entry, at: name), to: &found)
             }
             // Clients that wrote a key query it by its literal name.
-            if entry.storedValue != nil, tree.made.isQueryable(name) { add(asked: name, to: &found) }
+            if entry.storedValue != nil, tree.derivedNames.isQueryable(name) { add(asked: name, to: &found) }
             add(name, to: &found)
         }
         return found
@@ -56,7 +56,7 @@ extension ViewState {
     private func add(_ name: [UInt8], for role: NameRole = .own, to found: inout [[UInt8]]) {
         guard let index = tree.exactNode(of: name) else { return }
         // A service keeps its derived name even if a tag has that exact spelling.
-        let plain = tree.made.kind(of: name) == .host ? nil : tree.made.plain(name)
+        let plain = tree.derivedNames.kind(of: name) == .host ? nil : tree.derivedNames.plain(name)
         for case let shown? in [plain, tree.names.plainName(of: name), tree.names.hostName(of: name)] {
             let asked = TreeName.folded(shown)
             guard let scope = tree.table.find(asked).flatMap({ tree.scope(of: $0) }), scope.top == index,

@@ -121,17 +121,19 @@ package final class ServedZone: Sendable {
             }
             if hasOtherNames { node.set(flag: NameNode.Flag.unknown) }
             guard hasCuts else { return }
-            let place = ZoneNode(zone: self, node: node)
+            let zoneNode = ZoneNode(zone: self, node: node)
             // Flag a DNAME's owner too, because it is the closest encloser of the names below it.
-            if enclosers(of: place, table).contains(where: { $0.isCut(forLength: .max) }) {
+            if enclosers(of: zoneNode, table).contains(where: { $0.isCut(forLength: .max) }) {
                 node.set(flag: NameNode.Flag.delegated)
             }
         }
     }
 
     /// Returns a name and its ancestors up to the apex.
-    private func enclosers(of place: ZoneNode, _ table: NameTable) -> some Sequence<ZoneNode> {
-        sequence(first: place) { $0.isApex ? nil : TreeName.parent(of: $0.node.name).flatMap { self.find($0, table) } }
+    private func enclosers(of zoneNode: ZoneNode, _ table: NameTable) -> some Sequence<ZoneNode> {
+        sequence(first: zoneNode) {
+            $0.isApex ? nil : TreeName.parent(of: $0.node.name).flatMap { self.find($0, table) }
+        }
     }
 
     // MARK: Reading
@@ -155,10 +157,11 @@ package final class ServedZone: Sendable {
     /// Returns the delegation at or above a lowercased name, or the DNAME above it. The highest one wins, because data
     /// below a cut is occluded.
     func cut(above name: [UInt8], _ table: NameTable) -> ZoneNode? {
-        guard hasCuts, let place = closestEncloser(name, table), place.node.flags & NameNode.Flag.delegated != 0 else {
+        guard hasCuts, let zoneNode = closestEncloser(name, table), zoneNode.node.flags & NameNode.Flag.delegated != 0
+        else {
             return nil
         }
-        return enclosers(of: place, table).reduce(nil) { $1.isCut(forLength: name.count) ? $1 : $0 }
+        return enclosers(of: zoneNode, table).reduce(nil) { $1.isCut(forLength: name.count) ? $1 : $0 }
     }
 
     /// The names with a CNAME.
@@ -170,18 +173,18 @@ package final class ServedZone: Sendable {
     }
 
     fileprivate func recordSet(_ number: UInt32, where isWanted: (RecordSet) -> Bool) -> RecordSet? {
-        var place = firstSets[Int(number)]
-        while place != Self.none {
-            if isWanted(sets[place]) { return sets[place] }
-            place = sets[place].next
+        var position = firstSets[Int(number)]
+        while position != Self.none {
+            if isWanted(sets[position]) { return sets[position] }
+            position = sets[position].next
         }
         return nil
     }
 
     /// Returns the RDATA of record `number` of a set.
     func rdata(_ set: RecordSet, _ number: Int) -> [UInt8] {
-        let place = set.first + number
-        return Array(octets[(place == 0 ? 0 : ends[place - 1])..<ends[place]])
+        let position = set.first + number
+        return Array(octets[(position == 0 ? 0 : ends[position - 1])..<ends[position]])
     }
 }
 

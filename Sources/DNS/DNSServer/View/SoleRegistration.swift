@@ -73,8 +73,9 @@ extension ViewTree {
 extension Resolver {
     /// Returns a `SoleRegistration` response if the name has exactly one plain registration of its own, and nil
     /// otherwise.
-    func soleAnswer(_ members: [PlainMember], at place: Place) -> ComposedAnswer? {
-        guard members.count == 1, let member = members.first, !place.isWildcard, let name = place.node, name.isHost,
+    func soleAnswer(_ members: [PlainMember], at location: NameLocation) -> ComposedAnswer? {
+        guard members.count == 1, let member = members.first, !location.isWildcard, let name = location.node,
+            name.isHost,
             member.isAt(name)
         else { return nil }
         var answer = ComposedAnswer(type: .a)

@@ -30,9 +30,9 @@ final class SynthesizedNames: Sendable {
         _ answer: AnswerBlock, at name: [UInt8], _ use: inout Use, _ changes: UInt64, _ retired: inout RetiredBlocks,
         _ epochs: Epochs
     ) -> Bool {
-        let most = table.answers.most / Self.share
-        guard answer.octets <= most else { return false }
-        if use.names >= Self.maxNames || use.octets + answer.octets > most {
+        let limit = table.answers.limit / Self.share
+        guard answer.octets <= limit else { return false }
+        if use.names >= Self.maxNames || use.octets + answer.octets > limit {
             retired.answers.note(dropped: table.removeNames(changes, &retired, epochs))
             use = Use()
         }

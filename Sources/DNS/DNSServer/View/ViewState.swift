@@ -16,7 +16,7 @@ struct ViewState {
     var maxReadSteps = 0
     /// Whether the registry has been loaded.
     var hasContent = true
-    private var asked = SynthesizedNames.Use()
+    private var synthesizedUse = SynthesizedNames.Use()
     /// Large batches of removals that are applied in parts. Each belongs to a writer that is waiting for it.
     private var postponed: [ArraySlice<Change>] = []
     private let clock: RegistryClock
@@ -73,7 +73,7 @@ struct ViewState {
 
     /// Bulk-loads an empty view. The names and the address index are computed on other threads.
     private mutating func add(_ changes: ArraySlice<Change>) -> Bool {
-        let (names, made) = (names, tree.names)
+        let (names, registeredNames) = (names, tree.names)
         let byAddress = BackgroundResult {
             var reverse = AddressIndex(capacity: changes.count)
             // Use a span, because copying would retain every entry.
@@ -96,7 +96,7 @@ struct ViewState {
             part.reserveCapacity(end - start)
             for index in start..<end {
                 guard let entry = changes[index].current else { continue }
-                for name in names.names(of: entry) { part.append((entry, made.make(name))) }
+                for name in names.names(of: entry) { part.append((entry, registeredNames.make(name))) }
                 for reservation in names.reservations(of: entry) { reservations[reservation, default: 0] += 1 }
             }
             return (part, reservations)
@@ -179,19 +179,20 @@ struct ViewState {
     /// Caches a response, or returns false if its inputs have changed since `base` or there is no room.
     ///
     /// It is stored at the query name's tree node or else its zone file node. A wildcard response is stored at the base
-    /// node, and a synthesized one in `others`.
+    /// node, and a synthesized one in `synthesizedNames`.
     mutating func publish(
-        _ answer: AnswerBlock, _ lookup: Lookup, at place: Resolver.Place, _ base: DNSView.Base,
-        _ others: SynthesizedNames
+        _ answer: AnswerBlock, _ lookup: Lookup, at location: Resolver.NameLocation, _ base: DNSView.Base,
+        _ synthesizedNames: SynthesizedNames
     ) -> Bool {
         guard zones === base.zones, tree.table.find(lookup.question) == lookup.node else { return false }
-        if lookup.dependsOnOthers || place.isAsked, changes != base.changes { return false }
-        if place.isAsked {
+        if lookup.dependsOnOthers || location.isSynthesized, changes != base.changes { return false }
+        if location.isSynthesized {
             return lookup.node == nil && tree.makeRoom(for: answer, zones)
-                && others.publish(answer, at: lookup.question, &asked, changes, &tree.retired, tree.epochs)
+                && synthesizedNames.publish(
+                    answer, at: lookup.question, &synthesizedUse, changes, &tree.retired, tree.epochs)
         }
-        let node = place.isWildcard ? place.node : lookup.node
-        guard let name = node ?? place.file?.node else { return false }
+        let node = location.isWildcard ? location.node : lookup.node
+        guard let name = node ?? location.file?.node else { return false }
         // This also checks that the node is still in the tree.
         if let node, !tree.isUnchanged(node, since: base.changes) { return false }
         guard tree.makeRoom(for: answer, zones) else { return false }

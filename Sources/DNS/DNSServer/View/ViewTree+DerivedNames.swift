@@ -9,7 +9,7 @@ extension ViewTree {
         /// The claimants, best first.
         fileprivate(set) var claimants: [Claimant] = []
         /// The table entry for the derived name, or nil while a node has exactly that name.
-        fileprivate(set) var given: NameNode?
+        fileprivate(set) var derivedNode: NameNode?
     }
 
     struct Claimant {
@@ -24,7 +24,9 @@ extension ViewTree {
         if let child = exactNode(of: TreeName.join([label], under: name)) {
             return self.parent(of: child) == parent ? child : nil
         }
-        guard let plain = made.plain(name), let asked = TreeName.make(labels: [label], under: plain) else { return nil }
+        guard let plain = derivedNames.plain(name), let asked = TreeName.make(labels: [label], under: plain) else {
+            return nil
+        }
         return index(of: asked).flatMap { self.parent(of: $0) == parent ? $0 : nil }
     }
 
@@ -33,15 +35,15 @@ extension ViewTree {
     /// Claims all names derived from a node's name.
     mutating func claimNames(of index: Index) {
         let name = name(of: index)
-        for (rank, made) in self.made.claimed(by: name) { claim(made, Claimant(rank: rank, index: index)) }
+        for (rank, derived) in derivedNames.claimed(by: name) { claim(derived, Claimant(rank: rank, index: index)) }
         ensureHostName(of: index, name)
     }
 
     /// Releases everything that `claimNames` claimed.
     mutating func releaseNames(of index: Index) {
         let name = name(of: index)
-        for (rank, made) in self.made.claimed(by: name) { release(made, Claimant(rank: rank, index: index)) }
-        guard hasFallbackName(index), let spare = made.spare(name) else { return }
+        for (rank, derived) in derivedNames.claimed(by: name) { release(derived, Claimant(rank: rank, index: index)) }
+        guard hasFallbackName(index), let spare = derivedNames.spare(name) else { return }
         release(spare, Claimant(rank: 0, index: index))
         setFallbackName(of: index, false)
     }
@@ -49,8 +51,8 @@ extension ViewTree {
     /// Gives a node a fallback host name if another node has its regular one, so that SRV and PTR targets resolve to
     /// it. The fallback is permanent because clients may have cached it.
     private mutating func ensureHostName(of index: Index, _ name: [UInt8]) {
-        guard !hasFallbackName(index), let host = made.host(name), self.index(of: host) != index,
-            let spare = made.spare(name)
+        guard !hasFallbackName(index), let host = derivedNames.host(name), self.index(of: host) != index,
+            let spare = derivedNames.spare(name)
         else { return }
         setFallbackName(of: index, true)
         claim(spare, Claimant(rank: 0, index: index))
@@ -58,28 +60,28 @@ extension ViewTree {
 
     private mutating func claim(_ name: [UInt8], _ claimant: Claimant) {
         var claimants = claims[name]?.claimants ?? []
-        let place = place(of: claimant, in: claimants)
-        guard place == claimants.count || claimants[place].index != claimant.index else { return }
+        let position = position(of: claimant, in: claimants)
+        guard position == claimants.count || claimants[position].index != claimant.index else { return }
         // Drop the stored reference so that the array is mutated in place.
         claims[name]?.claimants = []
-        claimants.insert(claimant, at: place)
+        claimants.insert(claimant, at: position)
         claims[name, default: Claim()].claimants = claimants
         settle(name, hasExactNode: exactNode(of: name) != nil)
     }
 
     private mutating func release(_ name: [UInt8], _ claimant: Claimant) {
         guard var claimants = claims[name]?.claimants else { return }
-        let place = place(of: claimant, in: claimants)
-        guard place < claimants.count, claimants[place].index == claimant.index else { return }
+        let position = position(of: claimant, in: claimants)
+        guard position < claimants.count, claimants[position].index == claimant.index else { return }
         claims[name]?.claimants = []
-        claimants.remove(at: place)
+        claimants.remove(at: position)
         claims[name]?.claimants = claimants
         settle(name, hasExactNode: exactNode(of: name) != nil, leaving: claimant.index)
         if claimants.isEmpty { claims[name] = nil }
     }
 
     /// Returns the index of the first claimant that does not precede `claimant`.
-    private func place(of claimant: Claimant, in claimants: [Claimant]) -> Int {
+    private func position(of claimant: Claimant, in claimants: [Claimant]) -> Int {
         guard !claimants.isEmpty else { return 0 }
         let name = name(of: claimant.index)
         var low = 0
@@ -102,11 +104,11 @@ extension ViewTree {
     mutating func settle(_ name: [UInt8], hasExactNode: Bool, leaving: Index? = nil) {
         guard let claim = claims[name] else { return }
         let next = hasExactNode ? nil : claim.claimants.first?.index
-        let last = claim.given
+        let last = claim.derivedNode
         guard next != last?.number else { return }
         // Insert the new entry before removing the old one, so that readers never see NXDOMAIN in between.
-        let given = next.map { give(name, to: $0) }
-        claims[name]?.given = given
+        let derivedNode = next.map { give(name, to: $0) }
+        claims[name]?.derivedNode = derivedNode
         guard let last else { return }
         // Read this first, because `take` may free the node immediately.
         let owner = last.number

@@ -34,8 +34,8 @@ extension ViewTree {
     /// Returns a node's index, or nil if it has been removed.
     func index(of node: NameNode) -> Index? {
         guard Int(node.number) < slotCount else { return nil }
-        let place = self[node.number]
-        return place.published == node || given(node.number).contains(node) ? node.number : nil
+        let treeNode = self[node.number]
+        return treeNode.published == node || derivedNodes(node.number).contains(node) ? node.number : nil
     }
 
     func hasMembers(_ node: NameNode) -> Bool { index(of: node).map { members(of: $0) > 0 } ?? false }

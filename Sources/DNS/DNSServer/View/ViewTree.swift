@@ -73,7 +73,7 @@ struct ViewTree {
         /// Whether the node claims a fallback host name.
         var hasFallbackName = false
         /// The derived names that point to this node.
-        var given: [NameNode] = []
+        var derivedNodes: [NameNode] = []
     }
 
     private var nodes: [Node] = []
@@ -106,8 +106,8 @@ struct ViewTree {
         let domains = entryNames.domains
         self.entryNames = entryNames
         self.defaults = defaults
-        reserved = ReservedNames(made: DerivedNames(domains: domains))
-        names = RegisteredNames(table: table, made: DerivedNames(domains: domains))
+        reserved = ReservedNames(derivedNames: DerivedNames(domains: domains))
+        names = RegisteredNames(table: table, derivedNames: DerivedNames(domains: domains))
         self.epochs = epochs
         retired = RetiredBlocks(table.answers)
         for name in [TreeName.root] + domains.cuts {
@@ -117,7 +117,7 @@ struct ViewTree {
         }
     }
 
-    var made: DerivedNames { names.made }
+    var derivedNames: DerivedNames { names.derivedNames }
     var table: NameTable { names.table }
 
     /// The number of node slots, including free ones.
@@ -156,7 +156,7 @@ struct ViewTree {
     func hasFallbackName(_ index: Index) -> Bool { branch(of: index)?.hasFallbackName ?? false }
 
     /// Returns the derived names that point to a node.
-    func given(_ index: Index) -> [NameNode] { branch(of: index)?.given ?? [] }
+    func derivedNodes(_ index: Index) -> [NameNode] { branch(of: index)?.derivedNodes ?? [] }
 
     /// Returns a node's parent, or `none` for a root.
     func parent(of index: Index) -> Index {
@@ -166,17 +166,17 @@ struct ViewTree {
     }
 
     private func branch(of index: Index) -> Branch? {
-        let place = nodes[Int(index)].branch
-        return place == Self.none ? nil : branches[Int(place)]
+        let slot = nodes[Int(index)].branch
+        return slot == Self.none ? nil : branches[Int(slot)]
     }
 
     /// Modifies a node's `Branch`, creating it if necessary.
     private mutating func changeBranch(of index: Index, _ change: (inout Branch) -> Void) {
         if nodes[Int(index)].branch == Self.none {
             let branch = Branch(parent: nodes[Int(index)].up)
-            let place = freeBranches.popLast() ?? Index(branches.count)
-            if place == branches.count { branches.append(branch) } else { branches[Int(place)] = branch }
-            nodes[Int(index)].up = place | Self.branchMark
+            let slot = freeBranches.popLast() ?? Index(branches.count)
+            if slot == branches.count { branches.append(branch) } else { branches[Int(slot)] = branch }
+            nodes[Int(index)].up = slot | Self.branchMark
         }
         change(&branches[Int(nodes[Int(index)].branch)])
     }
@@ -233,7 +233,7 @@ struct ViewTree {
         {
             moveCursors(from: index)
             let name = published.name
-            if made.kind(of: name) != .host { releaseNames(of: index) }
+            if derivedNames.kind(of: name) != .host { releaseNames(of: index) }
             if !claims.isEmpty { settle(name, hasExactNode: false) }
             published.dropAnswers(&retired, epochs)
             table.remove(published)
@@ -289,7 +289,7 @@ struct ViewTree {
     /// Prunes empty nodes at the end of a batch. Readers don't take the lock, so pruning earlier could hide a service
     /// whose instances are being replaced.
     mutating func removeEmptied() {
-        for place in emptied.indices { emptied[place] = prune(emptied[place]) }
+        for slot in emptied.indices { emptied[slot] = prune(emptied[slot]) }
         assert(emptied.allSatisfy { self[$0].published == nil || isSound(from: $0) })
         emptied.removeAll(keepingCapacity: true)
     }
@@ -326,7 +326,7 @@ struct ViewTree {
             let branch = nodes[Int(index)].branch
             if branch != Self.none {
                 if index != start { change?(&branches[Int(branch)]) }
-                for name in branches[Int(branch)].given { name.dropAnswers(&retired, epochs) }
+                for name in branches[Int(branch)].derivedNodes { name.dropAnswers(&retired, epochs) }
             }
             index = parent(of: index)
         }
@@ -340,21 +340,21 @@ struct ViewTree {
 
     /// Points a derived name to a node and invalidates the responses that contain the node's names.
     mutating func give(_ name: [UInt8], to index: Index) -> NameNode {
-        let given = NameNode.make(names.make(name), number: index, below: nil, retired.pages)
-        given.set(flag: NameNode.Flag.given)
-        table.insert(given, given.hash, &retired, epochs)
-        changeBranch(of: index) { $0.given.append(given) }
+        let derived = NameNode.make(names.make(name), number: index, below: nil, retired.pages)
+        derived.set(flag: NameNode.Flag.derived)
+        table.insert(derived, derived.hash, &retired, epochs)
+        changeBranch(of: index) { $0.derivedNodes.append(derived) }
         walkUp(index)
-        return given
+        return derived
     }
 
     /// Undoes `give`. The name may be freed when this returns.
-    mutating func take(_ given: NameNode) {
-        changeBranch(of: given.number) { $0.given.removeAll { $0 == given } }
-        walkUp(given.number)
-        given.dropAnswers(&retired, epochs)
-        table.remove(given)
-        retired.retire(name: given, epochs)
+    mutating func take(_ derived: NameNode) {
+        changeBranch(of: derived.number) { $0.derivedNodes.removeAll { $0 == derived } }
+        walkUp(derived.number)
+        derived.dropAnswers(&retired, epochs)
+        table.remove(derived)
+        retired.retire(name: derived, epochs)
     }
 
     /// Remembers where the next sample below `top` begins: at a node at or below it.
@@ -384,18 +384,18 @@ struct ViewTree {
 extension ViewTree {
     /// Checks every node and returns the violated invariants.
     func invariantViolations() -> [String] {
-        let places = Set(free)
-        var invariantViolations: [String] = places.count == free.count ? [] : ["a slot is on the free list twice"]
+        let freeSlots = Set(free)
+        var invariantViolations: [String] = freeSlots.count == free.count ? [] : ["a slot is on the free list twice"]
         var live = 0
-        for (place, node) in nodes.enumerated() {
-            let index = Index(place)
+        for (slot, node) in nodes.enumerated() {
+            let index = Index(slot)
             guard node.published != nil else {
-                if !places.contains(index) { invariantViolations.append("slot \(place) is neither free nor live") }
+                if !freeSlots.contains(index) { invariantViolations.append("slot \(slot) is neither free nor live") }
                 continue
             }
             live += 1
-            if places.contains(index) { invariantViolations.append("slot \(place) is both free and live") }
-            if let fault = fault(at: index) { invariantViolations.append(fault) }
+            if freeSlots.contains(index) { invariantViolations.append("slot \(slot) is both free and live") }
+            if let violation = violation(at: index) { invariantViolations.append(violation) }
             var members = node.leaf.count
             var counts = MemberCounts()
             var child = firstChild(of: index)
@@ -407,10 +407,10 @@ extension ViewTree {
                 (child, steps) = (nodes[Int(child)].next, steps + 1)
             }
             if counts != self.counts(below: index) {
-                invariantViolations.append("node \(place) has wrong member counts")
+                invariantViolations.append("node \(slot) has wrong member counts")
             }
             if members != self.members(of: index) {
-                invariantViolations.append("slot \(place) has \(members) members, not \(self.members(of: index))")
+                invariantViolations.append("slot \(slot) has \(members) members, not \(self.members(of: index))")
             }
         }
         if nodes.count(where: { $0.branch != Self.none }) + freeBranches.count != branches.count {
@@ -421,7 +421,7 @@ extension ViewTree {
     }
 
     /// Returns the first violated invariant of a node and its links, if any.
-    private func fault(at index: Index) -> String? {
+    private func violation(at index: Index) -> String? {
         let node = nodes[Int(index)]
         guard let published = node.published else { return "slot \(index) is free but in use" }
         guard published.number == index, table.find(published.name) == published else {
@@ -430,7 +430,7 @@ extension ViewTree {
         if cursor(of: index) != Self.none && !isAt(cursor(of: index), orBelow: index) {
             return "the sample cursor of slot \(index) is outside its subtree"
         }
-        if !given(index).allSatisfy({ $0.number == index && table.find($0.name) == $0 }) {
+        if !derivedNodes(index).allSatisfy({ $0.number == index && table.find($0.name) == $0 }) {
             return "an alternative name of slot \(index) points to another node"
         }
         let parent = parent(of: index)
@@ -448,7 +448,7 @@ extension ViewTree {
     private func isSound(from start: Index) -> Bool {
         var index = start
         while index != Self.none {
-            if fault(at: index) != nil { return false }
+            if violation(at: index) != nil { return false }
             index = parent(of: index)
         }
         return true

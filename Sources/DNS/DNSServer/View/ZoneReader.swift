@@ -39,18 +39,18 @@ struct ZoneReader {
             let length = zone.authority.apex.count & 255
             let lengths = unsafe reader.block.load(Offset.apexLengths + length / 8, as: UInt8.self)
             unsafe reader.block.store(lengths | 1 << (length % 8), at: Offset.apexLengths + length / 8)
-            let place = headerSize + number * entrySize
-            unsafe reader.block.store(zone.template.block.address, at: place + EntryOffset.template)
-            unsafe reader.block.store(zone.names.slots.address, at: place + EntryOffset.names)
-            unsafe reader.block.store(stamps[number], at: place + EntryOffset.stamp)
+            let position = headerSize + number * entrySize
+            unsafe reader.block.store(zone.template.block.address, at: position + EntryOffset.template)
+            unsafe reader.block.store(zone.names.slots.address, at: position + EntryOffset.names)
+            unsafe reader.block.store(stamps[number], at: position + EntryOffset.stamp)
             let hasNamesBelowApex = zone.names.count > 1 || zone.hasCuts || zone.authority.hasOtherNames
-            unsafe reader.block.store(UInt32(hasNamesBelowApex ? 1 : 0), at: place + EntryOffset.hasNames)
+            unsafe reader.block.store(UInt32(hasNamesBelowApex ? 1 : 0), at: position + EntryOffset.hasNames)
         }
         return reader
     }
 
     @inline(__always)
-    private func place(_ zone: Int) -> Int? {
+    private func position(_ zone: Int) -> Int? {
         guard unsafe zone >= 0 && zone < Int(truncatingIfNeeded: block.load(Offset.zoneCount, as: UInt64.self)) else {
             return nil
         }
@@ -60,15 +60,15 @@ struct ZoneReader {
     /// Whether a response with this zone stamp is still valid.
     @inline(__always)
     func isCurrent(zone: Int, stamp: UInt32) -> Bool {
-        guard let place = place(zone) else { return false }
-        return unsafe block.load(place &+ EntryOffset.stamp, as: UInt32.self) == stamp
+        guard let position = position(zone) else { return false }
+        return unsafe block.load(position &+ EntryOffset.stamp, as: UInt32.self) == stamp
     }
 
     /// Returns a zone's negative response template, or nil if the zone number is unused.
     @inline(__always)
     func template(_ zone: Int) -> NegativeTemplate? {
-        guard let place = place(zone) else { return nil }
-        let address = unsafe block.load(place &+ EntryOffset.template, as: UInt.self)
+        guard let position = position(zone) else { return nil }
+        let address = unsafe block.load(position &+ EntryOffset.template, as: UInt.self)
         return unsafe address == 0 ? nil : NegativeTemplate(block: RawBlock(allocatedAt: address))
     }
 
