@@ -101,13 +101,13 @@ for number in 0..<50 { try register("fifty", "f\(number)", tags: [], names + num
 /// Publishes one A record the way the forwarder's cache does for the worker threads.
 func cache(_ name: String, in forwardCache: ForwardCache) throws {
     let question = try DomainName(name).wire + [0, 1, 0, 1]
-    var answer = ComposedAnswer(type: .a, authoritative: false)
-    answer.cachedSince = now - 10_000
-    answer.validUntil = now + 3_600_000
-    answer.answerCount = 1
-    answer.records = [.init(ttlOffset: 6, end: 16, deadlineSlot: LeaseDeadlines.none, ttl: 3600)]
-    answer.body = [0xC0, 12, 0, 1, 0, 1, 0, 0, 14, 16, 0, 4, 192, 0, 2, 1]
-    forwardCache.publish(answer, for: QuestionKey(question: question, dnssecOK: false, checkingDisabled: false))
+    guard
+        let response = ForwardCache.Response(
+            type: .a, rcode: .noError, body: [0xC0, 12, 0, 1, 0, 1, 0, 0, 14, 16, 0, 4, 192, 0, 2, 1],
+            records: [(ttlOffset: 6, end: 16, ttl: 3600)], answerCount: 1, rotating: 0..<0, since: now - 10_000,
+            until: now + 3_600_000)
+    else { fatalError("the response is too large") }
+    forwardCache.publish(response, for: QuestionKey(question: question, dnssecOK: false, checkingDisabled: false))
 }
 let now = clock.monotonicMilliseconds()
 let forwardCache = ForwardCache(ndots: 2)
@@ -118,7 +118,7 @@ guard
     let value = AnswerEngine(
         view: view, deadlines: registry.deadlines, stubs: stubs, forwardCache: forwardCache, udpSizes: UDPSizes(),
         version: "cost")
-else { fatalError("no place for a reader") }
+else { fatalError("no free reader slot") }
 let engine = EngineBox(value)
 let out = unsafe RawBlock.allocate(8192)
 
@@ -139,7 +139,7 @@ for (kind, questions) in kinds {
     // Warm up: the first pass composes and caches the responses.
     let octets = unsafe answer(questions, engine, out, now: now)
     guard unsafe octets == measure(questions, engine, out, now: now) else {
-        fatalError("other answers to the same questions")
+        fatalError("the same queries got different responses")
     }
     print("\(kind)\t\(Questions.count)\t\(octets / Questions.count)")
 }
