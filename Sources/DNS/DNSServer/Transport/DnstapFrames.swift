@@ -37,15 +37,15 @@ package struct DnstapFrames: Sendable {
     // MARK: Messages
 
     /// Appends a frame for the query and, if it got a response, one for the response.
-    package func append(_ question: TappedQuery, to frames: inout [UInt8]) {
-        let isForwarded = question.metadata.isForwarded
-        append(question, type: isForwarded ? 7 : 5, to: &frames)
-        if !question.answer.isEmpty { append(question, type: isForwarded ? 8 : 6, to: &frames) }
+    package func append(_ tapped: TappedQuery, to frames: inout [UInt8]) {
+        let isForwarded = tapped.metadata.isForwarded
+        append(tapped, type: isForwarded ? 7 : 5, to: &frames)
+        if !tapped.answer.isEmpty { append(tapped, type: isForwarded ? 8 : 6, to: &frames) }
     }
 
     /// - Parameter type: A dnstap `Message.Type`. Odd values are queries and even values are responses.
-    private func append(_ question: TappedQuery, type: UInt64, to frames: inout [UInt8]) {
-        let metadata = question.metadata
+    private func append(_ tapped: TappedQuery, type: UInt64, to frames: inout [UInt8]) {
+        let metadata = tapped.metadata
         let isAnswer = type & 1 == 0
         var message = ProtobufMessage()
         message.add(1, type)
@@ -59,9 +59,9 @@ package struct DnstapFrames: Sendable {
         message.add(8, time: metadata.queryTime)
         if isAnswer {
             message.add(12, time: metadata.answeredAt)
-            message.add(14, question.answer)
+            message.add(14, tapped.answer)
         } else {
-            message.add(10, question.query)
+            message.add(10, tapped.query)
         }
         var whole = ProtobufMessage()
         whole.add(1, identity)

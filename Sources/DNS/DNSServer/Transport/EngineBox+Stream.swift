@@ -76,8 +76,8 @@ extension EngineBox {
         return AnswerEngine.slots
     }
 
-    /// Returns the message whose length prefix is at `position`, or nil if it is incomplete. A message shorter than a DNS
-    /// header is returned without waiting for its bytes.
+    /// Returns the message whose length prefix is at `position`, or nil if it is incomplete. A message shorter than a
+    /// DNS header is returned without waiting for its bytes.
     static func message(in stream: UnsafeRawBufferPointer, at position: Int) -> UnsafeRawBufferPointer? {
         guard stream.count - position >= 2 else { return nil }
         let length = unsafe Int(UInt16(bigEndian: stream.loadUnaligned(fromByteOffset: position, as: UInt16.self)))
