@@ -47,7 +47,7 @@ import Testing
         for turn in 1...3 {
             for answer in answers { ring.note(Self.metadata, query, answer, now: 0) }
             let questions = Self.take(tap)
-            #expect(questions.count < answers.count && kept + questions.count + tap.leftOut == turn * answers.count)
+            #expect(questions.count < answers.count && kept + questions.count + tap.droppedCount == turn * answers.count)
             #expect(zip(questions, answers).allSatisfy { $0.query.elementsEqual(query) && $0.answer.elementsEqual($1) })
             kept += questions.count
         }
@@ -67,7 +67,7 @@ import Testing
             }
         }.value
         var seen = 0
-        while seen + tap.leftOut < count {
+        while seen + tap.droppedCount < count {
             tap.take { question in
                 if Set(question.query).count != 1 || question.query != question.answer { Issue.record("mixed up") }
                 seen += 1
@@ -75,7 +75,7 @@ import Testing
             await Task.yield()
         }
         await writer
-        #expect(seen + tap.leftOut == count && seen > 0)
+        #expect(seen + tap.droppedCount == count && seen > 0)
     }
 
     @Test("A log entry has the question and a summary of the response")

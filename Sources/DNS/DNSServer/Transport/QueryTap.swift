@@ -51,7 +51,7 @@ package final class QueryTap: Sendable {
     }
 
     /// The total number of queries dropped because a ring was full.
-    package var leftOut: Int { rings.withLock { $0 }.reduce(0) { $0 + $1.leftOut } }
+    package var droppedCount: Int { rings.withLock { $0 }.reduce(0) { $0 + $1.droppedCount } }
 }
 
 /// Samples queries across all threads: none, all, or one every 100 ms.

@@ -101,7 +101,7 @@ final class TapRing: @unchecked Sendable {
     }
 
     /// The total number of queries dropped because the ring was full.
-    var leftOut: Int { missed.load(ordering: .relaxed) }
+    var droppedCount: Int { missed.load(ordering: .relaxed) }
 
     private func read(_ octets: [UInt8], _ body: (TappedQuery) -> Void) {
         var position = 0

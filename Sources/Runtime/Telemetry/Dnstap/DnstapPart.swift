@@ -161,7 +161,7 @@ package final class DnstapPart: Service, ServerPart {
             MetricFamily(
                 "regdns_dnstap_left_out_total", .counter,
                 help: "DNS queries not written to dnstap because the buffer was full or the connection failed.",
-                value: tap.leftOut + lost.load(ordering: .relaxed)),
+                value: tap.droppedCount + lost.load(ordering: .relaxed)),
         ]
     }
 }

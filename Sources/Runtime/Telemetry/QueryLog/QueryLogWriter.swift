@@ -56,7 +56,7 @@ package final class QueryLogWriter: Service, ServerPart {
 
     /// The number of queries written, and the number dropped because the buffer was full or a write failed.
     var counts: (written: Int, dropped: Int) {
-        (total.load(ordering: .relaxed), tap.leftOut + lost.load(ordering: .relaxed))
+        (total.load(ordering: .relaxed), tap.droppedCount + lost.load(ordering: .relaxed))
     }
 
     /// Switches to the new query log settings for subsequent queries.
@@ -116,7 +116,7 @@ package final class QueryLogWriter: Service, ServerPart {
             lines += queryPrefix + Self.line(question, format)
             queries += 1
         }
-        let totalDropped = tap.leftOut
+        let totalDropped = tap.droppedCount
         let dropped = totalDropped - reportedDrops.exchange(totalDropped, ordering: .relaxed)
         guard queries > 0 || dropped > 0 else { return }
         if dropped > 0 {
