@@ -9,11 +9,11 @@ import Testing
 
 /// The query log, dnstap and latency histograms.
 @Suite struct QueryTapTests {
-    private static let ends = MessageEndpoints(
+    private static let endpoints = MessageEndpoints(
         client: ClientAddress(octets: [10, 0, 0, 1]), clientPort: 4242,
         server: ClientAddress(octets: [0xfd, 0] + [UInt8](repeating: 0, count: 13) + [1]), serverPort: 53)
     private static let facts = QueryMetadata(
-        ends: ends, isTCP: false, queryTime: 1_700_000_000_000_000_005, answeredAt: 1_700_000_000_002_000_000)
+        endpoints: endpoints, isTCP: false, queryTime: 1_700_000_000_000_000_005, answeredAt: 1_700_000_000_002_000_000)
 
     private static func query(_ name: String) throws -> [UInt8] {
         [0, 1, 1, 0, 0, 1, 0, 0, 0, 0, 0, 0] + (try DomainName(name).wire) + [0, 33, 0, 1]
@@ -107,11 +107,11 @@ import Testing
         ring.note(Self.metadata, [1, 2], [3], now: 0)
         var octets: [UInt8] = []
         tap.take { DnstapFrames(identity: "n", version: "v").append($0, to: &octets) }
-        let ends: [UInt8] =
-            [0x10, 1, 0x18, 1, 0x22, 4, 10, 0, 0, 1, 0x2a, 16] + Self.ends.server.octets + [0x30, 0x92, 0x21, 0x38, 53]
+        let endpoints: [UInt8] =
+            [0x10, 1, 0x18, 1, 0x22, 4, 10, 0, 0, 1, 0x2a, 16] + Self.endpoints.server.octets + [0x30, 0x92, 0x21, 0x38, 53]
         let asked: [UInt8] = [0x40, 0x80, 0xe2, 0xcf, 0xaa, 6, 0x4d, 5, 0, 0, 0]
-        let query = [8, 5] + ends + asked + [0x52, 2, 1, 2]
-        let answer = [8, 6] + ends + asked + [0x60, 0x80, 0xe2, 0xcf, 0xaa, 6, 0x6d, 0x80, 0x84, 0x1e, 0, 0x72, 1, 3]
+        let query = [8, 5] + endpoints + asked + [0x52, 2, 1, 2]
+        let answer = [8, 6] + endpoints + asked + [0x60, 0x80, 0xe2, 0xcf, 0xaa, 6, 0x6d, 0x80, 0x84, 0x1e, 0, 0x72, 1, 3]
         let expected = [query, answer].flatMap { message in
             let whole = [0x0a, 1, 0x6e, 0x12, 1, 0x76, 0x72, UInt8(message.count)] + message + [0x78, 1]
             return [0, 0, 0, UInt8(whole.count)] + whole
@@ -172,6 +172,6 @@ import Testing
         let entry = try #require(Self.take(tap).first)
         #expect(entry.question.map { "\($0.name) \($0.type.name)" } == "web.skydns.local. A")
         #expect(entry.rcode == .noError && entry.answers == 1 && "\(entry.client)" == "127.0.0.1" && !entry.isTCP)
-        #expect(Int(entry.metadata.ends.serverPort) == address.port && entry.metadata.ends.clientPort != 0)
+        #expect(Int(entry.metadata.endpoints.serverPort) == address.port && entry.metadata.endpoints.clientPort != 0)
     }
 }

@@ -24,7 +24,7 @@ package final class ForwarderTap: Sendable {
         let queryTime = SystemTime.unixNanoseconds()
         return { answer in
             let metadata = QueryMetadata(
-                ends: MessageEndpoints(client: nil, server: server), isTCP: transport == .tcp, isForwarded: true,
+                endpoints: MessageEndpoints(client: nil, server: server), isTCP: transport == .tcp, isForwarded: true,
                 queryTime: queryTime, answeredAt: SystemTime.unixNanoseconds())
             self.rings.withLock { for ring in $0 { ring.note(metadata, query, answer, now: 0) } }
         }

@@ -17,7 +17,7 @@ protocol DatagramTransport: AnyObject, Sendable {
     /// Returns the sender of a received datagram.
     func client(_ slot: Int) -> ClientAddress
     /// Returns the source and destination of a received datagram.
-    func ends(_ slot: Int) -> MessageEndpoints
+    func endpoints(_ slot: Int) -> MessageEndpoints
     /// Returns the path for sending a deferred response.
     func returnPath(_ slot: Int) -> DatagramSocket.ReturnPath
 

@@ -26,14 +26,14 @@ struct DeferredQuery: Sendable {
     /// The time since the query was deferred.
     var age: Duration { start.duration(to: .now) }
 
-    var ends: MessageEndpoints {
+    var endpoints: MessageEndpoints {
         switch path {
-        case .udp(let path): path.ends
-        case .tcp(let ends, _): ends
+        case .udp(let path): path.endpoints
+        case .tcp(let endpoints, _): endpoints
         }
     }
 
-    var client: ClientAddress { ends.client }
+    var client: ClientAddress { endpoints.client }
 
     func reply(_ answer: [UInt8]) {
         switch path {
@@ -170,7 +170,7 @@ final class DeferredAnswers: Sendable {
         guard isTapped else { return }
         let now = SystemTime.unixNanoseconds()
         let metadata = QueryMetadata(
-            ends: query.ends, isTCP: query.transport == .tcp, queryTime: now - Int64(query.age / .nanoseconds(1)),
+            endpoints: query.endpoints, isTCP: query.transport == .tcp, queryTime: now - Int64(query.age / .nanoseconds(1)),
             answeredAt: now)
         engine.withLock { $0.note(metadata, query.bytes, answer, now: clock.monotonicMilliseconds()) }
     }

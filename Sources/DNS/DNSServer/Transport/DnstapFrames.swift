@@ -49,13 +49,13 @@ package struct DnstapFrames: Sendable {
         let isAnswer = type & 1 == 0
         var message = ProtobufMessage()
         message.add(1, type)
-        let peer = metadata.ends.client.bits == 0 ? metadata.ends.server : metadata.ends.client
+        let peer = metadata.endpoints.client.bits == 0 ? metadata.endpoints.server : metadata.endpoints.client
         message.add(2, peer.isIPv4 ? 1 : 2)
         message.add(3, metadata.isTCP ? 2 : 1)
-        if metadata.ends.client.bits != 0 { message.add(4, metadata.ends.client.octets) }
-        if metadata.ends.server.bits != 0 { message.add(5, metadata.ends.server.octets) }
-        if metadata.ends.clientPort != 0 { message.add(6, UInt64(metadata.ends.clientPort)) }
-        if metadata.ends.serverPort != 0 { message.add(7, UInt64(metadata.ends.serverPort)) }
+        if metadata.endpoints.client.bits != 0 { message.add(4, metadata.endpoints.client.octets) }
+        if metadata.endpoints.server.bits != 0 { message.add(5, metadata.endpoints.server.octets) }
+        if metadata.endpoints.clientPort != 0 { message.add(6, UInt64(metadata.endpoints.clientPort)) }
+        if metadata.endpoints.serverPort != 0 { message.add(7, UInt64(metadata.endpoints.serverPort)) }
         message.add(8, time: metadata.queryTime)
         if isAnswer {
             message.add(12, time: metadata.answeredAt)

@@ -24,7 +24,7 @@ extension EngineBox {
     ///
     /// - Parameter wait: Takes a deferred query. Returns false to stop processing.
     func answer(
-        stream: UnsafeRawBufferPointer, ends: MessageEndpoints, wait: ([UInt8], AnswerEngine.Deferral) -> Bool
+        stream: UnsafeRawBufferPointer, endpoints: MessageEndpoints, wait: ([UInt8], AnswerEngine.Deferral) -> Bool
     ) -> StreamAnswers {
         var done = StreamAnswers()
         let isWanted = isWanted(now: value.now)
@@ -39,12 +39,12 @@ extension EngineBox {
                 let out = unsafe scratch.pointer(at: done.byteCount, count: 2 + Self.answerSize)
                 let result = unsafe value.answerPrepared(
                     slot, bytes, length: query.count, out: out + 2, capacity: Self.answerSize, transport: .tcp,
-                    client: ends.client)
+                    client: endpoints.client)
                 done.consumed += 2 + query.count
                 done.queryCount += 1
                 if isWanted, result != .deferred {
                     let metadata = QueryMetadata(
-                        ends: ends, isTCP: true, queryTime: queryTime, answeredAt: SystemTime.unixNanoseconds())
+                        endpoints: endpoints, isTCP: true, queryTime: queryTime, answeredAt: SystemTime.unixNanoseconds())
                     unsafe note(
                         metadata, query, UnsafeRawBufferPointer(start: out + 2, count: result.length), now: value.now)
                 }

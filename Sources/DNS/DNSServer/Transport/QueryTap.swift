@@ -103,7 +103,7 @@ struct MessageEndpoints: Sendable, BitwiseCopyable {
 
 /// The metadata of a tapped query.
 struct QueryMetadata: Sendable, BitwiseCopyable {
-    var ends: MessageEndpoints
+    var endpoints: MessageEndpoints
     var isTCP: Bool
     /// Whether this server sent the query upstream.
     var isForwarded = false
@@ -123,7 +123,7 @@ package struct TappedQuery: Sendable {
 
     /// The time of the response in milliseconds since 1970-01-01 UTC.
     package var time: Int64 { metadata.answeredAt / 1_000_000 }
-    package var client: ClientAddress { metadata.ends.client }
+    package var client: ClientAddress { metadata.endpoints.client }
     package var isTCP: Bool { metadata.isTCP }
     /// The response size in bytes.
     package var octets: Int { metadata.answerLength }

@@ -175,7 +175,7 @@ final class DatagramSocket: DatagramTransport, @unchecked Sendable {
         return unsafe ClientAddress(cdatagram_peer(batch, Int32(truncatingIfNeeded: slot), &length).pointee)
     }
 
-    func ends(_ slot: Int) -> MessageEndpoints { returnPath(slot).ends }
+    func endpoints(_ slot: Int) -> MessageEndpoints { returnPath(slot).endpoints }
 
     func returnPath(_ slot: Int) -> ReturnPath {
         var length: socklen_t = 0
@@ -211,7 +211,7 @@ final class DatagramSocket: DatagramTransport, @unchecked Sendable {
         }
 
         /// The client and server endpoints.
-        var ends: MessageEndpoints {
+        var endpoints: MessageEndpoints {
             // Only wildcard sockets receive the destination address.
             let asked = ClientAddress(local)
             return MessageEndpoints(

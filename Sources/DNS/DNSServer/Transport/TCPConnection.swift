@@ -27,7 +27,7 @@ final class TCPConnection: ChannelInboundHandler {
     private let clock: RegistryClock
     private let limits: TCPLimits
     private let counters: TCPCounters
-    private let ends: MessageEndpoints
+    private let endpoints: MessageEndpoints
     /// Unprocessed input: a partial message, or queries held back until the client reads its responses.
     private var pending = ByteBuffer()
     private var deferredCount = 0
@@ -46,7 +46,7 @@ final class TCPConnection: ChannelInboundHandler {
 
     init(
         engine: EngineBox, deferred: DeferredAnswers, totals: EngineTotals, clock: RegistryClock,
-        limits: TCPLimits, counters: TCPCounters, ends: MessageEndpoints
+        limits: TCPLimits, counters: TCPCounters, endpoints: MessageEndpoints
     ) {
         self.engine = engine
         self.deferred = deferred
@@ -54,7 +54,7 @@ final class TCPConnection: ChannelInboundHandler {
         self.clock = clock
         self.limits = limits
         self.counters = counters
-        self.ends = ends
+        self.endpoints = endpoints
     }
 
     func channelActive(context: ChannelHandlerContext) {
@@ -133,7 +133,7 @@ final class TCPConnection: ChannelInboundHandler {
         let readable = stream.readerIndex..<stream.writerIndex
         // SAFETY: 64 bytes were reserved after the readable range.
         let done = unsafe stream.withVeryUnsafeBytes { bytes in
-            unsafe engine.answer(stream: UnsafeRawBufferPointer(rebasing: bytes[readable]), ends: ends) {
+            unsafe engine.answer(stream: UnsafeRawBufferPointer(rebasing: bytes[readable]), endpoints: endpoints) {
                 self.wait($0, for: $1, context)
             }
         }
@@ -159,7 +159,7 @@ final class TCPConnection: ChannelInboundHandler {
         let deliver: @Sendable ([UInt8]) -> Void = { bytes in
             loop.execute { connection.value.deliver(bytes, boundContext.value) }
         }
-        var query = DeferredQuery(bytes: query, deferral: deferral, transport: .tcp, path: .tcp(ends, deliver))
+        var query = DeferredQuery(bytes: query, deferral: deferral, transport: .tcp, path: .tcp(endpoints, deliver))
         if case .handler = deferral {
             query.streamWriter = { bytes in
                 try await loop.flatSubmit { connection.value.writeStreamed(bytes, boundContext.value) }

@@ -115,7 +115,7 @@ final class TCPServer: Sendable {
                 TCPConnection(
                     engine: engine.value, deferred: deferred, totals: totals, clock: clock, limits: limits,
                     counters: counters,
-                    ends: MessageEndpoints(client: channel.remoteAddress, server: channel.localAddress)))
+                    endpoints: MessageEndpoints(client: channel.remoteAddress, server: channel.localAddress)))
         }
     }
 }

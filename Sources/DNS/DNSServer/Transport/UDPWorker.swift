@@ -184,7 +184,7 @@ final class UDPWorker: @unchecked Sendable {
             if isWanted, result != .deferred, length > 0 {
                 unsafe note(
                     UnsafeRawBufferPointer(start: bytes, count: length),
-                    UnsafeRawBufferPointer(start: socket.sendBytes(staged), count: result.length), socket.ends(slot),
+                    UnsafeRawBufferPointer(start: socket.sendBytes(staged), count: result.length), socket.endpoints(slot),
                     queryTime,
                     now)
             }
@@ -212,11 +212,11 @@ final class UDPWorker: @unchecked Sendable {
     /// Not inlined, to keep the serving loop small.
     @inline(never)
     private func note(
-        _ query: UnsafeRawBufferPointer, _ answer: UnsafeRawBufferPointer, _ ends: MessageEndpoints, _ queryTime: Int64,
+        _ query: UnsafeRawBufferPointer, _ answer: UnsafeRawBufferPointer, _ endpoints: MessageEndpoints, _ queryTime: Int64,
         _ now: Int64
     ) {
         let metadata = QueryMetadata(
-            ends: ends, isTCP: false, queryTime: queryTime, answeredAt: SystemTime.unixNanoseconds())
+            endpoints: endpoints, isTCP: false, queryTime: queryTime, answeredAt: SystemTime.unixNanoseconds())
         unsafe engine.note(metadata, query, answer, now: now)
     }
 }

@@ -81,9 +81,9 @@ final class XDPSocket: DatagramTransport, @unchecked Sendable {
         return SentDatagrams()
     }
 
-    func client(_ slot: Int) -> ClientAddress { ends(slot).client }
+    func client(_ slot: Int) -> ClientAddress { endpoints(slot).client }
 
-    func ends(_ slot: Int) -> MessageEndpoints {
+    func endpoints(_ slot: Int) -> MessageEndpoints {
         let (client, server) = addresses(slot, isMapped: false)
         return MessageEndpoints(
             client: ClientAddress(client), clientPort: ClientAddress.port(client),
@@ -98,9 +98,9 @@ final class XDPSocket: DatagramTransport, @unchecked Sendable {
     }
 
     func returnPath(_ slot: Int) -> DatagramSocket.ReturnPath {
-        let ends = ends(slot)
-        let way = ordinary.socket(for: ends.server, port: ends.serverPort)
-        let isIPv6 = way?.isIPv6 ?? !ends.client.isIPv4
+        let endpoints = endpoints(slot)
+        let way = ordinary.socket(for: endpoints.server, port: endpoints.serverPort)
+        let isIPv6 = way?.isIPv6 ?? !endpoints.client.isIPv4
         let (client, server) = addresses(slot, isMapped: isIPv6)
         return DatagramSocket.ReturnPath(
             socket: way?.socket, peer: client,
