@@ -11,7 +11,7 @@ struct ClaimRequirementsTests {
         let message = [#"{"alg":"HS256"}"#, #"{"namespace":"team",\#(claims)}"#]
             .map { Base64URL.encode($0.utf8) }.joined(separator: ".")
         let signature = HashFunction.sha256.authenticationCode(of: Array(message.utf8), key: secret)
-        let token = message + "." + Base64URL.encode(signature.octets)
+        let token = message + "." + Base64URL.encode(signature.bytes)
         do throws(TokenError) {
             _ = try TokenKeys([TokenKey(secret: secret)]).claims(of: token, at: 0, requiring: requirements)
             return nil

@@ -20,9 +20,9 @@ struct KubeConfigTests {
             (config("server: https://k", "as-groups: [a]"), "4:25", "require 'as' to be set"),
             (config("server: https://k", "as: a, as-groups: b"), "4:44", "as-groups: expected a list of strings"),
         ])
-    func kubeconfig(_ text: String, _ place: String?, _ reason: String) {
+    func kubeconfig(_ text: String, _ location: String?, _ reason: String) {
         let fault = #expect(throws: KubeConfig.ParseError.self) { try KubeConfig(parsing: Array(text.utf8)) }
-        #expect(fault?.place == place && fault?.reason.contains(reason) == true, "\(fault.debugDescription)")
+        #expect(fault?.location == location && fault?.reason.contains(reason) == true, "\(fault.debugDescription)")
     }
 
     private static func config(_ cluster: String, _ user: String) -> String {

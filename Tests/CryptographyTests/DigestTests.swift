@@ -29,7 +29,7 @@ struct DigestTests {
         ] as [(HashFunction, String, String)])
     func digests(function: HashFunction, text: String, digest: String) {
         #expect(hex(function.digest(Array(text.utf8))) == digest)
-        #expect(digest.count == 2 * function.octets)
+        #expect(digest.count == 2 * function.digestByteCount)
         var hash = RunningHash(function)
         for octet in text.utf8 { hash.append([octet]) }
         hash.append([])
@@ -62,7 +62,7 @@ struct DigestTests {
         ] as [(HashFunction, String, String, String)])
     func authenticationCodes(function: HashFunction, key: String, message: String, code: String) throws {
         let key = SecretBytes(try octets(hex: key))
-        #expect(hex(function.authenticationCode(of: try octets(hex: message), key: key).octets) == code)
+        #expect(hex(function.authenticationCode(of: try octets(hex: message), key: key).bytes) == code)
     }
 
     /// RFC 5869, cases 1 to 3.
@@ -91,11 +91,11 @@ struct DigestTests {
     func keys(secret: String, salt: String, info: String, extracted: String, key: String) throws {
         let (secret, salt, info) = (SecretBytes(try octets(hex: secret)), try octets(hex: salt), try octets(hex: info))
         let pseudorandom = try HKDF().extract(secret, salt: salt)
-        #expect(hex(pseudorandom.octets) == extracted)
+        #expect(hex(pseudorandom.bytes) == extracted)
         let count = key.count / 2
-        #expect(hex(try HKDF().expand(pseudorandom, info: info, count: count).octets) == key)
-        #expect(hex(try HKDF().key(of: secret, salt: salt, info: info, count: count).octets) == key)
-        #expect(hex(try HKDF().expand(pseudorandom, info: info, count: 7).octets) == key.prefix(14))
+        #expect(hex(try HKDF().expand(pseudorandom, info: info, count: count).bytes) == key)
+        #expect(hex(try HKDF().key(of: secret, salt: salt, info: info, count: count).bytes) == key)
+        #expect(hex(try HKDF().expand(pseudorandom, info: info, count: 7).bytes) == key.prefix(14))
     }
 
     @Test(
@@ -130,7 +130,7 @@ struct DigestTests {
     ) throws {
         let scrypt = Scrypt(rounds: rounds, blockSize: blockSize, parallelism: parallelism)
         #expect(
-            hex(try scrypt.key(passphrase: Array(passphrase.utf8), salt: Array(salt.utf8), count: 64).octets) == key)
+            hex(try scrypt.key(passphrase: Array(passphrase.utf8), salt: Array(salt.utf8), count: 64).bytes) == key)
     }
 
     @Test(

@@ -15,8 +15,8 @@ struct KeyTests {
         #expect(hex(one.publicKey) == "8520f0098930a754748b7ddcb43ef75a0dbf3a0d26381af4eba4a98eaa9b4e6a")
         #expect(hex(other.publicKey) == "de9edb7d7b7dc1b4d35b61c2ece435373f8343c85b78674dadfc7e146f882b4f")
         let secret = "4a5d9d5ba4ce2de1728e3bf480350f25e07e21c947d19e3376f09b3c1e161742"
-        #expect(hex(try one.sharedSecret(with: other.publicKey).octets) == secret)
-        #expect(hex(try other.sharedSecret(with: one.publicKey).octets) == secret)
+        #expect(hex(try one.sharedSecret(with: other.publicKey).bytes) == secret)
+        #expect(hex(try other.sharedSecret(with: one.publicKey).bytes) == secret)
         #expect(X25519PrivateKey().publicKey != X25519PrivateKey().publicKey)
     }
 

@@ -11,13 +11,13 @@ import Testing
 @Suite("v2 keys outside the prefix, in a real cluster", .serialized, .timeLimit(.minutes(2)))
 struct FullKeyspaceTests {
     private func withProxy(
-        keysMax: Int = 10_000, idleMilliseconds: Int64 = 600_000,
+        maxKeys: Int = 10_000, idleMilliseconds: Int64 = 600_000,
         _ body: (ProxyFixture, EtcdProbe) async throws -> Void
     ) async throws {
         let cluster = try await EtcdCluster(1)
         let probe = EtcdProbe(cluster.members[0])
         let proxy = try await ProxyFixture(
-            [cluster.members[0].endpoint], wideKeysMax: keysMax, wideIdleMilliseconds: idleMilliseconds)
+            [cluster.members[0].endpoint], wideKeysMax: maxKeys, wideIdleMilliseconds: idleMilliseconds)
         try await proxy.fixture.untilLive()
         try await body(proxy, probe)
         await proxy.stop()
@@ -110,7 +110,7 @@ struct FullKeyspaceTests {
 
     @Test("Requests are rejected if the cluster is too large to mirror, and service keys still work")
     func sizeLimitExceeded() async throws {
-        try await withProxy(keysMax: 20) { proxy, probe in
+        try await withProxy(maxKeys: 20) { proxy, probe in
             for number in 0..<30 { try await probe.put("/registry/\(number)", "x") }
             for _ in 0..<2 {
                 let refused = try await proxy.http(.get, "/v2/keys/services")
@@ -127,7 +127,7 @@ struct FullKeyspaceTests {
 
     @Test("A mirror that outgrows its limit is stopped, and its watches end")
     func growth() async throws {
-        try await withProxy(keysMax: 20) { proxy, probe in
+        try await withProxy(maxKeys: 20) { proxy, probe in
             let waiting = await proxy.begin(.get, "/v2/keys/services?wait=true&recursive=true")
             guard case .events(let events) = waiting.body else {
                 Issue.record("no events")

@@ -26,7 +26,7 @@ final class ProxyFixture: Sendable {
         adjust: @escaping @Sendable (inout EtcdStoreConfiguration) -> Void = { _ in }
     ) async throws {
         fixture = try StoreFixture(endpoints, credentials: credentials) {
-            $0.places = Keyspace.keyMappings(below: $0.prefix)
+            $0.keyMappings = Keyspace.keyMappings(below: $0.prefix)
             adjust(&$0)
         }
         let store = fixture.store
@@ -42,8 +42,8 @@ final class ProxyFixture: Sendable {
             revision: { registry.revision }
         ) {
             var configuration = EtcdStoreConfiguration(endpoints: endpoints, prefix: Array("/".utf8))
-            configuration.places = FullKeyspace.keyMappings(besides: Array(StoreFixture.prefix.utf8))
-            configuration.keysMax = wideKeysMax
+            configuration.keyMappings = FullKeyspace.keyMappings(besides: Array(StoreFixture.prefix.utf8))
+            configuration.maxKeys = wideKeysMax
             configuration.proxiesCalls = false
             adjust(&configuration)
             var limits = RegistryLimits()

@@ -30,7 +30,7 @@ final class StoreFixture: Sendable {
         registry = Registry(layout: layout, node: "n", origin: 1, isMirror: true)
         var configuration = EtcdStoreConfiguration(
             endpoints: endpoints, prefix: Array(Self.prefix.utf8), credentials: credentials)
-        configuration.timings.backoffMax = 500
+        configuration.timings.maxBackoff = 500
         adjust(&configuration)
         keys = ClusterKeyMapping(configuration)
         var logger = Logger(label: "test")

@@ -80,7 +80,7 @@ struct ClusterTenantTests {
     private static let place = "/skydns/_regdns/tenants/team%2F%C3%A9/"
 
     private static func configure(_ configuration: inout EtcdStoreConfiguration) {
-        configuration.places = Keyspace.keyMappings(below: configuration.prefix)
+        configuration.keyMappings = Keyspace.keyMappings(below: configuration.prefix)
         configuration.tenants = EtcdStoreConfiguration.tenants(below: configuration.prefix)
     }
 

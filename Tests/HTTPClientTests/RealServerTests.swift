@@ -95,7 +95,7 @@ struct RealServerTests {
     }
 
     private func plainPort(_ origin: HTTPOrigin) -> Int {
-        if case .network(_, let port) = origin.place { port } else { 0 }
+        if case .network(_, let port) = origin.address { port } else { 0 }
     }
 
     /// Streams 100 numbered lines for GET, and otherwise echoes the body.

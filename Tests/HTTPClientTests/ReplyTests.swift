@@ -107,7 +107,7 @@ struct ReplyTests {
     @Test("Malformed responses are reported and not retried", arguments: bad)
     func broken(reply: Bad) async throws {
         try await RawServer.run([[.request, .send(reply.text), .end, .clientCloses]]) { server in
-            let agent = HTTPAgent(server.origin, settings: .init(bodyMax: 1_000))
+            let agent = HTTPAgent(server.origin, settings: .init(maxBodyBytes: 1_000))
             let error = await #expect(throws: HTTPRequestError.self) {
                 try await agent.send(HTTPRequest(.GET, "/secret?token=1"))
             }
@@ -136,14 +136,14 @@ struct ReplyTests {
             waits: HTTPTimeouts(silence: short), why: "sent nothing for \(short) in the middle of the response"),
         Slow(
             name: "time for all of it", text: "HTTP/1.1 200 OK\r\nContent-Length: 10\r\n\r\nabc",
-            waits: HTTPTimeouts(whole: short), why: "did not respond within \(short)"),
+            waits: HTTPTimeouts(total: short), why: "did not respond within \(short)"),
     ]
 
     @Test("A request to a stalled server times out", arguments: slow)
     func stalled(reply: Slow) async throws {
         try await RawServer.run([[.request, .send(reply.text), .clientCloses]]) { server in
             var request = HTTPRequest(.GET, "/")
-            request.waits = reply.waits
+            request.timeouts = reply.timeouts
             let error = await #expect(throws: HTTPRequestError.self) {
                 try await HTTPAgent(server.origin).send(request)
             }

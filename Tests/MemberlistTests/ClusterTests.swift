@@ -29,7 +29,7 @@ import Testing
     @Test("A cluster forms with encryption and a label in both dialects", arguments: [Dialect.plain, .serf])
     func sealed(dialect: Dialect) throws {
         var network = GossipNetwork(seed: 4)
-        let key = try #require(GossipKey(octets: [UInt8](repeating: 3, count: 32)))
+        let key = try #require(GossipKey(bytes: [UInt8](repeating: 3, count: 32)))
         let security = try #require(GossipSecurity(keys: KeyRing([key]), label: Array("regdns".utf8)))
         for number in 0..<8 {
             let settings = CoreSettings(

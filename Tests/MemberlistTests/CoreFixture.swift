@@ -26,7 +26,7 @@ struct CoreFixture {
 
     /// Derives an address from a name.
     static func address(_ name: NodeName) -> GossipAddress {
-        let sum = name.octets.reduce(0) { ($0 &* 31 &+ Int($1)) & 0xffff }
+        let sum = name.bytes.reduce(0) { ($0 &* 31 &+ Int($1)) & 0xffff }
         return GossipAddress(10, 1, UInt8(sum >> 8), UInt8(sum & 0xff), port: 7_946)
     }
 

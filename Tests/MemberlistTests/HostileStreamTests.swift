@@ -98,7 +98,7 @@ import Testing
 
     // MARK: Keys
 
-    static let keys = [16, 24, 32].compactMap { GossipKey(octets: [UInt8](repeating: UInt8($0), count: $0)) }
+    static let keys = [16, 24, 32].compactMap { GossipKey(bytes: [UInt8](repeating: UInt8($0), count: $0)) }
 
     func security(_ keys: [GossipKey], label: String = "", verifies: Bool = true, seals: Bool = true) throws
         -> GossipSecurity
@@ -241,9 +241,9 @@ import Testing
         #expect(ring.keys == [Self.keys[1]])
         #expect(throws: KeyRingError.unknownKey) { try ring.remove(Self.keys[0]) }
         for number in 0..<KeyRing.maxKeys - 1 {
-            try ring.install(try #require(GossipKey(octets: [UInt8](repeating: UInt8(100 + number), count: 16))))
+            try ring.install(try #require(GossipKey(bytes: [UInt8](repeating: UInt8(100 + number), count: 16))))
         }
         #expect(throws: KeyRingError.full(limit: KeyRing.maxKeys)) { try ring.install(Self.keys[0]) }
-        #expect([0, 15, 17, 31, 33].allSatisfy { GossipKey(octets: [UInt8](repeating: 0, count: $0)) == nil })
+        #expect([0, 15, 17, 31, 33].allSatisfy { GossipKey(bytes: [UInt8](repeating: 0, count: $0)) == nil })
     }
 }

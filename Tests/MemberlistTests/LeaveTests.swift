@@ -167,7 +167,7 @@ import Testing
         let own = fixture.gossip().compactMap { message -> ProtocolVersions? in
             if case .alive(let alive) = message, alive.node == "me" { alive.versions } else { nil }
         }
-        #expect(own.first?.octets == [1, 5, 2, 2, 5, 4])
+        #expect(own.first?.bytes == [1, 5, 2, 2, 5, 4])
     }
 
     @Test("A leave intent has the highest Lamport time, and the leave follows a second later")

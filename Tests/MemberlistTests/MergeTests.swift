@@ -95,7 +95,7 @@ import Testing
             CoreFixture.alive("z", 1, versions: ProtocolVersions(protocolMin: 0, protocolMax: 0)),
             CoreFixture.alive("z", 1, versions: ProtocolVersions(protocolMin: 3, protocolMax: 2)),
             CoreFixture.alive("z", 1, meta: [UInt8](repeating: 0, count: 513)),
-            CoreFixture.alive(NodeName(octets: [UInt8](repeating: 0x61, count: 256)), 1),
+            CoreFixture.alive(NodeName(bytes: [UInt8](repeating: 0x61, count: 256)), 1),
             CoreFixture.alive("z", 1, at: GossipAddress(1, 2, 3, 4, port: 0)),
             Alive(incarnation: 1, node: "z", address: [1, 2, 3], port: 1, meta: nil, versions: .plain),
             Alive(incarnation: 1, node: "z", address: nil, port: 1, meta: nil, versions: .plain),

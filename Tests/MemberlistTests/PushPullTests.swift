@@ -153,7 +153,7 @@ import Testing
             ([1, 5, 2, 0, 4, 0], true), ([1, 5, 2, 0, 4, 1], false), ([1, 5, 6, 0, 0, 0], false),
         ] as [([UInt8], Bool)])
     func versions(octets: [UInt8], fits: Bool) throws {
-        let versions = try #require(ProtocolVersions(octets: octets))
+        let versions = try #require(ProtocolVersions(bytes: octets))
         var fixture = CoreFixture()
         let view = Self.view(CoreFixture.node("a", 1, versions: versions), CoreFixture.node("b", 1), userState: [1])
         let effects = fixture.give(.streamRequest(.pushPull(view), stream: 1, from: Self.there))

@@ -38,7 +38,7 @@ struct SealedVectorTests {
 
     @Test("Encrypted packets match independently computed vectors", arguments: vectors)
     func sealed(count: UInt8, version: Sealing.Version, plain: String, data: String, sealed: String) throws {
-        let key = try #require(GossipKey(octets: Array(0..<count)))
+        let key = try #require(GossipKey(bytes: Array(0..<count)))
         let (plain, data) = (try octets(hex: plain), try octets(hex: data))
         var random = Counting()
         let packet = try Sealing.seal(plain, key: key, version: version, data: data, random: &random)

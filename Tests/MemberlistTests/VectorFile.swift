@@ -34,7 +34,7 @@ struct Vector: CustomTestStringConvertible, @unchecked Sendable {
         self.decoded = decoded
         isStream = json["transport"] as? String == "tcp"
         bytes = octets(hex)
-        keys = (json["keys"] as? [String] ?? []).compactMap { GossipKey(octets: octets($0)) }
+        keys = (json["keys"] as? [String] ?? []).compactMap { GossipKey(bytes: octets($0)) }
         let answered = json["stream_label"] as? String
         label = Array((answered ?? decoded["label"] as? String ?? "").utf8)
         side = answered == nil ? .dialler : .answerer
@@ -67,7 +67,7 @@ struct VectorBody {
     func name(_ name: String) -> NodeName { NodeName(fields[name] as? String ?? "") }
 
     var versions: ProtocolVersions? {
-        ProtocolVersions(octets: (fields["Vsn"] as? [NSNumber])?.compactMap { UInt8(exactly: $0.int64Value) })
+        ProtocolVersions(bytes: (fields["Vsn"] as? [NSNumber])?.compactMap { UInt8(exactly: $0.int64Value) })
     }
 
     func source() throws -> PingSource {

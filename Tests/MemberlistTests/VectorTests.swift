@@ -38,7 +38,7 @@ import Testing
             #expect(try codec.decode(bytes).messages == messages)
             if vector.encryption != nil {
                 #expect(throws: GossipWireError.self) {
-                    let other = try #require(GossipKey(octets: [UInt8](repeating: 9, count: 16)))
+                    let other = try #require(GossipKey(bytes: [UInt8](repeating: 9, count: 16)))
                     let stranger = try #require(GossipSecurity(keys: KeyRing([other]), label: vector.label))
                     return try PacketCodec(security: stranger).decode(bytes)
                 }

@@ -6,14 +6,14 @@ import Testing
 @Suite struct WirePropertyTests {
     // MARK: Generators
 
-    static func name(_ random: inout SeededRandom) -> NodeName { NodeName(octets: random.octets(upTo: 40)) }
+    static func name(_ random: inout SeededRandom) -> NodeName { NodeName(bytes: random.octets(upTo: 40)) }
 
     static func source(_ random: inout SeededRandom) -> PingSource {
         random.oneIn(3)
             ? PingSource()
             : PingSource(
                 address: random.bytes(random.oneIn(2) ? 4 : 16), port: UInt16(random.below(65_535) + 1),
-                node: NodeName(octets: random.bytes(3)))
+                node: NodeName(bytes: random.bytes(3)))
     }
 
     static func accusation(_ random: inout SeededRandom) -> Accusation {
@@ -26,7 +26,7 @@ import Testing
     }
 
     static func versions(_ random: inout SeededRandom) -> ProtocolVersions? {
-        ProtocolVersions(octets: random.bytes(6))
+        ProtocolVersions(bytes: random.bytes(6))
     }
 
     static func message(_ random: inout SeededRandom) -> Message {
@@ -76,7 +76,7 @@ import Testing
 
     static func security(_ random: inout SeededRandom) throws -> GossipSecurity {
         let keys = (0..<random.below(3)).compactMap { _ in
-            GossipKey(octets: random.bytes([16, 24, 32][random.below(3)]))
+            GossipKey(bytes: random.bytes([16, 24, 32][random.below(3)]))
         }
         return try #require(
             GossipSecurity(

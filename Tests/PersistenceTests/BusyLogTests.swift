@@ -26,17 +26,17 @@ struct BusyLogTests {
         for name in ["a", "b"] { try await kept.writer.apply([put(name)]) }
         let reader = try reader(of: directory)
         // Syncing /dev/null fails.
-        kept.keeper.disk.withLock { $0.log = OpenFile("/dev/null", creating: false) }
-        kept.keeper.syncLog()
-        await #expect(throws: RegistryError.self) { try await kept.keeper.settle() }
-        #expect(kept.keeper.failure?.contains("another program") == true)
-        #expect(kept.keeper.disk.withLock { $0.needsFullRewrite })
+        kept.persister.disk.withLock { $0.log = OpenFile("/dev/null", creating: false) }
+        kept.persister.syncLog()
+        await #expect(throws: RegistryError.self) { try await kept.persister.settle() }
+        #expect(kept.persister.failure?.contains("another program") == true)
+        #expect(kept.persister.disk.withLock { $0.needsFullRewrite })
         #expect(throws: RegistryError.self) { try kept.registry.apply([put("c")]) }
 
         try reader.execute("COMMIT")
-        try await kept.keeper.settle()
-        #expect(kept.keeper.failure == nil)
-        #expect(kept.keeper.disk.withLock { !$0.needsFullRewrite })
+        try await kept.persister.settle()
+        #expect(kept.persister.failure == nil)
+        #expect(kept.persister.disk.withLock { !$0.needsFullRewrite })
         try await kept.writer.apply([put("c")])
         #expect(try Kept(try directory.copy()).content == kept.content)
     }
@@ -47,14 +47,14 @@ struct BusyLogTests {
         let kept = try Kept(directory)
         try await kept.writer.apply([put("a")])
         let reader = try reader(of: directory)
-        try kept.keeper.disk.withLock { disk in
+        try kept.persister.disk.withLock { disk in
             let file = try #require(disk.file)
             try file.database.execute("PRAGMA busy_timeout = 10")
             #expect(throws: SQLiteError.self) { try file.database.checkpoint(truncating: true) }
             // A passive checkpoint succeeds despite the reader.
             #expect(try file.database.checkpoint(truncating: false) > 0)
         }
-        kept.keeper.close()
+        kept.persister.close()
         try reader.execute("COMMIT")
         #expect(try Kept(try directory.copy()).content == kept.content)
     }

@@ -25,7 +25,7 @@ struct ClusterWriteTests {
             try await kept.writer.apply([.put(namespace: .default, key: key("a"), value: .bytes([1]), lease: lease)])
         }
         // Only the periodic writes of a leased entry are acknowledged before they are on disk.
-        if lease != .permanent, writes > 1 { try await kept.keeper.settle() }
+        if lease != .permanent, writes > 1 { try await kept.persister.settle() }
         let again = try Kept(try directory.copy(), clock: kept.clock)
         again.registry.startReplicating()
         again.registry.merge([Self.operation("a", .delete, at: kept.clock.registryClock.now.unix - 500)])
@@ -60,7 +60,7 @@ struct ClusterWriteTests {
                 lease: .own(milliseconds: 9_000)),
         ])
         let entries = kept.content.entries
-        let paths = try (0..<2).map { _ in try kept.keeper.directory.saveDiscarded(entries) }
+        let paths = try (0..<2).map { _ in try kept.persister.directory.saveDiscarded(entries) }
         #expect(paths[0] != paths[1])
         let copy = try DataDirectory(path: paths[0]).open()
         #expect(copy.damage == nil)

@@ -81,7 +81,7 @@ struct CrashTests {
             }
             states.append(kept.content)
             if Int.random(in: 0..<3, using: &random) == 0 {
-                try await kept.keeper.settle()
+                try await kept.persister.settle()
                 acknowledged = states.count - 1
             }
         }
@@ -98,14 +98,14 @@ struct CrashTests {
         for _ in 0..<60 {
             for _ in 0..<Int.random(in: 1..<6, using: &history.random) { try await history.run(kept) }
             let acknowledged = history.acknowledged
-            let crashed = try kept.keeper.disk.withLock { _ in try directory.copy() }
+            let crashed = try kept.persister.disk.withLock { _ in try directory.copy() }
             let found = try read(crashed)
             let place = history.states.lastIndex(of: found)
             #expect(place != nil, "seed \(seed): a state that never was")
             // States may repeat, so the last match counts.
             #expect((place ?? 0) >= acknowledged, "seed \(seed): acknowledged writes are lost")
         }
-        try await kept.keeper.settle()
+        try await kept.persister.settle()
         let again = try Kept(try directory.copy(), clock: kept.clock)
         #expect(again.content == kept.content, "seed \(seed)")
         #expect(again.registry.inconsistency == nil, "seed \(seed)")
@@ -127,8 +127,8 @@ struct CrashTests {
         let directory = try TemporaryDirectory()
         let kept = try Kept(directory)
         for _ in 0..<80 { try await history.run(kept) }
-        try await kept.keeper.settle()
-        let crashed = try kept.keeper.disk.withLock { _ in try directory.copy() }
+        try await kept.persister.settle()
+        let crashed = try kept.persister.disk.withLock { _ in try directory.copy() }
         let log = try Data(contentsOf: URL(fileURLWithPath: crashed.file + "-wal"))
         for _ in 0..<60 {
             let cut = try crashed.copy()
@@ -154,7 +154,7 @@ struct CrashTests {
                         ])
                         // Between groups, the file must contain every write acknowledged so far.
                         if count % 5 == 0 {
-                            let (crashed, known) = try kept.keeper.disk.withLock { _ in
+                            let (crashed, known) = try kept.persister.disk.withLock { _ in
                                 (try directory.copy(), answered.keys.withLock { $0 }.union([name]))
                             }
                             let found = try DataDirectory(path: crashed.path).open().reading.content

@@ -20,7 +20,7 @@ struct DamageTests {
                     value: .registration(registration("web", "\(number)")), lease: .permanent)
             ])
         }
-        kept.keeper.close()
+        kept.persister.close()
         #expect(try directory.names("-wal").isEmpty)
         return directory
     }
@@ -95,7 +95,7 @@ struct DamageTests {
         for number in count / 2..<count {
             _ = try kept.registry.apply([.delete(namespace: .default, key: key("web/\(1000 + number)"))])
         }
-        kept.keeper.close()
+        kept.persister.close()
     }
 
     @Test(

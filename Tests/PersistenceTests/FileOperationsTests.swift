@@ -11,8 +11,8 @@ struct FileOperationsTests {
     func folders(path: String) throws {
         let directory = try TemporaryDirectory()
         let folder = directory.path + "/" + path
-        #expect(FileOperations.makeFolder(folder) && FileStatus(folder)?.kind == .folder)
-        #expect(FileOperations.makeFolder(folder))
+        #expect(FileOperations.makeDirectory(folder) && FileStatus(folder)?.kind == .directory)
+        #expect(FileOperations.makeDirectory(folder))
     }
 
     @Test("An existing file is never overwritten, and errno gives the reason")
@@ -22,8 +22,8 @@ struct FileOperationsTests {
         for (path, text) in [(file, "1"), (other, "2")] {
             #expect(try #require(OpenFile(path, creating: true)).replace(with: text))
         }
-        #expect(!FileOperations.makeFolder(file) && OpenFile.reason == "File exists")
-        #expect(!FileOperations.makeFolder(file + "/a/b") && OpenFile.reason == "Not a directory")
+        #expect(!FileOperations.makeDirectory(file) && OpenFile.reason == "File exists")
+        #expect(!FileOperations.makeDirectory(file + "/a/b") && OpenFile.reason == "Not a directory")
         #expect(!FileOperations.move(file, to: other) && OpenFile.reason == "File exists")
         #expect(OpenFile(other, creating: false)?.text == "2")
         FileOperations.remove(other)

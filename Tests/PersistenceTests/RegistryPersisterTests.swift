@@ -16,7 +16,7 @@ struct RegistryPersisterTests {
     func groups() async throws {
         let directory = try TemporaryDirectory()
         let kept = try Kept(directory, sync: .always)
-        let (writer, before) = (kept.writer, kept.keeper.counts)
+        let (writer, before) = (kept.writer, kept.persister.counts)
         try await withThrowingTaskGroup(of: Void.self) { group in
             for task in 0..<16 {
                 group.addTask {
@@ -25,7 +25,7 @@ struct RegistryPersisterTests {
             }
             try await group.waitForAll()
         }
-        let counts = kept.keeper.counts
+        let counts = kept.persister.counts
         #expect(counts.rows - before.rows >= 320)
         #expect(counts.groups - before.groups < 320 && counts.syncs >= counts.groups - before.groups)
         #expect(try Kept(try directory.copy()).content == kept.content)
@@ -42,7 +42,7 @@ struct RegistryPersisterTests {
             lease: .own(milliseconds: 10_000))
         try await writer.apply([leased])
         func limit(_ pages: Int64) throws {
-            try kept.keeper.disk.withLock { disk in
+            try kept.persister.disk.withLock { disk in
                 try disk.file?.database.execute("PRAGMA max_page_count = \(pages)")
             }
         }
@@ -50,9 +50,9 @@ struct RegistryPersisterTests {
         await #expect(throws: RegistryError.self) {
             try await writer.apply([put("big", [UInt8](repeating: 1, count: 50_000))])
         }
-        #expect(kept.keeper.failure?.contains("full") == true)
+        #expect(kept.persister.failure?.contains("full") == true)
         // The write is applied and will be persisted later. Repeating it returns the same error.
-        #expect(!kept.keeper.isSettled)
+        #expect(!kept.persister.isSettled)
         await #expect(throws: RegistryError.self) {
             try await writer.apply([put("big", [UInt8](repeating: 1, count: 50_000))])
         }
@@ -75,8 +75,8 @@ struct RegistryPersisterTests {
         #expect(kept.registry.expireDue() != nil)
 
         try limit(1_000_000)
-        try await kept.keeper.settle()
-        #expect(kept.keeper.failure == nil && kept.keeper.isSettled)
+        try await kept.persister.settle()
+        #expect(kept.persister.failure == nil && kept.persister.isSettled)
         try await writer.apply([put("other")])
         let again = try Kept(try directory.copy(), clock: kept.clock)
         #expect(again.content == kept.content)
@@ -87,21 +87,21 @@ struct RegistryPersisterTests {
         let directory = try TemporaryDirectory()
         let kept = try Kept(directory)
         try await kept.writer.apply([put("a")])
-        kept.keeper.keep(note: [7], of: [1])
-        try await kept.keeper.settle()
+        kept.persister.keep(note: [7], of: [1])
+        try await kept.persister.settle()
         for name in try directory.names("registry.db") {
             try FileManager.default.removeItem(atPath: directory.path + "/" + name)
         }
         if isReplaced { try Data("other".utf8).write(to: URL(fileURLWithPath: directory.file)) }
-        kept.keeper.checkFile()
-        #expect(kept.keeper.failure != nil)
+        kept.persister.checkFile()
+        #expect(kept.persister.failure != nil)
         #expect(throws: RegistryError.self) { try kept.registry.apply([put("b")]) }
-        try await kept.keeper.settle()
-        #expect(kept.keeper.failure == nil)
+        try await kept.persister.settle()
+        #expect(kept.persister.failure == nil)
         try await kept.writer.apply([put("c")])
         let again = try Kept(try directory.copy())
         #expect(again.content == kept.content)
-        #expect(again.keeper.persistedNotes == [[1]: [7]])
+        #expect(again.persister.persistedNotes == [[1]: [7]])
         #expect(try directory.names("damaged").isEmpty != isReplaced)
     }
 
@@ -112,15 +112,15 @@ struct RegistryPersisterTests {
         try await kept.writer.apply([put("a")])
         try FileManager.default.moveItem(atPath: directory.path, toPath: directory.path + "-moved")
         defer { try? FileManager.default.removeItem(atPath: directory.path + "-moved") }
-        kept.keeper.checkFile()
+        kept.persister.checkFile()
         // A group written just before the failure reports its success afterwards.
-        _ = kept.keeper.finish(kept.keeper.state.withLock { $0.begun }, nil)
-        #expect(kept.keeper.failure != nil)
+        _ = kept.persister.finish(kept.persister.state.withLock { $0.begun }, nil)
+        #expect(kept.persister.failure != nil)
         #expect(throws: RegistryError.self) { try kept.registry.apply([put("b")]) }
-        await #expect(throws: RegistryError.self) { try await kept.keeper.settle() }
-        #expect(kept.keeper.failure != nil)
+        await #expect(throws: RegistryError.self) { try await kept.persister.settle() }
+        #expect(kept.persister.failure != nil)
         try FileManager.default.moveItem(atPath: directory.path + "-moved", toPath: directory.path)
-        try await kept.keeper.settle()
+        try await kept.persister.settle()
         try await kept.writer.apply([put("b")])
         #expect(try Kept(try directory.copy()).content == kept.content)
     }
@@ -133,14 +133,14 @@ struct RegistryPersisterTests {
             $0.maxJournalEntries = 50
         }
         for count in 0..<10 { _ = try kept.registry.apply([put("n\(count)")]) }
-        #expect(!kept.keeper.hasRoom)
+        #expect(!kept.persister.hasRoom)
         try await kept.writer.apply([put("waits")])
-        #expect(kept.keeper.counts.waitsForRoom == 1 && kept.keeper.counts.waiting == 0)
+        #expect(kept.persister.counts.waitsForRoom == 1 && kept.persister.counts.waiting == 0)
         for count in 0..<200 { _ = try kept.registry.apply([put("m\(count)")]) }
-        #expect(kept.keeper.counts.waiting <= 50)
+        #expect(kept.persister.counts.waiting <= 50)
         // The discarded journal records still count as pending.
-        #expect(!kept.keeper.hasRoom)
-        try await kept.keeper.settle()
+        #expect(!kept.persister.hasRoom)
+        try await kept.persister.settle()
         #expect(try Kept(try directory.copy()).content == kept.content)
     }
 
@@ -159,15 +159,15 @@ struct RegistryPersisterTests {
             }
         }
         for number in 0..<40 { kept.registry.merge(removals(number..<number + 1)) }
-        #expect(!kept.keeper.hasRoom && kept.registry.journalCount == 40)
+        #expect(!kept.persister.hasRoom && kept.registry.journalCount == 40)
         for number in 40..<500 {
             kept.registry.merge(removals(number..<number + 1))
             #expect(kept.registry.journalCount <= 50)
             #expect(kept.registry.state.withLock { $0.core.tombstones.news?.count ?? 0 } <= 50)
         }
-        #expect(!kept.keeper.hasRoom)
-        try await kept.keeper.settle()
-        #expect(kept.keeper.hasRoom)
+        #expect(!kept.persister.hasRoom)
+        try await kept.persister.settle()
+        #expect(kept.persister.hasRoom)
         #expect(try Kept(try directory.copy()).content == kept.content)
         #expect(kept.content.tombstones.count == 500)
     }
@@ -178,18 +178,18 @@ struct RegistryPersisterTests {
         let kept = try Kept(directory)
         for name in ["a", "b", "c"] { try await kept.writer.apply([put(name)]) }
         let lease = try await kept.writer.grantLease(id: nil, milliseconds: 5000)
-        try kept.keeper.disk.withLock { disk in
+        try kept.persister.disk.withLock { disk in
             // Simulate writes that never reached the disk.
             try disk.file?.database.execute("DELETE FROM entries; DELETE FROM leases")
             // Syncing /dev/null always fails.
             disk.log = OpenFile("/dev/null", creating: false)
         }
-        kept.keeper.syncLog()
-        #expect(kept.keeper.failure?.contains("cannot sync") == true)
+        kept.persister.syncLog()
+        #expect(kept.persister.failure?.contains("cannot sync") == true)
         #expect(throws: RegistryError.self) { try kept.registry.apply([put("d")]) }
-        try await kept.keeper.settle()
-        #expect(kept.keeper.failure == nil)
-        #expect(kept.keeper.disk.withLock { !$0.needsFullRewrite })
+        try await kept.persister.settle()
+        #expect(kept.persister.failure == nil)
+        #expect(kept.persister.disk.withLock { !$0.needsFullRewrite })
         let again = try Kept(try directory.copy())
         #expect(again.content == kept.content)
         #expect(again.content.entries.count == 3 && again.registry.lease(lease.id) != nil)
@@ -201,10 +201,10 @@ struct RegistryPersisterTests {
         let kept = try Kept(directory)
         try await kept.writer.apply([put("a")])
         try FileManager.default.removeItem(atPath: directory.file + "-wal")
-        kept.keeper.disk.withLock { $0.log = nil }
+        kept.persister.disk.withLock { $0.log = nil }
         await #expect(throws: RegistryError.self) { try await kept.writer.apply([put("b")]) }
-        #expect(kept.keeper.failure?.contains("log") == true)
-        try await kept.keeper.settle()
+        #expect(kept.persister.failure?.contains("log") == true)
+        try await kept.persister.settle()
         try await kept.writer.apply([put("c")])
         #expect(try Kept(try directory.copy()).content == kept.content)
     }
@@ -221,7 +221,7 @@ struct RegistryPersisterTests {
             namespace: .default, key: key("web/1"), value: .registration(registration("web", "1")),
             lease: .own(milliseconds: 10_000))
         try await kept.writer.apply([leased])
-        try kept.keeper.disk.withLock { disk in
+        try kept.persister.disk.withLock { disk in
             try disk.file?.database.execute("PRAGMA max_page_count = 1")
         }
         await #expect(throws: RegistryError.self) {
@@ -235,10 +235,10 @@ struct RegistryPersisterTests {
         try await kept.writer.renew(namespace: .default, id: "1")
         kept.clock.advance(milliseconds: 10_000)
         #expect(kept.registry.expireDue() != nil)
-        try kept.keeper.disk.withLock { disk in
+        try kept.persister.disk.withLock { disk in
             try disk.file?.database.execute("PRAGMA max_page_count = 1000000")
         }
-        try await kept.keeper.settle()
+        try await kept.persister.settle()
         try await kept.writer.apply([leased])
         #expect(try Kept(try directory.copy()).start.facts.reserved > kept.registry.revision)
     }
@@ -256,15 +256,15 @@ struct RegistryPersisterTests {
                 try await kept.writer.apply([put("k\(count)", [UInt8](repeating: byte, count: 6000))])
             }
             // The checkpoint runs between groups, so wait for one more.
-            try await kept.keeper.settle()
+            try await kept.persister.settle()
         }
         try await write(1)
-        #expect(kept.keeper.counts.logBytes > 200_000)
-        #expect(kept.keeper.disk.withLock { $0.hasWarnedOfLog })
+        #expect(kept.persister.counts.logBytes > 200_000)
+        #expect(kept.persister.disk.withLock { $0.hasWarnedOfLog })
         try reader.execute("COMMIT")
         try await write(2)
-        #expect(kept.keeper.counts.logBytes < 200_000)
-        #expect(kept.keeper.disk.withLock { !$0.hasWarnedOfLog })
+        #expect(kept.persister.counts.logBytes < 200_000)
+        #expect(kept.persister.disk.withLock { !$0.hasWarnedOfLog })
         #expect(try Kept(try directory.copy()).content == kept.content)
     }
 
@@ -272,12 +272,12 @@ struct RegistryPersisterTests {
     func end() async throws {
         let directory = try TemporaryDirectory()
         let kept = try Kept(directory)
-        let task = Task { await kept.keeper.run() }
+        let task = Task { await kept.persister.run() }
         _ = try kept.registry.apply([put("a")])
         task.cancel()
         await task.value
         #expect(try directory.names("-wal").isEmpty)
-        await #expect(throws: RegistryError.self) { try await kept.keeper.settle() }
+        await #expect(throws: RegistryError.self) { try await kept.persister.settle() }
         #expect(try Kept(try directory.copy()).content == kept.content)
     }
 
@@ -285,10 +285,10 @@ struct RegistryPersisterTests {
     func background() async throws {
         let directory = try TemporaryDirectory()
         let kept = try Kept(directory) { $0.syncInterval = .milliseconds(200) }
-        let task = Task { await kept.keeper.run() }
-        let before = kept.keeper.counts
+        let task = Task { await kept.persister.run() }
+        let before = kept.persister.counts
         _ = try kept.registry.apply([put("a")])
-        while kept.keeper.counts.rows == before.rows || kept.keeper.counts.syncs == before.syncs {
+        while kept.persister.counts.rows == before.rows || kept.persister.counts.syncs == before.syncs {
             try await Task.sleep(for: .milliseconds(10))
         }
         #expect(try Kept(try directory.copy()).content == kept.content)

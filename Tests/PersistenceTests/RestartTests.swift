@@ -70,7 +70,7 @@ struct RestartTests {
                     })
             }
             _ = try kept.registry.apply((0..<5).map { .delete(namespace: .default, key: key("s\($0)/i\($0)")) })
-            kept.keeper.close()
+            kept.persister.close()
             before = kept.content
         }
         if turned > 0 {
@@ -169,7 +169,7 @@ struct RestartTests {
         #expect(again.registry.expireDue() == nil)
         clock.advance(milliseconds: 200)
         #expect(again.registry.expireDue() != nil)
-        try await again.keeper.settle()
+        try await again.persister.settle()
         let last = try Kept(try second.copy(), clock: clock)
         #expect(last.content.entries.isEmpty && last.content.tombstones.count == 1)
     }
@@ -186,7 +186,7 @@ struct RestartTests {
                 .put(namespace: .default, key: key("a"), value: .bytes([1]), lease: .permanent)
             ])
         }
-        try await kept.keeper.settle()
+        try await kept.persister.settle()
         let again = try Kept(try directory.copy())
         #expect(again.start.facts.reserved > kept.registry.revision)
         #expect(again.start.facts.node == "a" && again.start.facts.layout == Kept.layout)
@@ -209,7 +209,7 @@ struct RestartTests {
         let entry = try #require(again.registry.entry(namespace: .default, key: key("l")))
         #expect(entry.version > old)
         #expect(again.registry.leaseInfo(of: entry)?.ownerNode == "b")
-        try await again.keeper.settle()
+        try await again.persister.settle()
         #expect(try Kept(try second.copy(), node: "b").content == again.content)
     }
 
@@ -233,7 +233,7 @@ struct RestartTests {
                     id: LeaseID(501), milliseconds: 8_000, isShared: true, isSuspended: false, ownerNode: "z")),
             RemoteOperation(namespace: .default, key: key("gone"), version: version(6, .delete), value: nil),
         ])
-        try await kept.keeper.settle()
+        try await kept.persister.settle()
         let again = try Kept(try directory.copy(), clock: clock)
         #expect(again.content == kept.content)
         #expect(again.registry.context().origins[9] == kept.registry.context().origins[9])
@@ -261,7 +261,7 @@ struct RestartTests {
         _ = middle.registry.expireDue()
         #expect(middle.content.tombstones.isEmpty)
         _ = kept.registry.expireDue()
-        try await kept.keeper.settle()
+        try await kept.persister.settle()
         let last = try Kept(try directory.copy(), clock: clock, limits: limits)
         #expect(last.content.tombstones.isEmpty)
         #expect(last.registry.state.withLock { $0.core.tombstones.floors } == [3: 2])
@@ -282,7 +282,7 @@ struct RestartTests {
                     ownerNode: "z"))
         }
         kept.registry.merge([operation("a", 1), operation("b", 2)])
-        try await kept.keeper.settle()
+        try await kept.persister.settle()
         // A reset session from a peer that has seen both and has only the second.
         kept.registry.startReplicating()
         let rows = [SyncOrigin(origin: 9, head: 2, gaps: [], floor: 0)]
@@ -290,7 +290,7 @@ struct RestartTests {
         (page.opening, page.live, page.end) = (.reset(rows), [DotRange(origin: 9, sequences: 2...2)], .complete(rows))
         var session = kept.registry.beginSession()
         try kept.registry.receive(page, in: &session)
-        try await kept.keeper.settle()
+        try await kept.persister.settle()
         let again = try Kept(try directory.copy(), clock: kept.clock)
         #expect(again.content == kept.content)
         #expect(again.content.entries.map(\.key) == [key("b")] && again.content.tombstones.isEmpty)
@@ -302,7 +302,7 @@ struct RestartTests {
         let clock = VirtualClock()
         let kept = try Kept(directory, clock: clock)
         _ = kept.registry.agrees(with: kept.registry.summary())
-        try await kept.keeper.settle()
+        try await kept.persister.settle()
         #expect(kept.registry.takeIsolation() == nil)
         let soon = try Kept(try directory.copy(), clock: clock)
         #expect(soon.registry.takeIsolation() == nil)

@@ -59,12 +59,12 @@ struct RevisionTests {
                             namespace: .default, key: key("web/\(name)"),
                             value: .registration(registration("web", name, port: random.below(3))), lease: .permanent)
                     ])
-                case 4: try await kept.keeper.settle()
+                case 4: try await kept.persister.settle()
                 default: _ = try? kept.registry.apply([Self.put(name, UInt8(random.below(3)))])
                 }
             }
             (before, last) = (try Self.told(kept.registry, after: start), kept.registry.revision)
-            kept.keeper.close()
+            kept.persister.close()
         }
     }
 
@@ -92,7 +92,7 @@ struct RevisionTests {
         let (directory, clock) = (try TemporaryDirectory(), VirtualClock())
         func live(_ value: UInt8) async throws -> Int64 {
             let kept = try Kept(directory, clock: clock)
-            defer { kept.keeper.close() }
+            defer { kept.persister.close() }
             return try await kept.writer.apply([Self.put("a", value)]).revision
         }
         let first = try await live(1)
@@ -122,7 +122,7 @@ struct RevisionTests {
         do {
             let kept = try Kept(directory, clock: clock)
             last = try await kept.writer.apply([Self.put("a", 1)]).revision
-            kept.keeper.close()
+            kept.persister.close()
         }
         try SQLiteDatabase(path: directory.file, creating: false).execute("UPDATE history SET after = after + 1")
         let again = try Kept(directory, clock: clock)
@@ -137,7 +137,7 @@ struct RevisionTests {
         do {
             let kept = try Kept(other, clock: clock)
             for value in 1...5 as ClosedRange<UInt8> { try await kept.writer.apply([Self.put("b", value)]) }
-            kept.keeper.close()
+            kept.persister.close()
         }
         let (start, last): (Int64, Int64)
         let told: [String]
@@ -149,12 +149,12 @@ struct RevisionTests {
                 try FileManager.default.removeItem(atPath: directory.path + "/" + name)
             }
             try FileManager.default.copyItem(atPath: other.file, toPath: directory.file)
-            kept.keeper.checkFile()
-            try await kept.keeper.settle()
+            kept.persister.checkFile()
+            try await kept.persister.settle()
             try await kept.writer.apply([Self.put("a", 2)])
             told = try Self.told(kept.registry, after: start)
             last = kept.registry.revision
-            kept.keeper.close()
+            kept.persister.close()
         }
         let again = try Kept(directory, clock: clock).registry
         #expect(try Self.told(again, after: start) == told && again.revision == last)
@@ -169,7 +169,7 @@ struct RevisionTests {
             kept.registry.beginRevisions(at: 1, mark: 9)
             try await kept.writer.apply([Self.put("a", 0)])
             crashed = try directory.copy()
-            kept.keeper.close()
+            kept.persister.close()
         }
         let again = try Kept(isCrash ? crashed : directory, clock: clock).registry
         for value in 1...100 as ClosedRange<UInt8> {
@@ -191,10 +191,10 @@ struct RevisionTests {
             for _ in 0..<3 { for name in ["a", "b"] { _ = try kept.registry.apply([Self.put(name, 1)]) } }
             for round in 0..<120 {
                 for _ in 0..<50 { _ = try kept.registry.apply([Self.put("b", 1)]) }
-                if round % 10 == 0 { try await kept.keeper.settle() }
+                if round % 10 == 0 { try await kept.persister.settle() }
             }
             expected = revisions(kept.registry)
-            kept.keeper.close()
+            kept.persister.close()
         }
         #expect(expected.map(\.puts) == [3, 6_003])
         let rows = try SQLiteDatabase(path: directory.file, creating: false).integer("SELECT sum(count) FROM history")
@@ -207,12 +207,12 @@ struct RevisionTests {
     func notes() async throws {
         let directory = try TemporaryDirectory()
         let kept = try Kept(directory)
-        for number in 0..<3 as Range<UInt8> { kept.keeper.keep(note: [number], of: [number, 0]) }
-        try await kept.keeper.settle()
-        kept.keeper.keep(note: nil, of: [1, 0])
-        kept.keeper.keep(note: [9], of: [2, 0])
-        try await kept.keeper.settle()
-        #expect(try Kept(try directory.copy()).keeper.persistedNotes == [[0, 0]: [0], [2, 0]: [9]])
+        for number in 0..<3 as Range<UInt8> { kept.persister.keep(note: [number], of: [number, 0]) }
+        try await kept.persister.settle()
+        kept.persister.keep(note: nil, of: [1, 0])
+        kept.persister.keep(note: [9], of: [2, 0])
+        try await kept.persister.settle()
+        #expect(try Kept(try directory.copy()).persister.persistedNotes == [[0, 0]: [0], [2, 0]: [9]])
     }
 
     @Test("A format 1 file is upgraded, and revisions continue above its reservation")
@@ -254,7 +254,7 @@ struct RevisionTests {
             #expect(revisions.created > 900_000_000_000 && revisions.puts == 1)
             last = kept.registry.revision
             #expect(kept.registry.canFollow(fromRevision: last))
-            kept.keeper.close()
+            kept.persister.close()
         }
         let again = try Kept(directory).registry
         #expect(again.revision == last)

@@ -61,7 +61,7 @@ struct Kept {
             try DataDirectory(path: directory.path), registry: registry, layout: Self.layout, settings: settings,
             logger: logger)
         try keeper.reserve()
-        (self.registry, self.keeper, self.start, self.clock) = (registry, keeper, start, clock)
+        (self.registry, self.persister, self.start, self.clock) = (registry, keeper, start, clock)
     }
 
     var writer: DurableWriter { DurableWriter(registry: registry, durability: keeper) }

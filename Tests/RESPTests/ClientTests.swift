@@ -11,7 +11,7 @@ import Testing
     private static let master = "%1\r\n+role\r\n+master\r\n"
 
     private func configuration(_ servers: ScriptedServer...) -> RESPConfiguration {
-        var configuration = RESPConfiguration(place: .servers(servers.map(\.server)))
+        var configuration = RESPConfiguration(topology: .servers(servers.map(\.server)))
         configuration.pauses.first = 1
         return configuration
     }

@@ -79,7 +79,7 @@ import Testing
     ])
     func aReplyHasBounds(wire: String, name: String) {
         var limits = RESPLimits()
-        (limits.depth, limits.values, limits.octets, limits.lineBytes) = (2, 8, 20, 30)
+        (limits.depth, limits.values, limits.maxBytes, limits.lineBytes) = (2, 8, 20, 30)
         #expect { try read(Array(wire.utf8), limits) } throws: {
             if case .beyondLimit(name, _) = $0 as? RESPParseError { true } else { false }
         }
@@ -108,7 +108,7 @@ import Testing
     @Test func anyInputIsParsedOrRejected() throws {
         var random = SeededRandom(test: #function)
         var limits = RESPLimits()
-        (limits.depth, limits.values, limits.octets, limits.lineBytes) = (4, 50, 200, 40)
+        (limits.depth, limits.values, limits.maxBytes, limits.lineBytes) = (4, 50, 200, 40)
         func outcome(_ octets: [UInt8], pieces: Int) -> Result<[RESPValue], RESPParseError> {
             Result { () throws(RESPParseError) in try read(octets, pieces: pieces, limits) }
         }

@@ -50,7 +50,7 @@ import Testing
             ], isSentinel: true)
         let admin = try await sentinel.probe(isSentinel: true)
         try await admin.call("AUTH events")
-        let place = RESPConfiguration.Place.sentinels([sentinel.server], master: "registry")
+        let place = RESPConfiguration.Topology.sentinels([sentinel.server], master: "registry")
         let subscriber = try RedisFixture(place) {
             $0.server.sentinelCredentials = .init(password: "events")
             $0.server.pollInterval = .milliseconds(Self.never)
@@ -76,7 +76,7 @@ import Testing
         let master = try await RedisProcess(["requirepass shared"])
         let sentinel = try await RedisProcess(
             ["sentinel monitor registry 127.0.0.1 \(master.port) 1", "requirepass shared"], isSentinel: true)
-        let place = RESPConfiguration.Place.sentinels([sentinel.server], master: "registry")
+        let place = RESPConfiguration.Topology.sentinels([sentinel.server], master: "registry")
         try await RedisFixture(place) { $0.server.credentials = .init(password: "shared") }.untilLive()
         let wrong = try RedisFixture(place) { $0.server.credentials = .init(password: "other") }
         try await wrong.until("the refusal") {

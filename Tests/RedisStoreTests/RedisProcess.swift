@@ -57,7 +57,7 @@ final class RedisProcess: Sendable {
         credentials: RESPConfiguration.Credentials? = nil, isSentinel: Bool = false,
         secure: (@Sendable (any Channel, String) throws -> Void)? = nil
     ) async throws -> RedisProbe {
-        var configuration = RESPConfiguration(place: .servers([server]), credentials: credentials)
+        var configuration = RESPConfiguration(topology: .servers([server]), credentials: credentials)
         configuration.secure = secure
         // Allow for a heavily loaded machine.
         configuration.connectTimeout = .seconds(20)

@@ -73,7 +73,7 @@ struct FileVariantTests {
         let error = #expect(throws: UserError.self) {
             try SettingsFile(path: "f", bytes: Array("node: a".utf8) + [0xe4])
         }
-        #expect(error?.place == "f:1: node: is not valid UTF-8")
+        #expect(error?.summary == "f:1: node: is not valid UTF-8")
     }
 
     @Test("NAME=VALUE lists may be mappings")
@@ -105,7 +105,7 @@ struct FileVariantTests {
             var yaml = "auth: jwt\ngossip: 127.0.0.1:0\n"
             for (name, text) in texts { yaml += "\(name): \(try write(encodings(text)[index], name, in: folder))\n" }
             let settings = try settings(yaml)
-            #expect(try SecretFile(place: "", path: folder.path + "/jwt-secret-file").read() == Array("secret".utf8))
+            #expect(try SecretFile(location: "", path: folder.path + "/jwt-secret-file").read() == Array("secret".utf8))
             #expect(settings.gossip?.keys.fromFile.count == 1 && settings.gossip?.keys.passphrase == "correct horse")
             #expect(settings.http.tls != nil && settings.warnings.isEmpty)
         }

@@ -237,7 +237,7 @@ struct GossipSettingsTests {
             try await RegdnsProcess.run(["keygen", "gossip"]).output.trimmingCharacters(in: .newlines),
         ]
         #expect(keys[0] != keys[1])
-        for key in keys { #expect(try GossipKey(base64: key).octets.count == 32) }
+        for key in keys { #expect(try GossipKey(base64: key).bytes.count == 32) }
     }
 
     @Test("keygen token generates a URL-safe token")

@@ -35,11 +35,11 @@ import Testing
             "OTEL_TRACES_SAMPLER_ARG": "0.25",
         ]
         let choice = try #require(try choice(variables))
-        #expect(choice.addresses.place == "http://127.0.0.1:4318" && choice.addresses.servers.first?.prefix == "")
+        #expect(choice.addresses.originsText == "http://127.0.0.1:4318" && choice.addresses.servers.first?.prefix == "")
         #expect(choice.service == "names" && choice.sample == 0.25)
         let other = try #require(
             try self.choice(variables, ["traces": ["http://[::1]:1/otlp"], "traces-sample": ["1"]]))
-        #expect(other.addresses.place == "http://[::1]:1" && other.addresses.servers.first?.prefix == "/otlp")
+        #expect(other.addresses.originsText == "http://[::1]:1" && other.addresses.servers.first?.prefix == "/otlp")
         #expect(other.sample == 1)
         #expect(try self.choice(variables, ["traces": ["off"]]) == nil)
         // An unparsable argument is ignored, because it may be meant for another sampler.

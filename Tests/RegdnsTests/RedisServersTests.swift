@@ -32,7 +32,7 @@ struct RedisServersTests {
         ] as [(String, [String], String?, Int, String?)])
     func addresses(text: String, servers: [String], master: String?, database: Int, login: String?) throws {
         let found = try self.servers(text)
-        switch found.place {
+        switch found.topology {
         case .servers(let list): #expect(list.map(\.description) == servers && master == nil)
         case .sentinels(let list, let name): #expect(list.map(\.description) == servers && name == master)
         }
@@ -79,7 +79,7 @@ struct RedisServersTests {
             Issue.record("\(settings.store)")
             return
         }
-        #expect(servers.place == .servers([.init(host: "10.0.0.1", port: 6379)]))
+        #expect(servers.topology == .servers([.init(host: "10.0.0.1", port: 6379)]))
         #expect(servers.credentials == .init(password: "pw"))
         #expect(settings.warnings == ["ETCD_USERNAME has no effect: the store is redis"])
     }

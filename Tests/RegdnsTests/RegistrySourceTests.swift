@@ -111,7 +111,7 @@ struct RegistrySourceTests {
         let client = ServerClient(
             server: try ServerURL(there.http), token: nil,
             tls: try CertificateFiles(
-                authorities: .init(place: "test", path: authority.certificate), certificate: nil, key: nil,
+                authorities: .init(location: "test", path: authority.certificate), certificate: nil, key: nil,
                 flags: ("", "")
             ).clientTLS())
         let body = #"{"ID":"a","Name":"web","Address":"10.0.0.1","Port":80}"#

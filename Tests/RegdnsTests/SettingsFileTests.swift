@@ -117,7 +117,7 @@ struct SettingsFileTests {
         #expect {
             try Self.read(text)
         } throws: { error in
-            let place = (error as? UserError)?.place
+            let place = (error as? UserError)?.summary
             #expect(place == expected)
             return place == expected
         }

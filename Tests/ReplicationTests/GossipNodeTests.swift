@@ -6,8 +6,8 @@ import Testing
 
 @Suite("GossipNode")
 struct GossipNodeTests {
-    static let key = GossipKey(octets: [UInt8](0..<16))
-    static let otherKey = GossipKey(octets: [UInt8](repeating: 7, count: 32))
+    static let key = GossipKey(bytes: [UInt8](0..<16))
+    static let otherKey = GossipKey(bytes: [UInt8](repeating: 7, count: 32))
 
     enum Wrapping: String, CaseIterable, Sendable {
         case plain, sealed, labelled, uncompressed, serf
@@ -128,7 +128,7 @@ struct GossipNodeTests {
             for (number, step) in steps.enumerated() {
                 for node in nodes {
                     try await node.node.change(step)
-                    try await node.node.update(meta: [UInt8(number), node.name.octets.last ?? 0])
+                    try await node.node.update(meta: [UInt8(number), node.name.bytes.last ?? 0])
                     for other in nodes {
                         try await other.wait("step \(number) of \(node.name)") { members in
                             members.contains { $0.name == node.name && $0.meta.first == UInt8(number) }

@@ -36,7 +36,7 @@ struct KeyTests {
             cluster == "blue"
             ? try Self.passphrase.get()
             : try PassphraseKey(passphrase: Array("correct horse".utf8), cluster: cluster)
-        for (epoch, key) in keys { #expect(hex(passphrase.key(epoch: epoch).octets) == key, "epoch \(epoch)") }
+        for (epoch, key) in keys { #expect(hex(passphrase.key(epoch: epoch).bytes) == key, "epoch \(epoch)") }
         #expect(throws: KeyMaterialError.emptyPassphrase) { try PassphraseKey(passphrase: [], cluster: cluster) }
     }
 
@@ -46,7 +46,7 @@ struct KeyTests {
         "Key fingerprints are stable",
         arguments: [(16, "c4f33eb3d3211944"), (32, "9484428663011c89")] as [(UInt8, String)])
     func fingerprints(count: UInt8, fingerprint: String) throws {
-        #expect(try #require(GossipKey(octets: Array(0..<count))).fingerprint == fingerprint)
+        #expect(try #require(GossipKey(bytes: Array(0..<count))).fingerprint == fingerprint)
     }
 
     @Test("Keys are loaded from flags, files and a passphrase, in that order")
@@ -100,7 +100,7 @@ struct KeyTests {
 
     @Test("The first key is the primary, and out-of-order rotation steps are rejected")
     func chain() throws {
-        let keys = try (0..<20).map { try #require(GossipKey(octets: [UInt8](repeating: UInt8($0), count: 16))) }
+        let keys = try (0..<20).map { try #require(GossipKey(bytes: [UInt8](repeating: UInt8($0), count: 16))) }
         let passphrase = try Self.passphrase.get()
         var chain = KeyChain()
         #expect(chain.isEmpty && chain.ring.isEmpty)
@@ -133,7 +133,7 @@ struct KeyTests {
             ("# ours\n\n  \(thirtyTwo)  # primary\r\n\(sixteen)\n", [thirtyTwo, sixteen], nil),
             ("", [], .noKeys), ("# nothing\n", [], .noKeys), ("[]", [], .noKeys),
             ("[1]", [], .badJSON), ("[\"a\"", [], .badJSON),
-            ("\(sixteen)\n!!\n", [], .notBase64(place: 2)), ("AAEC\n", [], .badLength(place: 1, octets: 3)),
+            ("\(sixteen)\n!!\n", [], .notBase64(position: 2)), ("AAEC\n", [], .badLength(position: 1, byteCount: 3)),
             (String(repeating: "\(sixteen)\n", count: 17), [], .tooMany(limit: 16)),
         ] as [(String, [String], KeyMaterialError?)])
     func files(text: String, keys: [String], wanted: KeyMaterialError?) {

@@ -37,7 +37,7 @@ struct KeyWarningTests {
         var environment = GossipEnvironment()
         environment.logger = Logger(label: "test") { _ in notes }
         return try await TestNode.start(name, environment: environment) { settings in
-            settings.keys = KeyChain(keys: [key.flatMap { GossipKey(octets: $0) }].compactMap { $0 })
+            settings.keys = KeyChain(keys: [key.flatMap { GossipKey(bytes: $0) }].compactMap { $0 })
         }
     }
 

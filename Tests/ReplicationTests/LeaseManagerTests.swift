@@ -42,7 +42,7 @@ struct LeaseManagerTests {
 
     @Test("Heartbeats are batched every 250 ms, retried after 250, 500 and 1000 ms, and adopted after 2 s")
     func repeats() {
-        var keeper = Self.keeper()
+        var keeper = Self.leaseManager()
         _ = keeper.step(.tick, now: Self.moment(0))
         #expect(keeper.step(Self.heartbeat(1, ownerNode: "b", at: 100), now: Self.moment(100)).isEmpty)
         _ = keeper.step(Self.heartbeat(1, ownerNode: "b", at: 150), now: Self.moment(150))
@@ -78,7 +78,7 @@ struct LeaseManagerTests {
         arguments: [(4_000, 3_900, true), (4_000, 9_000, false), (2_000, 2_900, true), (30_000, 9_000, true)],
         Place.allCases)
     func heartbeatsBeforeStandstill(_ times: (length: Int64, standstill: Int64, isAdopted: Bool), place: Place) throws {
-        var keeper = Self.keeper(["a", "b"])
+        var keeper = Self.leaseManager(["a", "b"])
         let leases = [Self.lease(1, ownerNode: "b", length: times.length)]
         let later = Self.moment(times.standstill)
         let effects: [LeaseEffect]
@@ -98,7 +98,7 @@ struct LeaseManagerTests {
 
     @Test("A response stops the retries, and refused leases are adopted after a sync with the responder")
     func answers() throws {
-        var keeper = Self.keeper()
+        var keeper = Self.leaseManager()
         _ = keeper.step(Self.heartbeat(1, ownerNode: "b"), now: Self.moment(0))
         _ = keeper.step(Self.heartbeat(2, ownerNode: "b"), now: Self.moment(0))
         let (batch, _) = try #require(Self.batches(keeper.step(.tick, now: Self.moment(0))).first)
@@ -117,7 +117,7 @@ struct LeaseManagerTests {
     func stewardOfHeartbeat() throws {
         let successor = try #require(Rendezvous.successor(of: "gone", among: ["a", "b", "c"]))
         for node in ["a", "b", "c"] {
-            var keeper = Self.keeper(node: node)
+            var keeper = Self.leaseManager(node: node)
             let effects = keeper.step(Self.heartbeat(1, ownerNode: "gone"), now: Self.moment(0))
             if node == successor {
                 #expect(effects == [.adopt([LeaseID(1)], syncWith: nil)])
@@ -162,7 +162,7 @@ struct LeaseManagerTests {
     @Test("A successor expires each lease after its full duration plus the grace period")
     func takeover() throws {
         let successor = try #require(Rendezvous.successor(of: "d", among: ["a", "b", "c"]))
-        var keeper = Self.keeper(["a", "b", "c", "d"], node: successor)
+        var keeper = Self.leaseManager(["a", "b", "c", "d"], node: successor)
         var leases = [
             Self.lease(1, ownerNode: "d"), Self.lease(2, ownerNode: "d", length: 4000),
             Self.lease(3, ownerNode: "d", isSuspended: true), Self.lease(4, ownerNode: "a", length: 1000),
@@ -188,7 +188,7 @@ struct LeaseManagerTests {
     @Test("A successor expires nothing once the owner returns")
     func homeBack() throws {
         let successor = try #require(Rendezvous.successor(of: "d", among: ["a", "b", "c"]))
-        var keeper = Self.keeper(["a", "b", "c", "d"], node: successor)
+        var keeper = Self.leaseManager(["a", "b", "c", "d"], node: successor)
         let leases = [Self.lease(1, ownerNode: "d")]
         _ = keeper.step(.members(["a", "b", "c"]), now: Self.moment(0), leases)
         _ = keeper.step(.members(["a", "b", "c", "d"]), now: Self.moment(10), leases)
@@ -201,12 +201,12 @@ struct LeaseManagerTests {
     func handover() throws {
         let others = ["a", "b", "c"]
         let successor = try #require(Rendezvous.successor(of: "d", among: others))
-        var leaving = Self.keeper(others + ["d"], node: "d")
+        var leaving = Self.leaseManager(others + ["d"], node: "d")
         let leases =
             (1...150).map { Self.lease(Int64($0), ownerNode: "d", length: 1000) }
             + [Self.lease(200, ownerNode: "d", isSuspended: true)]
         let effects = leaving.step(.leaving, now: Self.moment(0), leases)
-        var keeper = Self.keeper(others + ["d"], node: successor)
+        var keeper = Self.leaseManager(others + ["d"], node: successor)
         var told = 0
         for effect in effects {
             guard case .send(let frame, to: successor) = effect, case .handover(let handed) = frame.body else {
@@ -229,7 +229,7 @@ struct LeaseManagerTests {
     func handoverOfFormerLife(goneAt: Int64) throws {
         let others = ["a", "b", "c"]
         let successor = try #require(Rendezvous.successor(of: "d", among: others))
-        var keeper = Self.keeper(others + ["d"], node: successor)
+        var keeper = Self.leaseManager(others + ["d"], node: successor)
         let handed = [Handover(id: LeaseID(1), remainingMilliseconds: 1000)]
         _ = keeper.step(.handover(handed, from: "d"), now: Self.moment(0))
         let leases = [Self.lease(1, ownerNode: "d", length: 8000)]
@@ -268,14 +268,14 @@ struct LeaseManagerTests {
 
     @Test("A lone node sends no handover")
     func leavesAlone() {
-        var keeper = Self.keeper(["a"])
+        var keeper = Self.leaseManager(["a"])
         #expect(keeper.step(.leaving, now: Self.moment(0), [Self.lease(1, ownerNode: "a")]).isEmpty)
     }
 
     @Test("After a stall, owned leases are extended first and a successor restarts its deadlines")
     func pause() throws {
         let successor = try #require(Rendezvous.successor(of: "d", among: ["a", "b", "c"]))
-        var keeper = Self.keeper(["a", "b", "c", "d"], node: successor)
+        var keeper = Self.leaseManager(["a", "b", "c", "d"], node: successor)
         let leases = [Self.lease(1, ownerNode: "d", length: 1000)]
         _ = keeper.step(.members(["a", "b", "c"]), now: Self.moment(0), leases)
         _ = keeper.step(.tick, now: Self.moment(0), leases)

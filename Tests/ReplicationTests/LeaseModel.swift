@@ -112,7 +112,7 @@ final class LeaseModel {
             layout: layout, node: node.name, origin: random.next(), limits: limits, clock: node.clock.registryClock)
         node.registry.startReplicating()
         node.registry.startForwarding()
-        node.keeper = LeaseManager(LeaseManagerSettings(node: node.name))
+        node.leaseManager = LeaseManager(LeaseManagerSettings(node: node.name))
     }
 
     // MARK: Running
@@ -313,7 +313,7 @@ final class LeaseModel {
     }
 
     func feed(_ event: LeaseEvent, to index: Int) throws {
-        let effects = nodes[index].keeper.step(
+        let effects = nodes[index].leaseManager.step(
             event, now: nodes[index].clock.registryClock.now, book: nodes[index].registry)
         for effect in effects { try perform(effect, at: index) }
     }

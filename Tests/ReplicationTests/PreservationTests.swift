@@ -6,7 +6,7 @@ import Testing
 /// Tests when overdue leases are preserved, for how long, and how they finally expire.
 struct PreservationTests {
     private static func keeper(_ members: [String] = ["a", "b", "c"], node: String? = nil) -> LeaseManager {
-        LeaseManagerTests.keeper(members, node: node ?? members[0], preservation: Preservation())
+        LeaseManagerTests.leaseManager(members, node: node ?? members[0], preservation: Preservation())
     }
 
     private static func moment(_ milliseconds: Int64) -> Moment { LeaseManagerTests.moment(milliseconds) }
@@ -22,7 +22,7 @@ struct PreservationTests {
 
     @Test("Owned leases are preserved when many are overdue, and expire when few are")
     func preservesOwn() {
-        var keeper = Self.keeper()
+        var keeper = Self.leaseManager()
         let many = LeaseEvent.due(Self.due(1...16), ownCount: 100)
         #expect(Self.ended(keeper.step(many, now: Self.moment(0))).isEmpty)
         #expect(keeper.counts.preserved == 16)
@@ -30,17 +30,17 @@ struct PreservationTests {
         let few = LeaseEvent.due(Self.due(1...2), ownCount: 100)
         #expect(Self.ended(keeper.step(few, now: Self.moment(30_000))).isEmpty)
         #expect(Self.ended(keeper.step(few, now: Self.moment(61_000))) == [LeaseID(1), LeaseID(2)])
-        var other = Self.keeper()
+        var other = Self.leaseManager()
         let share = LeaseEvent.due(Self.due(1...15), ownCount: 100)
         #expect(Self.ended(other.step(share, now: Self.moment(0))) == (1...15).map { LeaseID($0) })
-        var small = Self.keeper()
+        var small = Self.leaseManager()
         let five = LeaseEvent.due(Self.due(1...5), ownCount: 5)
         #expect(Self.ended(small.step(five, now: Self.moment(0))) == (1...5).map { LeaseID($0) })
     }
 
     @Test("After an hour, preserved leases expire at the per-service rate, except the last of a service")
     func preservedForLong() {
-        var keeper = Self.keeper()
+        var keeper = Self.leaseManager()
         let all = Self.due(1...1, service: "lonely", of: 1) + Self.due(2...41, service: "s", of: 40)
         #expect(Self.ended(keeper.step(.due(all, ownCount: 41), now: Self.moment(0))).isEmpty)
         #expect(Self.ended(keeper.step(.due(all, ownCount: 41), now: Self.moment(3_599_999))).isEmpty)
@@ -51,7 +51,7 @@ struct PreservationTests {
         let next = keeper.step(.due(rest, ownCount: 35), now: Self.moment(3_660_000))
         #expect(Self.ended(next) == (8...12).map { LeaseID($0) })
         let last = Self.due(1...1, service: "lonely", of: 1) + Self.due(41...41, service: "s", of: 1)
-        var small = Self.keeper()
+        var small = Self.leaseManager()
         _ = small.step(.due(all, ownCount: 41), now: Self.moment(0))
         _ = small.step(.due(all, ownCount: 41), now: Self.moment(3_600_000))
         #expect(Self.ended(small.step(.due(last, ownCount: 2), now: Self.moment(3_600_001))).isEmpty)
@@ -59,7 +59,7 @@ struct PreservationTests {
 
     @Test("Only a percentage of a service's instances expires per minute")
     func serviceRate() {
-        var keeper = Self.keeper()
+        var keeper = Self.leaseManager()
         let first = LeaseEvent.due(Self.due(1...60, service: "s", of: 100), ownCount: 1000)
         #expect(Self.ended(keeper.step(first, now: Self.moment(0))) == (1...15).map { LeaseID($0) })
         let second = LeaseEvent.due(Self.due(16...60, service: "s", of: 85), ownCount: 1000)
@@ -69,21 +69,21 @@ struct PreservationTests {
 
     @Test("A lease with several instances expires as a whole, and all of them count towards the rate")
     func instancesOfOneLease() {
-        var keeper = Self.keeper()
+        var keeper = Self.leaseManager()
         var leases = Self.due(1...4, service: "s", of: 20)
         for index in leases.indices { leases[index].instances = 3 }
         let event = LeaseEvent.due(leases, ownCount: 1000)
         #expect(
             Self.ended(keeper.step(event, now: Self.moment(0))) == [LeaseID(1)], "a second one would make six of five")
         for index in leases.indices { leases[index].instances = 9 }
-        var other = Self.keeper()
+        var other = Self.leaseManager()
         let long = LeaseEvent.due(leases, ownCount: 1000)
         #expect(Self.ended(other.step(long, now: Self.moment(0))) == [LeaseID(1)])
     }
 
     @Test("A lease is marked and counted as preserved only once")
     func keptOnce() {
-        var keeper = Self.keeper()
+        var keeper = Self.leaseManager()
         var leases = Self.due(1...7)
         let kept = keeper.step(.due(leases, ownCount: 10), now: Self.moment(0))
         #expect(kept == [.preserve((1...7).map { LeaseID($0) }, of: "a")])
@@ -102,7 +102,7 @@ struct PreservationTests {
 
     @Test("Leases that come due one at a time do not end preservation")
     func staggered() {
-        var keeper = Self.keeper()
+        var keeper = Self.leaseManager()
         // Twenty leases become overdue within a second. The first five are below the threshold.
         for id in 1...20 as ClosedRange<Int64> {
             let event = LeaseEvent.due(Self.due(id...id), ownCount: 20, preservedCount: max(0, Int(id) - 6))
@@ -121,7 +121,7 @@ struct PreservationTests {
 
     @Test("Preservation ends when clients return, even with nothing due, and the next one starts afresh")
     func pauseEnds() {
-        var keeper = Self.keeper()
+        var keeper = Self.leaseManager()
         _ = keeper.step(.due(Self.due(1...16), ownCount: 16), now: Self.moment(0))
         #expect(keeper.preserves)
         _ = keeper.step(.due([], ownCount: 16), now: Self.moment(59_999))
@@ -137,7 +137,7 @@ struct PreservationTests {
     @Test("When many members disappear, their leases are preserved until members return or an hour passes")
     func preservesOrphans() {
         let members = (0..<10).map { "n\($0)" }
-        var keeper = Self.keeper(members)
+        var keeper = Self.leaseManager(members)
         _ = keeper.step(.members(Array(members[..<6])), now: Self.moment(0))
         #expect(keeper.preserves)
         let due = Self.due(1...3)
@@ -157,20 +157,20 @@ struct PreservationTests {
         #expect(!healed.preserves)
         #expect(end(&healed, 700_000) == ids)
         // Three of ten do not exceed 30 %, and neither do four that disappear in different windows.
-        var other = Self.keeper(members)
+        var other = Self.leaseManager(members)
         _ = other.step(.members(Array(members[..<7])), now: Self.moment(0))
         #expect(end(&other, 1000) == ids)
         _ = other.step(.members(Array(members[..<6])), now: Self.moment(60_000))
         #expect(!other.preserves)
         // A member that disappears twice counts once.
-        var flapping = Self.keeper(Array(members[..<5]))
+        var flapping = Self.leaseManager(Array(members[..<5]))
         for time in 0..<4 {
             let count = time.isMultiple(of: 2) ? 4 : 5
             _ = flapping.step(.members(Array(members[..<count])), now: Self.moment(Int64(time) * 1_000))
         }
         #expect(!flapping.preserves)
         // A node that loses all peers preserves their leases for an hour.
-        var alone = Self.keeper(["n0", "n9"])
+        var alone = Self.leaseManager(["n0", "n9"])
         _ = alone.step(.members(["n0"]), now: Self.moment(0))
         #expect(end(&alone, 1000).isEmpty)
         #expect(end(&alone, 600_000).isEmpty)
@@ -180,7 +180,7 @@ struct PreservationTests {
     @Test("A successor stops preserving an owner's leases when the owner returns")
     func homeBack() throws {
         let successor = try #require(Rendezvous.successor(of: "d", among: ["a", "b"]))
-        var keeper = Self.keeper(["a", "b", "d"], node: successor)
+        var keeper = Self.leaseManager(["a", "b", "d"], node: successor)
         let leases = [LeaseManagerTests.lease(1, ownerNode: "d", length: 1_000)]
         _ = keeper.step(.members(["a", "b"]), now: Self.moment(0), leases)
         #expect(keeper.step(.tick, now: Self.moment(11_000), leases).contains(.preserve([LeaseID(1)], of: "d")))
@@ -199,12 +199,12 @@ struct PreservationTests {
         try net.run(milliseconds: 11_000)
         #expect(registry.counts().instances == 7)
         #expect(registry.deadlines.preservedCount == 7)
-        #expect(net[0].replicator.keeper.counts.preserved == 7)
+        #expect(net[0].replicator.leaseManager.counts.preserved == 7)
         try net.run(milliseconds: 100_000)
         #expect(registry.deadlines.preservedCount == 7, "a minute later no less")
         for index in 0..<7 { try registry.renew(namespace: .default, id: "i\(index)") }
         #expect(registry.deadlines.preservedCount == 0)
         try net.run(milliseconds: 100)
-        #expect(net[0].replicator.keeper.preserves == false)
+        #expect(net[0].replicator.leaseManager.preserves == false)
     }
 }

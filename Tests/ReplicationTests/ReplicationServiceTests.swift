@@ -114,7 +114,7 @@ struct ReplicationServiceTests {
 
     @Test("Three nodes replicate writes and continue when one leaves", arguments: [true, false])
     func three(isSealed: Bool) async throws {
-        let key = isSealed ? GossipKey(octets: [UInt8](repeating: 7, count: 32)) : nil
+        let key = isSealed ? GossipKey(bytes: [UInt8](repeating: 7, count: 32)) : nil
         let first = try await ReplicatedNode.start("n1", expectsPeers: false, key: key)
         for number in 0..<500 { try first.put("before\(number)") }
         #expect(first.service.status.phase == .ready)
@@ -163,7 +163,7 @@ struct ReplicationServiceTests {
             (twin.node.address, .other), (foreign.node.address, .other), (first.node.address, .nobody),
             (gone.node.address, .nobody), (own.node.address, .itself),
         ] as [(GossipAddress, Namesake)] {
-            let found = await own.service.namesake(at: address, on: own.node, patience: 5_000)
+            let found = await own.service.namesake(at: address, on: own.node, timeout: 5_000)
             #expect(found == expected, "\(address)")
         }
         #expect(own.service.nameClaim == nil)

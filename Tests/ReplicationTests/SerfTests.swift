@@ -10,8 +10,8 @@ import Testing
 /// push/pull more often, so that missed gossip does not take 30 s to repair.
 @Suite("serf interoperability")
 struct SerfTests {
-    static let key = GossipKey(octets: [UInt8](0..<32))
-    static let nextKey = GossipKey(octets: [UInt8](repeating: 0x5a, count: 32))
+    static let key = GossipKey(bytes: [UInt8](0..<32))
+    static let nextKey = GossipKey(bytes: [UInt8](repeating: 0x5a, count: 32))
 
     /// Runs both clusters concurrently, because most of the time is spent waiting.
     @Test("Joins, pauses, kills, leaves, metadata and key rotation work with and without encryption")

@@ -12,7 +12,7 @@ struct SyncStreamTests {
     enum Wrapping: String, CaseIterable, Sendable {
         case plain, sealed, labelled
 
-        static let key = GossipKey(octets: (0..<32).map { UInt8($0) })
+        static let key = GossipKey(bytes: (0..<32).map { UInt8($0) })
 
         func apply(_ options: inout SyncNode.Options) {
             let wrapping = self
@@ -122,7 +122,7 @@ struct SyncStreamTests {
         try await withSyncNodes(2, Wrapping.sealed.apply) { nodes in
             let (a, b) = (nodes[0], nodes[1])
             let old = KeyChain.Source.key(try #require(Wrapping.key))
-            let new = KeyChain.Source.key(try #require(GossipKey(octets: [UInt8](repeating: 7, count: 16))))
+            let new = KeyChain.Source.key(try #require(GossipKey(bytes: [UInt8](repeating: 7, count: 16))))
             try a.put(0..<2_000)
             var changed = 0
             func exchange() async throws {

@@ -40,7 +40,7 @@ struct YAMLReaderTests {
     }
 
     @Test("Values and keys have their line and column")
-    func places() throws {
+    func locations() throws {
         let root = try #require(try read("a:\n  - x\n  -  {k: v}\n"))
         guard case .map(let members) = root.content, case .list(let values)? = members.first?.value.content,
             case .map(let inner)? = values.last?.content
@@ -48,10 +48,10 @@ struct YAMLReaderTests {
             Issue.record("\(root)")
             return
         }
-        #expect(root.place == YAMLLocation(line: 1, column: 1))
-        #expect(values.map(\.place) == [YAMLLocation(line: 2, column: 5), YAMLLocation(line: 3, column: 6)])
-        #expect(inner.map(\.place) == [YAMLLocation(line: 3, column: 7)])
-        #expect(inner.map(\.value.place) == [YAMLLocation(line: 3, column: 10)])
+        #expect(root.location == YAMLLocation(line: 1, column: 1))
+        #expect(values.map(\.location) == [YAMLLocation(line: 2, column: 5), YAMLLocation(line: 3, column: 6)])
+        #expect(inner.map(\.location) == [YAMLLocation(line: 3, column: 7)])
+        #expect(inner.map(\.value.location) == [YAMLLocation(line: 3, column: 10)])
     }
 
     /// Each line expands to nine copies of the previous one.
@@ -81,7 +81,9 @@ struct YAMLReaderTests {
             (laughs, 7, 10, "has more than 1048576 values after expanding aliases"),
         ])
     func errors(text: String, line: Int, column: Int, reason: String) {
-        #expect(throws: YAMLError(place: YAMLLocation(line: line, column: column), reason: reason)) { try read(text) }
+        #expect(throws: YAMLError(location: YAMLLocation(line: line, column: column), reason: reason)) {
+            try read(text)
+        }
     }
 
     @Test("Limits are enforced exactly")
@@ -91,7 +93,7 @@ struct YAMLReaderTests {
         #expect(try read("a: [1, 2]", limits) != nil)
         #expect(throws: YAMLError.self) { try read("a: [1, 2, 3]", limits) }
         limits = YAMLLimits()
-        limits.octets = 4
+        limits.maxBytes = 4
         #expect(try read("a: 1", limits) != nil)
         #expect(throws: YAMLError.self) { try read("a: 12", limits) }
         limits = YAMLLimits()
@@ -115,8 +117,8 @@ struct YAMLReaderTests {
             do throws(YAMLError) {
                 _ = try YAMLReader.read(octets)
             } catch {
-                #expect(error.place.line >= 1 && error.place.column >= 1, "\(random.seed): \(octets)")
-                #expect(error.place.line <= octets.count + 1, "\(random.seed): \(octets)")
+                #expect(error.location.line >= 1 && error.location.column >= 1, "\(random.seed): \(octets)")
+                #expect(error.location.line <= octets.count + 1, "\(random.seed): \(octets)")
             }
         }
     }

@@ -62,7 +62,7 @@ package struct AccessConfiguration: Sendable {
         var lines: [String] = []
         func warnIfSet(_ setting: Setting<String>, _ why: String) {
             guard values.value(setting) != nil else { return }
-            lines.append("\(values.place(setting.spec.name)) has no effect: --auth is \(why)")
+            lines.append("\(values.location(of: setting.spec.name)) has no effect: --auth is \(why)")
         }
         if !modes.contains("jwt") {
             warnIfSet(AccessSettings.jwtSecretFile, "not jwt")
@@ -77,7 +77,8 @@ package struct AccessConfiguration: Sendable {
         if let index = modes.firstIndex(of: "trusted"), index < modes.count - 1 {
             let others = modes[(index + 1)...].joined(separator: ", ")
             lines.append(
-                "\(values.place("auth")): trusted accepts every token, so \(others) is never tried; put trusted last")
+                "\(values.location(of: "auth")): trusted accepts every token, so \(others) is never tried; put trusted last"
+            )
         }
         return lines
     }
@@ -94,7 +95,7 @@ package struct AccessConfiguration: Sendable {
         let what = isTrusting ? "accepts any token" : "has no authentication"
         return listeners.flatMap { name, endpoints in
             endpoints.filter { !$0.isLoopback }.map { endpoint in
-                "\(values.place(name)) \(endpoint) \(what): anyone who can connect can change or delete "
+                "\(values.location(of: name)) \(endpoint) \(what): anyone who can connect can change or delete "
                     + "any registration; use --auth jwt, listen on 127.0.0.1, or restrict access with a firewall"
             }
         }
@@ -109,7 +110,7 @@ package struct AccessConfiguration: Sendable {
             !values.isFromDropInVariable(HTTPSettings.http.spec)
         else { return }
         throw UserError(
-            what: values.place("http") + " \(open)",
+            what: values.location(of: "http") + " \(open)",
             why: "with --auth none, anyone on the network could change registrations",
             remedy: "use --auth jwt, listen on 127.0.0.1, or add --insecure to allow this")
     }

@@ -21,7 +21,7 @@ package struct TokenFiles: Sendable {
             issuer: values.value(AccessSettings.jwtIssuer), audiences: values.list(AccessSettings.jwtAudience))
         guard secret != nil || keys != nil else {
             throw UserError(
-                what: values.place("auth") + " jwt", why: "no key is configured to verify tokens",
+                what: values.location(of: "auth") + " jwt", why: "no key is configured to verify tokens",
                 remedy: "add --jwt-secret-file or --jwt-key-file")
         }
         _ = try read()
@@ -45,6 +45,6 @@ package struct TokenFiles: Sendable {
                 (error as? TextFile.ReadError)?.why ?? "cannot be read", "a readable PEM or JWKS file"
             )
         }
-        throw UserError(what: "\(file.place) \(file.path)", why: why, remedy: "expected \(expected)")
+        throw UserError(what: "\(file.location) \(file.path)", why: why, remedy: "expected \(expected)")
     }
 }

@@ -27,7 +27,7 @@ struct UserFileLocation: Sendable {
             why = (error as? TextFile.ReadError)?.why ?? "cannot be read"
         }
         throw UserError(
-            what: "\(file.place) \(file.path)", why: why,
+            what: "\(file.location) \(file.path)", why: why,
             remedy: "specify a file with one user per line, as written by 'regdns keygen user'")
     }
 }

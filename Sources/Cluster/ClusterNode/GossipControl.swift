@@ -1,27 +1,27 @@
-import HTTPAdmin
+package import HTTPAdmin
 import HTTPServer
-import Memberlist
+package import Memberlist
 import RegistryStore
-import Replication
+package import Replication
 
 /// The replication operations behind the cluster API.
-protocol ReplicationControl: Sendable {
+package protocol ReplicationControl: Sendable {
     func sync() async throws(ClusterError) -> ClusterSync
     func verify() async throws(ClusterError) -> ClusterVerification
-    func preserves() async throws(ClusterError) -> Bool
-    func preserve(_ isOn: Bool) async throws(ClusterError)
+    package func preserves() async throws(ClusterError) -> Bool
+    package func preserve(_ isOn: Bool) async throws(ClusterError)
 }
 
 /// Implements the cluster API on top of the gossip node.
-struct GossipControl: ClusterControl {
-    let service: GossipService
-    let data: any ReplicationControl
+package struct GossipControl: ClusterControl {
+    package let service: GossipService
+    package let data: any ReplicationControl
 
     private var node: GossipNode { service.node }
 
     // MARK: Members
 
-    func members() async throws(ClusterError) -> [ClusterMember] {
+    package func members() async throws(ClusterError) -> [ClusterMember] {
         let view = try await view()
         return view.members.map { member in
             var shown = ClusterMember(member, now: view.now, unixNow: service.clock.unixMilliseconds())
@@ -32,7 +32,7 @@ struct GossipControl: ClusterControl {
         }
     }
 
-    func join(_ addresses: [String]) async throws(ClusterError) -> ClusterJoin {
+    package func join(_ addresses: [String]) async throws(ClusterError) -> ClusterJoin {
         var targets: [GossipAddress] = []
         for text in addresses {
             // An invalid address and one that does not resolve produce the same error.
@@ -54,9 +54,9 @@ struct GossipControl: ClusterControl {
             isMember: wasMember || !joined.isEmpty)
     }
 
-    func leave() async throws(ClusterError) { try await service.leave() }
+    package func leave() async throws(ClusterError) { try await service.leave() }
 
-    func forceLeave(_ name: String) async throws(ClusterError) {
+    package func forceLeave(_ name: String) async throws(ClusterError) {
         guard service.phase == .joined else { throw .left }
         let name = NodeName(name)
         let view = try await view()
@@ -67,7 +67,7 @@ struct GossipControl: ClusterControl {
         try await perform { node throws(GossipNodeError) in try await node.forceLeave(name) }
     }
 
-    func events() async throws(ClusterError) -> any AsyncSequence<ClusterEvent, Never> & Sendable {
+    package func events() async throws(ClusterError) -> any AsyncSequence<ClusterEvent, Never> & Sendable {
         let clock = service.clock
         let events = try await perform { node throws(GossipNodeError) in try await node.events() }
         return events.compactMap { event in
@@ -77,19 +77,19 @@ struct GossipControl: ClusterControl {
 
     // MARK: Keys
 
-    func keys() async throws(ClusterError) -> ClusterKeys {
+    package func keys() async throws(ClusterError) -> ClusterKeys {
         let chain = try await view().keys
-        let keys = chain.sources.enumerated().map { place, source in
+        let keys = chain.sources.enumerated().map { index, source in
             let kind: ClusterKeys.Key.Kind = if case .key = source { .key } else { .passphrase }
             return ClusterKeys.Key(
-                kind: kind, fingerprint: KeyChain.fingerprint(of: source), isPrimary: place == 0)
+                kind: kind, fingerprint: KeyChain.fingerprint(of: source), isPrimary: index == 0)
         }
         return ClusterKeys(keys: keys, epoch: chain.epoch, loss: service.keyManager.loss(of: chain))
     }
 
     /// Each rotation step is refused until all members have completed the previous one. Otherwise they could not
     /// decrypt each other's gossip.
-    func changeKeys(_ change: ClusterKeyChange) async throws(ClusterError) {
+    package func changeKeys(_ change: ClusterKeyChange) async throws(ClusterError) {
         guard service.keyManager.begin() else {
             throw .unavailable("another gossip key change is in progress; try again in a few seconds")
         }
@@ -118,7 +118,7 @@ struct GossipControl: ClusterControl {
         try await perform { _ throws(GossipNodeError) in try await service.advertiseTags() }
     }
 
-    func rotateKeys() async throws(ClusterError) -> UInt32 {
+    package func rotateKeys() async throws(ClusterError) -> UInt32 {
         let view = try await view()
         guard case .passphrase? = view.keys.sources.first else {
             throw .refused("the primary key is not derived from a passphrase; use 'regdns keys rotate' to replace it")
@@ -136,7 +136,7 @@ struct GossipControl: ClusterControl {
     }
 
     private func source(_ octets: [UInt8]) throws(ClusterError) -> KeyChain.Source {
-        guard let key = GossipKey(octets: octets) else {
+        guard let key = GossipKey(bytes: octets) else {
             throw .invalid(field: "key", value: nil, expected: "16, 24 or 32 bytes in base64")
         }
         return .key(key)
@@ -144,16 +144,16 @@ struct GossipControl: ClusterControl {
 
     // MARK: Replication
 
-    func sync() async throws(ClusterError) -> ClusterSync {
+    package func sync() async throws(ClusterError) -> ClusterSync {
         var sync = try await data.sync()
         let view = try await view()
         sync.queues += [("gossip_messages", view.queue.messages), ("gossip_user_messages", view.userQueue.messages)]
         return sync
     }
 
-    func verify() async throws(ClusterError) -> ClusterVerification { try await data.verify() }
-    func preserves() async throws(ClusterError) -> Bool { try await data.preserves() }
-    func preserve(_ isOn: Bool) async throws(ClusterError) { try await data.preserve(isOn) }
+    package func verify() async throws(ClusterError) -> ClusterVerification { try await data.verify() }
+    package func preserves() async throws(ClusterError) -> Bool { try await data.preserves() }
+    package func preserve(_ isOn: Bool) async throws(ClusterError) { try await data.preserve(isOn) }
 
     // MARK: Gossip node
 
@@ -170,7 +170,7 @@ struct GossipControl: ClusterControl {
 
 extension GossipNode {
     /// Runs an operation on the node and converts its errors to `ClusterError`.
-    func perform<Value: Sendable>(
+    package func perform<Value: Sendable>(
         _ operation: (GossipNode) async throws(GossipNodeError) -> Value
     ) async throws(ClusterError) -> Value {
         do throws(GossipNodeError) {
@@ -182,7 +182,7 @@ extension GossipNode {
 }
 
 extension ClusterError {
-    init(_ error: GossipNodeError) {
+    package init(_ error: GossipNodeError) {
         switch error {
         case .stopped: self = .unavailable("the server is shutting down")
         case .unknownMember(let name): self = .unknownMember("\(name)")
@@ -196,7 +196,7 @@ extension ClusterMember {
     /// - Parameters:
     ///   - now: The current time on the clock of `Member.since`.
     ///   - unixNow: The same instant as Unix time.
-    init(_ member: Member, now: Milliseconds, unixNow: Milliseconds) {
+    package init(_ member: Member, now: Milliseconds, unixNow: Milliseconds) {
         let state: State =
             switch member.state {
             case .alive: .alive
@@ -223,7 +223,7 @@ extension ClusterMember {
 
 extension ClusterEvent {
     /// Returns nil for events that are not about membership.
-    init?(_ event: GossipEvent, now: Milliseconds, unixNow: Milliseconds) {
+    package init?(_ event: GossipEvent, now: Milliseconds, unixNow: Milliseconds) {
         func of(_ name: String, _ member: Member, _ detail: String = "") -> ClusterEvent {
             ClusterEvent(
                 name: name, member: ClusterMember(member, now: now, unixNow: unixNow), node: "\(member.name)",

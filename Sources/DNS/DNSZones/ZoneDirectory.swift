@@ -46,7 +46,7 @@ struct ZoneDirectory: Sendable {
     }
 
     private static func names(_ path: String, _ settingName: String) throws(UserError) -> [String] {
-        if let kind = FileStatus(path)?.kind, kind != .folder {
+        if let kind = FileStatus(path)?.kind, kind != .directory {
             throw UserError(
                 what: "\(settingName) \(path)", why: "is not a directory",
                 remedy: "pass a directory, or use --zone NAME=\(path) for a single file")
@@ -108,7 +108,7 @@ struct ZoneDirectory: Sendable {
     private func containsZone(_ file: String) -> Bool {
         guard FileStatus(file)?.kind == .file, let file = OpenFile(file, creating: false) else { return false }
         var decoder = TextDecoder(invalidBytes: .keep)
-        guard let text = try? decoder.decode(chunk: file.beginning(octets: Self.inspectedBytes), isLast: false) else {
+        guard let text = try? decoder.decode(chunk: file.readPrefix(count: Self.inspectedBytes), isLast: false) else {
             return false
         }
         return ZoneFileParser.apex(text, origin: .root) != nil

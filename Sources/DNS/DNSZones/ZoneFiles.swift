@@ -51,7 +51,7 @@ package final class ZoneFiles: Service, ServerPart {
     /// The current problems with the zone files.
     private var problems: [String] {
         let state = state.withLock { $0 }
-        var all = state.directoryError.map { ["\($0.place); still serving the previously loaded zones"] } ?? []
+        var all = state.directoryError.map { ["\($0.summary); still serving the previously loaded zones"] } ?? []
         all += state.warnings.map(\.line)
         all += state.selection.problems.sorted { $0.key < $1.key }.map(\.value.description)
         guard all.count > Self.maxListedProblems else { return all }
@@ -194,7 +194,7 @@ package final class ZoneFiles: Service, ServerPart {
             return state
         }
         if let error = next.directoryError, error != old.directoryError {
-            logger.error("\(error.place); still serving the previously loaded zones")
+            logger.error("\(error.summary); still serving the previously loaded zones")
         }
         for warning in next.warnings where !old.warnings.contains(warning) {
             logger.warning("\(warning.line)")

@@ -12,13 +12,13 @@ package struct ZoneLocations: Sendable {
 
     package init(_ values: SettingValues) throws(UserError) {
         directory = values.value(ZoneSettings.zones)
-        directorySetting = values.place("zones")
+        directorySetting = values.location(of: "zones")
         named = values.list(ZoneSettings.zone)
         var files: [OwnerName: String] = [:]
         for entry in named {
             guard let other = files.updateValue(entry.file, forKey: entry.zone) else { continue }
             throw UserError(
-                what: values.place("zone"), why: "zone \(entry.zone) has two files, \(other) and \(entry.file)",
+                what: values.location(of: "zone"), why: "zone \(entry.zone) has two files, \(other) and \(entry.file)",
                 remedy: "pass one file per zone")
         }
     }

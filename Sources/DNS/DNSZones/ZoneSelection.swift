@@ -13,7 +13,7 @@ struct ZoneSelection: Sendable {
         /// The consequence for clients.
         var effect: String
 
-        var description: String { PlainText.oneLine("\(error.place); \(effect)") }
+        var description: String { PlainText.oneLine("\(error.summary); \(effect)") }
     }
 
     private(set) var zones: [ZoneSource: ZoneFile] = [:]

@@ -16,7 +16,7 @@ package struct DockerClient: Sendable {
     package init(_ origin: HTTPOrigin, tls: ClientTLS?) {
         self.origin = origin
         agent = HTTPAgent(
-            origin, tls: tls, settings: HTTPAgent.Settings(maxIdleConnections: 8, bodyMax: Self.maxResponseBytes))
+            origin, tls: tls, settings: HTTPAgent.Settings(maxIdleConnections: 8, maxBodyBytes: Self.maxResponseBytes))
     }
 
     /// Creates a client for a single command. It connects to the engine in `DOCKER_HOST`, or to the local socket if the

@@ -91,13 +91,13 @@ package struct DockerSourceConfiguration: Sendable {
             key: DockerSettings.key)
         guard let origin = DockerClient.origin(text, isSecure: files.first != nil) else {
             throw UserError(
-                what: values.place(DockerSettings.engine.spec.name),
+                what: values.location(of: DockerSettings.engine.spec.name),
                 why: "\(PlainText.quoted(text)) is not a valid Docker engine address",
                 remedy: "use unix:///var/run/docker.sock or tcp://HOST:PORT")
         }
         if !origin.isSecure, let file = files.first {
             throw UserError(
-                what: "\(file.place) \(file.path)", why: "the connection to \(origin) does not use TLS",
+                what: "\(file.location) \(file.path)", why: "the connection to \(origin) does not use TLS",
                 remedy: "use a tcp://HOST:PORT address, or remove this setting")
         }
         self.origin = origin
@@ -119,7 +119,7 @@ package struct DockerSourceConfiguration: Sendable {
             tags = try TagTemplate(CatalogSettings.text(DockerSettings.tags, values) ?? "")
         } catch {
             throw UserError(
-                what: values.place(DockerSettings.tags.spec.name), why: "the template \(error.why)",
+                what: values.location(of: DockerSettings.tags.spec.name), why: "the template \(error.why)",
                 remedy: "use comma-separated tags with placeholders such as {{.Config.Hostname}}")
         }
         hostAddress = try Self.address(DockerSettings.hostAddress, values)
@@ -129,7 +129,7 @@ package struct DockerSourceConfiguration: Sendable {
         relist = try Self.time(DockerSettings.relist, values) ?? 600_000
         guard renewal < lease else {
             throw UserError(
-                what: values.place(DockerSettings.renewal.spec.name),
+                what: values.location(of: DockerSettings.renewal.spec.name),
                 why: "leases would expire before they are renewed",
                 remedy: "use a value below --\(DockerSettings.lease.spec.name) (\(lease / 1000) seconds)")
         }
@@ -143,7 +143,7 @@ package struct DockerSourceConfiguration: Sendable {
         guard let text = CatalogSettings.text(setting, values) else { return nil }
         guard IPNetwork.parse(text) != nil, !text.contains("/") else {
             throw UserError(
-                what: values.place(setting.spec.name), why: "\(PlainText.quoted(text)) is not an IP address",
+                what: values.location(of: setting.spec.name), why: "\(PlainText.quoted(text)) is not an IP address",
                 remedy: "use an address such as 10.0.0.1")
         }
         return text
@@ -154,7 +154,7 @@ package struct DockerSourceConfiguration: Sendable {
         guard let seconds = values.value(setting) else { return nil }
         guard seconds > 0 else {
             throw UserError(
-                what: values.place(setting.spec.name), why: "must not be 0", remedy: "use 1 second or more")
+                what: values.location(of: setting.spec.name), why: "must not be 0", remedy: "use 1 second or more")
         }
         return Int64(seconds) * 1000
     }

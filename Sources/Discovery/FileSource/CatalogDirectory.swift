@@ -79,7 +79,7 @@ final class CatalogDirectory: CatalogSource {
     }
 
     private static func names(_ path: String) throws(CatalogError) -> [String] {
-        if let kind = FileStatus(path)?.kind, kind != .folder { throw CatalogError("is not a directory") }
+        if let kind = FileStatus(path)?.kind, kind != .directory { throw CatalogError("is not a directory") }
         do {
             return try FileManager.default.contentsOfDirectory(atPath: path).sorted()
         } catch {

@@ -131,28 +131,28 @@ struct CatalogFile: Hashable, Sendable {
 
     private static func yaml(_ bytes: [UInt8], _ ignored: inout IgnoredFields) throws(ParseError) -> [FileEntry] {
         var limits = YAMLLimits()
-        limits.octets = max(limits.octets, bytes.count)
-        limits.values = limits.octets
+        limits.maxBytes = max(limits.maxBytes, bytes.count)
+        limits.values = limits.maxBytes
         let root: YAMLValue?
         do throws(YAMLError) {
             root = try YAMLReader.read(bytes, limits: limits)
         } catch {
-            throw ParseError(location: error.place.text, reason: error.reason)
+            throw ParseError(location: error.location.text, reason: error.reason)
         }
         guard case .map(let members)? = root?.content,
             let list = members.last(where: { JSONText.matches($0.key, field: "instances") })
         else {
             let reason = #"missing field "instances", expected "instances:" followed by a list"#
-            throw ParseError(location: root?.place.text, reason: reason)
+            throw ParseError(location: root?.location.text, reason: reason)
         }
         for member in members where member.key != list.key && !member.definesAnchor {
-            ignored.addTopLevel(member.key, at: member.place.text)
+            ignored.addTopLevel(member.key, at: member.location.text)
         }
         if list.value.isNothing { return [] }
         guard case .list(let entries) = list.value.content else {
-            throw ParseError(location: list.value.place.text, reason: "instances: expected a list")
+            throw ParseError(location: list.value.location.text, reason: "instances: expected a list")
         }
-        return entries.map { FileEntry(value: $0.json, location: $0.place.text, isYAML: true) }
+        return entries.map { FileEntry(value: $0.json, location: $0.location.text, isYAML: true) }
     }
 }
 

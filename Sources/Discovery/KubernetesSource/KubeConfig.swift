@@ -4,7 +4,7 @@ import YAML
 struct KubeConfig: Hashable, Sendable {
     struct ParseError: Error, Hashable, Sendable {
         /// The 1-based line and column; nil if the error concerns the whole file.
-        let place: String?
+        let location: String?
         let reason: String
     }
 
@@ -44,27 +44,27 @@ struct KubeConfig: Hashable, Sendable {
         do throws(YAMLError) {
             root = try YAMLReader.read(bytes)
         } catch {
-            throw ParseError(place: error.place.text, reason: error.reason)
+            throw ParseError(location: error.location.text, reason: error.reason)
         }
         guard let root, let current = root["current-context"]?.text else {
-            throw ParseError(place: nil, reason: "current-context is not set")
+            throw ParseError(location: nil, reason: "current-context is not set")
         }
         let context = try root.named(current, in: "contexts", "context")
         guard let cluster = context["cluster"]?.text else {
-            throw ParseError(place: context.place.text, reason: "context \(current) has no cluster")
+            throw ParseError(location: context.location.text, reason: "context \(current) has no cluster")
         }
         let server = try root.named(cluster, in: "clusters", "cluster")
         guard let url = server["server"]?.text else {
-            throw ParseError(place: server.place.text, reason: "cluster \(cluster) has no server")
+            throw ParseError(location: server.location.text, reason: "cluster \(cluster) has no server")
         }
         if let word = server["insecure-skip-tls-verify"], word.text == "true" {
             throw ParseError(
-                place: word.place.text,
+                location: word.location.text,
                 reason: "insecure-skip-tls-verify is not supported; set certificate-authority instead")
         }
         if let proxy = server["proxy-url"], proxy.text != nil {
             throw ParseError(
-                place: proxy.place.text,
+                location: proxy.location.text,
                 reason: "proxy-url is not supported; remove it to connect directly, or go through 'kubectl proxy'")
         }
         self.server = url
@@ -82,9 +82,9 @@ struct KubeConfig: Hashable, Sendable {
         impersonation = try Self.impersonation(of: user)
         guard token == nil, certificate == nil, !hasOwnToken else { return }
         for way in ["exec", "auth-provider", "username"] {
-            guard let place = user[way]?.place else { continue }
+            guard let location = user[way]?.location else { continue }
             throw ParseError(
-                place: place.text,
+                location: location.text,
                 reason: "user \(name) logs in with \(way), which is not supported; "
                     + "pass a token with --catalog-kubernetes-token-file")
         }
@@ -96,7 +96,7 @@ struct KubeConfig: Hashable, Sendable {
         var extra: [String: [String]] = [:]
         if let fields = user["as-user-extra"] {
             guard case .map(let members) = fields.content else {
-                throw ParseError(place: fields.place.text, reason: "as-user-extra: expected a map of lists")
+                throw ParseError(location: fields.location.text, reason: "as-user-extra: expected a map of lists")
             }
             for member in members { extra[member.key] = try member.value.strings(field: "as-user-extra") }
         }
@@ -105,7 +105,7 @@ struct KubeConfig: Hashable, Sendable {
         }
         guard uid == nil, groups.isEmpty, extra.isEmpty else {
             throw ParseError(
-                place: user.place.text, reason: "as-uid, as-groups and as-user-extra require 'as' to be set")
+                location: user.location.text, reason: "as-uid, as-groups and as-user-extra require 'as' to be set")
         }
         return nil
     }
@@ -125,14 +125,14 @@ extension YAMLValue {
     /// The value of a string field; nil if it is empty.
     fileprivate func string(field: String) throws(KubeConfig.ParseError) -> String? {
         guard case .text = content else {
-            throw KubeConfig.ParseError(place: place.text, reason: "\(field): expected a string")
+            throw KubeConfig.ParseError(location: location.text, reason: "\(field): expected a string")
         }
         return text
     }
 
     fileprivate func strings(field: String) throws(KubeConfig.ParseError) -> [String] {
         guard case .list(let values) = content, values.allSatisfy({ $0.text != nil }) else {
-            throw KubeConfig.ParseError(place: place.text, reason: "\(field): expected a list of strings")
+            throw KubeConfig.ParseError(location: location.text, reason: "\(field): expected a list of strings")
         }
         return values.compactMap(\.text)
     }
@@ -145,7 +145,7 @@ extension YAMLValue {
         {
             return found
         }
-        throw KubeConfig.ParseError(place: self[list]?.place.text, reason: "\(member) \(name) is not defined")
+        throw KubeConfig.ParseError(location: self[list]?.location.text, reason: "\(member) \(name) is not defined")
     }
 
     /// As in kubectl, inline data takes precedence over a file.

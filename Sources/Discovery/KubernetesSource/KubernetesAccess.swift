@@ -58,7 +58,7 @@ struct KubernetesAccess: Sendable {
     /// - Parameter text: The value of `--catalog-kubernetes`.
     init(_ text: String, _ values: SettingValues, account: ServiceAccount) throws(UserError) {
         let setting = KubernetesSettings.server.spec
-        name = "\(values.place(setting.name)) \(text)"
+        name = "\(values.location(of: setting.name)) \(text)"
         let isInCluster = text == "in-cluster"
         let remedy = "pass the URL of the API server or the path of a kubeconfig"
         if isInCluster {
@@ -73,20 +73,20 @@ struct KubernetesAccess: Sendable {
         }
         let isURL = if case .server = place { true } else { false }
         // Deployments that use Amalgam8's variables usually run in a pod, so default to the pod's CA bundle.
-        let ownAuthority = CertificateFiles.File(place: name, path: account.authorityFile)
+        let ownAuthority = CertificateFiles.File(location: name, path: account.authorityFile)
         let hasOwn =
             isInCluster
             || values.isFromDropInVariable(setting) && FileManager.default.fileExists(atPath: ownAuthority.path)
         authority =
             CatalogSettings.text(KubernetesSettings.authority, values).map {
-                CertificateFiles.File(place: values.place(KubernetesSettings.authority.spec.name), path: $0)
+                CertificateFiles.File(location: values.location(of: KubernetesSettings.authority.spec.name), path: $0)
             } ?? (hasOwn ? ownAuthority : nil)
         if CatalogSettings.text(KubernetesSettings.token, values) != nil {
             tokenFile = SecretFile(KubernetesSettings.token, values, remedy: "use a file that contains only the token")
         } else {
-            tokenFile = isInCluster ? SecretFile(place: name, path: account.tokenFile) : nil
+            tokenFile = isInCluster ? SecretFile(location: name, path: account.tokenFile) : nil
         }
-        if !isURL, let other = authority?.place {
+        if !isURL, let other = authority?.location {
             throw UserError(
                 what: other, why: "cannot be combined with the kubeconfig \(text)",
                 remedy: "set certificate-authority in the kubeconfig, or pass the URL of the API server")
@@ -135,7 +135,8 @@ struct KubernetesAccess: Sendable {
         switch try config(path).token {
         case nil: return nil
         case .text(let text): return PlainText.trimmed(text) { $0.isWhitespace }
-        case .file(let other): return try Self.token(in: SecretFile(place: name, path: Self.path(other, besides: path)))
+        case .file(let other):
+            return try Self.token(in: SecretFile(location: name, path: Self.path(other, besides: path)))
         }
     }
 
@@ -204,7 +205,7 @@ struct KubernetesAccess: Sendable {
             return try KubeConfig(parsing: bytes, hasOwnToken: tokenFile != nil)
         } catch {
             throw UserError(
-                what: path + (error.place.map { ":\($0)" } ?? ""), why: error.reason,
+                what: path + (error.location.map { ":\($0)" } ?? ""), why: error.reason,
                 remedy: "regdns uses the kubeconfig's current context")
         }
     }

@@ -62,7 +62,7 @@ struct KubernetesClient: Sendable {
         do throws(UserError) {
             server = try access.server()
         } catch {
-            throw CatalogError(error.place)
+            throw CatalogError(error.summary)
         }
         agent = HTTPAgent(server.origin, tls: server.tls, serverName: server.serverName)
     }
@@ -174,7 +174,7 @@ struct KubernetesClient: Sendable {
         do throws(UserError) {
             request.credentials = try access.credentials()
         } catch {
-            throw CatalogError(error.place)
+            throw CatalogError(error.summary)
         }
         return request
     }
@@ -184,7 +184,7 @@ struct KubernetesClient: Sendable {
         _ take: (inout HTTPBody) async throws -> Result
     ) async throws -> Result {
         var request = try makeRequest(target, accepting: accepting)
-        request.waits.silence = silence
+        request.timeouts.silence = silence
         do {
             return try await agent.stream(request) { head, body in
                 guard head.status == .ok else {

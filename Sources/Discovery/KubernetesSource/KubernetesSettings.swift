@@ -53,7 +53,7 @@ struct KubernetesConfiguration: Sendable {
         let isAmalgam8 = values.isFromDropInVariable(KubernetesSettings.server.spec)
         let named = Self.texts(KubernetesSettings.namespaces, values)
         namespaces = named.isEmpty && isAmalgam8 ? ["default"] : Array(Set(named)).sorted()
-        let place = values.place(KubernetesSettings.namespaces.spec.name)
+        let place = values.location(of: KubernetesSettings.namespaces.spec.name)
         for name in namespaces where !KeyLayout.isLabel(name.utf8) || name.contains("_") {
             throw UserError(
                 what: place, why: "\(PlainText.quoted(name)) is not a valid Kubernetes namespace",

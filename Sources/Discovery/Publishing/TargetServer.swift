@@ -14,7 +14,7 @@ package struct TargetServer: Sendable {
     ///   - tls: The TLS configuration for `https`.
     ///   - credentials: The authentication headers.
     package init(_ origin: HTTPOrigin, tls: ClientTLS? = nil, credentials: [(name: String, value: String)] = []) {
-        agent = HTTPAgent(origin, tls: tls, settings: HTTPAgent.Settings(maxIdleConnections: 8, bodyMax: 64 << 20))
+        agent = HTTPAgent(origin, tls: tls, settings: HTTPAgent.Settings(maxIdleConnections: 8, maxBodyBytes: 64 << 20))
         self.credentials = HTTPHeaders(credentials.map { ($0.name, $0.value) })
     }
 
@@ -30,7 +30,7 @@ package struct TargetServer: Sendable {
     ) async throws(TargetError) -> HTTPReply {
         var request = HTTPRequest(method, target)
         request.credentials = credentials
-        request.waits.whole = .seconds(30)
+        request.timeouts.total = .seconds(30)
         switch body {
         case nil: break
         case .json(let value): set(value.serialized(), "application/json", in: &request)

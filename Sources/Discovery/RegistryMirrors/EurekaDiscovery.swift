@@ -23,7 +23,7 @@ package struct EurekaDiscovery: DiscoverySource {
         interval = values.value(Self.interval) ?? .seconds(30)
         guard interval >= .milliseconds(100) else {
             throw UserError(
-                what: values.place(Self.interval.spec.name),
+                what: values.location(of: Self.interval.spec.name),
                 why: "the interval is too short", remedy: "use 100ms or more")
         }
     }

@@ -20,7 +20,7 @@ final class RegistryServers: Sendable {
             _ target: String, _ headers: HTTPHeaders = [:], wait: Duration = .zero
         ) async throws(CatalogError) -> HTTPReply {
             var request = makeRequest(target, headers)
-            request.waits.answer = .seconds(30) + wait
+            request.timeouts.answer = .seconds(30) + wait
             do throws(HTTPRequestError) {
                 return try await agent.send(request)
             } catch {
@@ -62,7 +62,7 @@ final class RegistryServers: Sendable {
         self.logger = logger
         servers = addresses.servers.map { server in
             var settings = HTTPAgent.Settings(
-                maxIdleConnections: maxConcurrentRequests, maxRedirects: 3, bodyMax: Self.maxResponseBytes)
+                maxIdleConnections: maxConcurrentRequests, maxRedirects: 3, maxBodyBytes: Self.maxResponseBytes)
             // Pooling connections between polls saves handshakes.
             settings.idleTimeout = .seconds(60)
             var credentials = HTTPHeaders(server.authorization.map { [("Authorization", $0)] } ?? [])

@@ -9,7 +9,7 @@ extension SourceContext {
     func makeMirror(_ catalog: some CatalogSource, name: String, addresses: RegistryAddresses) -> RunningSource {
         let rules = CatalogRules(
             source: name, node: node, scope: .shared(addresses.name), lease: Self.mirrorLeaseMilliseconds)
-        var source = RunningSource(follower: makeFollower(catalog, rules), location: addresses.place)
+        var source = RunningSource(follower: makeFollower(catalog, rules), location: addresses.originsText)
         source.reload = { [logger] in addresses.tls?.reload(logger) }
         return source
     }

@@ -42,7 +42,7 @@ package struct SSDPConfiguration: Sendable {
         for name in values.list(SSDPSettings.interfaces) where !["off", "false"].contains(name) {
             guard ValueParser.interface.read(name) != nil else {
                 throw UserError(
-                    what: values.place(SSDPSettings.interfaces.spec.name),
+                    what: values.location(of: SSDPSettings.interfaces.spec.name),
                     why: "\(PlainText.quoted(name)) is not a valid interface name", remedy: "use a name such as eth0")
             }
             if !names.contains(name) { names.append(name) }
@@ -50,12 +50,12 @@ package struct SSDPConfiguration: Sendable {
         guard !names.isEmpty else { return nil }
         guard names.count <= Self.maxInterfaces else {
             throw UserError(
-                what: values.place(SSDPSettings.interfaces.spec.name), why: "lists \(names.count) interfaces",
+                what: values.location(of: SSDPSettings.interfaces.spec.name), why: "lists \(names.count) interfaces",
                 remedy: "use at most \(Self.maxInterfaces)")
         }
         guard !names.contains("all") || names.count == 1 else {
             throw UserError(
-                what: values.place(SSDPSettings.interfaces.spec.name),
+                what: values.location(of: SSDPSettings.interfaces.spec.name),
                 why: "'all' cannot be combined with interface names",
                 remedy: "use either 'all' or a list of interfaces")
         }

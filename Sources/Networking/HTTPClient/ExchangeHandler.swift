@@ -15,21 +15,21 @@ final class ExchangeHandler: ChannelInboundHandler {
     private let isSecure: Bool
     private var context: ChannelHandlerContext?
     /// The error that closed the connection.
-    private var fault: HTTPTransportError?
+    private var transportError: HTTPTransportError?
 
     /// A generation counter, incremented after each response so that handles to earlier requests become inert.
     private(set) var number = 0
     private var isBusy = false
     private var hasWritten = false
     private var hasHead = false
-    private var keepsAlive = false
-    private var kept: ConnectionPool?
-    private var waits = HTTPTimeouts()
+    private var keepAlive = false
+    private var pool: ConnectionPool?
+    private var timeouts = HTTPTimeouts()
     /// Response parts that have been read but not consumed. At most one socket buffer's worth.
     private var parts = CircularBuffer<HTTPClientResponsePart>()
     private var waiter: EventLoopPromise<HTTPClientResponsePart>?
     /// Timeouts for the next response part, the whole exchange, and an idle connection.
-    private var (partTimer, wholeTimer, idleTimer): (Scheduled<Void>?, Scheduled<Void>?, Scheduled<Void>?)
+    private var (partTimer, totalTimer, idleTimer): (Scheduled<Void>?, Scheduled<Void>?, Scheduled<Void>?)
     private var whenClosed: (() -> Void)?
 
     init(_ eventLoop: any EventLoop, isSecure: Bool) {
@@ -39,19 +39,20 @@ final class ExchangeHandler: ChannelInboundHandler {
 
     // MARK: Requests
 
-    /// Sends a request. After the response, the connection is returned to `kept` if it is reusable, and closed
+    /// Sends a request. After the response, the connection is returned to `pool` if it is reusable, and closed
     /// otherwise.
     func begin(
-        _ head: HTTPRequestHead, _ body: [UInt8]?, _ waits: HTTPTimeouts, until end: NIODeadline?, kept: ConnectionPool?
+        _ head: HTTPRequestHead, _ body: [UInt8]?, _ timeouts: HTTPTimeouts, until end: NIODeadline?,
+        pool: ConnectionPool?
     ) {
         idleTimer?.cancel()
         whenClosed = nil
-        guard let context, fault == nil else { return }
-        self.waits = waits
-        self.kept = kept
+        guard let context, transportError == nil else { return }
+        self.timeouts = timeouts
+        self.pool = pool
         (isBusy, hasWritten, hasHead) = (true, false, false)
-        if let end, let limit = waits.whole {
-            wholeTimer = context.eventLoop.assumeIsolated().scheduleTask(deadline: end) { self.fail(.late(limit)) }
+        if let end, let limit = timeouts.total {
+            totalTimer = context.eventLoop.assumeIsolated().scheduleTask(deadline: end) { self.fail(.late(limit)) }
         }
         context.write(wrapOutboundOut(.head(head)), promise: nil)
         if let body { context.write(wrapOutboundOut(.body(.byteBuffer(ByteBuffer(bytes: body)))), promise: nil) }
@@ -66,23 +67,25 @@ final class ExchangeHandler: ChannelInboundHandler {
         let promise = ready.futureResult.eventLoop.makePromise(of: HTTPClientResponsePart.self)
         if let part = parts.popFirst() {
             take(part, promise)
-        } else if let context, fault == nil {
+        } else if let context, transportError == nil {
             waiter = promise
-            let limit = hasHead ? waits.silence : waits.answer
+            let limit = hasHead ? timeouts.silence : timeouts.answer
             if let limit {
-                let fault: HTTPTransportError = hasHead ? .silent(limit) : .late(limit)
-                partTimer = context.eventLoop.assumeIsolated().scheduleTask(in: TimeAmount(limit)) { self.fail(fault) }
+                let transportError: HTTPTransportError = hasHead ? .silent(limit) : .late(limit)
+                partTimer = context.eventLoop.assumeIsolated().scheduleTask(in: TimeAmount(limit)) {
+                    self.fail(transportError)
+                }
             }
             context.read()
         } else {
-            promise.fail(fault ?? .closed)
+            promise.fail(transportError ?? .closed)
         }
         return promise.futureResult
     }
 
     private func take(_ part: HTTPClientResponsePart, _ promise: EventLoopPromise<HTTPClientResponsePart>) {
         switch part {
-        case .head(let head): (hasHead, keepsAlive) = (true, head.isKeepAlive)
+        case .head(let head): (hasHead, keepAlive) = (true, head.isKeepAlive)
         case .body: break
         // Release before notifying the caller, so that its next request can reuse the connection.
         case .end: release()
@@ -91,14 +94,14 @@ final class ExchangeHandler: ChannelInboundHandler {
     }
 
     private func release() {
-        wholeTimer?.cancel()
+        totalTimer?.cancel()
         number += 1
-        guard let context, let kept, fault == nil, hasWritten, keepsAlive else { return fail(.closed) }
+        guard let context, let pool, transportError == nil, hasWritten, keepAlive else { return fail(.closed) }
         let connection = HTTPConnection(self, context)
-        guard kept.add(connection) else { return fail(.closed) }
+        guard pool.add(connection) else { return fail(.closed) }
         isBusy = false
-        whenClosed = { kept.remove(connection) }
-        idleTimer = context.eventLoop.assumeIsolated().scheduleTask(in: TimeAmount(kept.time)) { self.fail(.closed) }
+        whenClosed = { pool.remove(connection) }
+        idleTimer = context.eventLoop.assumeIsolated().scheduleTask(in: TimeAmount(pool.time)) { self.fail(.closed) }
         context.read()
     }
 
@@ -110,19 +113,19 @@ final class ExchangeHandler: ChannelInboundHandler {
     }
 
     /// Closes the connection and fails any pending read.
-    func fail(_ fault: HTTPTransportError) {
-        stop(fault)
+    func fail(_ transportError: HTTPTransportError) {
+        stop(transportError)
         context?.close(promise: nil)
     }
 
-    private func stop(_ fault: HTTPTransportError) {
-        guard self.fault == nil else { return }
-        self.fault = fault
-        for timer in [partTimer, wholeTimer, idleTimer] { timer?.cancel() }
-        ready.fail(fault)
+    private func stop(_ transportError: HTTPTransportError) {
+        guard self.transportError == nil else { return }
+        self.transportError = transportError
+        for timer in [partTimer, totalTimer, idleTimer] { timer?.cancel() }
+        ready.fail(transportError)
         let (waiter, whenClosed) = (waiter, whenClosed)
         (self.waiter, self.whenClosed) = (nil, nil)
-        waiter?.fail(fault)
+        waiter?.fail(transportError)
         whenClosed?()
     }
 

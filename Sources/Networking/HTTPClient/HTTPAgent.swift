@@ -17,16 +17,16 @@ package final class HTTPAgent: Sendable {
         /// returned.
         package var maxRedirects: Int
         /// The maximum size of a buffered response body, in bytes.
-        package var bodyMax: Int
+        package var maxBodyBytes: Int
 
         package init(
             maxIdleConnections: Int = 4, idleTimeout: Duration = .seconds(30), maxRedirects: Int = 0,
-            bodyMax: Int = 256 << 20
+            maxBodyBytes: Int = 256 << 20
         ) {
             self.maxIdleConnections = maxIdleConnections
             self.idleTimeout = idleTimeout
             self.maxRedirects = maxRedirects
-            self.bodyMax = bodyMax
+            self.maxBodyBytes = maxBodyBytes
         }
     }
 
@@ -45,7 +45,7 @@ package final class HTTPAgent: Sendable {
     package let origin: HTTPOrigin
     private let way: HTTPDestination
     private let settings: Settings
-    private let kept: ConnectionPool
+    private let pool: ConnectionPool
     private let counted = Mutex(Counts())
 
     /// - Parameters:
@@ -57,14 +57,14 @@ package final class HTTPAgent: Sendable {
         self.origin = origin
         self.settings = settings
         way = HTTPDestination(origin: origin, tls: tls, serverName: serverName)
-        kept = ConnectionPool(max: settings.maxIdleConnections, time: settings.idleTimeout)
+        pool = ConnectionPool(max: settings.maxIdleConnections, time: settings.idleTimeout)
     }
 
-    deinit { kept.close() }
+    deinit { pool.close() }
 
     package var counts: Counts { counted.withLock { $0 } }
     /// The number of idle connections in the pool.
-    package var idleConnections: Int { kept.count }
+    package var idleConnections: Int { pool.count }
 
     // MARK: Requests
 
@@ -74,8 +74,8 @@ package final class HTTPAgent: Sendable {
         defer { body.finish() }
         var bytes: [UInt8] = []
         while let piece = try await body.next() {
-            guard bytes.count + piece.readableBytes <= settings.bodyMax else {
-                throw failure(.tooLong(settings.bodyMax), request)
+            guard bytes.count + piece.readableBytes <= settings.maxBodyBytes else {
+                throw failure(.tooLong(settings.maxBodyBytes), request)
             }
             bytes.append(contentsOf: piece.readableBytesView)
         }
@@ -96,7 +96,7 @@ package final class HTTPAgent: Sendable {
     /// when done.
     package func open(_ request: HTTPRequest) async throws(HTTPRequestError) -> (HTTPResponseHead, HTTPBody) {
         counted.withLock { $0.requests += 1 }
-        let end = request.waits.whole.map { NIODeadline.now() + TimeAmount($0) }
+        let end = request.timeouts.total.map { NIODeadline.now() + TimeAmount($0) }
         do {
             return try await follow(request, until: end)
         } catch {
@@ -104,22 +104,23 @@ package final class HTTPAgent: Sendable {
         }
     }
 
-    private func failure(_ fault: HTTPTransportError, _ request: HTTPRequest) -> HTTPRequestError {
+    private func failure(_ transportError: HTTPTransportError, _ request: HTTPRequest) -> HTTPRequestError {
         counted.withLock { $0.failures += 1 }
-        return HTTPRequestError(fault, origin, request)
+        return HTTPRequestError(transportError, origin, request)
     }
 
     private func follow(
         _ request: HTTPRequest, until end: NIODeadline?
     ) async throws(HTTPTransportError) -> (HTTPResponseHead, HTTPBody) {
-        var (place, next, followed) = (way, request, 0)
+        var (destination, next, followed) = (way, request, 0)
         while true {
-            let (head, connection) = try await exchange(next, place, until: end)
+            let (head, connection) = try await exchange(next, destination, until: end)
             do {
-                guard followed < settings.maxRedirects, let redirect = try Redirect(head, of: next, from: place) else {
+                guard followed < settings.maxRedirects, let redirect = try Redirect(head, of: next, from: destination)
+                else {
                     return (head, HTTPBody(connection) { self.failure($0, request) })
                 }
-                (place, next) = (redirect.way, redirect.request)
+                (destination, next) = (redirect.way, redirect.request)
             } catch {
                 connection.close()
                 throw error
@@ -131,39 +132,41 @@ package final class HTTPAgent: Sendable {
     }
 
     private func exchange(
-        _ request: HTTPRequest, _ place: HTTPDestination, until end: NIODeadline?
+        _ request: HTTPRequest, _ destination: HTTPDestination, until end: NIODeadline?
     ) async throws(HTTPTransportError) -> (HTTPResponseHead, HTTPConnection) {
         // Connections to redirect targets are not pooled.
-        let kept = place.origin == origin && settings.maxIdleConnections > 0 ? kept : nil
-        let head = try request.head(for: place.origin, keepsAlive: kept != nil)
-        if request.isIdempotent, let connection = kept?.take() {
+        let pool = destination.origin == origin && settings.maxIdleConnections > 0 ? pool : nil
+        let head = try request.head(for: destination.origin, keepAlive: pool != nil)
+        if request.isIdempotent, let connection = pool?.take() {
             counted.withLock { $0.reuses += 1 }
             do {
                 return (
-                    try await connection.begin(head, request.body, request.waits, until: end, kept: kept), connection
+                    try await connection.begin(head, request.body, request.timeouts, until: end, pool: pool), connection
                 )
             } catch {
                 guard error.kind == .connection else { throw error }
                 counted.withLock { $0.repeats += 1 }
             }
         }
-        let connection = try await connect(place, request.waits, until: end)
+        let connection = try await connect(destination, request.timeouts, until: end)
         counted.withLock { $0.connections += 1 }
-        return (try await connection.begin(head, request.body, request.waits, until: end, kept: kept), connection)
+        return (try await connection.begin(head, request.body, request.timeouts, until: end, pool: pool), connection)
     }
 
     private func connect(
-        _ place: HTTPDestination, _ waits: HTTPTimeouts, until end: NIODeadline?
+        _ destination: HTTPDestination, _ timeouts: HTTPTimeouts, until end: NIODeadline?
     ) async throws(HTTPTransportError) -> HTTPConnection {
-        guard let end, let whole = waits.whole else {
-            return try await HTTPConnection(place, within: waits.connection)
+        guard let end, let total = timeouts.total else {
+            return try await HTTPConnection(destination, within: timeouts.connection)
         }
         let left = Duration(end - .now())
-        guard left < waits.connection else { return try await HTTPConnection(place, within: waits.connection) }
+        guard left < timeouts.connection else {
+            return try await HTTPConnection(destination, within: timeouts.connection)
+        }
         do {
-            return try await HTTPConnection(place, within: max(left, .zero))
+            return try await HTTPConnection(destination, within: max(left, .zero))
         } catch {
-            throw end <= .now() ? .late(whole) : error
+            throw end <= .now() ? .late(total) : error
         }
     }
 }

@@ -103,7 +103,7 @@ struct HTTPConnection: Sendable {
             .channelOption(.autoRead, value: false)
             .channelInitializer { channel in
                 channel.eventLoop.makeCompletedFuture {
-                    if way.origin.isSecure, case .network(let host, _) = way.origin.place {
+                    if way.origin.isSecure, case .network(let host, _) = way.origin.address {
                         try way.tls?.secure(channel, host: way.serverName ?? host)
                     }
                     let pipeline = channel.pipeline.syncOperations
@@ -111,7 +111,7 @@ struct HTTPConnection: Sendable {
                     try pipeline.addHandler(ExchangeHandler(channel.eventLoop, isSecure: way.origin.isSecure))
                 }
             }
-        return switch way.origin.place {
+        return switch way.origin.address {
         case .network(let host, let port): watched(bootstrap).connect(host: host, port: port)
         case .socket(let path): bootstrap.connect(unixDomainSocketPath: path)
         }
@@ -127,12 +127,13 @@ struct HTTPConnection: Sendable {
 
     /// Sends a request and waits for the response head.
     ///
-    /// - Parameter kept: The pool to return the connection to, or nil to close it afterwards.
+    /// - Parameter pool: The pool to return the connection to, or nil to close it afterwards.
     func begin(
-        _ head: HTTPRequestHead, _ body: [UInt8]?, _ waits: HTTPTimeouts, until end: NIODeadline?, kept: ConnectionPool?
+        _ head: HTTPRequestHead, _ body: [UInt8]?, _ timeouts: HTTPTimeouts, until end: NIODeadline?,
+        pool: ConnectionPool?
     ) async throws(HTTPTransportError) -> HTTPResponseHead {
         let part = try await part { handler in
-            handler.begin(head, body, waits, until: end, kept: kept)
+            handler.begin(head, body, timeouts, until: end, pool: pool)
             return handler.next()
         }
         guard case .head(let head) = part, head.status != .switchingProtocols else {
@@ -148,7 +149,7 @@ struct HTTPConnection: Sendable {
     }
 
     private func part(
-        _ ask: @escaping @Sendable (ExchangeHandler) -> EventLoopFuture<HTTPClientResponsePart>
+        _ operation: @escaping @Sendable (ExchangeHandler) -> EventLoopFuture<HTTPClientResponsePart>
     ) async throws(HTTPTransportError) -> HTTPClientResponsePart {
         do {
             return try await withTaskCancellationHandler {
@@ -156,7 +157,7 @@ struct HTTPConnection: Sendable {
                     guard handler.value.number == number else {
                         return channel.eventLoop.makeFailedFuture(HTTPTransportError.closed)
                     }
-                    return ask(handler.value)
+                    return operation(handler.value)
                 }.get()
             } onCancel: {
                 close(.cancelled)
@@ -169,7 +170,7 @@ struct HTTPConnection: Sendable {
     /// Abandons the rest of the response.
     func finish() { perform { $0.finish() } }
 
-    func close(_ fault: HTTPTransportError = .closed) { perform { $0.fail(fault) } }
+    func close(_ transportError: HTTPTransportError = .closed) { perform { $0.fail(transportError) } }
 
     private func perform(_ work: @escaping @Sendable (ExchangeHandler) -> Void) {
         channel.eventLoop.execute { if handler.value.number == number { work(handler.value) } }

@@ -8,35 +8,35 @@ package struct HTTPOrigin: Hashable, Sendable, CustomStringConvertible {
         case socket(path: String)
     }
 
-    let place: Address
+    let address: Address
     /// Whether connections use TLS.
     package let isSecure: Bool
 
     package init(host: String, port: Int, isSecure: Bool = false) {
-        place = .network(host: host, port: port)
+        address = .network(host: host, port: port)
         self.isSecure = isSecure
     }
 
     package init(socket path: String) {
-        place = .socket(path: path)
+        address = .socket(path: path)
         isSecure = false
     }
 
     var isSocket: Bool { socketPath != nil }
 
     /// The path of a unix socket; nil for a host.
-    package var socketPath: String? { if case .socket(let path) = place { path } else { nil } }
+    package var socketPath: String? { if case .socket(let path) = address { path } else { nil } }
 
     /// The value for the `Host` header.
     package var authority: String {
-        switch place {
+        switch address {
         case .network(let host, let port): HostPort.text(host, port)
         case .socket: "localhost"
         }
     }
 
     package var description: String {
-        if case .socket(let path) = place { return "unix://\(path)" }
+        if case .socket(let path) = address { return "unix://\(path)" }
         return "\(isSecure ? "https" : "http")://\(authority)"
     }
 }
@@ -60,7 +60,7 @@ package struct HTTPURL: Hashable, Sendable {
         }
         let rest = text[mark.upperBound...]
         let authority = rest.prefix { !"/?#".contains($0) }
-        guard let (host, port) = Self.place(authority), !rest.contains("#") else { return nil }
+        guard let (host, port) = Self.hostAndPort(authority), !rest.contains("#") else { return nil }
         self.init(
             origin: HTTPOrigin(host: host, port: port ?? (isSecure ? 443 : 80), isSecure: isSecure),
             target: String(rest[authority.endIndex...]))
@@ -77,7 +77,7 @@ package struct HTTPURL: Hashable, Sendable {
     /// The request target: path and query.
     var target: String { (path.isEmpty ? "/" : path) + (query.map { "?\($0)" } ?? "") }
 
-    private static func place(_ authority: Substring) -> (host: String, port: Int?)? {
+    private static func hostAndPort(_ authority: Substring) -> (host: String, port: Int?)? {
         var host = authority
         var port: Substring?
         if authority.first == "[" {

@@ -10,7 +10,7 @@ package struct HTTPRequest: Sendable {
     /// Headers that are dropped when a redirect leads to another origin.
     package var credentials: HTTPHeaders = [:]
     package var body: [UInt8]?
-    package var waits = HTTPTimeouts()
+    package var timeouts = HTTPTimeouts()
     /// Whether the request is safe to retry even though its method is not idempotent.
     package var isRepeatable = false
 
@@ -25,7 +25,7 @@ package struct HTTPRequest: Sendable {
     var isIdempotent: Bool { isRepeatable || [.GET, .HEAD, .PUT, .DELETE, .OPTIONS, .TRACE].contains(method) }
 
     /// Returns the request head, after checking that nothing in it allows header injection.
-    func head(for origin: HTTPOrigin, keepsAlive: Bool) throws(HTTPTransportError) -> HTTPRequestHead {
+    func head(for origin: HTTPOrigin, keepAlive: Bool) throws(HTTPTransportError) -> HTTPRequestHead {
         guard !target.isEmpty, target.utf8.allSatisfy({ 0x21...0x7e ~= $0 }) else {
             throw HTTPTransportError(.request, "was not contacted: the request path is empty or not percent-encoded")
         }
@@ -34,7 +34,7 @@ package struct HTTPRequest: Sendable {
         }
         var head = HTTPRequestHead(version: .http1_1, method: method, uri: target)
         head.headers.add(name: "Host", value: origin.authority)
-        if !keepsAlive { head.headers.add(name: "Connection", value: "close") }
+        if !keepAlive { head.headers.add(name: "Connection", value: "close") }
         head.headers.add(contentsOf: headers)
         head.headers.add(contentsOf: credentials)
         for (name, value) in head.headers where !Self.isToken(name) || value.utf8.contains(where: Self.isControl) {
@@ -52,7 +52,7 @@ package struct HTTPRequest: Sendable {
         !name.isEmpty && name.utf8.allSatisfy { 0x21...0x7e ~= $0 && !"\"(),/:;<=>?@[\\]{}".utf8.contains($0) }
     }
 
-    private static func isControl(_ octet: UInt8) -> Bool { octet < 0x20 && octet != 0x09 || octet == 0x7f }
+    private static func isControl(_ byte: UInt8) -> Bool { byte < 0x20 && byte != 0x09 || byte == 0x7f }
 }
 
 /// The timeouts of a request. Nil disables a timeout.
@@ -64,16 +64,16 @@ package struct HTTPTimeouts: Hashable, Sendable {
     /// The timeout for each read of the body.
     package var silence: Duration? = .seconds(60)
     /// The timeout for the whole request, from connecting to the last byte.
-    package var whole: Duration?
+    package var total: Duration?
 
     package init(
         connection: Duration = .seconds(5), answer: Duration? = .seconds(30), silence: Duration? = .seconds(60),
-        whole: Duration? = nil
+        total: Duration? = nil
     ) {
         self.connection = connection
         self.answer = answer
         self.silence = silence
-        self.whole = whole
+        self.total = total
     }
 }
 

@@ -27,12 +27,12 @@ package struct HTTPRequestError: Error, Hashable, Sendable, CustomStringConverti
     /// Set if the TLS handshake failed for a common reason.
     package let tlsCause: TLSFailureCause?
 
-    init(_ fault: HTTPTransportError, _ server: HTTPOrigin, _ request: HTTPRequest) {
+    init(_ transportError: HTTPTransportError, _ server: HTTPOrigin, _ request: HTTPRequest) {
         self.server = server
         self.request = "\(request.method.rawValue) \(request.target.prefix { $0 != "?" }.prefix(200))"
-        kind = fault.kind
-        why = fault.why
-        tlsCause = fault.tlsCause
+        kind = transportError.kind
+        why = transportError.why
+        tlsCause = transportError.tlsCause
     }
 
     package var description: String { "\(server) \(why) (\(request))" }
@@ -70,7 +70,7 @@ struct HTTPTransportError: Error, Hashable {
     /// Converts an error from SwiftNIO or TLS.
     init(_ error: any Error) {
         switch error {
-        case let fault as HTTPTransportError: self = fault
+        case let transportError as HTTPTransportError: self = transportError
         case is CancellationError: self = .cancelled
         case HTTPParserError.invalidEOFState: self = .cut
         case HTTPParserError.headerOverflow: self.init(.reply, "sent too many response headers")

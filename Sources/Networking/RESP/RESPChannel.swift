@@ -12,7 +12,7 @@ final class RESPChannel: ChannelInboundHandler {
     private struct Exchange {
         /// The number of replies expected.
         let count: Int
-        let octets: Int
+        let byteCount: Int
         let serial: UInt64
         var answers: [RESPValue] = []
         let complete: @Sendable (Answer) -> Void
@@ -57,14 +57,14 @@ final class RESPChannel: ChannelInboundHandler {
             pendingBytes + buffer.readableBytes <= configuration.maxPendingBytes
         else { return complete(.failure(.unavailable("too many pending commands (\(pendingCommands))"))) }
         let exchange = Exchange(
-            count: listener == nil ? commands.count : 1, octets: buffer.readableBytes, serial: nextSerial(),
+            count: listener == nil ? commands.count : 1, byteCount: buffer.readableBytes, serial: nextSerial(),
             complete: complete)
         guard !commands.isEmpty else { return complete(.success(RESPReplies(values: [], serial: exchange.serial))) }
         if let listener { self.listener = listener }
         if pending.isEmpty { lastActivity = context.eventLoop.now }
         pending.append(exchange)
         pendingCommands += exchange.count
-        pendingBytes += exchange.octets
+        pendingBytes += exchange.byteCount
         context.writeAndFlush(wrapOutboundOut(buffer), promise: nil)
         scheduleTimeout(context)
     }
@@ -137,7 +137,7 @@ final class RESPChannel: ChannelInboundHandler {
         exchange.answers.append(value)
         guard exchange.answers.count == exchange.count else { return pending.prepend(exchange) }
         pendingCommands -= exchange.count
-        pendingBytes -= exchange.octets
+        pendingBytes -= exchange.byteCount
         exchange.complete(.success(RESPReplies(values: exchange.answers, serial: exchange.serial)))
         let refusals = exchange.answers.lazy.compactMap { answer -> RESPErrorReply? in
             if case .refusal(let refusal) = answer { return refusal }

@@ -18,7 +18,7 @@ package final class RESPClient: Sendable {
 
     package init(_ configuration: RESPConfiguration) {
         self.configuration = configuration
-        switch configuration.place {
+        switch configuration.topology {
         case .servers: sentinels = nil
         case .sentinels(let servers, let master): sentinels = SentinelMonitor(servers, master: master, configuration)
         }
@@ -153,7 +153,7 @@ package final class RESPClient: Sendable {
     /// The servers that may be the master; never empty.
     private func locate() async throws(RESPError) -> [RESPConfiguration.Server] {
         guard let sentinels else {
-            guard case .servers(let servers) = configuration.place, !servers.isEmpty else {
+            guard case .servers(let servers) = configuration.topology, !servers.isEmpty else {
                 throw .unavailable("no Redis server is configured")
             }
             return servers

@@ -15,7 +15,7 @@ package struct RESPConfiguration: Sendable {
         package var description: String { host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)" }
     }
 
-    package enum Place: Hashable, Sendable {
+    package enum Topology: Hashable, Sendable {
         /// Servers to try in order.
         case servers([Server])
         /// Sentinels that monitor the master of this name.
@@ -33,7 +33,7 @@ package struct RESPConfiguration: Sendable {
         }
     }
 
-    package var place: Place
+    package var topology: Topology
     package var credentials: Credentials?
     /// For the Sentinels. If nil, a Sentinel that requires a password gets `credentials`.
     package var sentinelCredentials: Credentials?
@@ -53,8 +53,8 @@ package struct RESPConfiguration: Sendable {
     package var limits = RESPLimits()
     package var pauses = RetryBackoff()
 
-    package init(place: Place, credentials: Credentials? = nil) {
-        self.place = place
+    package init(topology: Topology, credentials: Credentials? = nil) {
+        self.topology = topology
         self.credentials = credentials
     }
 }

@@ -7,7 +7,7 @@ package struct RESPLimits: Sendable {
     /// The maximum number of values, including nested ones.
     package var values = 1 << 20
     /// The maximum total size of the strings, in bytes.
-    package var octets = 256 << 20
+    package var maxBytes = 256 << 20
     /// The maximum length of a line: a number, a simple string or an error.
     package var lineBytes = 64 << 10
 
@@ -61,7 +61,7 @@ package struct RESPReader {
     private var awaited: Awaited?
     // Totals for the reply being parsed.
     private var values = 0
-    private var octets = 0
+    private var byteCount = 0
 
     package init(limits: RESPLimits = RESPLimits()) { self.limits = limits }
 
@@ -69,7 +69,7 @@ package struct RESPReader {
     package mutating func next(_ buffer: inout ByteBuffer) throws(RESPParseError) -> RESPValue? {
         while let item = try readItem(&buffer) {
             guard case .value(let value) = item, let whole = close(value) else { continue }
-            (values, octets) = (0, 0)
+            (values, byteCount) = (0, 0)
             return whole
         }
         // With back-to-back replies the buffer may never become empty, so compact it here.
@@ -161,8 +161,8 @@ package struct RESPReader {
 
     private mutating func beginString(_ line: [UInt8], _ buffer: inout ByteBuffer) throws(RESPParseError) -> Item? {
         guard let count = try Self.count(line.dropFirst()) else { return .value(.null) }
-        guard count <= limits.octets - octets else { throw .beyondLimit("bytes", limits.octets) }
-        octets += count
+        guard count <= limits.maxBytes - byteCount else { throw .beyondLimit("bytes", limits.maxBytes) }
+        byteCount += count
         let string = Awaited(type: line[0], count: count)
         awaited = string
         return try readString(string, &buffer)
@@ -170,16 +170,16 @@ package struct RESPReader {
 
     private mutating func readString(_ string: Awaited, _ buffer: inout ByteBuffer) throws(RESPParseError) -> Item? {
         guard buffer.readableBytes >= string.count + 2 else { return nil }
-        let octets = buffer.readBytes(length: string.count) ?? []
+        let bytes = buffer.readBytes(length: string.count) ?? []
         guard buffer.readBytes(length: 2) == [0x0d, 0x0a] else {
             throw .malformed("a string that exceeds its declared length")
         }
         awaited = nil
         switch string.type {
-        case UInt8(ascii: "!"): return .value(.refusal(RESPErrorReply(String(decoding: octets, as: UTF8.self))))
+        case UInt8(ascii: "!"): return .value(.refusal(RESPErrorReply(String(decoding: bytes, as: UTF8.self))))
         // Drop the `txt:` or `mkd:` format prefix.
-        case UInt8(ascii: "="): return .value(.text(Array(octets.dropFirst(4))))
-        default: return .value(.text(octets))
+        case UInt8(ascii: "="): return .value(.text(Array(bytes.dropFirst(4))))
+        default: return .value(.text(bytes))
         }
     }
 

@@ -16,19 +16,19 @@ package enum RESPValue: Hashable, Sendable {
     case push([RESPValue])
 
     /// The bytes of a string, or nil for other types.
-    package var octets: [UInt8]? {
-        if case .text(let octets) = self { return octets }
+    package var bytes: [UInt8]? {
+        if case .text(let bytes) = self { return bytes }
         return nil
     }
 
     /// The string decoded as UTF-8, with U+FFFD for invalid bytes.
-    package var string: String? { octets.map { String(decoding: $0, as: UTF8.self) } }
+    package var string: String? { bytes.map { String(decoding: $0, as: UTF8.self) } }
 
     /// The value of an integer, or of a string that contains one.
     package var number: Int64? {
         switch self {
         case .integer(let number): number
-        case .text(let octets): Int64(String(decoding: octets, as: UTF8.self))
+        case .text(let bytes): Int64(String(decoding: bytes, as: UTF8.self))
         default: nil
         }
     }

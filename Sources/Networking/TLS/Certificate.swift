@@ -74,9 +74,9 @@ import NIOCore
                 }
             case GEN_IPADD:
                 let string = unsafe value.assumingMemoryBound(to: ASN1_STRING.self)
-                let octets = unsafe UnsafeRawBufferPointer(
+                let bytes = unsafe UnsafeRawBufferPointer(
                     start: ASN1_STRING_get0_data(string), count: Int(ASN1_STRING_length(string)))
-                let address = unsafe try? SocketAddress(packedIPAddress: ByteBuffer(bytes: octets), port: 0)
+                let address = unsafe try? SocketAddress(packedIPAddress: ByteBuffer(bytes: bytes), port: 0)
                 if let text = address?.ipAddress { names.addresses.append(text) }
             default: continue
             }
@@ -85,11 +85,11 @@ import NIOCore
     }
 
     @unsafe private static func text(_ string: UnsafePointer<ASN1_STRING>?) -> String? {
-        var octets: UnsafeMutablePointer<UInt8>?
-        let count = unsafe ASN1_STRING_to_UTF8(&octets, string)
+        var bytes: UnsafeMutablePointer<UInt8>?
+        let count = unsafe ASN1_STRING_to_UTF8(&bytes, string)
         guard count >= 0 else { return nil }
-        defer { unsafe copenssl_free(octets) }
-        return unsafe String(decoding: UnsafeBufferPointer(start: octets, count: Int(count)), as: UTF8.self)
+        defer { unsafe copenssl_free(bytes) }
+        return unsafe String(decoding: UnsafeBufferPointer(start: bytes, count: Int(count)), as: UTF8.self)
     }
 }
 

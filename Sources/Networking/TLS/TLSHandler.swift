@@ -255,8 +255,8 @@ final class TLSHandler: ChannelDuplexHandler {
                 promise?.fail(fault)
                 return fail(context, fault)
             }
-            guard let octets = session.takeOutput(context.channel.allocator) else { continue }
-            context.write(wrapOutboundOut(octets), promise: text.readableBytes == 0 ? promise : nil)
+            guard let bytes = session.takeOutput(context.channel.allocator) else { continue }
+            context.write(wrapOutboundOut(bytes), promise: text.readableBytes == 0 ? promise : nil)
             if text.readableBytes == 0 { return }
         }
         // There was no data, but the promise must still complete in order.
@@ -266,9 +266,9 @@ final class TLSHandler: ChannelDuplexHandler {
     /// Sends pending TLS control messages and returns their size.
     @discardableResult
     private func send(_ context: ChannelHandlerContext) -> Int {
-        guard let octets = session.takeOutput(context.channel.allocator) else { return 0 }
-        context.writeAndFlush(wrapOutboundOut(octets), promise: nil)
-        return octets.readableBytes
+        guard let bytes = session.takeOutput(context.channel.allocator) else { return 0 }
+        context.writeAndFlush(wrapOutboundOut(bytes), promise: nil)
+        return bytes.readableBytes
     }
 
     // MARK: Closing
@@ -305,8 +305,8 @@ final class TLSHandler: ChannelDuplexHandler {
             }
         }
         // Even an empty write completes only after the earlier ones.
-        let octets = session.takeOutput(context.channel.allocator) ?? ByteBuffer()
-        context.writeAndFlush(wrapOutboundOut(octets), promise: sent)
+        let bytes = session.takeOutput(context.channel.allocator) ?? ByteBuffer()
+        context.writeAndFlush(wrapOutboundOut(bytes), promise: sent)
     }
 
     /// Closes the connection with an error.

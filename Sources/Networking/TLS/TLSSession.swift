@@ -65,11 +65,11 @@ import NIOCore
     }
 
     /// Feeds in bytes received from the peer.
-    func receive(_ octets: ByteBuffer) throws(TLSFailure) {
-        let count = Int32(clamping: octets.readableBytes)
+    func receive(_ bytes: ByteBuffer) throws(TLSFailure) {
+        let count = Int32(clamping: bytes.readableBytes)
         guard count > 0 else { return }
         ERR_clear_error()
-        let taken = unsafe octets.withUnsafeReadableBytes { unsafe BIO_write(received, $0.baseAddress, count) }
+        let taken = unsafe bytes.withUnsafeReadableBytes { unsafe BIO_write(received, $0.baseAddress, count) }
         guard taken == count else { throw .newest() }
     }
 
@@ -77,11 +77,11 @@ import NIOCore
     func takeOutput(_ allocator: ByteBufferAllocator) -> ByteBuffer? {
         let count = unsafe BIO_ctrl_pending(sends)
         guard count > 0 else { return nil }
-        var octets = allocator.buffer(capacity: count)
-        _ = unsafe octets.writeWithUnsafeMutableBytes(minimumWritableBytes: count) { space in
+        var bytes = allocator.buffer(capacity: count)
+        _ = unsafe bytes.writeWithUnsafeMutableBytes(minimumWritableBytes: count) { space in
             max(0, Int(unsafe BIO_read(sends, space.baseAddress, Int32(clamping: count))))
         }
-        return octets
+        return bytes
     }
 
     /// Advances the handshake. Returns true when it is complete.

@@ -10,7 +10,7 @@ extension Replicator {
         if !heartbeats.isEmpty { feed(.heartbeats(heartbeats)) }
         feed(.tick)
         let due = registry.dueLeases(limit: Self.maxDueLeases, at: now)
-        guard !due.isEmpty || keeper.preserves else { return }
+        guard !due.isEmpty || leaseManager.preserves else { return }
         let own = registry.ownLeases()
         feed(.due(due, ownCount: own.counted, preservedCount: own.preserved))
     }
@@ -25,7 +25,7 @@ extension Replicator {
     }
 
     mutating func feed(_ event: LeaseEvent) {
-        for effect in keeper.step(event, now: now, book: registry) { perform(effect) }
+        for effect in leaseManager.step(event, now: now, book: registry) { perform(effect) }
     }
 
     private mutating func perform(_ effect: LeaseEffect) {

@@ -12,7 +12,7 @@ package struct Replicator: Sendable {
     package internal(set) var phase: ReplicatorPhase
     /// The other members that speak this protocol, sorted bytewise.
     package internal(set) var peers: [String] = []
-    package internal(set) var keeper: LeaseManager
+    package internal(set) var leaseManager: LeaseManager
     /// The latest evaluation of this node's clock skew.
     package internal(set) var clockVerdict = ClockSkewMonitor.Verdict.fine
     /// The latest return from a long isolation, if there was one.
@@ -53,7 +53,7 @@ package struct Replicator: Sendable {
         registry.startReplicating()
         registry.startForwarding()
         phase = settings.expectsPeers || settings.minPeers > 0 ? .joining : .ready
-        keeper = LeaseManager(LeaseManagerSettings(node: settings.node, preservation: settings.preservation))
+        leaseManager = LeaseManager(LeaseManagerSettings(node: settings.node, preservation: settings.preservation))
         clocks = ClockSkewMonitor(allowsSkew: settings.allowsSkew)
         queue = AnnouncementQueue(bytesMax: settings.maxQueuedBytes)
         allowance = settings.announcedBytesPerSecond
@@ -95,7 +95,7 @@ package struct Replicator: Sendable {
         case .leaving:
             hasLeft = true
             feed(.leaving)
-        case .preserve(let rules): keeper.setPreservation(rules)
+        case .preserve(let rules): leaseManager.setPreservation(rules)
         case .allowSkew(let isAllowed): clocks.allowsSkew = isAllowed
         }
         defer { effects = [] }

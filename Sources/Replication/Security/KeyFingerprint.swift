@@ -5,7 +5,7 @@ package import Memberlist
 extension GossipKey {
     /// Identifies the key without revealing it: the first eight bytes of a hash, in hexadecimal.
     package var fingerprint: String {
-        let hash = HashFunction.sha256.digest(Array("regdns gossip key fingerprint\u{0}".utf8) + octets)
+        let hash = HashFunction.sha256.digest(Array("regdns gossip key fingerprint\u{0}".utf8) + bytes)
         return HexText.lower(hash.prefix(8))
     }
 }

@@ -8,9 +8,9 @@ package enum KeyMaterialError: Error, Hashable, Sendable {
     /// Key derivation failed with this message from the library.
     case derivationFailed(String)
     /// The key at this 1-based position is not valid base64.
-    case notBase64(place: Int)
+    case notBase64(position: Int)
     /// The key at this 1-based position is not 16, 24 or 32 bytes long.
-    case badLength(place: Int, octets: Int)
+    case badLength(position: Int, byteCount: Int)
     case noKeys
     case tooMany(limit: Int)
     /// The file starts with `[` but is not a JSON array of strings.
@@ -23,9 +23,9 @@ extension KeyMaterialError: CustomStringConvertible {
         switch self {
         case .emptyPassphrase: "the passphrase is empty"
         case .derivationFailed(let words): "failed to derive a key from the passphrase: \(words)"
-        case .notBase64(let place): "gossip key \(place) is not valid base64"
-        case .badLength(let place, let octets):
-            "gossip key \(place) is \(octets) bytes long, expected 16, 24 or 32 bytes in base64"
+        case .notBase64(let position): "gossip key \(position) is not valid base64"
+        case .badLength(let position, let byteCount):
+            "gossip key \(position) is \(byteCount) bytes long, expected 16, 24 or 32 bytes in base64"
         case .noKeys: "no gossip keys found"
         case .tooMany(let limit): "found more than \(limit) gossip keys"
         case .unreadable(let path, let reason): "\(path) cannot be read: \(reason)"
@@ -35,21 +35,21 @@ extension KeyMaterialError: CustomStringConvertible {
 }
 
 extension GossipKey {
-    /// - Parameter place: The key's 1-based position in its list. Errors report this instead of the key.
-    package init(base64: String, place: Int = 1) throws(KeyMaterialError) {
-        guard let octets = Base64Text.decode(base64.utf8) else { throw .notBase64(place: place) }
-        guard let key = GossipKey(octets: octets) else { throw .badLength(place: place, octets: octets.count) }
+    /// - Parameter position: The key's 1-based position in its list. Errors report this instead of the key.
+    package init(base64: String, position: Int = 1) throws(KeyMaterialError) {
+        guard let bytes = Base64Text.decode(base64.utf8) else { throw .notBase64(position: position) }
+        guard let key = GossipKey(bytes: bytes) else { throw .badLength(position: position, byteCount: bytes.count) }
         self = key
     }
 
-    package var base64: String { Base64Text.encode(octets) }
+    package var base64: String { Base64Text.encode(bytes) }
 
     /// Parses a list of base64 keys, primary first.
     package static func list(_ texts: [String]) throws(KeyMaterialError) -> [GossipKey] {
         guard !texts.isEmpty else { throw .noKeys }
         guard texts.count <= KeyRing.maxKeys else { throw .tooMany(limit: KeyRing.maxKeys) }
         var keys: [GossipKey] = []
-        for (index, text) in texts.enumerated() { keys.append(try GossipKey(base64: text, place: index + 1)) }
+        for (index, text) in texts.enumerated() { keys.append(try GossipKey(base64: text, position: index + 1)) }
         return keys
     }
 

@@ -5,7 +5,7 @@ package import Memberlist
 package struct PassphraseKey: Hashable, Sendable {
     /// scrypt (RFC 7914), tuned so that each guess costs 128 MiB and a few hundred milliseconds.
     private static let derivation = Scrypt(rounds: 1 << 17, blockSize: 8)
-    private static let octets = 32
+    private static let byteCount = 32
 
     /// The HKDF pseudorandom key extracted from the master key (RFC 5869 §2.2, no salt).
     private let extracted: SecretBytes
@@ -18,7 +18,7 @@ package struct PassphraseKey: Hashable, Sendable {
         guard !passphrase.isEmpty else { throw .emptyPassphrase }
         do {
             let master = try Self.derivation.key(
-                passphrase: passphrase, salt: Array("regdns/1/\(cluster)".utf8), count: Self.octets)
+                passphrase: passphrase, salt: Array("regdns/1/\(cluster)".utf8), count: Self.byteCount)
             extracted = try HKDF().extract(master)
         } catch {
             throw .derivationFailed("\(error)")
@@ -29,8 +29,8 @@ package struct PassphraseKey: Hashable, Sendable {
     package func key(epoch: UInt32) -> GossipKey {
         // One HKDF-Expand block (RFC 5869 §2.3) is enough, because the key is as long as the hash.
         let block = HashFunction.sha256.authenticationCode(
-            of: Array("gossip".utf8) + epoch.octets + [1], key: extracted)
-        guard let key = GossipKey(octets: block.octets) else {
+            of: Array("gossip".utf8) + epoch.bytes + [1], key: extracted)
+        guard let key = GossipKey(bytes: block.bytes) else {
             preconditionFailure("a SHA-256 hash must be 32 bytes long")
         }
         return key

@@ -30,11 +30,11 @@ extension ReplicationService {
     /// Finds out which node is at an address. A regdns node identifies its process by its origin ID. Any other node is
     /// detected by pinging it under this node's name.
     ///
-    /// - Parameter patience: The overall timeout in milliseconds.
-    package func namesake(at address: GossipAddress, on node: GossipNode, patience: Milliseconds) async -> Namesake {
-        async let isAcked = node.answers(to: node.name, at: address, timeout: patience)
+    /// - Parameter timeout: The overall timeout in milliseconds.
+    package func namesake(at address: GossipAddress, on node: GossipNode, timeout: Milliseconds) async -> Namesake {
+        async let isAcked = node.answers(to: node.name, at: address, timeout: timeout)
         do throws(SyncStreamError) {
-            let hello = try await sync.greet(address, timeout: patience)
+            let hello = try await sync.greet(address, timeout: timeout)
             guard NodeName(hello.node) == node.name else { return .nobody }
             return hello.origin == registry.origin ? .itself : .other
         } catch {

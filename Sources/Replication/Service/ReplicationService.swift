@@ -124,7 +124,7 @@ package final class ReplicationService: GossipApplication {
         var addresses: [String: GossipAddress] = [:]
         var ready: [String] = []
         for member in members where !member.state.isGone && member.name != node.name {
-            guard ReplicationTags.isPeer(member), let name = String(validating: member.name.octets, as: UTF8.self)
+            guard ReplicationTags.isPeer(member), let name = String(validating: member.name.bytes, as: UTF8.self)
             else { continue }
             addresses[name] = member.address
             if ReplicationTags.isReady(member) { ready.append(name) }
@@ -294,8 +294,8 @@ package final class ReplicationService: GossipApplication {
             return ReplicationStatus(
                 phase: replicator.phase, notReady: replicator.notReady, peers: replicator.peers,
                 agreements: replicator.agreements, now: clock.monotonicMilliseconds(),
-                counters: replicator.counters, leases: replicator.keeper.counts,
-                preserves: replicator.keeper.preserves, preservation: replicator.keeper.preservation,
+                counters: replicator.counters, leases: replicator.leaseManager.counts,
+                preserves: replicator.leaseManager.preserves, preservation: replicator.leaseManager.preservation,
                 preservedLeases: registry.deadlines.preservedCount,
                 clock: replicator.clockVerdict, queued: replicator.queued, messagesDropped: inbox.dropped,
                 sync: sync.counters, lastRejoin: replicator.lastRejoin)

@@ -36,7 +36,7 @@ struct SyncCipher: Sendable {
                 throw .unsealable("\(error)")
             }
         case .checksum(let direction):
-            return text + Self.checksum(of: text[...], number, direction).octets
+            return text + Self.checksum(of: text[...], number, direction).bytes
         }
     }
 
@@ -53,7 +53,7 @@ struct SyncCipher: Sendable {
         case .checksum(let direction):
             let text = record.dropLast(Self.checksumBytes)
             guard record.count >= Self.checksumBytes,
-                Self.checksum(of: text, number, direction).octets == Array(record.suffix(Self.checksumBytes))
+                Self.checksum(of: text, number, direction).bytes == Array(record.suffix(Self.checksumBytes))
             else { throw .notAuthentic(record: number) }
             return Array(text)
         }
@@ -65,11 +65,11 @@ struct SyncCipher: Sendable {
         return counter - 1
     }
 
-    private static func nonce(_ number: UInt64) -> [UInt8] { [0, 0, 0, 0] + number.octets }
+    private static func nonce(_ number: UInt64) -> [UInt8] { [0, 0, 0, 0] + number.bytes }
 
     private static func checksum(of text: ArraySlice<UInt8>, _ number: UInt64, _ direction: Direction) -> UInt32 {
         var sum = CRC32(.castagnoli)
-        sum.append((number.octets + [direction.rawValue])[...])
+        sum.append((number.bytes + [direction.rawValue])[...])
         sum.append(text)
         return sum.value
     }

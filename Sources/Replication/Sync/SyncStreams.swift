@@ -193,8 +193,8 @@ package final class SyncStreams: Sendable {
         SyncLink(stream, ciphers, maxMessageBytes: maxMessageBytes, watch: watch) { event in
             self.count { counters in
                 switch event {
-                case .bytesIn(let octets): counters.bytesIn += octets
-                case .bytesOut(let octets): counters.bytesOut += octets
+                case .bytesIn(let byteCount): counters.bytesIn += byteCount
+                case .bytesOut(let byteCount): counters.bytesOut += byteCount
                 case .unknownFrame: counters.unknownFrames += 1
                 }
             }

@@ -13,9 +13,9 @@ extension GossipAddress {
     package init?(ipText text: String, port: UInt16) {
         let text = text.prefix { $0 != "%" }.utf8
         if let four = IPAddressText.ipv4(Array(text)) {
-            self.init(ip: four.octets, port: port)
+            self.init(ip: four.bytes, port: port)
         } else if let (high, low) = IPAddressText.ipv6(Array(text)) {
-            self.init(ip: high.octets + low.octets, port: port)
+            self.init(ip: high.bytes + low.bytes, port: port)
         } else {
             return nil
         }
@@ -26,8 +26,8 @@ extension GossipAddress {
     func socketAddress(isIPv6: Bool) -> SocketAddress? {
         if ip.count == 16, !isIPv6 { return nil }
         let mapped = [UInt8](repeating: 0, count: 10) + [0xff, 0xff]
-        let octets = isIPv6 && ip.count == 4 ? mapped + ip : ip
-        return try? SocketAddress(packedIPAddress: ByteBuffer(bytes: octets), port: Int(port))
+        let bytes = isIPv6 && ip.count == 4 ? mapped + ip : ip
+        return try? SocketAddress(packedIPAddress: ByteBuffer(bytes: bytes), port: Int(port))
     }
 
     /// The socket address in its own family, for dialling.
@@ -40,7 +40,7 @@ extension GossipAddress {
 
 extension FixedWidthInteger {
     /// The bytes in big-endian order.
-    var octets: [UInt8] {
+    var bytes: [UInt8] {
         stride(from: Self.bitWidth - 8, through: 0, by: -8).map { UInt8(truncatingIfNeeded: self >> $0) }
     }
 }

@@ -147,7 +147,7 @@ final class GossipLoop {
         case .mergeRefused(let clash):
             logger.warning(
                 "rejected a peer's member list: incompatible protocol versions",
-                metadata: ["member": "\(clash.name)", "versions": "\(clash.versions.octets)"])
+                metadata: ["member": "\(clash.name)", "versions": "\(clash.versions.bytes)"])
         case .joined, .updated, .left, .failed, .suspected, .refuted, .incarnationRefused, .reachableByStreamOnly: break
         }
         counters.eventsDropped += events.notify(notice)

@@ -6,7 +6,7 @@ struct StreamFrameDecoder: ByteToMessageDecoder {
     typealias InboundOut = ByteBuffer
 
     struct TooLong: Error {
-        let octets: Int
+        let byteCount: Int
         let limit: Int
     }
 
@@ -15,7 +15,7 @@ struct StreamFrameDecoder: ByteToMessageDecoder {
     mutating func decode(context: ChannelHandlerContext, buffer: inout ByteBuffer) throws -> DecodingState {
         guard let head = buffer.getBytes(at: buffer.readerIndex, length: 3) else { return .needMoreData }
         let count = head.reduce(0) { $0 << 8 | Int($1) }
-        guard count <= limit else { throw TooLong(octets: count, limit: limit) }
+        guard count <= limit else { throw TooLong(byteCount: count, limit: limit) }
         guard buffer.readableBytes >= 3 + count else { return .needMoreData }
         buffer.moveReaderIndex(forwardBy: 3)
         guard let frame = buffer.readSlice(length: count) else { return .needMoreData }
@@ -37,9 +37,9 @@ struct StreamFrameEncoder: MessageToByteEncoder {
 
     func encode(data: ByteBuffer, out: inout ByteBuffer) throws {
         guard data.readableBytes <= min(limit, 0xff_ffff) else {
-            throw StreamFrameDecoder.TooLong(octets: data.readableBytes, limit: limit)
+            throw StreamFrameDecoder.TooLong(byteCount: data.readableBytes, limit: limit)
         }
-        out.writeBytes(UInt32(data.readableBytes).octets.dropFirst())
+        out.writeBytes(UInt32(data.readableBytes).bytes.dropFirst())
         out.writeImmutableBuffer(data)
     }
 }

@@ -26,7 +26,7 @@ package struct DropInVariable: Sendable {
 
     private init(secret name: String) {
         self.name = name
-        translate = { _, _ in Self.place(ofSecret: name) }
+        translate = { _, _ in Self.location(ofSecret: name) }
         isSecret = true
         isLenient = false
     }
@@ -35,5 +35,5 @@ package struct DropInVariable: Sendable {
     package static func secret(_ name: String) -> DropInVariable { DropInVariable(secret: name) }
 
     /// Returns the pseudo-path, `$NAME`, that represents such a variable in the setting's value.
-    package static func place(ofSecret name: String) -> String { "$" + name }
+    package static func location(ofSecret name: String) -> String { "$" + name }
 }

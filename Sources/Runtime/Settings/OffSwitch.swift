@@ -10,19 +10,19 @@ enum OffSwitch {
         spec.canBeOff && boolean(text) == false ? "off" : text
     }
 
-    /// Rejects a value that is well formed but would be misread. `place` names the setting in the error.
-    static func check(_ text: String, for spec: SettingSpec, place: String) throws(UserError) {
+    /// Rejects a value that is well formed but would be misread. `location` names the setting in the error.
+    static func check(_ text: String, for spec: SettingSpec, location: String) throws(UserError) {
         let why = "\(PlainText.quoted(text)) is a boolean"
         if spec.canBeOff, boolean(text) == true {
-            throw UserError(what: place, why: why, remedy: "use \(spec.placeholder ?? "a value"), or off")
+            throw UserError(what: location, why: why, remedy: "use \(spec.placeholder ?? "a value"), or off")
         }
         guard spec.createsPath else { return }
         if boolean(text) != nil {
             throw UserError(
-                what: place, why: why + ", not a path", remedy: "remove this setting, or write it as ./\(text)")
+                what: location, why: why + ", not a path", remedy: "remove this setting, or write it as ./\(text)")
         }
         if text.hasPrefix("~/") {
-            throw UserError(what: place, why: "regdns does not expand ~ in paths", remedy: "use an absolute path")
+            throw UserError(what: location, why: "regdns does not expand ~ in paths", remedy: "use an absolute path")
         }
     }
 

@@ -5,7 +5,7 @@ extension SettingValues {
     /// Parses a setting as a domain name. Returns nil if it is not set.
     package func domainName(_ setting: Setting<String>) throws(UserError) -> OwnerName? {
         guard let text = value(setting) else { return nil }
-        return try Self.domainName(text, location: place(setting.spec.name))
+        return try Self.domainName(text, location: location(of: setting.spec.name))
     }
 
     /// Parses a domain name. `location` names its setting in errors.

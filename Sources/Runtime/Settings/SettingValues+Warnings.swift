@@ -4,6 +4,6 @@ extension SettingValues {
         specs.filter { spec in
             guard let entry = entry(spec.name) else { return false }
             return entry.origin != .byDefault && ![spec.defaultText, "off", "false"].contains(entry.text)
-        }.map { "\(place($0.name)) has no effect: \(reason)" }
+        }.map { "\(location(of: $0.name)) has no effect: \(reason)" }
     }
 }

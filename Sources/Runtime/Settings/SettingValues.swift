@@ -110,7 +110,7 @@ package struct SettingValues: Sendable {
     package func endpoints(_ setting: Setting<ListenSpec>) -> [SocketEndpoint] { endpoints(setting.spec.name) }
 
     /// Returns the flag, variable or file position that supplied a setting, for error messages.
-    package func place(_ name: String) -> String { Self.place(name, entries[name]?.origin ?? .byDefault) }
+    package func location(of name: String) -> String { Self.location(of: name, entries[name]?.origin ?? .byDefault) }
 
     /// Returns whether the value came from another program's variable, whose user may not know what it means to regdns.
     package func isFromDropInVariable(_ spec: SettingSpec) -> Bool {
@@ -146,7 +146,7 @@ package struct SettingValues: Sendable {
             return notes.append("\(error.what) has no effect: \(error.why)")
         }
         if let own = entries[name], own.origin != .byDefault, own.text != text {
-            notes.append("\(place(name)) has no effect: \(key) in the store overrides it with \(text)")
+            notes.append("\(location(of: name)) has no effect: \(key) in the store overrides it with \(text)")
         }
         entries[name] = entry
     }
@@ -183,7 +183,7 @@ package struct SettingValues: Sendable {
 
     private static func secrets(_ table: SettingTable, _ environment: [String: String]) -> [String: String] {
         table.all.flatMap(\.variables).filter(\.isSecret).reduce(into: [:]) { secrets, variable in
-            secrets[DropInVariable.place(ofSecret: variable.name)] = environment[variable.name]
+            secrets[DropInVariable.location(ofSecret: variable.name)] = environment[variable.name]
         }
     }
 
@@ -210,20 +210,20 @@ package struct SettingValues: Sendable {
             let words = text.split { $0.isWhitespace || $0 == ";" }
             let lacksCommas = spec.isList && words.count > 1 && words.allSatisfy { spec.accepts(String($0)) }
             throw UserError(
-                what: place(spec.name, entry.origin), why: "\(shown) is not \(spec.noun)",
+                what: location(of: spec.name, entry.origin), why: "\(shown) is not \(spec.noun)",
                 remedy: lacksCommas ? "separate values with commas" : "use \(spec.example)")
         }
-        try OffSwitch.check(entry.text, for: spec, place: place(spec.name, entry.origin))
+        try OffSwitch.check(entry.text, for: spec, location: location(of: spec.name, entry.origin))
         if texts.count > 1, texts.contains("off") {
             throw UserError(
-                what: place(spec.name, entry.origin), why: "'off' cannot be combined with other values",
+                what: location(of: spec.name, entry.origin), why: "'off' cannot be combined with other values",
                 remedy: "remove either 'off' or the other values")
         }
         guard case .later(let harmless) = spec.availability else { return }
         for text in texts where !isHarmless(text, spec, harmless) {
             let shown = spec.isSecret || texts.isEmpty ? "" : " \(text)"
             throw .notInThisVersion(
-                place(spec.name, entry.origin) + shown,
+                location(of: spec.name, entry.origin) + shown,
                 remedy: "remove this setting")
         }
     }
@@ -233,7 +233,7 @@ package struct SettingValues: Sendable {
             || (spec.defaultText == "false" && ValueParser<Bool>.boolean.read(text) == false)
     }
 
-    private static func place(_ name: String, _ origin: SettingOrigin) -> String {
+    private static func location(of name: String, _ origin: SettingOrigin) -> String {
         switch origin {
         case .flag, .byDefault: "--\(name)"
         case .variable(let variable): variable

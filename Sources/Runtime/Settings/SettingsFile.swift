@@ -18,7 +18,7 @@ package struct SettingsFile: Sendable {
     package init(path: String, table: SettingTable) throws(UserError) {
         let bytes: [UInt8]
         do {
-            bytes = try TextFile.read(path, maxBytes: YAMLLimits().octets)
+            bytes = try TextFile.read(path, maxBytes: YAMLLimits().maxBytes)
         } catch {
             throw UserError(what: "--config \(path)", why: error.why, remedy: "specify a readable YAML file")
         }
@@ -40,9 +40,9 @@ package struct SettingsFile: Sendable {
             root = try YAMLReader.read(text)
         } catch {
             let lines = text.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
-            let line = String(decoding: lines.dropFirst(max(0, error.place.line - 1)).first ?? [], as: UTF8.self)
+            let line = String(decoding: lines.dropFirst(max(0, error.location.line - 1)).first ?? [], as: UTF8.self)
             throw UserError(
-                what: "\(path):\(error.place.line)", why: error.reason, remedy: Self.syntaxRemedy(error, line))
+                what: "\(path):\(error.location.line)", why: error.reason, remedy: Self.syntaxRemedy(error, line))
         }
         var values: [String: Value] = [:]
         switch root?.content {
@@ -50,7 +50,7 @@ package struct SettingsFile: Sendable {
         case _ where root?.isNothing ?? true: break
         default:
             throw UserError(
-                what: "\(path):\(root?.place.line ?? 1)", why: "the file is not a YAML mapping",
+                what: "\(path):\(root?.location.line ?? 1)", why: "the file is not a YAML mapping",
                 remedy: "write one 'name: value' per line")
         }
         if let (name, value) = values.first(where: { $0.value.text.contains("\u{fffd}") }) {
@@ -83,41 +83,42 @@ package struct SettingsFile: Sendable {
         for member in members {
             let components = prefix + [member.key]
             let name = components.joined(separator: "-")
-            let place = "\(path):\(member.place.line): \(components.joined(separator: "."))"
+            let location = "\(path):\(member.location.line): \(components.joined(separator: "."))"
             if case .map(let inner) = member.value.content,
                 table.all.contains(where: { $0.name.hasPrefix(name + "-") })
             {
                 try collect(inner, prefix: components, path: path, table: table, into: &values)
                 continue
             }
-            guard let spec = table.byName[name] else { throw unknownKey(name, place: place, table: table) }
+            guard let spec = table.byName[name] else { throw unknownKey(name, location: location, table: table) }
             guard values[name] == nil else {
-                throw UserError(what: place, why: "is set twice", remedy: "remove one of the two")
+                throw UserError(what: location, why: "is set twice", remedy: "remove one of the two")
             }
             // A key without a value leaves the setting unset.
             if member.value.isNothing { continue }
-            values[name] = Value(text: try text(of: member.value, for: spec, place: place), line: member.place.line)
+            values[name] = Value(
+                text: try text(of: member.value, for: spec, location: location), line: member.location.line)
         }
     }
 
     /// The value as it would be written in a flag. A list of NAME=VALUE pairs may also be written as a mapping.
-    private static func text(of value: YAMLValue, for spec: SettingSpec, place: String) throws(UserError) -> String {
+    private static func text(of value: YAMLValue, for spec: SettingSpec, location: String) throws(UserError) -> String {
         let takesPairs = spec.placeholder?.contains("=") == true
         var parts: [String] = []
         for item in items(value) {
             guard takesPairs, case .map(let members) = item.content else {
-                parts.append(try scalar(item, for: spec, place: place))
+                parts.append(try scalar(item, for: spec, location: location))
                 continue
             }
             for member in members {
                 for inner in items(member.value) {
-                    parts.append(member.key + "=" + (try scalar(inner, for: spec, place: place)))
+                    parts.append(member.key + "=" + (try scalar(inner, for: spec, location: location)))
                 }
             }
         }
         // Docker tags are one template whose result is split at commas.
         guard parts.count <= 1 || spec.isList || spec.placeholder == "TAGS" else {
-            throw UserError(what: place, why: "takes one value, not a list", remedy: "remove the other values")
+            throw UserError(what: location, why: "takes one value, not a list", remedy: "remove the other values")
         }
         return parts.joined(separator: ",")
     }
@@ -126,25 +127,27 @@ package struct SettingsFile: Sendable {
         if case .list(let items) = value.content { items } else { [value] }
     }
 
-    private static func scalar(_ value: YAMLValue, for spec: SettingSpec, place: String) throws(UserError) -> String {
+    private static func scalar(_ value: YAMLValue, for spec: SettingSpec, location: String) throws(UserError) -> String
+    {
         switch value.content {
         case .text(let text, let isQuoted):
             guard isQuoted || !"“”„‘’".contains(text.first ?? " ") else {
-                throw UserError(what: place, why: "starts with a curly quote", remedy: "use straight quotes")
+                throw UserError(what: location, why: "starts with a curly quote", remedy: "use straight quotes")
             }
             return text
         case .list:
             throw UserError(
-                what: place, why: "contains a nested list", remedy: "use a flat list, and put IPv6 addresses in quotes")
+                what: location, why: "contains a nested list",
+                remedy: "use a flat list, and put IPv6 addresses in quotes")
         case .map:
             let form = (spec.isList ? "a list of " : "") + (spec.placeholder ?? "true or false")
-            throw UserError(what: place, why: "does not take a mapping", remedy: "use \(form)")
+            throw UserError(what: location, why: "does not take a mapping", remedy: "use \(form)")
         }
     }
 
-    private static func unknownKey(_ name: String, place: String, table: SettingTable) -> UserError {
+    private static func unknownKey(_ name: String, location: String, table: SettingTable) -> UserError {
         UserError(
-            what: place, why: "is not a known setting",
+            what: location, why: "is not a known setting",
             remedy: table.suggestionText(name) + "see 'regdns serve --help' for all settings")
     }
 }

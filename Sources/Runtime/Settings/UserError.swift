@@ -34,10 +34,10 @@ package struct UserError: Error, Hashable, Sendable, CustomStringConvertible {
     package var description: String { "regdns: " + line }
 
     /// The message without the program name, for the log and `regdns status`.
-    package var line: String { PlainText.oneLine("\(place); \(remedy)") }
+    package var line: String { PlainText.oneLine("\(summary); \(remedy)") }
 
     /// The subject and the reason without the remedy, for use in a longer message.
-    package var place: String { "\(what): \(why)" }
+    package var summary: String { "\(what): \(why)" }
 
     /// Returns the error for a feature that is reserved for a later version.
     package static func notInThisVersion(_ what: String, remedy: String) -> UserError {

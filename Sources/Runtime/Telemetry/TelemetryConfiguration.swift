@@ -5,10 +5,10 @@ package import Settings
 /// The values of `TelemetrySettings`, parsed and validated.
 package struct TelemetryConfiguration: Sendable {
     /// Which queries are logged, or nil if the query log is off.
-    let queryLog: QueryTap.Selection?
+    package let queryLog: QueryTap.Selection?
     /// The query log's path, or nil for standard error.
     let queryLogFile: String?
-    let dnstap: DnstapDestination
+    package let dnstap: DnstapDestination
 
     package init(_ values: SettingValues) {
         queryLog = values.value(TelemetrySettings.queryLog).flatMap(QueryTap.Selection.init)
@@ -20,17 +20,19 @@ package struct TelemetryConfiguration: Sendable {
     package static func warnings(_ values: SettingValues) -> [String] {
         let configuration = Self(values)
         guard configuration.queryLog == nil, configuration.queryLogFile != nil else { return [] }
-        return ["\(values.place("query-log-file")) has no effect: --query-log is off; set it to sampled or all"]
+        return ["\(values.location(of: "query-log-file")) has no effect: --query-log is off; set it to sampled or all"]
     }
 
     /// Returns warnings about output files that cannot be written, for `check-config`.
     package func checkFiles(_ values: SettingValues) -> [String] {
         var warnings: [String] = []
         if queryLog != nil, let path = queryLogFile {
-            warnings += Self.outputWarnings(path: path, setting: values.place(TelemetrySettings.queryLogFile.spec.name))
+            warnings += Self.outputWarnings(
+                path: path, setting: values.location(of: TelemetrySettings.queryLogFile.spec.name))
         }
         if case .file(let path) = dnstap {
-            warnings += Self.outputWarnings(path: path, setting: values.place(TelemetrySettings.dnstap.spec.name))
+            warnings += Self.outputWarnings(
+                path: path, setting: values.location(of: TelemetrySettings.dnstap.spec.name))
         }
         return warnings
     }

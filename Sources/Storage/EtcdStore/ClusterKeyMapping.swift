@@ -28,7 +28,8 @@ struct ClusterKeyMapping: Sendable {
 
     init(_ configuration: EtcdStoreConfiguration) {
         self.init(
-            range: KeyRange(prefix: configuration.prefix), places: configuration.places, tenants: configuration.tenants)
+            range: KeyRange(prefix: configuration.prefix), places: configuration.keyMappings,
+            tenants: configuration.tenants)
     }
 
     /// Returns namespaces in the order in which a batch lists them: the default namespace, those with fixed ranges, the

@@ -1,17 +1,17 @@
-import EtcdStore
 import FoundationEssentials
+import Settings
 import TLS
 
 /// The validated connection settings for `--store etcd`.
-struct EtcdCluster: Sendable {
-    let endpoints: [EtcdStoreConfiguration.Endpoint]
-    let credentials: EtcdStoreConfiguration.Credentials?
+package struct EtcdCluster: Sendable {
+    package let endpoints: [EtcdStoreConfiguration.Endpoint]
+    package let credentials: EtcdStoreConfiguration.Credentials?
     /// Nil if no address uses HTTPS.
-    let tls: StoreTLS?
+    package let tls: StoreTLS?
 
-    static let addressExample = "--store-address http://10.0.0.1:2379,http://10.0.0.2:2379"
+    package static let addressExample = "--store-address http://10.0.0.1:2379,http://10.0.0.2:2379"
 
-    init(_ values: SettingValues) throws(UserError) {
+    package init(_ values: SettingValues) throws(UserError) {
         let values = values.removing(Self.idle(values).map(\.name))
         let files = try CertificateFiles(
             values, authorities: StoreSettings.authority, certificate: StoreSettings.certificate,
@@ -24,13 +24,13 @@ struct EtcdCluster: Sendable {
         }
         guard !endpoints.isEmpty else {
             throw UserError(
-                what: values.place("store") + " etcd", why: "the address of the etcd cluster is missing",
+                what: values.location(of: "store") + " etcd", why: "the address of the etcd cluster is missing",
                 remedy: "add \(Self.addressExample)")
         }
         let tls = endpoints.contains(where: \.isSecure) ? try StoreTLS(files, protocols: ["h2"]) : nil
         if tls == nil, let file = files.first {
             throw UserError(
-                what: "\(file.place) \(file.path)", why: "no store address uses https://, so TLS is off",
+                what: "\(file.location) \(file.path)", why: "no store address uses https://, so TLS is off",
                 remedy: "use https:// in --store-address, or remove this setting")
         }
         self.endpoints = endpoints
@@ -39,7 +39,7 @@ struct EtcdCluster: Sendable {
     }
 
     /// Returns the store configuration that mirrors the keys under `prefix`.
-    func configuration(prefix: [UInt8]) -> EtcdStoreConfiguration {
+    package func configuration(prefix: [UInt8]) -> EtcdStoreConfiguration {
         var configuration = EtcdStoreConfiguration(endpoints: endpoints, prefix: prefix, credentials: credentials)
         if let tls = tls?.side { configuration.secure = { try tls.secure($0, host: $1) } }
         return configuration
@@ -52,7 +52,7 @@ struct EtcdCluster: Sendable {
     ///
     /// Those programs tolerate this, so the settings are ignored. With regdns's own flags, the same mistake is an
     /// error.
-    static func idle(_ values: SettingValues) -> [(name: String, why: String)] {
+    package static func idle(_ values: SettingValues) -> [(name: String, why: String)] {
         func isSpare(_ setting: Setting<String>, without other: Setting<String>) -> Bool {
             values.isFromDropInVariable(setting.spec) && values.entry(other.spec.name) == nil
         }
@@ -88,13 +88,13 @@ struct EtcdCluster: Sendable {
             (1...65_535).contains(parts.port ?? 2379), ["", "/"].contains(parts.path), parts.query == nil
         else {
             throw UserError(
-                what: values.place("store-address"), why: "contains an invalid etcd URL",
+                what: values.location(of: "store-address"), why: "contains an invalid etcd URL",
                 remedy: "use \(addressExample), and put the user name in --store-user")
         }
         let scheme = parts.scheme?.lowercased()
         guard scheme == "http" || scheme == "https" else {
             throw UserError(
-                what: values.place("store-address"), why: "an etcd URL must start with http:// or https://",
+                what: values.location(of: "store-address"), why: "an etcd URL must start with http:// or https://",
                 remedy: "use \(addressExample)")
         }
         return .init(host: host, port: parts.port ?? 2379, isSecure: scheme == "https")
@@ -107,14 +107,14 @@ struct EtcdCluster: Sendable {
         guard let user else {
             guard values.value(StoreSettings.passwordFile) == nil else {
                 throw UserError(
-                    what: values.place("store-password-file"), why: "the password has no user name",
+                    what: values.location(of: "store-password-file"), why: "the password has no user name",
                     remedy: "add --store-user")
             }
             return nil
         }
         guard let password = try values.storePassword() else {
             throw UserError(
-                what: values.place("store-user") + " \(user)", why: "the user has no password",
+                what: values.location(of: "store-user") + " \(user)", why: "the user has no password",
                 remedy: "add --store-password-file")
         }
         return .init(user: user, password: password)

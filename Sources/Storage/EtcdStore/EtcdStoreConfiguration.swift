@@ -26,16 +26,16 @@ package struct EtcdStoreConfiguration: Sendable {
     /// The prefix of the keys to mirror and write, such as `/skydns/`. Empty for all keys.
     package var prefix: [UInt8]
     /// The ranges under `prefix` that belong to other namespaces. They must not overlap.
-    package var places: [MirrorKeyMapping] = []
+    package var keyMappings: [MirrorKeyMapping] = []
     /// The key prefix for non-default tenants, such as `/skydns/_regdns/tenants/`. If nil, their keys are not mirrored
     /// and their writes are rejected.
     package var tenants: [UInt8]?
     /// Whether `proxyRoutes` are used.
     package var proxiesCalls = true
-    /// The maximum number of keys to mirror. `bytesMax` limits the size of their keys and values. A cluster that
+    /// The maximum number of keys to mirror. `maxBytes` limits the size of their keys and values. A cluster that
     /// exceeds either limit is not mirrored.
-    package var keysMax = Int.max
-    package var bytesMax = Int.max
+    package var maxKeys = Int.max
+    package var maxBytes = Int.max
     /// Nil if the cluster does not require authentication.
     package var credentials: Credentials?
     package var timings = FollowerTimings()

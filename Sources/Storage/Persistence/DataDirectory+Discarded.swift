@@ -14,7 +14,7 @@ extension DataDirectory {
         func failure(_ step: String) -> DataDirectoryError {
             DataDirectoryError(path: parent, reason: "cannot \(step): \(OpenFile.reason)", remedy: remedy)
         }
-        guard FileOperations.makeFolder(partial) else { throw failure("create the directory") }
+        guard FileOperations.makeDirectory(partial) else { throw failure("create the directory") }
         var content = DurableContent()
         content.entries = entries.enumerated().map { number, entry in
             // Each leased entry gets a lease of its own, owned by the server that opens the copy.

@@ -52,7 +52,7 @@ package final class DataDirectory: Sendable {
     /// Creates the directory if necessary and locks it.
     package init(path: String) throws(DataDirectoryError) {
         self.path = path
-        guard FileOperations.makeFolder(path) else {
+        guard FileOperations.makeDirectory(path) else {
             throw DataDirectoryError(
                 path: path, reason: "cannot be created: \(OpenFile.reason)",
                 remedy: "use a directory that this user can create and write to")
@@ -97,7 +97,7 @@ package final class DataDirectory: Sendable {
     func relock(_ last: FileStatus?) throws(DataDirectoryError) {
         try lock.withLock { (lock) throws(DataDirectoryError) in
             let named = FileStatus(path + Self.lockName)
-            if let named, lock.trace?.isSame(as: named) == true {
+            if let named, lock.status?.isSame(as: named) == true {
                 // The disk may have been too full to write the marker earlier.
                 if lock.text != mark { _ = lock.replace(with: mark) }
                 return
@@ -121,7 +121,7 @@ package final class DataDirectory: Sendable {
 
     /// Returns the seal for a database file, or nil if the file is missing or its WAL is not empty.
     private static func seal(of file: String) -> String? {
-        guard FileStatus(file + "-wal").map({ $0.octets == 0 }) ?? true else { return nil }
+        guard FileStatus(file + "-wal").map({ $0.size == 0 }) ?? true else { return nil }
         return FileStatus(file)?.description
     }
 
@@ -336,7 +336,7 @@ package final class DataDirectory: Sendable {
 
     private func exists(_ path: String) -> Bool { FileStatus(path) != nil }
 
-    private func size(of path: String) -> Int? { FileStatus(path)?.octets }
+    private func size(of path: String) -> Int? { FileStatus(path)?.size }
 
     /// The identity of the file currently named `registry.db`, or nil if there is none.
     var currentFile: FileStatus? { FileStatus(file) }

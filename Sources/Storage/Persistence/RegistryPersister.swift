@@ -126,7 +126,7 @@ package final class RegistryPersister: Sendable {
     ///   detected.
     package static func open(
         _ directory: DataDirectory, registry: Registry, layout: String, settings: Settings, logger: Logger
-    ) throws(DataDirectoryError) -> (keeper: RegistryPersister, start: Start) {
+    ) throws(DataDirectoryError) -> (persister: RegistryPersister, start: Start) {
         let (file, reading, damage, outOfSpace) = try directory.openOrRead(for: registry.reader)
         let isSound = damage == nil && reading.problems.isEmpty
         let isRenamed = reading.facts.node.map { $0 != registry.node } ?? false
@@ -135,21 +135,21 @@ package final class RegistryPersister: Sendable {
         let refused = registry.restore(
             reading.content, history: isSound ? reading.history : nil, isRenamed: isRenamed,
             above: directory.wasSealed && isSound ? nil : reading.facts.reserved)
-        registry.startJournal(countMax: settings.maxJournalEntries, isWhole: isRenamed || reading.content.hasUnnumbered)
+        registry.startJournal(maxCount: settings.maxJournalEntries, isWhole: isRenamed || reading.content.hasUnnumbered)
         var facts = reading.facts
         (facts.node, facts.layout) = (registry.node, layout)
         // Without a trace, `reopen` salvages the file and writes the whole registry.
         let disk = Disk(file: nil, log: nil, trace: isSound ? directory.currentFile : nil, unwritten: nil, facts: facts)
-        let keeper = RegistryPersister(registry, directory, disk, reading.notes, settings, logger)
+        let persister = RegistryPersister(registry, directory, disk, reading.notes, settings, logger)
         // The salvaged file does not contain the notes.
-        if damage != nil { keeper.writeAllNotes() }
-        if let file { try keeper.begin(with: file) }
-        if let outOfSpace { _ = keeper.finish(0, outOfSpace, isScheduled: false) }
+        if damage != nil { persister.writeAllNotes() }
+        if let file { try persister.begin(with: file) }
+        if let outOfSpace { _ = persister.finish(0, outOfSpace, isScheduled: false) }
         let start = Start(
             entries: reading.content.entries.count - refused, tombstones: reading.content.tombstones.count,
             refused: refused, damage: damage, facts: reading.facts)
         BackgroundResult.free(consume reading)
-        return (keeper, start)
+        return (persister, start)
     }
 
     private init(

@@ -5,18 +5,18 @@ import Settings
 import TLS
 
 /// The validated connection settings for `--store redis`.
-struct RedisServers: Sendable {
-    let place: RESPConfiguration.Place
-    let credentials: RESPConfiguration.Credentials?
+package struct RedisServers: Sendable {
+    package let topology: RESPConfiguration.Topology
+    package let credentials: RESPConfiguration.Credentials?
     /// Nil if the Sentinels have no password of their own.
     let sentinelCredentials: RESPConfiguration.Credentials?
-    let database: Int
+    package let database: Int
     /// Nil if the connection does not use TLS.
-    let tls: StoreTLS?
+    package let tls: StoreTLS?
 
-    static let addressExample = "--store-address redis://10.0.0.1:6379"
+    package static let addressExample = "--store-address redis://10.0.0.1:6379"
 
-    init(_ values: SettingValues) throws(UserError) {
+    package init(_ values: SettingValues) throws(UserError) {
         let values = values.removing(Self.idle(values).map(\.name))
         let files = try CertificateFiles(
             values, authorities: StoreSettings.authority, certificate: StoreSettings.certificate,
@@ -24,7 +24,7 @@ struct RedisServers: Sendable {
         let addresses = try Self.addresses(values, isSecure: files.first != nil)
         guard let first = addresses.first else {
             throw UserError(
-                what: values.place("store") + " redis", why: "the address of Redis is missing",
+                what: values.location(of: "store") + " redis", why: "the address of Redis is missing",
                 remedy: "add \(Self.addressExample)")
         }
         guard addresses.allSatisfy({ $0.isSecure == first.isSecure && $0.isSentinel == first.isSentinel }) else {
@@ -32,7 +32,7 @@ struct RedisServers: Sendable {
         }
         if !first.isSecure, let file = files.first {
             throw UserError(
-                what: "\(file.place) \(file.path)",
+                what: "\(file.location) \(file.path)",
                 why: "no store address uses rediss://, so TLS is off",
                 remedy: "use rediss:// in --store-address, or remove this setting")
         }
@@ -42,17 +42,17 @@ struct RedisServers: Sendable {
             guard let master = addresses.compactMap(\.master).first else {
                 throw Self.error(values, "the Sentinel URL is missing the master name")
             }
-            place = .sentinels(servers, master: master)
+            topology = .sentinels(servers, master: master)
         } else {
-            place = .servers(servers)
+            topology = .servers(servers)
         }
         database = addresses.compactMap(\.database).first ?? 0
         credentials = try Self.credentials(values, addresses.compactMap(\.credentials).first)
         sentinelCredentials = try Self.sentinelCredentials(values, usesSentinel: first.isSentinel)
     }
 
-    var configuration: RedisStoreConfiguration {
-        var server = RESPConfiguration(place: place, credentials: credentials)
+    package var configuration: RedisStoreConfiguration {
+        var server = RESPConfiguration(topology: topology, credentials: credentials)
         server.sentinelCredentials = sentinelCredentials
         server.database = database
         if let client = tls?.side { server.secure = { try client.secure($0, host: $1) } }
@@ -62,7 +62,7 @@ struct RedisServers: Sendable {
     }
 
     /// Returns the settings that come from SkyDNS's `ETCD_*` variables, which do not apply to Redis.
-    static func idle(_ values: SettingValues) -> [(name: String, why: String)] {
+    package static func idle(_ values: SettingValues) -> [(name: String, why: String)] {
         StoreSettings.external.compactMap { setting in
             guard case .variable(let name)? = values.entry(setting.name)?.origin, name.hasPrefix("ETCD_") else {
                 return nil
@@ -127,7 +127,7 @@ struct RedisServers: Sendable {
 
     private static func error(_ values: SettingValues, _ why: String) -> UserError {
         UserError(
-            what: values.place("store-address"), why: why,
+            what: values.location(of: "store-address"), why: why,
             remedy: "use \(addressExample), or redis+sentinel://10.0.0.1:26379,10.0.0.2:26379/mymaster")
     }
 
@@ -139,13 +139,13 @@ struct RedisServers: Sendable {
         let user = values.value(StoreSettings.user)
         guard urlCredentials == nil || values.value(StoreSettings.passwordFile) == nil else {
             throw UserError(
-                what: values.place("store-password-file"), why: "--store-address also contains a password",
+                what: values.location(of: "store-password-file"), why: "--store-address also contains a password",
                 remedy: "remove one of the two passwords")
         }
         guard let password = try values.storePassword() else {
             guard let user else { return urlCredentials }
             throw UserError(
-                what: values.place("store-user") + " \(user)", why: "the user has no password",
+                what: values.location(of: "store-user") + " \(user)", why: "the user has no password",
                 remedy: "add --store-password-file")
         }
         return .init(user: user, password: password)
@@ -157,12 +157,12 @@ struct RedisServers: Sendable {
         guard let given = StoreSettings.sentinel.first(where: { values.entry($0.name) != nil }) else { return nil }
         guard usesSentinel else {
             throw UserError(
-                what: values.place(given.name), why: "the store address does not name a Sentinel",
+                what: values.location(of: given.name), why: "the store address does not name a Sentinel",
                 remedy: "use --store-address redis+sentinel://HOST:26379/MASTER, or remove this setting")
         }
         guard let password = try values.storePassword(StoreSettings.sentinelPasswordFile) else {
             throw UserError(
-                what: values.place(given.name), why: "the Sentinel user has no password",
+                what: values.location(of: given.name), why: "the Sentinel user has no password",
                 remedy: "add --store-sentinel-password-file")
         }
         return .init(user: values.value(StoreSettings.sentinelUser), password: password)

@@ -32,7 +32,7 @@ extension ExternalStoreService {
         -> StoreConnection
     {
         var configuration = cluster.configuration(prefix: registry.layout.prefixBytes)
-        configuration.places = Keyspace.keyMappings(below: configuration.prefix)
+        configuration.keyMappings = Keyspace.keyMappings(below: configuration.prefix)
         configuration.tenants = EtcdStoreConfiguration.tenants(below: configuration.prefix)
         let store = EtcdStore(configuration, registry: registry, clock: clock, logger: logs.logger("store"))
         return StoreConnection(
@@ -52,16 +52,16 @@ extension ExternalStoreService {
         guard cluster.credentials == nil else { return nil }
         let prefix = registry.layout.prefixBytes
         var configuration = cluster.configuration(prefix: Array("/".utf8))
-        configuration.places = FullKeyspace.keyMappings(besides: prefix)
+        configuration.keyMappings = FullKeyspace.keyMappings(besides: prefix)
         configuration.tenants = EtcdStoreConfiguration.tenants(below: prefix)
-        configuration.keysMax = Self.maxMirroredKeys
-        configuration.bytesMax = Self.maxMirroredBytes
+        configuration.maxKeys = Self.maxMirroredKeys
+        configuration.maxBytes = Self.maxMirroredBytes
         configuration.proxiesCalls = false
         let logger = logs.logger("store-v2")
         return FullKeyspace(besides: prefix, clock: clock, revision: { registry.revision }) { [clock, configuration] in
             var limits = RegistryLimits()
-            limits.maxEntries = configuration.keysMax
-            limits.maxMemoryBytes = configuration.bytesMax
+            limits.maxEntries = configuration.maxKeys
+            limits.maxMemoryBytes = configuration.maxBytes
             let copy = Registry(
                 layout: registry.layout, node: registry.node, origin: .random(in: 1 ... .max), limits: limits,
                 clock: clock, isMirror: true)

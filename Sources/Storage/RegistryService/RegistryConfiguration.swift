@@ -18,14 +18,15 @@ package struct RegistryConfiguration: Sendable {
         for (name, lease) in [("lease-min", leaseMin), ("lease-default", leaseDefault), ("lease-max", leaseMax)]
         where lease < .milliseconds(1) {
             throw UserError(
-                what: values.place(name), why: "a lease of \(DurationText.format(lease)) would expire immediately",
+                what: values.location(of: name),
+                why: "a lease of \(DurationText.format(lease)) would expire immediately",
                 remedy: "use a longer duration, such as 30s")
         }
         guard leaseMin <= leaseMax else {
             let (shortest, longest) = (DurationText.format(leaseMin), DurationText.format(leaseMax))
             let isMinExplicit = values.entry("lease-min")?.origin != .byDefault
             throw UserError(
-                what: values.place(isMinExplicit ? "lease-min" : "lease-max"),
+                what: values.location(of: isMinExplicit ? "lease-min" : "lease-max"),
                 why: isMinExplicit
                     ? "\(shortest) is longer than the maximum lease, \(longest)"
                     : "\(longest) is shorter than the minimum lease, \(shortest)",

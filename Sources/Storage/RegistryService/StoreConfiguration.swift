@@ -1,8 +1,12 @@
+import EtcdStore
+import RedisStore
+package import Settings
+
 /// The store that is the source of truth for the registry.
 ///
-/// To add an external store, add a case here, its `--store` value to `external`, its description to `account`, and a
-/// factory to `Composition.makeStore`.
-enum StoreConfiguration: Sendable {
+/// To add an external store, add a case here, its `--store` value to `external`, its description to `kind`, and a
+/// factory to `ExternalStoreService.init`.
+package enum StoreConfiguration: Sendable {
     /// The in-process registry.
     case memory
     /// An external etcd cluster, which this node mirrors.
@@ -11,9 +15,9 @@ enum StoreConfiguration: Sendable {
     case redis(RedisServers)
 
     /// The values of `--store` that select an external store.
-    static let external = ["etcd", "redis"]
+    package static let external = ["etcd", "redis"]
 
-    init(_ values: SettingValues) throws(UserError) {
+    package init(_ values: SettingValues) throws(UserError) {
         switch values.value(StoreSettings.store) {
         case "etcd": self = .etcd(try EtcdCluster(values))
         case "redis": self = .redis(try RedisServers(values))
@@ -22,26 +26,31 @@ enum StoreConfiguration: Sendable {
     }
 
     /// Describes a kind of store for logs, status and validation.
-    struct Account: Hashable, Sendable {
+    package struct Kind: Hashable, Sendable {
         /// The name shown in the startup line and `/healthz`.
-        let name: String
+        package let name: String
         /// A noun phrase for logs and metrics, such as "the etcd cluster".
-        let noun: String
+        package let noun: String
         /// The phrase that completes the log message "registrations are stored …".
-        let locationPhrase: String
+        package let locationPhrase: String
         /// Whether the store is external. It then shares and persists the registry itself, so `--gossip` is rejected
         /// and `--data-dir` has no effect.
-        let isExternal: Bool
+        package let isExternal: Bool
 
-        fileprivate static let memory = Account(
+        fileprivate static let memory = Kind(
             name: "memory", noun: "memory", locationPhrase: "in memory only (lost on restart)", isExternal: false)
 
-        fileprivate static func external(_ name: String, _ noun: String) -> Account {
-            Account(name: name, noun: noun, locationPhrase: "in \(noun)", isExternal: true)
+        fileprivate static func external(_ name: String, _ noun: String) -> Kind {
+            Kind(name: name, noun: noun, locationPhrase: "in \(noun)", isExternal: true)
         }
     }
 
-    var account: Account {
+    package var isEtcd: Bool { if case .etcd = self { true } else { false } }
+
+    /// The name of the external store, or nil for the in-process registry.
+    package var externalName: String? { kind.isExternal ? kind.name : nil }
+
+    package var kind: Kind {
         switch self {
         case .memory: .memory
         case .etcd: .external("etcd", "the etcd cluster")
@@ -50,18 +59,18 @@ enum StoreConfiguration: Sendable {
     }
 
     /// Returns warnings about store settings that have no effect with this store.
-    func warnings(_ values: SettingValues) -> [String] {
-        let idle: [(name: String, why: String)]
+    package func warnings(_ values: SettingValues) -> [String] {
+        let unused: [(name: String, why: String)]
         switch self {
         case .memory:
             let others = Self.external.joined(separator: " or ")
-            idle = StoreSettings.external.filter { values.entry($0.name) != nil }
+            unused = StoreSettings.external.filter { values.entry($0.name) != nil }
                 .map { ($0.name, "the store is memory; it applies only to --store \(others)") }
         case .etcd:
             let sentinel = StoreSettings.sentinel.filter { values.entry($0.name) != nil }
-            idle = EtcdCluster.idle(values) + sentinel.map { (name: $0.name, why: "the store is etcd") }
-        case .redis: idle = RedisServers.idle(values)
+            unused = EtcdCluster.idle(values) + sentinel.map { (name: $0.name, why: "the store is etcd") }
+        case .redis: unused = RedisServers.idle(values)
         }
-        return idle.map { "\(values.place($0.name)) has no effect: \($0.why)" }
+        return unused.map { "\(values.location(of: $0.name)) has no effect: \($0.why)" }
     }
 }

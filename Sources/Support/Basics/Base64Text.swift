@@ -12,13 +12,13 @@ package enum Base64Text {
     private static let common = Array("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789".utf8)
     private static let pad = UInt8(ascii: "=")
 
-    package static func encode(_ octets: some Sequence<UInt8>, _ form: Form = .padded) -> String {
+    package static func encode(_ bytes: some Sequence<UInt8>, _ form: Form = .padded) -> String {
         let letters = common + form.last
         var text: [UInt8] = []
         var bits: UInt32 = 0
         var held = 0
-        for octet in Array(octets) {
-            bits = bits << 8 | UInt32(octet)
+        for byte in Array(bytes) {
+            bits = bits << 8 | UInt32(byte)
             held += 8
             while held >= 6 {
                 held -= 6
@@ -46,8 +46,8 @@ package enum Base64Text {
         // A single trailing character holds only six bits, which is not a whole byte.
         guard text.count % 4 != 1 else { return nil }
         let last = form.last
-        var octets: [UInt8] = []
-        octets.reserveCapacity(text.count / 4 * 3 + 2)
+        var bytes: [UInt8] = []
+        bytes.reserveCapacity(text.count / 4 * 3 + 2)
         var bits: UInt32 = 0
         var held = 0
         for letter in text {
@@ -56,10 +56,10 @@ package enum Base64Text {
             held += 6
             if held >= 8 {
                 held -= 8
-                octets.append(UInt8(truncatingIfNeeded: bits >> UInt32(held)))
+                bytes.append(UInt8(truncatingIfNeeded: bits >> UInt32(held)))
             }
         }
-        return requiresCanonical && bits & (1 << UInt32(held) - 1) != 0 ? nil : octets
+        return requiresCanonical && bits & (1 << UInt32(held) - 1) != 0 ? nil : bytes
     }
 
     private static func value(_ letter: UInt8, _ last: [UInt8]) -> UInt32? {

@@ -11,17 +11,17 @@ package struct FNV1a: Sendable {
     package init() { value = 0xcbf2_9ce4_8422_2325 }
 
     @inlinable
-    package init(_ octets: some Sequence<UInt8>) {
+    package init(_ bytes: some Sequence<UInt8>) {
         self.init()
-        add(octets)
+        add(bytes)
     }
 
     @inlinable
-    package mutating func add(_ octet: UInt8) { value = (value ^ UInt64(octet)) &* 0x0000_0100_0000_01b3 }
+    package mutating func add(_ byte: UInt8) { value = (value ^ UInt64(byte)) &* 0x0000_0100_0000_01b3 }
 
     @inlinable
-    package mutating func add(_ octets: some Sequence<UInt8>) {
-        for octet in octets { add(octet) }
+    package mutating func add(_ bytes: some Sequence<UInt8>) {
+        for byte in bytes { add(byte) }
     }
 
     /// Adds `number` as eight little-endian bytes.

@@ -35,7 +35,7 @@ package protocol HTTP2RequestHandlerFactory: AnyObject {
 package protocol HTTP2Request: AnyObject {
     func begin(_ head: HTTP2Head)
     /// Delivers a chunk of the request body.
-    func received(_ octets: [UInt8])
+    func received(_ bytes: [UInt8])
     /// Signals the end of the request body.
     func ended()
     /// Signals that the server is shutting down. An open-ended response must finish now.
@@ -59,7 +59,7 @@ package protocol HTTP2Stream: AnyObject {
     ///
     /// - Parameter onWritten: Called with true once the client's flow-control window has admitted all the bytes, or
     ///   with false if it never will.
-    func send(_ octets: [UInt8], isLast: Bool, onWritten: @escaping (Bool) -> Void)
+    func send(_ bytes: [UInt8], isLast: Bool, onWritten: @escaping (Bool) -> Void)
 
     /// Aborts the response in a way that the client can detect.
     func breakOff()

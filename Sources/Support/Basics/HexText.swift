@@ -22,28 +22,28 @@ package enum HexText {
     /// Decodes hex digits. Returns nil if a character is not a hex digit or the length is odd.
     package static func decode(_ text: [UInt8]) -> [UInt8]? {
         guard text.count % 2 == 0 else { return nil }
-        var octets: [UInt8] = []
-        octets.reserveCapacity(text.count / 2)
+        var bytes: [UInt8] = []
+        bytes.reserveCapacity(text.count / 2)
         for index in stride(from: 0, to: text.count, by: 2) {
             guard let high = value(text[index]), let low = value(text[index + 1]) else { return nil }
-            octets.append(high << 4 | low)
+            bytes.append(high << 4 | low)
         }
-        return octets
+        return bytes
     }
 
     @inlinable
-    package static func lower(_ octets: some Sequence<UInt8>) -> String { text(octets, lowerDigit) }
+    package static func lower(_ bytes: some Sequence<UInt8>) -> String { text(bytes, lowerDigit) }
 
     @inlinable
-    package static func upper(_ octets: some Sequence<UInt8>) -> String { text(octets, upperDigit) }
+    package static func upper(_ bytes: some Sequence<UInt8>) -> String { text(bytes, upperDigit) }
 
     @inlinable
-    static func text(_ octets: some Sequence<UInt8>, _ digit: (UInt8) -> UInt8) -> String {
+    static func text(_ bytes: some Sequence<UInt8>, _ digit: (UInt8) -> UInt8) -> String {
         var digits: [UInt8] = []
-        digits.reserveCapacity(2 * octets.underestimatedCount)
-        for octet in octets {
-            digits.append(digit(octet >> 4))
-            digits.append(digit(octet & 15))
+        digits.reserveCapacity(2 * bytes.underestimatedCount)
+        for byte in bytes {
+            digits.append(digit(byte >> 4))
+            digits.append(digit(byte & 15))
         }
         return String(decoding: digits, as: UTF8.self)
     }

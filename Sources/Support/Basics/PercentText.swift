@@ -3,16 +3,16 @@
 package enum PercentText {
     /// - Parameter isPlain: Returns true for bytes that are left unescaped.
     @inlinable
-    package static func encode(_ octets: some Sequence<UInt8>, where isPlain: (UInt8) -> Bool) -> [UInt8] {
+    package static func encode(_ bytes: some Sequence<UInt8>, where isPlain: (UInt8) -> Bool) -> [UInt8] {
         var text: [UInt8] = []
-        text.reserveCapacity(octets.underestimatedCount)
-        for octet in octets {
-            if isPlain(octet) {
-                text.append(octet)
+        text.reserveCapacity(bytes.underestimatedCount)
+        for byte in bytes {
+            if isPlain(byte) {
+                text.append(byte)
             } else {
                 text.append(0x25)
-                text.append(HexText.upperDigit(octet >> 4))
-                text.append(HexText.upperDigit(octet & 15))
+                text.append(HexText.upperDigit(byte >> 4))
+                text.append(HexText.upperDigit(byte & 15))
             }
         }
         return text
@@ -20,8 +20,8 @@ package enum PercentText {
 
     /// Returns whether the byte is a letter, a digit or one of `-._~` (RFC 3986 §2.3). These never need escaping.
     @inlinable
-    package static func isUnreserved(_ octet: UInt8) -> Bool {
-        switch octet {
+    package static func isUnreserved(_ byte: UInt8) -> Bool {
+        switch byte {
         case 0x30...0x39, 0x41...0x5a, 0x61...0x7a, 0x2d, 0x2e, 0x5f, 0x7e: true
         default: false
         }
@@ -46,20 +46,20 @@ package enum PercentText {
     package static func decode<Failure: Error>(
         _ text: ArraySlice<UInt8>, plusIsSpace: Bool = false, malformed: (Int) throws(Failure) -> Void
     ) throws(Failure) -> [UInt8] {
-        var octets: [UInt8] = []
-        octets.reserveCapacity(text.count)
+        var bytes: [UInt8] = []
+        bytes.reserveCapacity(text.count)
         var place = text.startIndex
         while place < text.endIndex {
-            let octet = text[place]
-            if octet == 0x25, let escaped = escaped(in: text, at: place) {
-                octets.append(escaped)
+            let byte = text[place]
+            if byte == 0x25, let escaped = escaped(in: text, at: place) {
+                bytes.append(escaped)
                 place += 3
                 continue
             }
-            if octet == 0x25 { try malformed(place) }
-            octets.append(plusIsSpace && octet == 0x2b ? 0x20 : octet)
+            if byte == 0x25 { try malformed(place) }
+            bytes.append(plusIsSpace && byte == 0x2b ? 0x20 : byte)
             place += 1
         }
-        return octets
+        return bytes
     }
 }

@@ -18,7 +18,7 @@ package final class AESGCM: Sendable {
 
     /// - Parameter key: A key of 16, 24 or 32 bytes.
     package init(key: SecretBytes) throws(CryptographyError) {
-        guard let algorithm = unsafe Algorithms.shared.pointer(keyOctets: key.count) else {
+        guard let algorithm = unsafe Algorithms.shared.pointer(keyByteCount: key.count) else {
             throw .unsuitable(expected: "a key of 16, 24 or 32 bytes")
         }
         ERR_clear_error()
@@ -82,9 +82,9 @@ package final class AESGCM: Sendable {
             try begin(nonce, data, isSealing: true)
             let (start, end) = (head.count, head.count + text.count)
             var isDone = false
-            let sealed = unsafe [UInt8](unsafeUninitializedCapacity: end + tagBytes) { octets, initialized in
-                guard let base = octets.baseAddress else { return }
-                _ = unsafe octets.initialize(fromContentsOf: head)
+            let sealed = unsafe [UInt8](unsafeUninitializedCapacity: end + tagBytes) { bytes, initialized in
+                guard let base = bytes.baseAddress else { return }
+                _ = unsafe bytes.initialize(fromContentsOf: head)
                 var written: Int32 = 0
                 isDone =
                     unsafe (count == 0 || EVP_CipherUpdate(pointer, base + start, &written, text, count) == 1)
@@ -132,8 +132,8 @@ package final class AESGCM: Sendable {
         private let bits192 = unsafe EVP_CIPHER_fetch(nil, "AES-192-GCM", nil)
         private let bits256 = unsafe EVP_CIPHER_fetch(nil, "AES-256-GCM", nil)
 
-        @unsafe func pointer(keyOctets: Int) -> OpaquePointer? {
-            switch keyOctets {
+        @unsafe func pointer(keyByteCount: Int) -> OpaquePointer? {
+            switch keyByteCount {
             case 16: unsafe bits128
             case 24: unsafe bits192
             case 32: unsafe bits256

@@ -19,8 +19,8 @@ struct DERWriter {
     init(capacity: Int) { reversed.reserveCapacity(capacity) }
 
     /// Prepends raw bytes.
-    mutating func prepend(_ octets: some BidirectionalCollection<UInt8>) {
-        reversed.append(contentsOf: octets.reversed())
+    mutating func prepend(_ bytes: some BidirectionalCollection<UInt8>) {
+        reversed.append(contentsOf: bytes.reversed())
     }
 
     /// Prepends an element whose contents are written by `content`.

@@ -11,7 +11,7 @@ package struct HKDF: Sendable {
 
     /// Extracts a pseudorandom key from `secret`. An empty salt is the same as no salt.
     package func extract(_ secret: SecretBytes, salt: [UInt8] = []) throws(CryptographyError) -> SecretBytes {
-        try derive(EVP_KDF_HKDF_MODE_EXTRACT_ONLY, secret, salt: salt, info: [], count: hash.octets)
+        try derive(EVP_KDF_HKDF_MODE_EXTRACT_ONLY, secret, salt: salt, info: [], count: hash.digestByteCount)
     }
 
     /// Expands a pseudorandom key to `count` bytes. `info` is limited to 1,024 bytes.
@@ -29,8 +29,9 @@ package struct HKDF: Sendable {
     private func derive(
         _ mode: Int32, _ secret: SecretBytes, salt: [UInt8], info: [UInt8], count: Int
     ) throws(CryptographyError) -> SecretBytes {
-        guard (1...255 * hash.octets).contains(count), info.count <= 1_024 else {
-            throw .unsuitable(expected: "1 to \(255 * hash.octets) bytes of output, and at most 1,024 bytes of info")
+        guard (1...255 * hash.digestByteCount).contains(count), info.count <= 1_024 else {
+            throw .unsuitable(
+                expected: "1 to \(255 * hash.digestByteCount) bytes of output, and at most 1,024 bytes of info")
         }
         ERR_clear_error()
         let context = unsafe EVP_PKEY_CTX_new_id(EVP_PKEY_HKDF, nil)

@@ -12,7 +12,7 @@ package enum HashFunction: Sendable, CaseIterable {
     case sha256, sha384, sha512
 
     /// The digest length in bytes.
-    package var octets: Int {
+    package var digestByteCount: Int {
         switch self {
         case .sha1: 20
         case .sha256: 32
@@ -22,7 +22,7 @@ package enum HashFunction: Sendable, CaseIterable {
     }
 
     package func digest(_ message: [UInt8]) -> [UInt8] {
-        var digest = [UInt8](repeating: 0, count: octets)
+        var digest = [UInt8](repeating: 0, count: digestByteCount)
         let isDone = unsafe EVP_Digest(message, message.count, &digest, nil, algorithm.pointer, nil) == 1
         precondition(isDone, "out of memory while computing a digest")
         return digest
@@ -30,7 +30,7 @@ package enum HashFunction: Sendable, CaseIterable {
 
     /// Returns the HMAC of `message` (RFC 2104).
     package func authenticationCode(of message: [UInt8], key: SecretBytes) -> SecretBytes {
-        unsafe SecretBytes(count: octets) { code in
+        unsafe SecretBytes(count: digestByteCount) { code in
             let written = unsafe key.withBytes { key in
                 unsafe HMAC(
                     algorithm.pointer, key.baseAddress, Int32(key.count), message, message.count,
@@ -88,7 +88,7 @@ package enum HashFunction: Sendable, CaseIterable {
     }
 
     package consuming func digest() -> [UInt8] {
-        var digest = [UInt8](repeating: 0, count: function.octets)
+        var digest = [UInt8](repeating: 0, count: function.digestByteCount)
         let isDone = unsafe EVP_DigestFinal_ex(context, &digest, nil) == 1
         precondition(isDone, "cannot finalize a digest twice")
         return digest

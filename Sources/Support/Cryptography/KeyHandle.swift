@@ -24,19 +24,19 @@ import COpenSSL
     convenience init(der: [UInt8], privateKind kind: Int32? = nil) throws(CryptographyError) {
         ERR_clear_error()
         let key = unsafe der.withUnsafeBufferPointer { der in
-            var place = der.baseAddress
-            return unsafe kind.map { unsafe d2i_PrivateKey($0, nil, &place, der.count) }
-                ?? d2i_PUBKEY(nil, &place, der.count)
+            var cursor = der.baseAddress
+            return unsafe kind.map { unsafe d2i_PrivateKey($0, nil, &cursor, der.count) }
+                ?? d2i_PUBKEY(nil, &cursor, der.count)
         }
         try unsafe self.init(owning: key)
     }
 
     /// The raw Ed25519 or X25519 public key, or an empty array for other key types.
     var rawPublicKey: [UInt8] {
-        var octets = [UInt8](repeating: 0, count: 32)
-        var count = octets.count
-        let isDone = unsafe EVP_PKEY_get_raw_public_key(pointer, &octets, &count) == 1
-        return isDone ? octets : []
+        var bytes = [UInt8](repeating: 0, count: 32)
+        var count = bytes.count
+        let isDone = unsafe EVP_PKEY_get_raw_public_key(pointer, &bytes, &count) == 1
+        return isDone ? bytes : []
     }
 }
 
@@ -53,12 +53,12 @@ package struct X25519PrivateKey: Sendable {
     }
 
     /// Creates a key from its 32 raw bytes.
-    package init(_ octets: SecretBytes) throws(CryptographyError) {
-        guard octets.count == 32 else { throw .unsuitable(expected: "a key of 32 bytes") }
-        handle = try unsafe octets.withBytes { octets throws(CryptographyError) in
+    package init(_ bytes: SecretBytes) throws(CryptographyError) {
+        guard bytes.count == 32 else { throw .unsuitable(expected: "a key of 32 bytes") }
+        handle = try unsafe bytes.withBytes { bytes throws(CryptographyError) in
             try unsafe KeyHandle(
                 owning: EVP_PKEY_new_raw_private_key(
-                    EVP_PKEY_X25519, nil, octets.baseAddress?.assumingMemoryBound(to: UInt8.self), octets.count))
+                    EVP_PKEY_X25519, nil, bytes.baseAddress?.assumingMemoryBound(to: UInt8.self), bytes.count))
         }
     }
 

@@ -49,7 +49,7 @@ package enum PublicKeyParts: Hashable, Sendable {
             return Self.info(type, key.finish())
         case .p256(let point): return Self.info(Self.ecKey + SignatureAlgorithm.ecdsaP256SHA256.curve, [4] + point)
         case .p384(let point): return Self.info(Self.ecKey + SignatureAlgorithm.ecdsaP384SHA384.curve, [4] + point)
-        case .ed25519(let octets): return Self.info([0x06, 0x03, 0x2b, 0x65, 0x70], octets)
+        case .ed25519(let bytes): return Self.info([0x06, 0x03, 0x2b, 0x65, 0x70], bytes)
         }
     }
 

@@ -9,21 +9,21 @@ import COpenSSL
 /// Secret bytes that are zeroed when the last copy is released, and compared in constant time.
 package struct SecretBytes: Hashable, Sendable {
     @safe private final class Storage: @unchecked Sendable {
-        let octets: UnsafeMutableRawBufferPointer
+        let buffer: UnsafeMutableRawBufferPointer
 
-        init(count: Int) { unsafe octets = .allocate(byteCount: count, alignment: 1) }
+        init(count: Int) { unsafe buffer = .allocate(byteCount: count, alignment: 1) }
 
         deinit {
-            unsafe OPENSSL_cleanse(octets.baseAddress, octets.count)
-            unsafe octets.deallocate()
+            unsafe OPENSSL_cleanse(buffer.baseAddress, buffer.count)
+            unsafe buffer.deallocate()
         }
     }
 
     private let storage: Storage
 
-    package init(_ octets: some Collection<UInt8>) {
-        storage = Storage(count: octets.count)
-        unsafe storage.octets.copyBytes(from: octets)
+    package init(_ bytes: some Collection<UInt8>) {
+        storage = Storage(count: bytes.count)
+        unsafe storage.buffer.copyBytes(from: bytes)
     }
 
     /// Creates a secret that `write` fills in place, so that no temporary copy exists.
@@ -33,30 +33,30 @@ package struct SecretBytes: Hashable, Sendable {
         count: Int, writing write: (UnsafeMutableRawBufferPointer) throws(Failure) -> Void
     ) throws(Failure) {
         storage = Storage(count: count)
-        unsafe storage.octets.initializeMemory(as: UInt8.self, repeating: 0)
-        try unsafe write(storage.octets)
+        unsafe storage.buffer.initializeMemory(as: UInt8.self, repeating: 0)
+        try unsafe write(storage.buffer)
     }
 
-    package var count: Int { unsafe storage.octets.count }
+    package var count: Int { unsafe storage.buffer.count }
 
     /// A plain copy of the secret, which is not zeroed on release.
-    package var octets: [UInt8] { unsafe Array(storage.octets) }
+    package var bytes: [UInt8] { unsafe Array(storage.buffer) }
 
     @unsafe func withBytes<Result, Failure: Error>(
         _ body: (UnsafeRawBufferPointer) throws(Failure) -> Result
     ) throws(Failure) -> Result {
         defer { withExtendedLifetime(storage) {} }
-        return try unsafe body(UnsafeRawBufferPointer(storage.octets))
+        return try unsafe body(UnsafeRawBufferPointer(storage.buffer))
     }
 
     package static func == (one: SecretBytes, other: SecretBytes) -> Bool {
         defer { withExtendedLifetime((one.storage, other.storage)) {} }
-        let (left, right) = unsafe (one.storage.octets, other.storage.octets)
+        let (left, right) = unsafe (one.storage.buffer, other.storage.buffer)
         return unsafe left.count == right.count && CRYPTO_memcmp(left.baseAddress, right.baseAddress, left.count) == 0
     }
 
     package func hash(into hasher: inout Hasher) {
-        unsafe hasher.combine(bytes: UnsafeRawBufferPointer(storage.octets))
+        unsafe hasher.combine(bytes: UnsafeRawBufferPointer(storage.buffer))
     }
 }
 
@@ -68,9 +68,9 @@ extension [UInt8] {
 
     /// Returns cryptographically secure random bytes.
     package static func random(count: Int) -> [UInt8] {
-        var octets = [UInt8](repeating: 0, count: count)
-        let isDone = unsafe RAND_bytes(&octets, Int32(count)) == 1
+        var bytes = [UInt8](repeating: 0, count: count)
+        let isDone = unsafe RAND_bytes(&bytes, Int32(count)) == 1
         precondition(isDone, "the system random number generator failed")
-        return octets
+        return bytes
     }
 }

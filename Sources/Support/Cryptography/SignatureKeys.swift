@@ -34,8 +34,8 @@ package struct PublicKey: Sendable {
     package var bits: Int { Int(unsafe EVP_PKEY_get_bits(handle.pointer)) }
 
     package var parts: PublicKeyParts {
-        func point(_ octets: Int) -> [UInt8] {
-            [OSSL_PKEY_PARAM_EC_PUB_X, OSSL_PKEY_PARAM_EC_PUB_Y].flatMap { handle.number($0, octets: octets) }
+        func point(_ width: Int) -> [UInt8] {
+            [OSSL_PKEY_PARAM_EC_PUB_X, OSSL_PKEY_PARAM_EC_PUB_Y].flatMap { handle.number($0, byteCount: width) }
         }
         return switch algorithm {
         case .rsaSHA256:
@@ -51,12 +51,12 @@ package struct PublicKey: Sendable {
     /// - Parameter signature: For ECDSA, r and s concatenated, as in RFC 6605 and RFC 7518.
     package func isSignature(_ signature: [UInt8], of message: [UInt8]) -> Bool {
         var signature = signature
-        if !algorithm.curve.isEmpty, let octets = algorithm.coordinateBytes {
-            guard signature.count == 2 * octets else { return false }
+        if !algorithm.curve.isEmpty, let width = algorithm.coordinateBytes {
+            guard signature.count == 2 * width else { return false }
             var numbers = DERWriter(capacity: signature.count + 16)
             numbers.prepend(.sequence) {
-                $0.prepend(integer: signature[octets...])
-                $0.prepend(integer: signature[..<octets])
+                $0.prepend(integer: signature[width...])
+                $0.prepend(integer: signature[..<width])
             }
             signature = numbers.finish()
         }
@@ -92,12 +92,12 @@ package struct PrivateKey: Sendable {
             }
         case .p256(let number): try self.init(.ecdsaP256SHA256, number)
         case .p384(let number): try self.init(.ecdsaP384SHA384, number)
-        case .ed25519(let octets):
+        case .ed25519(let bytes):
             try self.init(
-                unsafe octets.withBytes { octets throws(CryptographyError) in
-                    let start = unsafe octets.baseAddress?.assumingMemoryBound(to: UInt8.self)
+                unsafe bytes.withBytes { bytes throws(CryptographyError) in
+                    let start = unsafe bytes.baseAddress?.assumingMemoryBound(to: UInt8.self)
                     return try unsafe KeyHandle(
-                        owning: EVP_PKEY_new_raw_private_key(EVP_PKEY_ED25519, nil, start, octets.count))
+                        owning: EVP_PKEY_new_raw_private_key(EVP_PKEY_ED25519, nil, start, bytes.count))
                 })
         }
     }
@@ -150,15 +150,15 @@ package struct PrivateKey: Sendable {
             unsafe EVP_DigestSign(context, &signature, &count, message, message.count) == 1
         else { throw .library() }
         signature.removeSubrange(count...)
-        guard !algorithm.curve.isEmpty, let octets = algorithm.coordinateBytes else { return signature }
+        guard !algorithm.curve.isEmpty, let width = algorithm.coordinateBytes else { return signature }
         let numbers = unsafe signature.withUnsafeBufferPointer { der in
-            var place = der.baseAddress
-            return unsafe d2i_ECDSA_SIG(nil, &place, der.count)
+            var cursor = der.baseAddress
+            return unsafe d2i_ECDSA_SIG(nil, &cursor, der.count)
         }
         guard let numbers = unsafe numbers else { throw .library() }
         defer { unsafe ECDSA_SIG_free(numbers) }
-        return unsafe KeyHandle.octets(of: ECDSA_SIG_get0_r(numbers), count: octets)
-            + KeyHandle.octets(of: ECDSA_SIG_get0_s(numbers), count: octets)
+        return unsafe KeyHandle.bytes(of: ECDSA_SIG_get0_r(numbers), count: width)
+            + KeyHandle.bytes(of: ECDSA_SIG_get0_s(numbers), count: width)
     }
 }
 
@@ -192,15 +192,15 @@ extension KeyHandle {
     }
 
     /// Returns a key parameter as a big-endian number, padded to `count` bytes if `count` is given.
-    fileprivate func number(_ name: String, octets count: Int? = nil) -> [UInt8] {
+    fileprivate func number(_ name: String, byteCount count: Int? = nil) -> [UInt8] {
         var number: OpaquePointer?
         defer { unsafe BN_free(number) }
         guard unsafe EVP_PKEY_get_bn_param(pointer, name, &number) == 1 else { return [] }
-        return unsafe Self.octets(of: number, count: count ?? (Int(BN_num_bits(number)) + 7) / 8)
+        return unsafe Self.bytes(of: number, count: count ?? (Int(BN_num_bits(number)) + 7) / 8)
     }
 
-    @unsafe fileprivate static func octets(of number: OpaquePointer?, count: Int) -> [UInt8] {
-        var octets = [UInt8](repeating: 0, count: count)
-        return unsafe BN_bn2binpad(number, &octets, Int32(count)) == Int32(count) ? octets : []
+    @unsafe fileprivate static func bytes(of number: OpaquePointer?, count: Int) -> [UInt8] {
+        var bytes = [UInt8](repeating: 0, count: count)
+        return unsafe BN_bn2binpad(number, &bytes, Int32(count)) == Int32(count) ? bytes : []
     }
 }

@@ -24,8 +24,8 @@ package enum DurableFile {
         let new = "\(path).new-\(getpid())"
         try write(bytes, to: new, like: status)
         guard unsafe rename(new, path) == 0 else { throw failed("rename", leaving: new) }
-        let folder = path.lastIndex(of: "/").map { String(path[..<$0]) } ?? "."
-        guard let directory = OpenFile(folder.isEmpty ? "/" : folder, creating: false), directory.sync() else {
+        let parent = path.lastIndex(of: "/").map { String(path[..<$0]) } ?? "."
+        guard let directory = OpenFile(parent.isEmpty ? "/" : parent, creating: false), directory.sync() else {
             throw Failure("cannot sync the directory")
         }
     }

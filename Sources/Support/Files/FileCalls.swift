@@ -17,7 +17,7 @@ import Glibc
     deinit { close(descriptor) }
 
     /// The identity of the open file, even if it has since been renamed or replaced.
-    package var trace: FileStatus? { FileStatus(descriptor: descriptor) }
+    package var status: FileStatus? { FileStatus(descriptor: descriptor) }
 
     /// Takes an exclusive lock until the file is closed. Returns false if another process holds the lock.
     package func lock() -> Bool { flock(descriptor, LOCK_EX | LOCK_NB) == 0 }
@@ -25,15 +25,15 @@ import Glibc
     /// Syncs the file's data, including writes through other descriptors. Returns false and sets `errno` on failure.
     package func sync() -> Bool { fdatasync(descriptor) == 0 }
 
-    /// Returns up to `octets` bytes from the start of the file, or an empty array if it cannot be read.
-    package func beginning(octets: Int) -> [UInt8] {
-        var bytes = [UInt8](repeating: 0, count: octets)
+    /// Returns up to `size` bytes from the start of the file, or an empty array if it cannot be read.
+    package func readPrefix(count: Int) -> [UInt8] {
+        var bytes = [UInt8](repeating: 0, count: count)
         let count = unsafe bytes.withUnsafeMutableBytes { unsafe pread(descriptor, $0.baseAddress, $0.count, 0) }
         return Array(bytes.prefix(max(0, count)))
     }
 
     /// The first 256 bytes of the file as text. Empty if the file cannot be read.
-    package var text: String { String(decoding: beginning(octets: 256), as: UTF8.self) }
+    package var text: String { String(decoding: readPrefix(count: 256), as: UTF8.self) }
 
     /// Replaces the file's contents with a short text and syncs it. Returns false and sets `errno` on failure.
     package func replace(with text: String) -> Bool {
@@ -50,13 +50,13 @@ import Glibc
 /// Path-based file system operations. Failures set `errno`.
 package enum FileOperations {
     /// Creates a directory and its missing parents with mode 0700. An existing directory is left unchanged.
-    package static func makeFolder(_ path: String) -> Bool {
+    package static func makeDirectory(_ path: String) -> Bool {
         if unsafe mkdir(path, 0o700) == 0 { return true }
         switch errno {
-        case EEXIST: return FileStatus(path)?.kind == .folder
+        case EEXIST: return FileStatus(path)?.kind == .directory
         case ENOENT:
             let above = path.split(separator: "/").dropLast().joined(separator: "/")
-            guard !above.isEmpty, makeFolder((path.hasPrefix("/") ? "/" : "") + above) else { return false }
+            guard !above.isEmpty, makeDirectory((path.hasPrefix("/") ? "/" : "") + above) else { return false }
             return unsafe mkdir(path, 0o700) == 0 || errno == EEXIST
         default: return false
         }
@@ -88,14 +88,14 @@ package struct FileStatus: Hashable, Sendable, CustomStringConvertible {
     /// The file type.
     package enum Kind: String, Sendable {
         case file
-        case folder = "a directory"
+        case directory = "a directory"
         case pipe = "a pipe"
         case socket = "a socket"
         case device = "a device"
     }
 
     package let kind: Kind
-    package let octets: Int
+    package let size: Int
     private let device: UInt64
     /// The inode number.
     package let number: UInt64
@@ -119,12 +119,12 @@ package struct FileStatus: Hashable, Sendable, CustomStringConvertible {
         kind =
             switch status.st_mode & S_IFMT {
             case S_IFREG: .file
-            case S_IFDIR: .folder
+            case S_IFDIR: .directory
             case S_IFIFO: .pipe
             case S_IFSOCK: .socket
             default: .device
             }
-        octets = Int(status.st_size)
+        size = Int(status.st_size)
         device = UInt64(status.st_dev)
         number = UInt64(status.st_ino)
         changedSeconds = status.st_ctim.tv_sec
@@ -134,5 +134,5 @@ package struct FileStatus: Hashable, Sendable, CustomStringConvertible {
     /// Returns whether both refer to the same inode, regardless of changes to its contents.
     package func isSame(as other: FileStatus) -> Bool { device == other.device && number == other.number }
 
-    package var description: String { "\(device) \(number) \(octets) \(changedSeconds) \(changedNanoseconds)" }
+    package var description: String { "\(device) \(number) \(size) \(changedSeconds) \(changedNanoseconds)" }
 }

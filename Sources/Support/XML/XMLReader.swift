@@ -208,17 +208,17 @@ package struct XMLReader {
         return plain
     }
 
-    private mutating func append(_ octets: [UInt8], from start: Int) throws(XMLError) {
-        let text = try text(octets, from: start)
+    private mutating func append(_ content: [UInt8], from start: Int) throws(XMLError) {
+        let text = try text(content, from: start)
         if !open.isEmpty {
             open[open.count - 1].text += text
-        } else if !octets.allSatisfy(XMLText.isBlank) {
+        } else if !content.allSatisfy(XMLText.isBlank) {
             throw XMLError(offset: start, reason: "text outside the root element")
         }
     }
 
-    private func text(_ octets: [UInt8], from start: Int) throws(XMLError) -> String {
-        let text = String(decoding: octets, as: UTF8.self)
+    private func text(_ content: [UInt8], from start: Int) throws(XMLError) -> String {
+        let text = String(decoding: content, as: UTF8.self)
         guard text.unicodeScalars.allSatisfy(XMLText.isCharacter) else {
             throw XMLError(offset: start, reason: "control characters are not allowed in XML")
         }

@@ -9,8 +9,8 @@ package enum XMLText {
     }
 
     /// Whether a byte is allowed in a name: letters, digits, some punctuation, and all non-ASCII bytes.
-    package static func isInName(_ octet: UInt8, isFirst: Bool) -> Bool {
-        switch octet {
+    package static func isInName(_ byte: UInt8, isFirst: Bool) -> Bool {
+        switch byte {
         case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"), UInt8(ascii: "_"),
             UInt8(ascii: ":"), 0x80...0xff:
             true
@@ -19,7 +19,7 @@ package enum XMLText {
         }
     }
 
-    static func isBlank(_ octet: UInt8) -> Bool { octet == 0x20 || octet == 0x0a || octet == 0x0d || octet == 0x09 }
+    static func isBlank(_ byte: UInt8) -> Bool { byte == 0x20 || byte == 0x0a || byte == 0x0d || byte == 0x09 }
 
     /// Returns the character for a reference, given without its `&` and `;`.
     static func character(named name: String) -> Unicode.Scalar? {

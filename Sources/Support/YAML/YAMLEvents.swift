@@ -31,17 +31,17 @@ import CYAML
         var kind: Kind
         /// The value's anchor, `&name`.
         var anchor: String?
-        let place: YAMLLocation
+        let location: YAMLLocation
     }
 
     private let parser: UnsafeMutablePointer<yaml_parser_t>
     private let input: UnsafeMutableBufferPointer<UInt8>
 
-    init(_ octets: [UInt8]) throws(YAMLError) {
+    init(_ bytes: [UInt8]) throws(YAMLError) {
         unsafe parser = .allocate(capacity: 1)
         unsafe parser.initialize(to: yaml_parser_t())
-        unsafe input = .allocate(capacity: octets.count)
-        _ = unsafe input.initialize(from: octets)
+        unsafe input = .allocate(capacity: bytes.count)
+        _ = unsafe input.initialize(from: bytes)
         guard unsafe yaml_parser_initialize(parser) == 1 else { throw Self.outOfMemory }
         unsafe yaml_parser_set_input_string(parser, input.baseAddress, input.count)
     }
@@ -62,15 +62,15 @@ import CYAML
     }
 
     private static func copy(_ event: yaml_event_t) -> Event {
-        var copy = Event(kind: .other, anchor: nil, place: unsafe place(event.start_mark))
+        var copy = Event(kind: .other, anchor: nil, location: unsafe location(event.start_mark))
         switch unsafe event.type {
         case YAML_ALIAS_EVENT:
             copy.kind = .alias(unsafe text(event.data.alias.anchor) ?? "")
         case YAML_SCALAR_EVENT:
             let scalar = unsafe event.data.scalar
-            let octets = unsafe UnsafeBufferPointer(start: scalar.value, count: scalar.length)
+            let bytes = unsafe UnsafeBufferPointer(start: scalar.value, count: scalar.length)
             let isQuoted = unsafe scalar.style != YAML_PLAIN_SCALAR_STYLE
-            copy.kind = .text(unsafe String(decoding: octets, as: UTF8.self), isQuoted: isQuoted)
+            copy.kind = .text(unsafe String(decoding: bytes, as: UTF8.self), isQuoted: isQuoted)
             copy.anchor = unsafe text(scalar.anchor)
         case YAML_SEQUENCE_START_EVENT:
             copy.kind = .list
@@ -90,21 +90,21 @@ import CYAML
     // MARK: Errors
 
     private static let outOfMemory = YAMLError(
-        place: YAMLLocation(line: 1, column: 1), reason: "cannot be parsed: out of memory")
+        location: YAMLLocation(line: 1, column: 1), reason: "cannot be parsed: out of memory")
 
     private var error: YAMLError {
         let parser = unsafe self.parser.pointee
         guard unsafe parser.error != YAML_MEMORY_ERROR else { return Self.outOfMemory }
         let problem = unsafe parser.problem.map { unsafe String(cString: $0) } ?? "unknown parser error"
         // Encoding errors have only a byte offset.
-        let place =
+        let location =
             unsafe parser.error == YAML_READER_ERROR
-            ? self.place(at: parser.problem_offset) : Self.place(parser.problem_mark)
-        return YAMLError(place: place, reason: "is not valid YAML: " + problem)
+            ? self.location(at: parser.problem_offset) : Self.location(parser.problem_mark)
+        return YAMLError(location: location, reason: "is not valid YAML: " + problem)
     }
 
     /// Returns the line and column of a byte offset.
-    private func place(at offset: Int) -> YAMLLocation {
+    private func location(at offset: Int) -> YAMLLocation {
         let lines = unsafe Array(input.prefix(offset)).split(
             separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
         // Columns count characters, so skip UTF-8 continuation bytes, which start with the bits 10.
@@ -112,7 +112,7 @@ import CYAML
         return YAMLLocation(line: max(1, lines.count), column: column + 1)
     }
 
-    private static func place(_ mark: yaml_mark_t) -> YAMLLocation {
+    private static func location(_ mark: yaml_mark_t) -> YAMLLocation {
         YAMLLocation(line: Int(clamping: mark.line) + 1, column: Int(clamping: mark.column) + 1)
     }
 

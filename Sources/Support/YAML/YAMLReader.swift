@@ -28,16 +28,16 @@ package struct YAMLReader {
 
     /// Returns the document's root value; nil if the file has no document.
     ///
-    /// - Parameter octets: UTF-8, in which invalid bytes become U+FFFD, or UTF-16 with a byte order mark.
+    /// - Parameter bytes: UTF-8, in which invalid bytes become U+FFFD, or UTF-16 with a byte order mark.
     package static func read(
-        _ octets: [UInt8], limits: YAMLLimits = YAMLLimits()
+        _ bytes: [UInt8], limits: YAMLLimits = YAMLLimits()
     ) throws(YAMLError) -> YAMLValue? {
-        guard octets.count <= limits.octets else {
-            let reason = "is too large (\(octets.count) bytes; the limit is \(limits.octets))"
-            throw YAMLError(place: YAMLLocation(line: 1, column: 1), reason: reason)
+        guard bytes.count <= limits.maxBytes else {
+            let reason = "is too large (\(bytes.count) bytes; the limit is \(limits.maxBytes))"
+            throw YAMLError(location: YAMLLocation(line: 1, column: 1), reason: reason)
         }
-        let isUTF16 = octets.starts(with: [0xFF, 0xFE]) || octets.starts(with: [0xFE, 0xFF])
-        let text = isUTF16 ? octets : Array(String(decoding: octets, as: UTF8.self).utf8)
+        let isUTF16 = bytes.starts(with: [0xFF, 0xFE]) || bytes.starts(with: [0xFE, 0xFF])
+        let text = isUTF16 ? bytes : Array(String(decoding: bytes, as: UTF8.self).utf8)
         var reader = YAMLReader(try YAMLEvents(text), limits)
         return try reader.document()
     }
@@ -53,7 +53,7 @@ package struct YAMLReader {
             if root?.isNothing ?? true {
                 root = value
             } else if !value.isNothing {
-                throw YAMLError(place: event.place, reason: "has more than one YAML document")
+                throw YAMLError(location: event.location, reason: "has more than one YAML document")
             }
         }
     }
@@ -64,21 +64,21 @@ package struct YAMLReader {
         switch event.kind {
         case .alias(let name):
             guard let known = anchors[name] else {
-                throw YAMLError(place: event.place, reason: "is not valid YAML: found undefined alias")
+                throw YAMLError(location: event.location, reason: "is not valid YAML: found undefined alias")
             }
-            try check(depth: depth + known.depth, adding: known.count, event.place)
+            try check(depth: depth + known.depth, adding: known.count, event.location)
             return known
         case .text(let text, let isQuoted):
-            try check(depth: depth, adding: 1, event.place)
-            part = Part(value: YAMLValue(content: .text(text, isQuoted: isQuoted), place: event.place))
+            try check(depth: depth, adding: 1, event.location)
+            part = Part(value: YAMLValue(content: .text(text, isQuoted: isQuoted), location: event.location))
         case .list:
-            try check(depth: depth + 1, adding: 1, event.place)
-            part = try list(from: event.place, depth: depth + 1)
+            try check(depth: depth + 1, adding: 1, event.location)
+            part = try list(from: event.location, depth: depth + 1)
         case .map:
-            try check(depth: depth + 1, adding: 1, event.place)
-            part = try map(from: event.place, depth: depth + 1)
+            try check(depth: depth + 1, adding: 1, event.location)
+            part = try map(from: event.location, depth: depth + 1)
         case .document, .other, .close, .end:
-            throw YAMLError(place: event.place, reason: "is not valid YAML: a value is missing")
+            throw YAMLError(location: event.location, reason: "is not valid YAML: a value is missing")
         }
         if let anchor = event.anchor {
             anchors[anchor] = part
@@ -87,9 +87,9 @@ package struct YAMLReader {
         return part
     }
 
-    private mutating func list(from place: YAMLLocation, depth: Int) throws(YAMLError) -> Part {
+    private mutating func list(from location: YAMLLocation, depth: Int) throws(YAMLError) -> Part {
         var values: [YAMLValue] = []
-        var whole = Part(value: YAMLValue(content: .list([]), place: place), depth: 1)
+        var whole = Part(value: YAMLValue(content: .list([]), location: location), depth: 1)
         while true {
             let event = try events.next()
             if event.kind == .close { break }
@@ -97,14 +97,14 @@ package struct YAMLReader {
             values.append(part.value)
             whole.take(part)
         }
-        whole.value = YAMLValue(content: .list(values), place: place)
+        whole.value = YAMLValue(content: .list(values), location: location)
         return whole
     }
 
-    private mutating func map(from place: YAMLLocation, depth: Int) throws(YAMLError) -> Part {
+    private mutating func map(from location: YAMLLocation, depth: Int) throws(YAMLError) -> Part {
         var members: [YAMLValue.Member] = []
         var mergeIndex: Int?
-        var whole = Part(value: YAMLValue(content: .list([]), place: place), depth: 1)
+        var whole = Part(value: YAMLValue(content: .list([]), location: location), depth: 1)
         while true {
             let event = try events.next()
             if event.kind == .close { break }
@@ -114,7 +114,7 @@ package struct YAMLReader {
             let part = try part(try events.next(), depth: depth)
             members.append(
                 YAMLValue.Member(
-                    key: key, place: event.place, value: part.value, definesAnchor: anchorCount > anchorsBefore))
+                    key: key, location: event.location, value: part.value, definesAnchor: anchorCount > anchorsBefore))
             whole.take(part)
         }
         try Self.checkKeys(members)
@@ -122,7 +122,7 @@ package struct YAMLReader {
             let merge = members.remove(at: mergeIndex)
             members = try Self.merged(merge, overriddenBy: members) + members
         }
-        whole.value = YAMLValue(content: .map(members), place: place)
+        whole.value = YAMLValue(content: .map(members), location: location)
         return whole
     }
 
@@ -138,7 +138,7 @@ package struct YAMLReader {
         for source in sources {
             guard case .map(let members) = source.content else {
                 throw YAMLError(
-                    place: merge.place, reason: "has a merge key (<<) whose value is not a map or a list of maps")
+                    location: merge.location, reason: "has a merge key (<<) whose value is not a map or a list of maps")
             }
             for member in members where keys.insert(member.key).inserted { added.append(member) }
         }
@@ -147,30 +147,34 @@ package struct YAMLReader {
 
     private mutating func key(_ event: YAMLEvents.Event, depth: Int) throws(YAMLError) -> String {
         guard case .text(let text, _) = try part(event, depth: depth).value.content else {
-            throw YAMLError(place: event.place, reason: "uses a list or a map as a key")
+            throw YAMLError(location: event.location, reason: "uses a list or a map as a key")
         }
         return text
     }
 
     private static func checkKeys(_ members: [YAMLValue.Member]) throws(YAMLError) {
-        var places: [String: YAMLLocation] = [:]
+        var locations: [String: YAMLLocation] = [:]
         var repeated: Set<String> = []
         for member in members {
-            if places[member.key] == nil { places[member.key] = member.place } else { repeated.insert(member.key) }
+            if locations[member.key] == nil {
+                locations[member.key] = member.location
+            } else {
+                repeated.insert(member.key)
+            }
         }
         let names = repeated.sorted()
-        guard let first = names.first, let place = places[first] else { return }
-        throw YAMLError(place: place, reason: "has a duplicate key: " + names.joined(separator: ", "))
+        guard let first = names.first, let location = locations[first] else { return }
+        throw YAMLError(location: location, reason: "has a duplicate key: " + names.joined(separator: ", "))
     }
 
-    private mutating func check(depth: Int, adding values: Int, _ place: YAMLLocation) throws(YAMLError) {
+    private mutating func check(depth: Int, adding values: Int, _ location: YAMLLocation) throws(YAMLError) {
         guard depth <= limits.depth else {
-            throw YAMLError(place: place, reason: "is nested more than \(limits.depth) levels deep")
+            throw YAMLError(location: location, reason: "is nested more than \(limits.depth) levels deep")
         }
         count += values
         guard count <= limits.values else {
             let reason = "has more than \(limits.values) values after expanding aliases"
-            throw YAMLError(place: place, reason: reason)
+            throw YAMLError(location: location, reason: reason)
         }
     }
 }

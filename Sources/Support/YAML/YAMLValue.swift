@@ -13,7 +13,7 @@ package struct YAMLValue: Hashable, Sendable {
     package struct Member: Hashable, Sendable {
         package let key: String
         /// The location of the key.
-        package let place: YAMLLocation
+        package let location: YAMLLocation
         package let value: YAMLValue
         /// Whether the value defines an anchor, so that the member may exist only to be referenced by aliases.
         package var definesAnchor = false
@@ -21,7 +21,7 @@ package struct YAMLValue: Hashable, Sendable {
 
     package let content: Content
     /// Where the value begins. An aliased value has the location of its anchor.
-    package let place: YAMLLocation
+    package let location: YAMLLocation
 
     /// Whether the value is null: empty, as after `key:`, or an unquoted `~` or `null`.
     package var isNothing: Bool {
@@ -46,7 +46,7 @@ package struct YAMLLocation: Hashable, Sendable {
 
 /// A YAML syntax error or exceeded limit.
 package struct YAMLError: Error, Hashable, Sendable {
-    package let place: YAMLLocation
+    package let location: YAMLLocation
     /// The message, which is printed after the file name: `is not valid YAML: found undefined alias`.
     package let reason: String
 }
@@ -54,7 +54,7 @@ package struct YAMLError: Error, Hashable, Sendable {
 /// Limits on a file. One that exceeds them is rejected.
 package struct YAMLLimits: Sendable {
     /// The maximum file size in bytes.
-    package var octets = 1 << 20
+    package var maxBytes = 1 << 20
     /// The maximum nesting depth of lists and maps.
     package var depth = 64
     /// The maximum number of values after expanding aliases, which stops "billion laughs" files. A file without aliases

@@ -48,7 +48,7 @@ enum ContainerServer: Equatable {
         }
         guard let listener = listeners.first(where: \.isLoopback) ?? listeners.first else {
             throw UserError(
-                what: values.place(HTTPSettings.http.spec.name), why: "has no fixed port to check",
+                what: values.location(of: HTTPSettings.http.spec.name), why: "has no fixed port to check",
                 remedy: "select the server with --server, or set a port in --http")
         }
         let host =

@@ -66,9 +66,9 @@ package struct ClusterStatistics: Sendable {
             divergences += replicator.counters.divergences
             rejoins += replicator.counters.freshStarts
             repairs += replicator.counters.repairs
-            adopted += replicator.keeper.counts.adopted
-            expiredAsSuccessor += replicator.keeper.counts.expiredAsSuccessor
-            preserved += replicator.keeper.counts.preserved
+            adopted += replicator.leaseManager.counts.adopted
+            expiredAsSuccessor += replicator.leaseManager.counts.expiredAsSuccessor
+            preserved += replicator.leaseManager.counts.preserved
         }
     }
 

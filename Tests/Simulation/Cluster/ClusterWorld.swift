@@ -188,7 +188,7 @@ package final class ClusterWorld {
         hooks.made(registry, bug)
         let observer = ClusterObserver()
         if let content { planted.restore(content, registry, now: node.moment.unix) }
-        if scenario.hasDisk { registry.startJournal(countMax: 100_000, isWhole: true) }
+        if scenario.hasDisk { registry.startJournal(maxCount: 100_000, isWhole: true) }
         var core = CoreSettings(
             name: NodeName(node.name), address: node.address, dialect: scenario.isSerf ? .serf : .plain,
             timing: scenario.timing.gossip)
@@ -215,7 +215,7 @@ package final class ClusterWorld {
     }
 
     private var security: GossipSecurity {
-        guard scenario.isSealed, let key = GossipKey(octets: Array(0..<16)) else { return GossipSecurity() }
+        guard scenario.isSealed, let key = GossipKey(bytes: Array(0..<16)) else { return GossipSecurity() }
         return GossipSecurity(keys: KeyRing([key])) ?? GossipSecurity()
     }
 

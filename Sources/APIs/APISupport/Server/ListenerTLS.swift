@@ -24,7 +24,7 @@ package struct ListenerTLS: Sendable {
         guard let first = files.first else { return nil }
         guard files.certificate != nil else {
             throw UserError(
-                what: "\(first.place) \(first.path)", why: "TLS requires a server certificate",
+                what: "\(first.location) \(first.path)", why: "TLS requires a server certificate",
                 remedy: "add --tls-cert and --tls-key")
         }
         source = try ReloadableTLS(files, for: "the listeners") { (parts) throws(TLSMaterialError) in
@@ -58,8 +58,8 @@ package struct ListenerTLS: Sendable {
             let now = clock.unixMilliseconds() / 1000
             let text = CivilTime(unixMilliseconds: end * 1000).rfc3339
             if end - now < Self.noticeSeconds {
-                let verb = end > now ? "expires" : "expired"
-                list.append(.init(what: "certificates", why: "\(file.place) \(file.path) \(verb) at \(text)"))
+                let tense = end > now ? "expires" : "expired"
+                list.append(.init(what: "certificates", why: "\(file.location) \(file.path) \(tense) at \(text)"))
             }
         }
         return list
@@ -89,7 +89,7 @@ package struct ListenerTLSPart: Service, ServerPart {
 
     package func run() async throws {
         await cancelWhenGracefulShutdown {
-            while (try? await Task.sleep(for: .seconds(2))) != nil { tls.source.look(logger) }
+            while (try? await Task.sleep(for: .seconds(2))) != nil { tls.source.reloadIfChanged(logger: logger) }
         }
     }
 

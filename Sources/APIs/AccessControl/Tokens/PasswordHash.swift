@@ -56,6 +56,6 @@ package struct PasswordHash: Sendable, CustomStringConvertible {
 
     package var description: String {
         "$scrypt$ln=\(roundsLog),r=\(blockSize),p=\(parallelism)$"
-            + "\(Base64URL.encode(salt))$\(Base64URL.encode(key.octets))"
+            + "\(Base64URL.encode(salt))$\(Base64URL.encode(key.bytes))"
     }
 }

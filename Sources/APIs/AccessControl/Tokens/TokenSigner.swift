@@ -10,7 +10,7 @@ package struct TokenSigner: Sendable {
     package init?(_ key: TokenKey) {
         guard let secret = key.sharedSecret else { return nil }
         algorithm = key.algorithm
-        sign = { HashFunction.sha256.authenticationCode(of: $0, key: secret).octets }
+        sign = { HashFunction.sha256.authenticationCode(of: $0, key: secret).bytes }
     }
 
     /// Signs with an unencrypted private key in PEM format. The type of the key determines the algorithm.

@@ -29,7 +29,7 @@ package struct CheckProbe: Sendable {
         var request = HTTPRequest(
             HTTPMethod(rawValue: method), (url.path.isEmpty ? "/" : url.path) + (url.query.map { "?\($0)" } ?? ""),
             headers: HTTPHeaders(headers.map { ($0.name, $0.value) }), body: body.isEmpty ? nil : Array(body.utf8))
-        request.waits = HTTPTimeouts(connection: time, answer: time, whole: time)
+        request.timeouts = HTTPTimeouts(connection: time, answer: time, total: time)
         do {
             let tls = url.origin.isSecure ? try ClientTLS(TLSMaterial(), protocols: ["http/1.1"]) : nil
             let agent = HTTPAgent(url.origin, tls: tls, settings: .init(maxIdleConnections: 0))

@@ -34,7 +34,7 @@ final class CheckSigningKey: Sendable {
             key = secret
             return secret
         }
-        return HexText.lower(HashFunction.sha256.authenticationCode(of: message, key: secret).octets)
+        return HexText.lower(HashFunction.sha256.authenticationCode(of: message, key: secret).bytes)
     }
 
     private func load() -> SecretBytes {

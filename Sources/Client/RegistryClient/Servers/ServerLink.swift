@@ -61,7 +61,7 @@ package struct ServerLink: Sendable {
     ) async throws(RegdnsError) -> HTTPReply {
         var request = request(method, path, body: body, type: type)
         request.isRepeatable = true
-        request.waits = HTTPTimeouts(answer: nil, silence: nil, whole: deadline)
+        request.timeouts = HTTPTimeouts(answer: nil, silence: nil, total: deadline)
         let finalRequest = request
         let reply: HTTPReply = try await connectionSlots.take { () async throws(RegdnsError) in
             do throws(HTTPRequestError) {
@@ -83,7 +83,7 @@ package struct ServerLink: Sendable {
     ) async throws(RegdnsError) -> (HTTPResponseHead, HTTPBody) {
         var request = request(.GET, path)
         request.headers.add(contentsOf: headers)
-        request.waits = HTTPTimeouts(answer: deadline, silence: silence)
+        request.timeouts = HTTPTimeouts(answer: deadline, silence: silence)
         let response: (head: HTTPResponseHead, body: HTTPBody)
         do throws(HTTPRequestError) {
             response = try await agent.open(request)

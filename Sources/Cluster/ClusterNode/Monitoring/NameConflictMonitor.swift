@@ -1,16 +1,17 @@
 import Logging
-import Memberlist
+package import Memberlist
 import RegistryStore
-import Replication
+package import Replication
+import Settings
 import Synchronization
 
 /// Tracks other addresses that claim this node's name.
-final class NameConflictMonitor: Sendable {
+package final class NameConflictMonitor: Sendable {
     /// The minimum interval between probes of one address, in milliseconds.
     private static let pause: Int64 = 10_000
     /// A claim expires if it is not repeated within this many milliseconds, which covers two full member list
     /// exchanges.
-    private static let keep: Int64 = 70_000
+    private static let retention: Int64 = 70_000
     /// The maximum number of probed addresses to remember. When it is exceeded, all are probed again.
     private static let maxAddresses = 16
 
@@ -27,21 +28,23 @@ final class NameConflictMonitor: Sendable {
     private let state = Mutex(State())
 
     /// Records that the node has become ready. After this, a name conflict no longer stops it.
-    func serve() { state.withLock { $0.hasServed = true } }
+    package func serve() { state.withLock { $0.hasServed = true } }
 
     var hasServed: Bool { state.withLock { $0.hasServed } }
-    var duplicate: GossipAddress? { state.withLock { $0.duplicate } }
+    package var duplicate: GossipAddress? { state.withLock { $0.duplicate } }
 
     /// Returns an unresponsive address that peers recently listed under this node's name, if any.
     func previousAddress(now: Int64) -> GossipAddress? {
         state.withLock { state in
-            guard let unansweredClaim = state.unansweredClaim, now &- unansweredClaim.at < Self.keep else { return nil }
+            guard let unansweredClaim = state.unansweredClaim, now &- unansweredClaim.at < Self.retention else {
+                return nil
+            }
             return unansweredClaim.address
         }
     }
 
     /// Returns whether the claimed address should be probed now.
-    func isDue(_ claim: NameClaim, now: Int64) -> Bool {
+    package func isDue(_ claim: NameClaim, now: Int64) -> Bool {
         state.withLock { state in
             guard let last = state.lastProbed[claim.address] else { return true }
             return now &- last >= Self.pause && (state.duplicate != nil || claim.at > last)
@@ -60,7 +63,9 @@ final class NameConflictMonitor: Sendable {
     ///
     /// - Returns: The previous state: the conflicting node, and whether this address was already known to be
     ///   unresponsive.
-    func record(_ claim: NameClaim, _ probeResult: Namesake, now: Int64) -> (duplicate: GossipAddress?, wasUnanswered: Bool) {
+    package func record(_ claim: NameClaim, _ probeResult: Namesake, now: Int64) -> (
+        duplicate: GossipAddress?, wasUnanswered: Bool
+    ) {
         state.withLock { state in
             let before = (state.duplicate, state.unansweredClaim?.address == claim.address)
             if state.lastProbed.count >= Self.maxAddresses, state.lastProbed[claim.address] == nil {
@@ -74,7 +79,7 @@ final class NameConflictMonitor: Sendable {
     }
 
     /// Clears all results, so that every address is probed again.
-    func forget() {
+    package func forget() {
         state.withLock { state in
             state.lastProbed = [:]
             state.duplicate = nil
@@ -104,7 +109,7 @@ extension GossipService {
         let now = clock.monotonicMilliseconds()
         guard let claim = replication.nameClaim, names.isDue(claim, now: now) else { return }
         let probeResult = await replication.namesake(
-            at: claim.address, on: node, patience: isStartupCheck ? Self.startupNameProbeTimeout : Self.nameProbeTimeout
+            at: claim.address, on: node, timeout: isStartupCheck ? Self.startupNameProbeTimeout : Self.nameProbeTimeout
         )
         guard !Task.isCancelled, !(isStartupCheck && probeResult == .nobody) else { return }
         let before = names.record(claim, probeResult, now: clock.monotonicMilliseconds())

@@ -1,43 +1,48 @@
+import Basics
 import FoundationEssentials
-import Memberlist
-import Replication
+package import Memberlist
+package import Replication
+import ServerRuntime
+package import Settings
 
 /// The validated cluster settings of this node.
-struct ClusterConfiguration: Sendable {
-    let bind: GossipAddress
+package struct ClusterConfiguration: Sendable {
+    package let bind: GossipAddress
     /// The address to advertise, or nil to derive it from `bind`.
-    let advertise: GossipAddress?
+    package let advertise: GossipAddress?
     let timing: GossipTiming
-    let dialect: Dialect
-    let keys: GossipKeys
-    let seeds: [Seed]
-    let names: [Seed]
+    package let dialect: Dialect
+    package let keys: GossipKeys
+    package let seeds: [Seed]
+    package let names: [Seed]
     /// The shared directory in which members announce themselves (`--join-dir`).
-    let directory: String?
+    package let directory: String?
     /// How long a new node looks for peers before it becomes ready on its own.
     let joinTimeout: Duration
     /// The expected number of members, or 0 for no expectation.
-    let size: Int
+    package let size: Int
     let minPeers: Int
     let allowsSkew: Bool
-    let preservation: Bool
+    package let preservation: Bool
     /// Whether unencrypted gossip is allowed on a public address.
     let isInsecure: Bool
 
     /// Returns nil for a standalone node.
-    init?(_ values: SettingValues, store: StoreConfiguration) throws(UserError) {
+    ///
+    /// - Parameter externalStore: The name of the external store, if there is one.
+    package init?(_ values: SettingValues, externalStore: String?) throws(UserError) {
         try Self.rejectZones(values)
         guard case .endpoint(let endpoint)? = values.value(ClusterSettings.gossip),
-            let bind = GossipAddress(endpoint), !Self.isIgnored(values, store)
+            let bind = GossipAddress(endpoint), !Self.isIgnored(values, externalStore)
         else {
             try Self.rejectUnusedSettings(values)
             return nil
         }
         self.bind = bind
-        if store.account.isExternal {
+        if let externalStore {
             throw UserError(
-                what: values.place("gossip") + " \(endpoint)",
-                why: "the store is \(store.account.name), so the nodes already share their data",
+                what: values.location(of: "gossip") + " \(endpoint)",
+                why: "the store is \(externalStore), so the nodes already share their data",
                 remedy: "remove either --gossip or --store")
         }
         advertise = try Self.advertise(values)
@@ -70,7 +75,8 @@ struct ClusterConfiguration: Sendable {
         if case .endpoint(let bind)? = values.value(ClusterSettings.gossip) { endpoints.append(("gossip", bind)) }
         for case (let name, let endpoint?) in endpoints where endpoint.hasZone {
             throw UserError(
-                what: values.place(name) + " \(endpoint)", why: "gossip cannot use an address with an interface zone",
+                what: values.location(of: name) + " \(endpoint)",
+                why: "gossip cannot use an address with an interface zone",
                 remedy: "use an address that is not link-local")
         }
     }
@@ -79,7 +85,7 @@ struct ClusterConfiguration: Sendable {
         guard let endpoint = values.value(ClusterSettings.advertise) else { return nil }
         guard let address = GossipAddress(endpoint), address.ip.contains(where: { $0 != 0 }) else {
             throw UserError(
-                what: values.place("advertise") + " \(endpoint)",
+                what: values.location(of: "advertise") + " \(endpoint)",
                 why: "other nodes cannot connect to a wildcard address",
                 remedy: "use the IP address at which other nodes reach this node")
         }
@@ -93,7 +99,7 @@ struct ClusterConfiguration: Sendable {
         } catch {
             guard case .publicWithoutKey(let address) = error else { throw UserError(gossip: error, at: "\(bind)") }
             throw UserError(
-                what: values.place("gossip") + " \(bind)",
+                what: values.location(of: "gossip") + " \(bind)",
                 why: "without a gossip key, anyone who can reach the public address \(address) could join",
                 remedy: "add --gossip-key or --passphrase-file, listen on a private address, or add --insecure")
         }
@@ -104,12 +110,12 @@ struct ClusterConfiguration: Sendable {
         guard let directory, FileManager.default.fileExists(atPath: directory) else { return }
         guard FileManager.default.fileExists(atPath: directory + "/.") else {
             throw UserError(
-                what: values.place("join-dir") + " \(directory)", why: "is not a directory",
+                what: values.location(of: "join-dir") + " \(directory)", why: "is not a directory",
                 remedy: "specify a directory that all nodes share; regdns creates it if needed")
         }
         guard FileManager.default.isWritableFile(atPath: directory) else {
             throw UserError(
-                what: values.place("join-dir") + " \(directory)", why: "is not writable by this user",
+                what: values.location(of: "join-dir") + " \(directory)", why: "is not writable by this user",
                 remedy: "change its owner or permissions, or choose another directory")
         }
     }
@@ -121,30 +127,31 @@ struct ClusterConfiguration: Sendable {
     private static func rejectUnusedSettings(_ values: SettingValues) throws(UserError) {
         for spec in ClusterSettings.others where isGiven(spec, values) && !values.isFromDropInVariable(spec) {
             throw UserError(
-                what: values.place(spec.name), why: "clustering is off without --gossip",
+                what: values.location(of: spec.name), why: "clustering is off without --gossip",
                 remedy: "add --gossip IP:PORT such as 10.0.0.1:7946, or remove this setting")
         }
     }
 
     /// Returns whether Amalgam8 variables request a cluster although an external store is configured. Amalgam8 allows
     /// this, so the request is ignored.
-    private static func isIgnored(_ values: SettingValues, _ store: StoreConfiguration) -> Bool {
-        store.account.isExternal && Amalgam8Cluster.isRequested(values)
+    private static func isIgnored(_ values: SettingValues, _ externalStore: String?) -> Bool {
+        externalStore != nil && Amalgam8Cluster.isRequested(values)
     }
 
     /// Returns warnings about ignored cluster variables and about unencrypted gossip.
-    static func warnings(_ values: SettingValues, store: StoreConfiguration) -> [String] {
-        let place = values.place(ClusterSettings.gossip.spec.name)
+    package static func warnings(_ values: SettingValues, externalStore: String?) -> [String] {
+        let place = values.location(of: ClusterSettings.gossip.spec.name)
         guard case .endpoint(let bind)? = values.value(ClusterSettings.gossip) else {
             return ClusterSettings.others.filter { isGiven($0, values) }.map {
-                "\(values.place($0.name)) has no effect: clustering is off without --gossip"
+                "\(values.location(of: $0.name)) has no effect: clustering is off without --gossip"
             }
         }
-        if isIgnored(values, store) {
-            return ["\(place) has no effect: the store is \(store.account.name), so the nodes already share their data"]
+        if let externalStore, isIgnored(values, externalStore) {
+            return ["\(place) has no effect: the store is \(externalStore), so the nodes already share their data"]
         }
         let keys = [ClusterSettings.key.spec, ClusterSettings.keyFile.spec, ClusterSettings.passphraseFile.spec]
-        guard Amalgam8Cluster.isRequested(values) || isPublic(bind, values), !keys.contains(where: { isGiven($0, values) })
+        guard Amalgam8Cluster.isRequested(values) || isPublic(bind, values),
+            !keys.contains(where: { isGiven($0, values) })
         else { return [] }
         return [
             "\(place): without a gossip key, anyone who can reach port \(bind.port) can join the cluster and change "
@@ -173,7 +180,7 @@ struct ClusterConfiguration: Sendable {
     /// - Parameters:
     ///   - meta: The node's initial metadata.
     ///   - chain: The keys from `GossipKeys.chain`.
-    func settings(node: String, meta: [UInt8], chain: KeyChain) -> GossipSettings {
+    package func settings(node: String, meta: [UInt8], chain: KeyChain) -> GossipSettings {
         var settings = GossipSettings(name: NodeName(node), bind: bind)
         settings.advertise = advertise
         settings.meta = meta
@@ -209,7 +216,7 @@ struct ClusterConfiguration: Sendable {
 }
 
 extension GossipAddress {
-    init?(_ endpoint: SocketEndpoint) {
+    package init?(_ endpoint: SocketEndpoint) {
         guard let port = UInt16(exactly: endpoint.port) else { return nil }
         self.init(ipText: endpoint.host, port: port)
     }
@@ -217,7 +224,7 @@ extension GossipAddress {
 
 extension UserError {
     /// Creates an error for a gossip node that failed to start.
-    init(gossip error: GossipNodeError, at address: String) {
+    package init(gossip error: GossipNodeError, at address: String) {
         switch error {
         case .cannotBind(_, let reason): self = .listener("--gossip", address, reason)
         default:

@@ -1,52 +1,54 @@
+import Basics
 import Files
-import Memberlist
+package import Memberlist
 import RegistryStore
-import Replication
+package import Replication
+package import Settings
 
 /// The gossip keys and passphrase, loaded from the settings and the files that they name.
-struct GossipKeys: Sendable {
-    let given: [GossipKey]
+package struct GossipKeys: Sendable {
+    package let given: [GossipKey]
     /// The flag or variable that supplied `given`, or nil if there are no such keys.
     let givenSource: String?
     let fromFile: [GossipKey]
-    let file: GossipKeyFile?
-    let passphrase: String?
+    package let file: GossipKeyFile?
+    package let passphrase: String?
     let clusterName: String
     /// The fixed key epoch, or nil to derive it from the date.
     private let fixedEpoch: UInt32?
     /// The passphrase's setting, for error messages.
     private let passphraseLocation: String
 
-    init(_ values: SettingValues) throws(UserError) {
+    package init(_ values: SettingValues) throws(UserError) {
         given = try Self.keys(values)
-        givenSource = given.isEmpty ? nil : values.place(ClusterSettings.key.spec.name)
+        givenSource = given.isEmpty ? nil : values.location(of: ClusterSettings.key.spec.name)
         file = values.value(ClusterSettings.keyFile).map { path in
-            GossipKeyFile(place: values.place(ClusterSettings.keyFile.spec.name) + " \(path)", path: path)
+            GossipKeyFile(place: values.location(of: ClusterSettings.keyFile.spec.name) + " \(path)", path: path)
         }
         fromFile = try file?.read().keys ?? []
         passphrase = try Self.passphrase(values)
         clusterName = values.value(ClusterSettings.clusterName) ?? "regdns"
         fixedEpoch = values.value(ClusterSettings.keyEpoch).flatMap { UInt32(exactly: $0) }
-        passphraseLocation = values.place(ClusterSettings.passphraseFile.spec.name)
+        passphraseLocation = values.location(of: ClusterSettings.passphraseFile.spec.name)
         // A passphrase contributes three keys, one for each of three epochs.
         let count = given.count + fromFile.count + (passphrase == nil ? 0 : 3)
         guard count <= KeyRing.maxKeys else {
             throw UserError(
-                what: values.place(ClusterSettings.key.spec.name),
+                what: values.location(of: ClusterSettings.key.spec.name),
                 why: "\(count) gossip keys are configured, but the limit is \(KeyRing.maxKeys)",
                 remedy: "remove old keys")
         }
         guard clusterName.utf8.count <= 255, !clusterName.isEmpty else {
             throw UserError(
-                what: values.place(ClusterSettings.clusterName.spec.name),
+                what: values.location(of: ClusterSettings.clusterName.spec.name),
                 why: "\(PlainText.quoted(clusterName)) is not a valid cluster name", remedy: "use 1 to 255 bytes")
         }
     }
 
-    var isEmpty: Bool { given.isEmpty && fromFile.isEmpty && passphrase == nil }
+    package var isEmpty: Bool { given.isEmpty && fromFile.isEmpty && passphrase == nil }
 
     /// Invisible mistakes in the passphrase. They are not corrected, because that would change a running cluster's key.
-    var warnings: [String] {
+    package var warnings: [String] {
         guard let passphrase else { return [] }
         var problems: [String] = []
         if passphrase != PlainText.trimmed(passphrase, \.isWhitespace) {
@@ -62,7 +64,7 @@ struct GossipKeys: Sendable {
     ///
     /// Nodes therefore agree on it without stored state, and no key encrypts for longer than that. AES-GCM with random
     /// nonces needs a new key well before 2^32 packets.
-    static func epoch(atUnix milliseconds: Int64) -> UInt32 {
+    package static func epoch(atUnix milliseconds: Int64) -> UInt32 {
         UInt32(clamping: milliseconds / (30 * 24 * 3_600_000))
     }
 
@@ -70,7 +72,7 @@ struct GossipKeys: Sendable {
     var followsDate: Bool { fixedEpoch == nil }
 
     /// Returns the keys in order of use. Deriving keys from a passphrase takes a few hundred milliseconds.
-    func chain(
+    package func chain(
         unixMilliseconds: Int64 = RegistryClock.system.unixMilliseconds()
     ) async throws(UserError) -> KeyChain {
         var settings = KeySettings()
@@ -81,19 +83,20 @@ struct GossipKeys: Sendable {
         do throws(KeyMaterialError) {
             return try await settings.load()
         } catch {
-            throw UserError(what: passphraseLocation, why: "\(error)", remedy: "use another passphrase, or a gossip key")
+            throw UserError(
+                what: passphraseLocation, why: "\(error)", remedy: "use another passphrase, or a gossip key")
         }
     }
 
     /// Returns the fingerprints that `check-config` shows in place of the keys, by setting name.
-    func fingerprints() async throws(UserError) -> [String: String] {
+    package func fingerprints() async throws(UserError) -> [String: String] {
         var texts: [String: String] = [:]
-        func tell(_ name: String, _ keys: [GossipKey]) {
+        func describe(_ name: String, _ keys: [GossipKey]) {
             guard !keys.isEmpty else { return }
             texts[name] = "fingerprint " + keys.map(\.fingerprint).joined(separator: ", ")
         }
-        tell(ClusterSettings.key.spec.name, given)
-        tell(ClusterSettings.keyFile.spec.name, fromFile)
+        describe(ClusterSettings.key.spec.name, given)
+        describe(ClusterSettings.keyFile.spec.name, fromFile)
         let chain = try await chain()
         for source in chain.sources {
             guard case .passphrase = source else { continue }
@@ -111,13 +114,13 @@ struct GossipKeys: Sendable {
             return try GossipKey.list(texts)
         } catch {
             throw UserError(
-                what: values.place(ClusterSettings.key.spec.name), why: "\(error)",
+                what: values.location(of: ClusterSettings.key.spec.name), why: "\(error)",
                 remedy: "create a key with 'regdns keygen gossip'")
         }
     }
 
     /// Returns the steps, in order, that apply a change in the key file from `old` to `new`.
-    func changes(from old: [GossipKey], to new: [GossipKey]) -> [KeyChain.Change] {
+    package func changes(from old: [GossipKey], to new: [GossipKey]) -> [KeyChain.Change] {
         guard old != new else { return [] }
         var changes = new.map { KeyChain.Change.install(.key($0)) }
         if given.isEmpty, let first = new.first { changes.append(.use(.key(first))) }
@@ -126,9 +129,9 @@ struct GossipKeys: Sendable {
 
     private static func passphrase(_ values: SettingValues) throws(UserError) -> String? {
         guard let path = values.value(ClusterSettings.passphraseFile) else { return nil }
-        let place = values.place(ClusterSettings.passphraseFile.spec.name)
+        let place = values.location(of: ClusterSettings.passphraseFile.spec.name)
         if let passphrase = values.secrets[path] { return passphrase }
-        guard path != DropInVariable.place(ofSecret: KeySettings.passphraseVariable) else {
+        guard path != DropInVariable.location(ofSecret: KeySettings.passphraseVariable) else {
             throw UserError(
                 what: "\(place) \(path)", why: "the variable is not set",
                 remedy: "set \(KeySettings.passphraseVariable), or specify a file")

@@ -47,7 +47,7 @@ package struct ForwardingConfiguration: Sendable {
         isExplicit = values.entry(ForwardSettings.forward.spec.name) != nil
         guard cacheMinTTL <= cacheMaxTTL else {
             throw UserError(
-                what: values.place("cache-min-ttl"),
+                what: values.location(of: "cache-min-ttl"),
                 why: "\(DurationText.format(cacheMinTTL)) is longer than --cache-max-ttl, "
                     + DurationText.format(cacheMaxTTL),
                 remedy: "lower --cache-min-ttl or raise --cache-max-ttl")
@@ -77,7 +77,8 @@ package struct ForwardingConfiguration: Sendable {
             case .file(let path):
                 guard targets.count == 1 else {
                     throw UserError(
-                        what: values.place("forward"), why: "the file \(path) cannot be combined with other values",
+                        what: values.location(of: "forward"),
+                        why: "the file \(path) cannot be combined with other values",
                         remedy: "specify either one file or a list of servers")
                 }
                 return .file(path)

@@ -15,7 +15,7 @@ package struct ForwardingPart: ServerPart, ForwardingProvider {
     private let usesSystemResolvers: Bool
 
     /// The maximum number of forwarded queries in flight. Each uses its own socket.
-    package static var maxOutgoingSockets: Int { ProcessLimits.shareOfOpenFiles(most: 512) }
+    package static var maxOutgoingSockets: Int { ProcessLimits.shareOfOpenFiles(limit: 512) }
 
     /// The forwarder has no upstreams until `loadUpstreams` is called.
     ///

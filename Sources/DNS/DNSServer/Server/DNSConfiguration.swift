@@ -84,7 +84,7 @@ package struct DNSConfiguration: Sendable {
             return try OwnerName(local + (parts.last ?? ""))
         } catch {
             throw UserError(
-                what: values.place(setting.spec.name),
+                what: values.location(of: setting.spec.name),
                 why: "\(PlainText.quoted(address)) is not a valid email address for the SOA record: \(error)",
                 remedy: "use an address such as hostmaster@skydns.local")
         }
@@ -93,13 +93,13 @@ package struct DNSConfiguration: Sendable {
     private func validate(_ values: SettingValues) throws(UserError) {
         guard pathPrefix.contains(where: { $0 != "/" }), pathPrefix.utf8.count <= 255 else {
             throw UserError(
-                what: values.place("path-prefix"),
+                what: values.location(of: "path-prefix"),
                 why: "\(PlainText.quoted(pathPrefix)) is not a valid key prefix",
                 remedy: "use 1 to 255 bytes, such as skydns")
         }
         guard KeyLayout.isLabel(consulDatacenter.lowercased().utf8) else {
             throw UserError(
-                what: values.place("consul-datacenter"),
+                what: values.location(of: "consul-datacenter"),
                 why: "\(PlainText.quoted(consulDatacenter)) is not a valid DNS label",
                 remedy: "use letters, digits and hyphens, such as dc1")
         }

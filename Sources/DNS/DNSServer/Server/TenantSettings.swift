@@ -15,7 +15,7 @@ package struct TenantSettings: Sendable {
     package var all: [Tenant] { [own] + others }
 
     init(_ values: SettingValues) throws(UserError) {
-        let location = values.place(DNSSettings.domain.spec.name)
+        let location = values.location(of: DNSSettings.domain.spec.name)
         let domains = try values.list(DNSSettings.domain).map { text throws(UserError) in
             try Self.domain(text, location)
         }
@@ -41,7 +41,7 @@ package struct TenantSettings: Sendable {
     /// Parses `--consul-domain`, which must not be the domain of any namespace.
     func consulDomain(_ values: SettingValues) throws(UserError) -> OwnerName? {
         guard let text = values.value(DNSSettings.consulDomain), text != "off" else { return nil }
-        let location = values.place(DNSSettings.consulDomain.spec.name)
+        let location = values.location(of: DNSSettings.consulDomain.spec.name)
         let domain = try Self.domain(text, location)
         guard let owner = all.first(where: { $0.domains.contains(domain) }) else { return domain }
         throw UserError(
@@ -54,7 +54,7 @@ package struct TenantSettings: Sendable {
     }
 
     private mutating func add(_ entry: NamespaceDomain, _ values: SettingValues) throws(UserError) {
-        let location = values.place(DNSSettings.namespaceDomain.spec.name)
+        let location = values.location(of: DNSSettings.namespaceDomain.spec.name)
         let domain = try Self.domain(entry.domain, location)
         let namespace = entry.namespace
         do throws(RegistryError) {
@@ -91,7 +91,7 @@ package struct TenantSettings: Sendable {
             others[index].clients.append(entry.network)
         } else {
             throw UserError(
-                what: values.place(DNSSettings.namespaceClients.spec.name),
+                what: values.location(of: DNSSettings.namespaceClients.spec.name),
                 why: "the namespace \(PlainText.quoted(entry.namespace.tenant)) has no DNS domain",
                 remedy: "add --namespace-domain \(entry.namespace)=NAME")
         }

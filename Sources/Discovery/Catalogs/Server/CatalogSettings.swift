@@ -12,7 +12,8 @@ package enum CatalogSettings {
         guard let seconds = values.value(setting) else { return CatalogItem.defaultDNSTTL }
         guard seconds > 0 else {
             throw UserError(
-                what: values.place(setting.spec.name), why: "0 is not a valid TTL", remedy: "use 1 second or more")
+                what: values.location(of: setting.spec.name), why: "0 is not a valid TTL",
+                remedy: "use 1 second or more")
         }
         return UInt32(clamping: seconds)
     }

@@ -5,7 +5,7 @@ extension HTTPAgent {
     /// returns them when it cannot reach the server.
     package func responds(to request: HTTPRequest, within timeout: Duration) async -> Bool {
         var request = request
-        request.waits.whole = timeout
+        request.timeouts.total = timeout
         guard let reply = try? await send(request) else { return false }
         return reply.status < 500
     }

@@ -11,7 +11,7 @@ extension MembershipCore {
         guard !(isOwn(alive.node) && hasBegunToLeave) else { return }
         guard let versions = alive.versions, versions.isUsable,
             let address = GossipAddress(ip: alive.address ?? [], port: alive.port), address.port > 0,
-            (1...NodeName.maxOctets).contains(alive.node.octets.count),
+            (1...NodeName.maxByteCount).contains(alive.node.bytes.count),
             alive.meta?.count ?? 0 <= CoreSettings.maxMetaBytes, settings.admits(address)
         else {
             counters.invalidMembers += 1

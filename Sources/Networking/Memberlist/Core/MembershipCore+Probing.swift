@@ -97,7 +97,7 @@ extension MembershipCore {
     private func next(inRound turn: Milliseconds) -> Member? {
         // Order by hash, because nodes with similar names often fail together.
         var ring: [(hash: UInt64, member: Member)] = []
-        for member in table.members where !member.state.isGone { ring.append((member.name.octets.mixedHash, member)) }
+        for member in table.members where !member.state.isGone { ring.append((member.name.bytes.mixedHash, member)) }
         ring.sort { $0.hash == $1.hash ? $0.member.name < $1.member.name : $0.hash < $1.hash }
         guard ring.count > 1, let own = ring.firstIndex(where: { isOwn($0.member.name) }) else { return nil }
         let step = Int(turn % Milliseconds(ring.count - 1))
@@ -181,7 +181,7 @@ extension MembershipCore {
 
     // MARK: Responding
 
-    private func isForThisNode(_ ping: Ping) -> Bool { ping.node.octets.isEmpty || isOwn(ping.node) }
+    private func isForThisNode(_ ping: Ping) -> Bool { ping.node.bytes.isEmpty || isOwn(ping.node) }
 
     mutating func answer(_ ping: Ping, from sender: GossipAddress) {
         guard isForThisNode(ping) else { return }

@@ -37,7 +37,7 @@ extension MembershipCore {
         let digest = table.members.reduce(0 as UInt64) { sum, member in
             guard !member.state.isGone else { return sum }
             // Mix each hash, so that similar names do not cancel out in the sum.
-            return sum &+ (member.name.octets + [0] + member.incarnation.bigEndianBytes).mixedHash
+            return sum &+ (member.name.bytes + [0] + member.incarnation.bigEndianBytes).mixedHash
         }
         viewRepair.digest = digest
         return digest
@@ -48,8 +48,8 @@ extension MembershipCore {
         guard settings.dialect == .plain else { return nil }
         guard sharesView else { return ackPayload }
         let digest = viewDigest()
-        let octets = (0..<ViewRepair.digestBytes).map { UInt8(truncatingIfNeeded: digest >> UInt64(8 * $0)) }
-        return ViewRepair.mark + octets + (ackPayload ?? [])
+        let bytes = (0..<ViewRepair.digestBytes).map { UInt8(truncatingIfNeeded: digest >> UInt64(8 * $0)) }
+        return ViewRepair.mark + bytes + (ackPayload ?? [])
     }
 
     /// Compares the digest in an ack payload with the local one.

@@ -133,7 +133,7 @@ package struct MembershipCore: Sendable {
         case .send(let bytes, let name): send(user: bytes, to: name)
         case .setUserState(let state): userState = state
         case .setAckPayload(let payload): ackPayload = payload
-        case .setPacketOverhead(let octets): packetOverhead = max(octets, 0)
+        case .setPacketOverhead(let byteCount): packetOverhead = max(byteCount, 0)
         }
     }
 

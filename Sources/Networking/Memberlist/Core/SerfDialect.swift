@@ -38,7 +38,7 @@ struct SerfState: Sendable {
         var writer = MessagePackWriter(type: SerfType.leave.rawValue)
         writer.map(3)
         writer.field(.lTime, number: time)
-        writer.field(.node, text: name.octets)
+        writer.field(.node, text: name.bytes)
         writer.field(.prune, bool: false)
         return writer.bytes
     }
@@ -47,7 +47,7 @@ struct SerfState: Sendable {
         var writer = MessagePackWriter(type: SerfType.join.rawValue)
         writer.map(2)
         writer.field(.lTime, number: time)
-        writer.field(.node, text: name.octets)
+        writer.field(.node, text: name.bytes)
         return writer.bytes
     }
 
@@ -59,7 +59,7 @@ struct SerfState: Sendable {
         do {
             try reader.fields { (field, reader) throws(GossipWireError) in
                 switch field {
-                case .node: name = NodeName(octets: try reader.text(field))
+                case .node: name = NodeName(bytes: try reader.text(field))
                 case .lTime: time = try reader.number(field)
                 default: try reader.skip()
                 }

@@ -2,20 +2,20 @@ import Cryptography
 
 /// An AES key of the cluster.
 package struct GossipKey: Hashable, Sendable {
-    package let octets: [UInt8]
+    package let bytes: [UInt8]
     /// Cached, because every packet uses it.
     let cipher: AESGCM
 
     /// Returns nil unless the key has 16, 24 or 32 bytes.
-    package init?(octets: [UInt8]) {
-        guard let cipher = try? AESGCM(key: SecretBytes(octets)) else { return nil }
-        self.octets = octets
+    package init?(bytes: [UInt8]) {
+        guard let cipher = try? AESGCM(key: SecretBytes(bytes)) else { return nil }
+        self.bytes = bytes
         self.cipher = cipher
     }
 
-    package static func == (one: GossipKey, other: GossipKey) -> Bool { one.octets == other.octets }
+    package static func == (one: GossipKey, other: GossipKey) -> Bool { one.bytes == other.bytes }
 
-    package func hash(into hasher: inout Hasher) { hasher.combine(octets) }
+    package func hash(into hasher: inout Hasher) { hasher.combine(bytes) }
 }
 
 /// The reason that a key ring change was rejected.

@@ -46,14 +46,14 @@ package enum Field: UInt8, CaseIterable, Sendable {
     }
 
     /// The UTF-8 names, indexed by raw value.
-    static let octets: [[UInt8]] = allCases.map { Array($0.text.utf8) }
+    static let encodedNames: [[UInt8]] = allCases.map { Array($0.text.utf8) }
 
     private static let byName: [[UInt8]: Field] = Dictionary(
         uniqueKeysWithValues: allCases.map { (Array($0.text.utf8), $0) })
 
     /// Returns nil for an unknown field name.
-    init?(octets: ArraySlice<UInt8>) {
-        guard octets.count <= 16, let field = Self.byName[Array(octets)] else { return nil }
+    init?(bytes: ArraySlice<UInt8>) {
+        guard bytes.count <= 16, let field = Self.byName[Array(bytes)] else { return nil }
         self = field
     }
 }

@@ -16,8 +16,8 @@ package enum LZW {
             bits.put(end, width)
             return bits.finish()
         }
-        for octet in input.dropFirst() {
-            let pair = UInt32(current) << 8 | UInt32(octet)
+        for byte in input.dropFirst() {
+            let pair = UInt32(current) << 8 | UInt32(byte)
             if let code = table[pair] {
                 current = code
                 continue
@@ -33,7 +33,7 @@ package enum LZW {
             } else {
                 table[pair] = high
             }
-            current = Int(octet)
+            current = Int(byte)
         }
         bits.put(current, width)
         // Go's writer advances the code once more, so the end code may be one bit wider.

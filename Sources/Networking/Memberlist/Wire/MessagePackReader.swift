@@ -32,12 +32,14 @@ struct MessagePackReader {
         return bytes[offset..<stop]
     }
 
-    private mutating func unsigned(octets: Int) throws(GossipWireError) -> UInt64 {
-        try take(octets).reduce(0) { $0 << 8 | UInt64($1) }
+    private mutating func unsigned(byteCount: Int) throws(GossipWireError) -> UInt64 {
+        try take(byteCount).reduce(0) { $0 << 8 | UInt64($1) }
     }
 
     /// Reads a length of up to four bytes, which always fits in an `Int`.
-    private mutating func length(octets: Int) throws(GossipWireError) -> Int { Int(try unsigned(octets: octets)) }
+    private mutating func length(byteCount: Int) throws(GossipWireError) -> Int {
+        Int(try unsigned(byteCount: byteCount))
+    }
 
     /// Reads unframed bytes, such as the user state after a push/pull's values.
     mutating func rawBytes(_ count: Int) throws(GossipWireError) -> [UInt8] { Array(try take(count)) }
@@ -71,7 +73,7 @@ struct MessagePackReader {
 
     private mutating func readHead() throws(GossipWireError) -> Head {
         let start = offset
-        let tag = UInt8(try unsigned(octets: 1))
+        let tag = UInt8(try unsigned(byteCount: 1))
         switch tag {
         case 0x00...0x7f: return .unsigned(UInt64(tag))
         case 0x80...0x8f: return try container(.map(Int(tag & 15)))
@@ -80,27 +82,27 @@ struct MessagePackReader {
         case 0xc0: return .none
         case 0xc2: return .bool(false)
         case 0xc3: return .bool(true)
-        case 0xc4, 0xd9: return .text(try take(length(octets: 1)))
-        case 0xc5, 0xda: return .text(try take(length(octets: 2)))
-        case 0xc6, 0xdb: return .text(try take(length(octets: 4)))
+        case 0xc4, 0xd9: return .text(try take(length(byteCount: 1)))
+        case 0xc5, 0xda: return .text(try take(length(byteCount: 2)))
+        case 0xc6, 0xdb: return .text(try take(length(byteCount: 4)))
         case 0xca, 0xcb:
             _ = try take(tag == 0xca ? 4 : 8)
             return .float
-        case 0xcc...0xcf: return .unsigned(try unsigned(octets: 1 << Int(tag - 0xcc)))
+        case 0xcc...0xcf: return .unsigned(try unsigned(byteCount: 1 << Int(tag - 0xcc)))
         case 0xd0...0xd3: return signed(try take(1 << Int(tag - 0xd0)))
-        case 0xdc: return try container(.array(length(octets: 2)))
-        case 0xdd: return try container(.array(length(octets: 4)))
-        case 0xde: return try container(.map(length(octets: 2)))
-        case 0xdf: return try container(.map(length(octets: 4)))
+        case 0xdc: return try container(.array(length(byteCount: 2)))
+        case 0xdd: return try container(.array(length(byteCount: 4)))
+        case 0xde: return try container(.map(length(byteCount: 2)))
+        case 0xdf: return try container(.map(length(byteCount: 4)))
         case 0xe0...0xff: return .negative(Int64(Int8(bitPattern: tag)))
         default: throw .badTag(tag, offset: start)
         }
     }
 
     /// Decodes a two's complement integer of 1, 2, 4 or 8 bytes.
-    private func signed(_ octets: ArraySlice<UInt8>) -> Head {
-        let start: UInt64 = (octets.first ?? 0) & 0x80 == 0 ? 0 : .max
-        let value = Int64(bitPattern: octets.reduce(start) { $0 << 8 | UInt64($1) })
+    private func signed(_ content: ArraySlice<UInt8>) -> Head {
+        let start: UInt64 = (content.first ?? 0) & 0x80 == 0 ? 0 : .max
+        let value = Int64(bitPattern: content.reduce(start) { $0 << 8 | UInt64($1) })
         return value < 0 ? .negative(value) : .unsigned(UInt64(value))
     }
 
@@ -148,9 +150,9 @@ struct MessagePackReader {
         }
         var seen: UInt64 = 0
         for _ in 0..<count {
-            let place = offset
-            guard case .text(let name) = try head() else { throw .keyNotText(offset: place) }
-            guard let field = Field(octets: name) else {
+            let start = offset
+            guard case .text(let name) = try head() else { throw .keyNotText(offset: start) }
+            guard let field = Field(bytes: name) else {
                 try skip()
                 continue
             }
@@ -164,7 +166,7 @@ struct MessagePackReader {
     mutating func bytes(_ field: Field) throws(GossipWireError) -> [UInt8]? {
         let start = offset
         switch try head() {
-        case .text(let octets): return Array(octets)
+        case .text(let content): return Array(content)
         case .none: return nil
         case .array(let count): return try byteArray(count, field, start)
         default: throw .wrongKind(field, offset: start)
@@ -173,19 +175,19 @@ struct MessagePackReader {
 
     /// Reads bytes that were encoded as an array of integers.
     private mutating func byteArray(_ count: Int, _ field: Field, _ start: Int) throws(GossipWireError) -> [UInt8] {
-        var octets: [UInt8] = []
+        var content: [UInt8] = []
         for _ in 0..<count {
             guard case .unsigned(let value) = try head() else { throw .wrongKind(field, offset: start) }
-            guard let octet = UInt8(exactly: value) else { throw .outOfRange(field, offset: start) }
-            octets.append(octet)
+            guard let byte = UInt8(exactly: value) else { throw .outOfRange(field, offset: start) }
+            content.append(byte)
         }
-        return octets
+        return content
     }
 
     mutating func text(_ field: Field) throws(GossipWireError) -> [UInt8] {
         let start = offset
         switch try head() {
-        case .text(let octets): return Array(octets)
+        case .text(let content): return Array(content)
         case .none: return []
         default: throw .wrongKind(field, offset: start)
         }

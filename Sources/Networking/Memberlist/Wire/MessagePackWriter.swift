@@ -5,30 +5,30 @@ struct MessagePackWriter {
 
     init(type: UInt8? = nil) { bytes = type.map { [$0] } ?? [] }
 
-    private mutating func bigEndian(_ value: UInt64, octets: Int) {
-        for place in (0..<octets).reversed() { bytes.append(UInt8(truncatingIfNeeded: value >> UInt64(place * 8))) }
+    private mutating func bigEndian(_ value: UInt64, byteCount: Int) {
+        for place in (0..<byteCount).reversed() { bytes.append(UInt8(truncatingIfNeeded: value >> UInt64(place * 8))) }
     }
 
-    private mutating func head(_ count: Int, short: UInt8, shortMax: Int, tag16: UInt8) {
-        if count <= shortMax {
+    private mutating func head(_ count: Int, short: UInt8, maxShortCount: Int, tag16: UInt8) {
+        if count <= maxShortCount {
             bytes.append(short | UInt8(count))
         } else if count <= 0xffff {
             bytes.append(tag16)
-            bigEndian(UInt64(count), octets: 2)
+            bigEndian(UInt64(count), byteCount: 2)
         } else {
             bytes.append(tag16 + 1)
-            bigEndian(UInt64(count), octets: 4)
+            bigEndian(UInt64(count), byteCount: 4)
         }
     }
 
-    mutating func map(_ count: Int) { head(count, short: 0x80, shortMax: 15, tag16: 0xde) }
-    mutating func array(_ count: Int) { head(count, short: 0x90, shortMax: 15, tag16: 0xdc) }
+    mutating func map(_ count: Int) { head(count, short: 0x80, maxShortCount: 15, tag16: 0xde) }
+    mutating func array(_ count: Int) { head(count, short: 0x90, maxShortCount: 15, tag16: 0xdc) }
     mutating func null() { bytes.append(0xc0) }
     mutating func bool(_ value: Bool) { bytes.append(value ? 0xc3 : 0xc2) }
 
-    mutating func text(_ octets: some Collection<UInt8>) {
-        head(octets.count, short: 0xa0, shortMax: 31, tag16: 0xda)
-        bytes += octets
+    mutating func text(_ content: some Collection<UInt8>) {
+        head(content.count, short: 0xa0, maxShortCount: 31, tag16: 0xda)
+        bytes += content
     }
 
     mutating func number(_ value: UInt64) {
@@ -36,34 +36,34 @@ struct MessagePackWriter {
         case 0...0x7f: bytes.append(UInt8(value))
         case 0...0xff:
             bytes.append(0xcc)
-            bigEndian(value, octets: 1)
+            bigEndian(value, byteCount: 1)
         case 0...0xffff:
             bytes.append(0xcd)
-            bigEndian(value, octets: 2)
+            bigEndian(value, byteCount: 2)
         case 0...0xffff_ffff:
             bytes.append(0xce)
-            bigEndian(value, octets: 4)
+            bigEndian(value, byteCount: 4)
         default:
             bytes.append(0xcf)
-            bigEndian(value, octets: 8)
+            bigEndian(value, byteCount: 8)
         }
     }
 
-    mutating func raw(_ octets: some Sequence<UInt8>) { bytes += octets }
+    mutating func raw(_ content: some Sequence<UInt8>) { bytes += content }
 
     // MARK: Fields
 
-    mutating func key(_ field: Field) { text(Field.octets[Int(field.rawValue)]) }
+    mutating func key(_ field: Field) { text(Field.encodedNames[Int(field.rawValue)]) }
 
-    mutating func field(_ field: Field, text octets: some Collection<UInt8>) {
+    mutating func field(_ field: Field, text content: some Collection<UInt8>) {
         key(field)
-        text(octets)
+        text(content)
     }
 
     /// Writes nil and an empty value differently, as Go does.
-    mutating func field(_ field: Field, bytes octets: [UInt8]?) {
+    mutating func field(_ field: Field, bytes content: [UInt8]?) {
         key(field)
-        if let octets { text(octets) } else { null() }
+        if let content { text(content) } else { null() }
     }
 
     mutating func field(_ field: Field, number value: some UnsignedInteger) {

@@ -8,7 +8,7 @@ extension PingSource {
         switch field {
         case .sourceAddr: address = try reader.bytes(field) ?? []
         case .sourcePort: port = try reader.number(field)
-        case .sourceNode: node = NodeName(octets: try reader.text(field))
+        case .sourceNode: node = NodeName(bytes: try reader.text(field))
         default: return false
         }
         return true
@@ -21,7 +21,7 @@ extension Ping {
         try reader.fields { (field, reader) throws(GossipWireError) in
             switch field {
             case .seqNo: ping.sequence = try reader.number(field)
-            case .node: ping.node = NodeName(octets: try reader.text(field))
+            case .node: ping.node = NodeName(bytes: try reader.text(field))
             default: if try !ping.source.take(field, &reader) { try reader.skip() }
             }
         }
@@ -37,7 +37,7 @@ extension IndirectPing {
             case .seqNo: ping.sequence = try reader.number(field)
             case .target: ping.target = try reader.bytes(field) ?? []
             case .port: ping.port = try reader.number(field)
-            case .node: ping.node = NodeName(octets: try reader.text(field))
+            case .node: ping.node = NodeName(bytes: try reader.text(field))
             case .nack: ping.wantsNack = try reader.bool(field)
             default: if try !ping.source.take(field, &reader) { try reader.skip() }
             }
@@ -76,8 +76,8 @@ extension Accusation {
         try reader.fields { (field, reader) throws(GossipWireError) in
             switch field {
             case .incarnation: accusation.incarnation = try reader.number(field)
-            case .node: accusation.node = NodeName(octets: try reader.text(field))
-            case .from: accusation.from = NodeName(octets: try reader.text(field))
+            case .node: accusation.node = NodeName(bytes: try reader.text(field))
+            case .from: accusation.from = NodeName(bytes: try reader.text(field))
             default: try reader.skip()
             }
         }
@@ -91,11 +91,11 @@ extension Alive {
         try reader.fields { (field, reader) throws(GossipWireError) in
             switch field {
             case .incarnation: alive.incarnation = try reader.number(field)
-            case .node: alive.node = NodeName(octets: try reader.text(field))
+            case .node: alive.node = NodeName(bytes: try reader.text(field))
             case .addr: alive.address = try reader.bytes(field)
             case .port: alive.port = try reader.number(field)
             case .meta: alive.meta = try reader.bytes(field)
-            case .vsn: alive.versions = ProtocolVersions(octets: try reader.bytes(field))
+            case .vsn: alive.versions = ProtocolVersions(bytes: try reader.bytes(field))
             default: try reader.skip()
             }
         }
@@ -110,14 +110,14 @@ extension PushPullNode {
         try reader.fields { (field, reader) throws(GossipWireError) in
             switch field {
             case .incarnation: node.incarnation = try reader.number(field)
-            case .name: node.name = NodeName(octets: try reader.text(field))
+            case .name: node.name = NodeName(bytes: try reader.text(field))
             case .addr: node.address = try reader.bytes(field)
             case .port: node.port = try reader.number(field)
             case .meta: node.meta = try reader.bytes(field)
             case .state:
                 let state: Int64 = try reader.number(field)
                 node.state = UInt8(exactly: state).flatMap(NodeState.init)
-            case .vsn: node.versions = ProtocolVersions(octets: try reader.bytes(field))
+            case .vsn: node.versions = ProtocolVersions(bytes: try reader.bytes(field))
             default: try reader.skip()
             }
         }

@@ -1,11 +1,11 @@
 // Encoding of message bodies. Fields are sorted by name, as in Go.
 
 extension PingSource {
-    fileprivate var fieldCount: Int { (address.isEmpty ? 0 : 1) + (node.octets.isEmpty ? 0 : 1) + (port == 0 ? 0 : 1) }
+    fileprivate var fieldCount: Int { (address.isEmpty ? 0 : 1) + (node.bytes.isEmpty ? 0 : 1) + (port == 0 ? 0 : 1) }
 
     fileprivate func write(into writer: inout MessagePackWriter) {
         if !address.isEmpty { writer.field(.sourceAddr, bytes: address) }
-        if !node.octets.isEmpty { writer.field(.sourceNode, text: node.octets) }
+        if !node.bytes.isEmpty { writer.field(.sourceNode, text: node.bytes) }
         if port != 0 { writer.field(.sourcePort, number: port) }
     }
 }
@@ -14,7 +14,7 @@ extension Ping {
     var encoded: [UInt8] {
         var writer = MessagePackWriter(type: MessageType.ping.rawValue)
         writer.map(2 + source.fieldCount)
-        writer.field(.node, text: node.octets)
+        writer.field(.node, text: node.bytes)
         writer.field(.seqNo, number: sequence)
         source.write(into: &writer)
         return writer.bytes
@@ -26,7 +26,7 @@ extension IndirectPing {
         var writer = MessagePackWriter(type: MessageType.indirectPing.rawValue)
         writer.map(5 + source.fieldCount)
         writer.field(.nack, bool: wantsNack)
-        writer.field(.node, text: node.octets)
+        writer.field(.node, text: node.bytes)
         writer.field(.port, number: port)
         writer.field(.seqNo, number: sequence)
         source.write(into: &writer)
@@ -58,9 +58,9 @@ extension Accusation {
     fileprivate func encoded(_ type: MessageType) -> [UInt8] {
         var writer = MessagePackWriter(type: type.rawValue)
         writer.map(3)
-        writer.field(.from, text: from.octets)
+        writer.field(.from, text: from.bytes)
         writer.field(.incarnation, number: incarnation)
-        writer.field(.node, text: node.octets)
+        writer.field(.node, text: node.bytes)
         return writer.bytes
     }
 }
@@ -72,9 +72,9 @@ extension Alive {
         writer.field(.addr, bytes: address)
         writer.field(.incarnation, number: incarnation)
         writer.field(.meta, bytes: meta)
-        writer.field(.node, text: node.octets)
+        writer.field(.node, text: node.bytes)
         writer.field(.port, number: port)
-        writer.field(.vsn, bytes: versions?.octets)
+        writer.field(.vsn, bytes: versions?.bytes)
         return writer.bytes
     }
 }
@@ -85,10 +85,10 @@ extension PushPullNode {
         writer.field(.addr, bytes: address)
         writer.field(.incarnation, number: incarnation)
         writer.field(.meta, bytes: meta)
-        writer.field(.name, text: name.octets)
+        writer.field(.name, text: name.bytes)
         writer.field(.port, number: port)
         writer.field(.state, number: (state ?? .dead).rawValue)
-        writer.field(.vsn, bytes: versions?.octets)
+        writer.field(.vsn, bytes: versions?.bytes)
     }
 }
 

@@ -22,14 +22,14 @@ package struct ProtocolVersions: Hashable, Sendable {
 
     /// Returns nil unless there are exactly six bytes. A shorter list crashes old peers, and a missing one blocks every
     /// later join.
-    package init?(octets: [UInt8]?) {
-        guard let octets, octets.count == 6 else { return nil }
+    package init?(bytes: [UInt8]?) {
+        guard let bytes, bytes.count == 6 else { return nil }
         self.init(
-            protocolMin: octets[0], protocolMax: octets[1], protocolNow: octets[2], delegateMin: octets[3],
-            delegateMax: octets[4], delegateNow: octets[5])
+            protocolMin: bytes[0], protocolMax: bytes[1], protocolNow: bytes[2], delegateMin: bytes[3],
+            delegateMax: bytes[4], delegateNow: bytes[5])
     }
 
-    package var octets: [UInt8] { [protocolMin, protocolMax, protocolNow, delegateMin, delegateMax, delegateNow] }
+    package var bytes: [UInt8] { [protocolMin, protocolMax, protocolNow, delegateMin, delegateMax, delegateNow] }
 
     /// Whether the protocol range is valid. memberlist ignores an alive message otherwise.
     package var isUsable: Bool { protocolMin > 0 && protocolMax > 0 && protocolMin <= protocolMax }

@@ -4,9 +4,9 @@ extension UInt32 {
     var bigEndianBytes: [UInt8] { [24, 16, 8, 0].map { UInt8(truncatingIfNeeded: self >> $0) } }
 
     /// Returns nil unless there are exactly four bytes.
-    init?(bigEndianBytes octets: ArraySlice<UInt8>) {
-        guard octets.count == 4 else { return nil }
-        self = octets.reduce(0) { $0 << 8 | UInt32($1) }
+    init?(bigEndianBytes bytes: ArraySlice<UInt8>) {
+        guard bytes.count == 4 else { return nil }
+        self = bytes.reduce(0) { $0 << 8 | UInt32($1) }
     }
 }
 

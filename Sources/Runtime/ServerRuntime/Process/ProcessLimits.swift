@@ -22,7 +22,7 @@ package enum ProcessLimits {
     static var maxOpenFiles: Int? { openFilesLimit.map { Int(clamping: $0.rlim_cur) } }
 
     /// Returns an eighth of the open file limit, capped at `most`.
-    package static func shareOfOpenFiles(most: Int) -> Int { maxOpenFiles.map { min(most, max(1, $0 / 8)) } ?? most }
+    package static func shareOfOpenFiles(limit: Int) -> Int { maxOpenFiles.map { min(limit, max(1, $0 / 8)) } ?? limit }
 
     /// The number of open file descriptors, or nil if it is unknown, for example because none is left to read `/proc`.
     static var openFiles: Int? {

@@ -52,11 +52,11 @@ package struct InheritedSockets: Sendable {
             if given.isEmpty {
                 byUse[use] = nil
                 return values.note(
-                    "\(sockets.map(\.place).joined(separator: ", ")): has no effect: \(values.place(name)) is off, "
+                    "\(sockets.map(\.place).joined(separator: ", ")): has no effect: \(values.location(of: name)) is off, "
                         + "so clients that connect to it will hang; stop its socket unit")
             }
             if Set(given) != Set(addresses) {
-                values.note("\(values.place(name)) has no effect: the service manager has opened \(shown)")
+                values.note("\(values.location(of: name)) has no effect: the service manager has opened \(shown)")
             }
         }
         if use == .dns { values.removeNotes(on: "SKYDNS_SYSTEMD") }

@@ -61,7 +61,7 @@ package final class ServiceManager: Sendable {
         watchdogInterval = isForUs && microseconds > 1 ? .microseconds(microseconds / 2) : nil
     }
 
-    package var isThere: Bool { socket != nil }
+    package var isPresent: Bool { socket != nil }
 
     // MARK: Lifecycle notifications
 
@@ -71,7 +71,7 @@ package final class ServiceManager: Sendable {
     ///   - eventLoop: An event loop that never waits for a lock.
     ///   - isAlive: Returns whether all components are responsive. It must not block.
     package func follow(on eventLoop: any EventLoop, isAlive: @escaping @Sendable () -> Bool) {
-        guard isThere else { return }
+        guard isPresent else { return }
         if let watchdogInterval {
             eventLoop.scheduleRepeatedTask(initialDelay: .zero, delay: watchdogInterval) { _ in
                 if isAlive() { self.socket?.send("WATCHDOG=1", waits: false) }
@@ -146,7 +146,7 @@ package final class ServiceManager: Sendable {
     }
 
     /// Sends a human-readable status if it has changed.
-    package func tell(_ status: String) {
+    package func reportStatus(_ status: String) {
         let hasChanges = state.withLock { state in
             guard state.status != status, state.phase == .starting || state.phase == .ready else { return false }
             state.status = status

@@ -16,7 +16,7 @@ package struct ServiceManagerReporter: Service, ServerPart {
         manager.running()
         await cancelWhenGracefulShutdown {
             repeat {
-                manager.tell(
+                manager.reportStatus(
                     Self.line(notReady: parts.notReady, degradations: parts.degradations, place: manager.place))
             } while (try? await Task.sleep(for: Self.pause)) != nil
         }

@@ -100,11 +100,11 @@ struct NotifySocket: Sendable {
         address.sun_family = sa_family_t(AF_UNIX)
         let start = MemoryLayout<sa_family_t>.size
         unsafe withUnsafeMutableBytes(of: &address) { bytes in
-            for (place, octet) in path.enumerated() { unsafe bytes[start + place] = octet }
+            for (place, byte) in path.enumerated() { unsafe bytes[start + place] = byte }
         }
-        let octets = Array(message.utf8)
+        let content = Array(message.utf8)
         let flags = Int32(MSG_NOSIGNAL) | (waits ? 0 : Int32(MSG_DONTWAIT))
-        let sent = unsafe octets.withUnsafeBytes { message in
+        let sent = unsafe content.withUnsafeBytes { message in
             unsafe withUnsafePointer(to: &address) { pointer in
                 unsafe pointer.withMemoryRebound(to: sockaddr.self, capacity: 1) {
                     unsafe sendto(
@@ -112,6 +112,6 @@ struct NotifySocket: Sendable {
                 }
             }
         }
-        return sent == octets.count
+        return sent == content.count
     }
 }

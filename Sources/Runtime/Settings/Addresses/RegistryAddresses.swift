@@ -68,7 +68,7 @@ package struct RegistryAddresses: Sendable {
             // The URL may contain a password, so errors do not repeat it.
             guard let server = Server(text) else {
                 throw UserError(
-                    what: values.place(flags.urls.spec.name), why: "contains an invalid server URL",
+                    what: values.location(of: flags.urls.spec.name), why: "contains an invalid server URL",
                     remedy: "use a URL such as \(example)")
             }
             servers.append(server)
@@ -79,7 +79,7 @@ package struct RegistryAddresses: Sendable {
         guard servers.contains(where: \.isSecure) else {
             if let file = files.first {
                 throw UserError(
-                    what: "\(file.place) \(file.path)",
+                    what: "\(file.location) \(file.path)",
                     why: "the connection to \(servers[0].originText) does not use TLS",
                     remedy: "use https:// URLs, or remove this setting")
             }
@@ -92,7 +92,7 @@ package struct RegistryAddresses: Sendable {
     }
 
     /// The servers' origins for display, without credentials.
-    package var place: String { servers.map(\.originText).joined(separator: ", ") }
+    package var originsText: String { servers.map(\.originText).joined(separator: ", ") }
 
     /// An identifier that is equal on all nodes that list the same servers, in any order.
     package var name: String { Set(servers.map(\.originText)).sorted().joined(separator: ",") }

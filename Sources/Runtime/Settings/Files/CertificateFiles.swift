@@ -5,17 +5,17 @@ package import TLS
 package struct CertificateFiles: Sendable {
     /// A file path, and the flag or variable that configured it, for error messages.
     package struct File: Sendable {
-        package let place: String
+        package let location: String
         package let path: String
 
-        package init(place: String, path: String) {
-            self.place = place
+        package init(location: String, path: String) {
+            self.location = location
             self.path = path
         }
 
         package init?(_ setting: Setting<String>, _ values: SettingValues) {
             guard let path = values.value(setting) else { return nil }
-            self.init(place: values.place(setting.spec.name), path: path)
+            self.init(location: values.location(of: setting.spec.name), path: path)
         }
     }
 
@@ -45,12 +45,12 @@ package struct CertificateFiles: Sendable {
         self.key = key
         if let certificate, key == nil {
             throw UserError(
-                what: "\(certificate.place) \(certificate.path)", why: "the certificate has no private key",
+                what: "\(certificate.location) \(certificate.path)", why: "the certificate has no private key",
                 remedy: "add \(flags.key)")
         }
         if let key, certificate == nil {
             throw UserError(
-                what: "\(key.place) \(key.path)", why: "the private key has no certificate",
+                what: "\(key.location) \(key.path)", why: "the private key has no certificate",
                 remedy: "add \(flags.certificate)")
         }
     }
@@ -72,7 +72,7 @@ package struct CertificateFiles: Sendable {
             return try TextDecoder.decode(followed.read(file.path, maxBytes: maxFileBytes), invalidBytes: .keep)
         } catch {
             throw UserError(
-                what: "\(file.place) \(file.path)", why: error.why, remedy: "specify a readable PEM file")
+                what: "\(file.location) \(file.path)", why: error.why, remedy: "specify a readable PEM file")
         }
     }
 
@@ -96,6 +96,7 @@ package struct CertificateFiles: Sendable {
             case .key: key
             }
         return UserError(
-            what: file.map { "\($0.place) \($0.path)" } ?? "TLS", why: error.why, remedy: "expected \(error.expected)")
+            what: file.map { "\($0.location) \($0.path)" } ?? "TLS", why: error.why,
+            remedy: "expected \(error.expected)")
     }
 }

@@ -46,12 +46,12 @@ package final class ReloadableTLS<Side: RenewableTLS>: Sendable {
     }
 
     /// The error from the last reload, or nil if it succeeded.
-    package var problem: String? { state.withLock { $0.problem?.place } }
+    package var problem: String? { state.withLock { $0.problem?.summary } }
 
     package var certificateExpiry: Int64? { state.withLock { $0.end } }
 
     /// Reloads the files if they have changed. An error is reported only if it persists until the next call.
-    package func look(_ logger: Logger) {
+    package func reloadIfChanged(logger: Logger) {
         let (haveChanged, isDoubtful) = state.withLock { ($0.followed.haveChanged, $0.isDoubtful) }
         if haveChanged || isDoubtful { reload(logger, filesAreComplete: isDoubtful && !haveChanged) }
     }
@@ -74,7 +74,7 @@ package final class ReloadableTLS<Side: RenewableTLS>: Sendable {
                 state.isDoubtful = !filesAreComplete
                 return filesAreComplete && state.problem != error
             }
-            if isNew { logger.error("\(error.place); keeping the current certificates") }
+            if isNew { logger.error("\(error.summary); keeping the current certificates") }
         }
     }
 

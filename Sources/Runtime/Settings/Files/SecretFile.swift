@@ -4,7 +4,7 @@ import Files
 /// A secret that is read from a file, or from an environment variable that replaces the file.
 package struct SecretFile: Sendable {
     /// The setting and the path, for error messages.
-    package let place: String
+    package let location: String
     private let remedy: String
     package let path: String
     /// The secret itself, if it came from an environment variable.
@@ -20,13 +20,13 @@ package struct SecretFile: Sendable {
         self.path = path
         self.remedy = remedy
         secret = values.secrets[path]
-        place = values.place(setting.spec.name) + (secret == nil ? " \(path)" : "")
+        location = values.location(of: setting.spec.name) + (secret == nil ? " \(path)" : "")
     }
 
-    /// - Parameter place: The setting that led to this file, for error messages.
-    package init(place: String, path: String) {
+    /// - Parameter location: The setting that led to this file, for error messages.
+    package init(location: String, path: String) {
         self.path = path
-        self.place = "\(place) \(path)"
+        self.location = "\(location) \(path)"
         remedy = "specify a file that contains only the secret"
         secret = nil
     }
@@ -49,6 +49,6 @@ package struct SecretFile: Sendable {
     }
 
     package func error(_ why: String) -> UserError {
-        UserError(what: place, why: why, remedy: remedy)
+        UserError(what: location, why: why, remedy: remedy)
     }
 }

@@ -51,7 +51,7 @@ package final class TraceExporter: Service, ServerPart, RequestTracer {
                 HTTPAgent(
                     HTTPOrigin(host: server.host, port: server.port, isSecure: server.isSecure),
                     tls: configuration.addresses.tls?.side,
-                    settings: .init(maxIdleConnections: 1, bodyMax: 1 << 20)),
+                    settings: .init(maxIdleConnections: 1, maxBodyBytes: 1 << 20)),
                 server
             )
         }
@@ -93,7 +93,7 @@ package final class TraceExporter: Service, ServerPart, RequestTracer {
         var backoff = RetryBackoff(first: 1_000, longest: 30_000)
         var random = SystemRandomNumberGenerator()
         while !Task.isShuttingDownGracefully, !Task.isCancelled {
-            configuration.addresses.tls?.look(logger)
+            configuration.addresses.tls?.reloadIfChanged(logger: logger)
             var pause = Self.exportInterval
             if await !exportAll() {
                 pause = .milliseconds(1_000 + backoff.next(afterUse: 0, random: &random))
@@ -137,7 +137,7 @@ package final class TraceExporter: Service, ServerPart, RequestTracer {
             body: spans.document(batch).serialized())
         if let value = server.authorization { request.credentials = ["Authorization": value] }
         for (name, value) in configuration.headers { request.credentials.replaceOrAdd(name: name, value: value) }
-        request.waits.whole = Self.exportTimeout
+        request.timeouts.total = Self.exportTimeout
         do {
             let reply = try await agent.send(request)
             switch reply.status {

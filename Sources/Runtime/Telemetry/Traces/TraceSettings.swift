@@ -3,10 +3,10 @@ package import Settings
 
 /// The settings of `--traces`.
 package enum TraceSettings {
-    static let flags = RegistryAddresses.Flags(
+    package static let flags = RegistryAddresses.Flags(
         "traces", product: "OTLP", variables: OpenTelemetryVariables.collector,
         help: "OTLP/HTTP collector that receives traces of HTTP requests, such as http://127.0.0.1:4318.")
-    static let service = Setting(
+    package static let service = Setting(
         "traces-service", "NAME", .text, default: "regdns", variables: [DropInVariable("OTEL_SERVICE_NAME")],
         help: "Service name in exported traces.")
     static let sample = Setting(
@@ -19,16 +19,16 @@ package enum TraceSettings {
 
 /// The validated settings for exporting traces of HTTP requests.
 package struct TraceConfiguration: Sendable {
-    let addresses: RegistryAddresses
-    let service: String
+    package let addresses: RegistryAddresses
+    package let service: String
     /// The sampling ratio, from 0 to 1.
     let sample: Double
     /// Whether a `traceparent` header decides if a request is sampled, instead of `sample`.
     let followsParent: Bool
     /// Appended to the collector's URL.
-    let path: String
+    package let path: String
     /// Sent with each export.
-    let headers: HTTPHeaders
+    package let headers: HTTPHeaders
 
     /// Nil when tracing is off. Problems with `OTEL_*` variables are added to `warnings` instead of thrown.
     package init?(_ values: SettingValues, warnings: inout [String]) throws(UserError) {
@@ -78,7 +78,7 @@ package struct TraceConfiguration: Sendable {
             return try RegistryAddresses(flags, values, example: "http://127.0.0.1:4318")
         } catch {
             guard error.what.hasPrefix(OpenTelemetryVariables.prefix) else { throw error }
-            warnings.append("\(error.place); tracing is off")
+            warnings.append("\(error.summary); tracing is off")
             return nil
         }
     }
@@ -92,7 +92,7 @@ package struct TraceConfiguration: Sendable {
 }
 
 extension ValueParser where Value == Double {
-    static let share = ValueParser(noun: "a ratio", example: "a number from 0 to 1, such as 0.05") { text in
+    package static let share = ValueParser(noun: "a ratio", example: "a number from 0 to 1, such as 0.05") { text in
         Double(text).flatMap { 0...1 ~= $0 ? $0 : nil }
     }
 }

@@ -45,8 +45,8 @@ actor Follower {
         endpoints = configuration.endpoints.shuffled()
         let range = KeyRange(prefix: configuration.prefix)
         core = FollowerCore(endpoints: endpoints.count, range: range, timings: configuration.timings)
-        core.keysMax = configuration.keysMax
-        core.bytesMax = configuration.bytesMax
+        core.maxKeys = configuration.maxKeys
+        core.maxBytes = configuration.maxBytes
         table = ClusterMirror(registry: registry, keys: ClusterKeyMapping(configuration))
         staleAnswerSeconds = configuration.staleAnswerSeconds
         self.connection = connection

@@ -51,8 +51,8 @@ extension FollowerCore {
         if listing.revision == 0 { listing.revision = page.header.revision }
         listing.values += page.kvs.map { MirroredValue($0) }
         listing.bytes += page.kvs.reduce(0) { $0 + $1.key.count + $1.value.count }
-        if page.count > keysMax || listing.values.count > keysMax || listing.bytes > bytesMax {
-            let status = GRPCStatus(.resourceExhausted, "more than \(keysMax) keys or \(bytesMax) bytes")
+        if page.count > maxKeys || listing.values.count > maxKeys || listing.bytes > maxBytes {
+            let status = GRPCStatus(.resourceExhausted, "more than \(maxKeys) keys or \(maxBytes) bytes")
             return [.note(.sizeLimitExceeded)] + fail(status, now: now, random: &random)
         }
         if page.more, let last = page.kvs.last {

@@ -72,8 +72,8 @@ struct FollowerCore {
     let range: KeyRange
     let timings: FollowerTimings
     /// The limits on the size of a list.
-    var keysMax = Int.max
-    var bytesMax = Int.max
+    var maxKeys = Int.max
+    var maxBytes = Int.max
 
     private(set) var phase = Phase.idle
     private(set) var epoch = 0
@@ -114,7 +114,7 @@ struct FollowerCore {
         self.timings = timings
         endpoint = firstEndpoint
         pauses = RetryBackoff(
-            first: timings.backoffMin, longest: timings.backoffMax, resetThreshold: timings.goodWatch)
+            first: timings.minBackoff, longest: timings.maxBackoff, resetThreshold: timings.goodWatch)
     }
 
     /// Whether the watch is running.

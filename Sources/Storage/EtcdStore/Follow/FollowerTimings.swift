@@ -13,9 +13,9 @@ package struct FollowerTimings: Sendable {
     /// The delay between an audit's list and its comparison, so that in-flight events are not counted as missed.
     package var auditGrace: Int64 = 1_000
     /// The initial backoff limit. Each delay is random below the limit, which grows by a factor of 1.6 up to
-    /// `backoffMax`.
-    package var backoffMin: Int64 = 50
-    package var backoffMax: Int64 = 5_000
+    /// `maxBackoff`.
+    package var minBackoff: Int64 = 50
+    package var maxBackoff: Int64 = 5_000
     /// How long a watch must last to reset the backoff.
     package var goodWatch: Int64 = 30_000
 

@@ -27,7 +27,7 @@ final class InstanceTable: Sendable {
             // Clamp the value so that adding it to a time cannot overflow.
             let remaining = min(lifetime?.number ?? -1, 1 << 53)
             self.init(
-                key: key, value: remaining == -2 ? nil : value?.octets, remaining: remaining >= 0 ? remaining : nil)
+                key: key, value: remaining == -2 ? nil : value?.bytes, remaining: remaining >= 0 ? remaining : nil)
         }
     }
 

@@ -12,7 +12,7 @@ final class KeyspaceEventBuffer: Sendable {
     }
 
     private let state = Mutex(State())
-    private static let keysMax = 20_000
+    private static let maxKeys = 20_000
 
     /// The events to subscribe to. Renewals arrive as `set`.
     private static let events = ["set", "del", "expired", "evicted"]
@@ -25,13 +25,13 @@ final class KeyspaceEventBuffer: Sendable {
 
     /// Records a pub/sub message (kind, channel, key). Returns false if it is not about a registry key.
     func take(_ message: RESPValue) -> Bool {
-        guard let parts = message.elements, parts.count == 3, parts[0].string == "message", let key = parts[2].octets,
+        guard let parts = message.elements, parts.count == 3, parts[0].string == "message", let key = parts[2].bytes,
             RedisKey(key) != nil
         else { return false }
         let isWrite = parts[1].string?.hasSuffix(":set") == true
         state.withLock { state in
             if isWrite { state.hasWriteEvents = true }
-            if state.keys.count < Self.keysMax { state.keys.insert(key) } else { state.isOverflowing = true }
+            if state.keys.count < Self.maxKeys { state.keys.insert(key) } else { state.isOverflowing = true }
         }
         return true
     }

@@ -142,10 +142,10 @@ final class RedisFollower: Sendable {
         repeat {
             let page = try await connection.call(
                 RESPCommand("SCAN", [cursor, Array("MATCH".utf8), RedisKey.pattern], "COUNT \(Self.pageKeys)"))
-            guard let parts = page.elements, parts.count == 2, let next = parts[0].octets, let keys = parts[1].elements
+            guard let parts = page.elements, parts.count == 2, let next = parts[0].bytes, let keys = parts[1].elements
             else { throw .lost("the SCAN response does not contain a cursor and keys") }
             cursor = next
-            try await read(keys.compactMap(\.octets), over: connection)
+            try await read(keys.compactMap(\.bytes), over: connection)
             if try await !readChangedKeys(over: connection) { isWhole = false }
         } while cursor != Array("0".utf8)
         try await read(table.keys(olderThan: start), over: connection)

@@ -65,7 +65,7 @@ extension StoredInstance {
     private static func metadata(_ value: JSONValue) throws(UnusableValueError) -> [UInt8]? {
         let text = try value.text("Metadata")
         if text.isEmpty { return nil }
-        guard let octets = Base64Text.decode(text.utf8), let json = try? JSONText.compact(octets) else {
+        guard let bytes = Base64Text.decode(text.utf8), let json = try? JSONText.compact(bytes) else {
             throw UnusableValueError(description: "Metadata is not Base64-encoded JSON")
         }
         return json
