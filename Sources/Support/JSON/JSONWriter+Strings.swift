@@ -15,12 +15,24 @@ extension JSONWriter {
         bytes.append(UInt8(ascii: "\""))
         var index = 0
         while index < text.count {
+            let start = index
+            while index < text.count, Self.isPlainASCII(text[index]) { index += 1 }
+            bytes.append(contentsOf: text[start..<index])
+            guard index < text.count else { break }
             let length = UTF8Text.sequenceLength(in: text, at: index)
             if length == 0 { append("\\ufffd") }
             for offset in index..<index + length { appendEscaped(text[offset]) }
             index += max(length, 1)
         }
         bytes.append(UInt8(ascii: "\""))
+    }
+
+    /// Whether a byte is ASCII and needs no escaping. Runs of such bytes are copied in one step.
+    private static func isPlainASCII(_ byte: UInt8) -> Bool {
+        switch byte {
+        case UInt8(ascii: "\""), UInt8(ascii: "\\"), UInt8(ascii: "<"), UInt8(ascii: ">"), UInt8(ascii: "&"): false
+        default: byte >= 0x20 && byte < 0x80
+        }
     }
 
     @inline(__always)
