@@ -146,11 +146,10 @@ package struct EventFeed: Sendable {
         guard let query, !query.isEmpty else { return nil }
         let items = URLText.queryItems(query)
         guard let items, items.allSatisfy({ $0.name == "service_name" }) else {
+            let reason = items == nil ? URLText.invalidEncodingDetail : "the only supported parameter is service_name"
             throw APIError(
                 .badRequest, "Malformed or invalid instance selection criteria",
-                detail:
-                    "query: \(items == nil ? URLText.invalidEncodingDetail : "the only supported parameter is service_name")"
-            )
+                detail: "query: \(reason)")
         }
         return items.first?.value
     }

@@ -190,7 +190,7 @@ extension Replicator {
         // Leave room for names and lengths.
         let room = settings.maxPayloadBytes * 3 / 4
         while pages.count < ReplicatorSettings.maxResponsePackets,
-            let page = registry.nextPage(of: &source, bytesMax: room)
+            let page = registry.nextPage(of: &source, maxBytes: room)
         {
             pages.append(.page(session: want.session, page))
         }

@@ -47,7 +47,7 @@ extension SyncStreams {
         }
         var source = registry.openSync(to: context, isRepair: isRepair)
         while let page = registry.nextPage(
-            of: &source, maxOperations: settings.pageOperations, bytesMax: settings.pageBytes)
+            of: &source, maxOperations: settings.pageOperations, maxBytes: settings.pageBytes)
         {
             try await link.send(Frame(.page(session: want.session, page)))
             end = page.end

@@ -23,12 +23,12 @@ package enum NamespaceHeader {
     }
 
     /// Throws if a tenant's request names a namespace other than its own.
-    static func check(_ headers: HTTPFields, matches tenantNamespace: Namespace) throws(APIError) {
-        guard let requested = try value(in: headers), requested != tenantNamespace else { return }
+    static func check(_ headers: HTTPFields, matches allowed: Namespace) throws(APIError) {
+        guard let requested = try value(in: headers), requested != allowed else { return }
         throw APIError(
             .forbidden, "Namespace not allowed",
             detail:
-                "\(name.text): this request may only use namespace \(quoted(tenantNamespace)), not \(quoted(requested)); "
+                "\(name.text): this request may only use namespace \(quoted(allowed)), not \(quoted(requested)); "
                 + "selecting a namespace requires --auth and the operator token")
     }
 

@@ -477,10 +477,9 @@ final class HTTPConnection: ChannelDuplexHandler {
     /// Sends an error response and then closes the connection. Returns false, and closes it immediately, if the
     /// responder has no such response.
     @discardableResult
-    private func refuse(_ rejection: RequestRejection, of call: HTTPCall? = nil, context: ChannelHandlerContext) -> Bool
-    {
-        setup.counters.count(rejection)
-        guard let answer = setup.response(to: rejection, of: call) else {
+    private func refuse(_ reason: RequestRejection, of call: HTTPCall? = nil, context: ChannelHandlerContext) -> Bool {
+        setup.counters.count(reason)
+        guard let answer = setup.response(to: reason, of: call) else {
             close(context)
             return false
         }
