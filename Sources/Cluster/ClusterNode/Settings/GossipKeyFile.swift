@@ -1,24 +1,30 @@
 import Files
 import FoundationEssentials
-import Memberlist
+package import Memberlist
 import Persistence
 import Replication
+package import Settings
 
 /// The gossip key file, which is rewritten when keys are changed through the HTTP API.
-struct GossipKeyFile: Hashable, Sendable {
+package struct GossipKeyFile: Hashable, Sendable {
     /// The setting and the path, for error messages.
-    let place: String
-    let path: String
+    package let place: String
+    package let path: String
 
-    static let maxBytes = 65_536
-
-    /// The parsed keys and the text of the file.
-    struct Content: Hashable, Sendable {
-        var keys: [GossipKey]
-        var text: String
+    package init(place: String, path: String) {
+        self.place = place
+        self.path = path
     }
 
-    func read() throws(UserError) -> Content {
+    package static let maxBytes = 65_536
+
+    /// The parsed keys and the text of the file.
+    package struct Content: Hashable, Sendable {
+        package var keys: [GossipKey]
+        package var text: String
+    }
+
+    package func read() throws(UserError) -> Content {
         do {
             let bytes = try TextFile.utf8(path, maxBytes: Self.maxBytes, invalidBytes: .keep)
             return Content(keys: try GossipKey.list(file: Data(bytes)), text: String(decoding: bytes, as: UTF8.self))
@@ -36,7 +42,7 @@ struct GossipKeyFile: Hashable, Sendable {
     ///
     /// - Parameter known: The keys that this node last read from the file.
     /// - Throws: If writing fails, or if the file has been modified and contains neither `known` nor `keys`.
-    func write(_ keys: [GossipKey], known: [GossipKey]) throws(UserError) {
+    package func write(_ keys: [GossipKey], known: [GossipKey]) throws(UserError) {
         let content = try read()
         guard content.keys != keys else { return }
         guard content.keys == known else {
