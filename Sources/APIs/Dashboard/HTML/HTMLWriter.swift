@@ -53,8 +53,8 @@ struct HTMLWriter: Sendable {
 
     /// Escapes text for both element content and quoted attribute values.
     private mutating func escape(_ text: String) {
-        for octet in text.utf8 {
-            switch octet {
+        for byte in text.utf8 {
+            switch byte {
             case UInt8(ascii: "&"): bytes += "&amp;".utf8
             case UInt8(ascii: "<"): bytes += "&lt;".utf8
             case UInt8(ascii: ">"): bytes += "&gt;".utf8
@@ -62,7 +62,7 @@ struct HTMLWriter: Sendable {
             case UInt8(ascii: "'"): bytes += "&#39;".utf8
             // Control characters are not allowed, even escaped (WHATWG HTML, section 13.2.3.5).
             case 0..<0x09, 0x0b, 0x0c, 0x0e..<0x20, 0x7f: bytes += "\u{fffd}".utf8
-            default: bytes.append(octet)
+            default: bytes.append(byte)
             }
         }
     }

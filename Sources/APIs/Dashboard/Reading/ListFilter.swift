@@ -58,7 +58,7 @@ struct ListFilter: Sendable {
         return false
     }
 
-    private static func lower(_ octet: UInt8) -> UInt8 { octet &- 0x41 < 26 ? octet | 0x20 : octet }
+    private static func lower(_ byte: UInt8) -> UInt8 { byte &- 0x41 < 26 ? byte | 0x20 : byte }
 }
 
 /// Display values for an entry written through any API.
