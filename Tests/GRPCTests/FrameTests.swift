@@ -334,6 +334,18 @@ struct FrameTests {
         #expect(data.flatMap(\.payload) == messages)
     }
 
+    /// A small message that follows a large one does not retain a large buffer.
+    @Test func smallMessagesRetainLittleMemory() throws {
+        var routes = GRPCRoutes()
+        routes.add(
+            service: "test.Echo", "Now", .immediate { request, _ in ByteBuffer(string: "\(request.storageCapacity)") })
+        let wire = try Wire(routes)
+        _ = try wire.call(Wire.fields(), Wire.message(Array(repeating: 1, count: 16_000)))
+        let response = try wire.call(Wire.fields(), Self.message)
+        let capacity = try #require(Int(String(decoding: response.data.dropFirst(5), as: UTF8.self)))
+        #expect(capacity <= 64)
+    }
+
     /// A status message that would not fit into one frame is cut.
     @Test func longStatusMessagesAreCut() throws {
         let wire = try Wire()

@@ -77,7 +77,9 @@ extension HTTP2Connection {
     }
 
     private func receive(_ payload: HTTP2Frame.FramePayload.Data, on id: HTTP2StreamID) {
-        guard let stream = streams[id], case .byteBuffer(let data) = payload.data else { return }
+        guard let stream = streams[id], case .byteBuffer(var data) = payload.data else { return }
+        // A slice retains the decoder's whole buffer, so each small message that is queued would otherwise pin one.
+        if data.storageCapacity > 4 * data.readableBytes { data = ByteBuffer(bytes: data.readableBytesView) }
         // Flow control does not limit empty frames, so they count as overhead.
         isFrameConsumed = data.readableBytes > 0 || payload.endStream
         // Padding and its length byte count against the window (RFC 9113 §6.1).
