@@ -5,32 +5,31 @@ import RegistryStore
 
 /// A 128-bit keyed hash of a token or password, used as a cache key so that caches hold no credentials.
 ///
-/// It consists of two SipHash-2-4 values with independent keys that are chosen at random for each process. A client
-/// that does not know the keys cannot find another text with the same hash. It is computed for every authenticated
-/// request, so it allocates nothing.
+/// It consists of two SipHash-2-4 outputs under a key that is chosen at random for each process. A client that does not
+/// know the key cannot find another text with the same hash. It is computed for every authenticated request, so it
+/// reads the text once and allocates nothing.
 struct TokenHash: Hashable, Sendable {
-    private static let keys = (first: randomKey(), second: randomKey())
+    private static let key = KeyedHash.Key(low: randomWord(), high: randomWord())
 
     private let first: UInt64
     private let second: UInt64
 
     init(_ token: String) {
         let bytes = token.utf8Span.span
-        var hashes = (first: KeyedHash(Self.keys.first), second: KeyedHash(Self.keys.second))
+        var hash = KeyedHash(Self.key)
         let tailOffset = bytes.count & ~7
         for offset in stride(from: 0, to: tailOffset, by: 8) {
-            let word = unsafe bytes.bytes.unsafeLoadUnaligned(fromByteOffset: offset, as: UInt64.self)
-            hashes.first.append(word)
-            hashes.second.append(word)
+            hash.append(unsafe bytes.bytes.unsafeLoadUnaligned(fromByteOffset: offset, as: UInt64.self))
         }
         // The last word holds the number of remaining bytes above those bytes, so that trailing zeros count.
         var tail: UInt64 = 0
         for offset in tailOffset..<bytes.count { tail = tail << 8 | UInt64(bytes[offset]) }
         tail |= UInt64(bytes.count & 7) << 56
-        hashes.first.append(tail)
-        hashes.second.append(tail)
-        first = hashes.first.value()
-        second = hashes.second.value()
+        hash.append(tail)
+        first = hash.value()
+        // One more word makes it a different message, whose hash is independent of the first.
+        hash.append(0)
+        second = hash.value()
     }
 
     /// Compares in constant time.
@@ -40,8 +39,5 @@ struct TokenHash: Hashable, Sendable {
 
     func hash(into hasher: inout Hasher) { hasher.combine(first) }
 
-    private static func randomKey() -> KeyedHash.Key {
-        func randomWord() -> UInt64 { [UInt8].random(count: 8).reduce(0) { $0 << 8 | UInt64($1) } }
-        return KeyedHash.Key(low: randomWord(), high: randomWord())
-    }
+    private static func randomWord() -> UInt64 { [UInt8].random(count: 8).reduce(0) { $0 << 8 | UInt64($1) } }
 }
