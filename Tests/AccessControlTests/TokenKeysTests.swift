@@ -141,14 +141,14 @@ struct TokenKeysTests {
         arguments: examples)
     func standards(example: Example) throws {
         let keys = try TokenKeys(file: Array(example.key.utf8))
-        let end = 1_300_819_380.0
-        let ended = #expect(throws: TokenError.self) { try keys.claims(of: example.token, at: end) }
+        let expiry = 1_300_819_380.0
+        let ended = #expect(throws: TokenError.self) { try keys.claims(of: example.token, at: expiry) }
         #expect(ended == .expired(0))
-        let nobody = #expect(throws: TokenError.self) { try keys.claims(of: example.token, at: end - 1) }
+        let nobody = #expect(throws: TokenError.self) { try keys.claims(of: example.token, at: expiry - 1) }
         #expect(nobody == .claim("namespace", expected: "a non-empty string"))
         // RFC 7519 §6.1: the same claims, unsigned.
         let unsigned = #expect(throws: TokenError.self) {
-            try keys.claims(of: "eyJhbGciOiJub25lIn0.\(Self.body).", at: end - 1)
+            try keys.claims(of: "eyJhbGciOiJub25lIn0.\(Self.body).", at: expiry - 1)
         }
         #expect(unsigned == .algorithm("\"none\""))
     }

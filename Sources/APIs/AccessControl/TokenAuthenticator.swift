@@ -68,7 +68,7 @@ final class TokenAuthenticator: Authenticator {
             let claims = try keys.claims(of: token, at: now, requiring: requirements)
             let namespace = Namespace(claims.namespace)
             state.withLock { state in
-                if state.generation == generation { state.cache.insert(namespace, until: claims.end, of: hash) }
+                if state.generation == generation { state.cache.insert(namespace, until: claims.expiry, of: hash) }
             }
             return .namespace(namespace)
         } catch {

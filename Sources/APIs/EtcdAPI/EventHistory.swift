@@ -373,17 +373,17 @@ final class EventHistory: RegistryObserver {
     /// Whether a key is a clean path, with no empty, `.` or `..` component. Only such keys appear in the v2 tree.
     static func isPath(_ key: [UInt8]) -> Bool {
         guard key.first == UInt8(ascii: "/") else { return false }
-        var (octets, dots) = (0, 0)
-        for octet in key.dropFirst() {
-            if octet == UInt8(ascii: "/") {
-                if octets < 3, dots == octets { return false }
-                (octets, dots) = (0, 0)
+        var (length, dots) = (0, 0)
+        for byte in key.dropFirst() {
+            if byte == UInt8(ascii: "/") {
+                if length < 3, dots == length { return false }
+                (length, dots) = (0, 0)
             } else {
-                octets += 1
-                if octet == UInt8(ascii: ".") { dots += 1 }
+                length += 1
+                if byte == UInt8(ascii: ".") { dots += 1 }
             }
         }
-        return octets > 2 || dots < octets
+        return length > 2 || dots < length
     }
 
     private func append(_ event: HistoryEvent, to state: inout State) {

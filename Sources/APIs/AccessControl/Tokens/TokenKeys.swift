@@ -19,7 +19,7 @@ package struct TokenKeys: Sendable {
     package struct Claims: Hashable, Sendable {
         package let namespace: String
         /// The expiry time in seconds since 1970, or nil if the token never expires.
-        package let end: Double?
+        package let expiry: Double?
     }
 
     /// Verifies a token and returns its claims.
@@ -32,14 +32,14 @@ package struct TokenKeys: Sendable {
     ) throws(TokenError) -> Claims {
         let token = try SignedToken(token)
         try verifySignature(of: token)
-        let end = try Self.date("exp", token.claims)
-        if let end, now >= end { throw .expired(now - end) }
+        let expiry = try Self.date("exp", token.claims)
+        if let expiry, now >= expiry { throw .expired(now - expiry) }
         if let start = try Self.date("nbf", token.claims), now < start { throw .notYetValid(start - now) }
         try requirements.check(token.claims)
         guard let namespace = token.claims["namespace"]?.stringValue, !namespace.isEmpty else {
             throw .claim("namespace", expected: "a non-empty string")
         }
-        return Claims(namespace: namespace, end: end)
+        return Claims(namespace: namespace, expiry: expiry)
     }
 
     /// Throws unless one of the keys has signed the token.

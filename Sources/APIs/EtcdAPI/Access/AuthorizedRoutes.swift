@@ -27,7 +27,7 @@ struct AuthorizedRoutes: Sendable {
 
     private func guarded(_ method: GRPCMethod, _ service: Substring, _ name: Substring) -> GRPCMethod {
         let need = EtcdAccessLevel(service: service, method: name)
-        if case .nobody = need { return method }
+        if case .open = need { return method }
         let path = "/\(service)/\(name)"
         switch method {
         case .immediate, .immediateOrLater:

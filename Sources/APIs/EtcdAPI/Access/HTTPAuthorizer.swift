@@ -20,7 +20,7 @@ struct HTTPAuthorizer: Sendable {
         }
         let need = EtcdAccessLevel(path: path)
         switch need {
-        case .nobody: return .now(.admitted(.default))
+        case .open: return .now(.admitted(.default))
         case .operators:
             let isOperator = authenticator.isOperator(peer: head.origin.peer ?? "") { head.headers[HeaderName($0)] }
             if isOperator { return .now(.admitted(.default)) }

@@ -8,13 +8,13 @@ extension ByteBuffer {
     mutating func writeVarint(_ value: UInt64) {
         // Writing byte by byte to the buffer would cost ten times as much, and the IDs in each header are ten bytes
         // long.
-        writeWithOutputRawSpan(minimumWritableBytes: 10) { octets in
+        writeWithOutputRawSpan(minimumWritableBytes: 10) { bytes in
             var rest = value
             while rest > 0x7f {
-                octets.append(UInt8(truncatingIfNeeded: rest) | 0x80)
+                bytes.append(UInt8(truncatingIfNeeded: rest) | 0x80)
                 rest >>= 7
             }
-            octets.append(UInt8(truncatingIfNeeded: rest))
+            bytes.append(UInt8(truncatingIfNeeded: rest))
         }
     }
 
