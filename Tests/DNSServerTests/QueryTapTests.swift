@@ -47,7 +47,8 @@ import Testing
         for turn in 1...3 {
             for answer in answers { ring.note(Self.metadata, query, answer, now: 0) }
             let questions = Self.take(tap)
-            #expect(questions.count < answers.count && kept + questions.count + tap.droppedCount == turn * answers.count)
+            #expect(
+                questions.count < answers.count && kept + questions.count + tap.droppedCount == turn * answers.count)
             #expect(zip(questions, answers).allSatisfy { $0.query.elementsEqual(query) && $0.answer.elementsEqual($1) })
             kept += questions.count
         }
@@ -108,10 +109,13 @@ import Testing
         var octets: [UInt8] = []
         tap.take { DnstapFrames(identity: "n", version: "v").append($0, to: &octets) }
         let endpoints: [UInt8] =
-            [0x10, 1, 0x18, 1, 0x22, 4, 10, 0, 0, 1, 0x2a, 16] + Self.endpoints.server.octets + [0x30, 0x92, 0x21, 0x38, 53]
+            [0x10, 1, 0x18, 1, 0x22, 4, 10, 0, 0, 1, 0x2a, 16] + Self.endpoints.server.octets + [
+                0x30, 0x92, 0x21, 0x38, 53,
+            ]
         let asked: [UInt8] = [0x40, 0x80, 0xe2, 0xcf, 0xaa, 6, 0x4d, 5, 0, 0, 0]
         let query = [8, 5] + endpoints + asked + [0x52, 2, 1, 2]
-        let answer = [8, 6] + endpoints + asked + [0x60, 0x80, 0xe2, 0xcf, 0xaa, 6, 0x6d, 0x80, 0x84, 0x1e, 0, 0x72, 1, 3]
+        let answer =
+            [8, 6] + endpoints + asked + [0x60, 0x80, 0xe2, 0xcf, 0xaa, 6, 0x6d, 0x80, 0x84, 0x1e, 0, 0x72, 1, 3]
         let expected = [query, answer].flatMap { message in
             let whole = [0x0a, 1, 0x6e, 0x12, 1, 0x76, 0x72, UInt8(message.count)] + message + [0x78, 1]
             return [0, 0, 0, UInt8(whole.count)] + whole

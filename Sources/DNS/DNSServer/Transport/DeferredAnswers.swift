@@ -170,8 +170,8 @@ final class DeferredAnswers: Sendable {
         guard isTapped else { return }
         let now = SystemTime.unixNanoseconds()
         let metadata = QueryMetadata(
-            endpoints: query.endpoints, isTCP: query.transport == .tcp, queryTime: now - Int64(query.age / .nanoseconds(1)),
-            answeredAt: now)
+            endpoints: query.endpoints, isTCP: query.transport == .tcp,
+            queryTime: now - Int64(query.age / .nanoseconds(1)), answeredAt: now)
         engine.withLock { $0.note(metadata, query.bytes, answer, now: clock.monotonicMilliseconds()) }
     }
 

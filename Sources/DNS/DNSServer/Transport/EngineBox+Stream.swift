@@ -44,7 +44,8 @@ extension EngineBox {
                 done.queryCount += 1
                 if isWanted, result != .deferred {
                     let metadata = QueryMetadata(
-                        endpoints: endpoints, isTCP: true, queryTime: queryTime, answeredAt: SystemTime.unixNanoseconds())
+                        endpoints: endpoints, isTCP: true, queryTime: queryTime,
+                        answeredAt: SystemTime.unixNanoseconds())
                     unsafe note(
                         metadata, query, UnsafeRawBufferPointer(start: out + 2, count: result.length), now: value.now)
                 }

@@ -183,10 +183,9 @@ final class UDPWorker: @unchecked Sendable {
                 transport: .udp, client: socket.client(slot))
             if isWanted, result != .deferred, length > 0 {
                 unsafe note(
-                    UnsafeRawBufferPointer(start: bytes, count: length),
-                    UnsafeRawBufferPointer(start: socket.sendBytes(staged), count: result.length), socket.endpoints(slot),
-                    queryTime,
-                    now)
+                    query: UnsafeRawBufferPointer(start: bytes, count: length),
+                    answer: UnsafeRawBufferPointer(start: socket.sendBytes(staged), count: result.length),
+                    endpoints: socket.endpoints(slot), queryTime: queryTime, now: now)
             }
             if case .response(let responseLength) = result {
                 socket.stage(staged, answering: slot, length: responseLength)
@@ -212,8 +211,8 @@ final class UDPWorker: @unchecked Sendable {
     /// Not inlined, to keep the serving loop small.
     @inline(never)
     private func note(
-        _ query: UnsafeRawBufferPointer, _ answer: UnsafeRawBufferPointer, _ endpoints: MessageEndpoints, _ queryTime: Int64,
-        _ now: Int64
+        query: UnsafeRawBufferPointer, answer: UnsafeRawBufferPointer, endpoints: MessageEndpoints, queryTime: Int64,
+        now: Int64
     ) {
         let metadata = QueryMetadata(
             endpoints: endpoints, isTCP: false, queryTime: queryTime, answeredAt: SystemTime.unixNanoseconds())
