@@ -105,8 +105,8 @@ struct ClientTests {
                     group.addTask {
                         let path = number % 2 == 0 ? "/test.Echo/Now" : "/test.Echo/Later"
                         let message = ByteBuffer(string: "\(number)")
-                        let answer = try await client.unary(path, message, metadata: [("n", "\(number)")])
-                        #expect(answer == message)
+                        let response = try await client.unary(path, message, metadata: [("n", "\(number)")])
+                        #expect(response == message)
                     }
                 }
                 try await group.waitForAll()
@@ -272,7 +272,7 @@ struct ClientTests {
         let ping = Wire.frame(6, [0, 0, 0, 0, 0, 0, 0, 1])
         #expect(try channel.readAllOutbound() == (0..<pings).flatMap { _ in ping })
         channel.embeddedEventLoop.advanceTime(by: .seconds(3600))
-        #expect(channel.isActive == (pings == 0), "no answer")
+        #expect(channel.isActive == (pings == 0), "no response")
     }
 
     @Test func closedPortIsUnavailable() async throws {

@@ -76,7 +76,7 @@ struct PartsTests {
 
     @Test func budgetIsRefilledByTimeAndByAnswers() {
         var now = NIODeadline.uptimeNanoseconds(1_000_000_000)
-        var budget = ControlBudget(bound: 10, perSecond: 2, now: now)
+        var budget = ControlBudget(limit: 10, perSecond: 2, now: now)
         var paid = 0
         func spendAll() {
             while budget.spend(now: now) { paid += 1 }
@@ -96,15 +96,15 @@ struct PartsTests {
 
     @Test func heldMemoryIsTakenInChunksAndGivenBack() {
         let shared = MemoryBudget(bound: 100_000)
-        let own = ConnectionMemoryBudget.ownBytes
-        var one = ConnectionMemoryBudget(shared: shared, bound: own + 80_000)
-        var two = ConnectionMemoryBudget(shared: shared, bound: own + 80_000)
-        let answers = [one.hold(own), two.hold(own)]
+        let guaranteed = ConnectionMemoryBudget.guaranteedBytes
+        var one = ConnectionMemoryBudget(shared: shared, limit: guaranteed + 80_000)
+        var two = ConnectionMemoryBudget(shared: shared, limit: guaranteed + 80_000)
+        let answers = [one.hold(guaranteed), two.hold(guaranteed)]
         #expect(answers == [true, true])
         #expect(shared.count == 0)
         let further = [one.hold(80_000), one.hold(1), two.hold(40_000), two.hold(10_000)]
         #expect(further == [true, false, false, true])
-        #expect(two.count == own + 10_000)
+        #expect(two.count == guaranteed + 10_000)
         let before = shared.count
         one.letGo(80_000)
         #expect(shared.count < before - 60_000)

@@ -68,10 +68,11 @@ struct ResponseTests {
     @Test(arguments: refusals)
     func refusal(_ it: Case) throws {
         let wire = try Wire()
-        let answer = try wire.call(Wire.fields(it.path, it.changes), it.body)
-        #expect(answer.head == [":status: 200", Self.type, "grpc-status: \(it.status)", "grpc-message: \(it.message)"])
-        #expect(answer.isEnded)
-        #expect(answer.data.isEmpty)
+        let response = try wire.call(Wire.fields(it.path, it.changes), it.body)
+        #expect(
+            response.head == [":status: 200", Self.type, "grpc-status: \(it.status)", "grpc-message: \(it.message)"])
+        #expect(response.isEnded)
+        #expect(response.data.isEmpty)
         #expect(wire.counters.callsOpen == 0)
         #expect(wire.isOpen)
         #expect(try wire.call(Wire.fields(), Self.ok).data == Self.ok)
@@ -80,10 +81,10 @@ struct ResponseTests {
     @Test(arguments: [0, 1] as [UInt8])
     func compressedMessagesAreNotUnderstood(flag: UInt8) throws {
         let wire = try Wire()
-        let answer = try wire.call(
+        let response = try wire.call(
             Wire.fields(changes: [("grpc-encoding", "gzip")]), Wire.message([10, 1, 97], flag: flag))
         #expect(
-            answer.head == [
+            response.head == [
                 ":status: 200", Self.type, "grpc-status: 12",
                 "grpc-message: grpc: Decompressor is not installed for grpc-encoding \"gzip\"",
                 "grpc-accept-encoding: identity",
@@ -97,9 +98,9 @@ struct ResponseTests {
         ] as [(String, String?, String)])
     func notGRPC(field: String, value: String?, status: String) throws {
         let wire = try Wire()
-        let answer = try wire.call(Wire.fields(changes: [(field, value)]), Self.ok)
-        #expect(answer.head.first == ":status: \(status)")
-        #expect(answer.isEnded)
+        let response = try wire.call(Wire.fields(changes: [(field, value)]), Self.ok)
+        #expect(response.head.first == ":status: \(status)")
+        #expect(response.isEnded)
         #expect(wire.counters.notCalls == 1)
     }
 
@@ -118,11 +119,11 @@ struct ResponseTests {
         ] as [[(String, String?)]])
     func served(_ changes: [(String, String?)]) throws {
         let wire = try Wire()
-        let answer = try wire.call(Wire.fields(changes: changes), Self.ok)
+        let response = try wire.call(Wire.fields(changes: changes), Self.ok)
         let type = changes.first { $0.0 == "content-type" }?.1 ?? "application/grpc"
-        #expect(answer.head == [":status: 200", "content-type: \(type)"])
-        #expect(answer.data == Self.ok)
-        #expect(answer.trailers == ["grpc-status: 0", "grpc-message: "])
+        #expect(response.head == [":status: 200", "content-type: \(type)"])
+        #expect(response.data == Self.ok)
+        #expect(response.trailers == ["grpc-status: 0", "grpc-message: "])
     }
 
     /// As in grpc-go, the first message is the request, and the server does not wait for the end of the stream.
@@ -147,15 +148,16 @@ struct ResponseTests {
 
     @Test func statusTextsAreEscaped() throws {
         let wire = try Wire()
-        let answer = try wire.call(Wire.fields("/test.Echo/Fail"), Wire.message(Array("\u{7f}x".utf8)))
-        #expect(answer.head.suffix(2) == ["grpc-status: 5", "grpc-message: 100 %25 n%C3%A9%0A%7Fx"])
+        let response = try wire.call(Wire.fields("/test.Echo/Fail"), Wire.message(Array("\u{7f}x".utf8)))
+        #expect(response.head.suffix(2) == ["grpc-status: 5", "grpc-message: 100 %25 n%C3%A9%0A%7Fx"])
     }
 
     @Test func metadataOfACall() throws {
         let wire = try Wire()
-        let answer = try wire.call(
+        let response = try wire.call(
             Wire.fields("/test.Echo/Who", [("token", "a"), ("hasleader", "true"), ("grpc-timeout", "1S")]), Self.ok)
-        #expect(String(decoding: answer.data.dropFirst(5), as: UTF8.self) == "/test.Echo/Who token=a,hasleader=true -")
+        #expect(
+            String(decoding: response.data.dropFirst(5), as: UTF8.self) == "/test.Echo/Who token=a,hasleader=true -")
     }
 
     /// HPACK indices shift with each new dynamic table entry, so identical bytes can decode to different headers.
@@ -165,8 +167,8 @@ struct ResponseTests {
         for _ in 0..<300 {
             let (name, value) = ("n\(random.below(4))", "v\(random.below(6))")
             for _ in 0...random.below(4) {
-                let answer = try wire.call(Wire.fields("/test.Echo/Who", [(name, value)]), Self.ok)
-                let text = String(decoding: answer.data.dropFirst(5), as: UTF8.self)
+                let response = try wire.call(Wire.fields("/test.Echo/Who", [(name, value)]), Self.ok)
+                let text = String(decoding: response.data.dropFirst(5), as: UTF8.self)
                 #expect(text == "/test.Echo/Who \(name)=\(value) -", "seed \(random.seed)")
             }
         }
@@ -226,7 +228,7 @@ struct ResponseTests {
         #expect(wire.log.streams[ids[1]]?.head.suffix(2) == ["grpc-status: 14", "grpc-message: full"])
         #expect(wire.log.streams[ids[2]] == nil)
         #expect(wire.counters.calls == [.ok: 1, .unavailable: 1, .cancelled: 1, .deadlineExceeded: 1])
-        #expect(wire.held.count == 0 && !wire.isOpen, "it closes when the last call has its answer")
+        #expect(wire.held.count == 0 && !wire.isOpen, "it closes when the last call has its response")
     }
 
     /// Draining refuses new calls, lets unary calls finish, ends streaming calls and then closes the connection.

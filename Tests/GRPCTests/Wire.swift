@@ -106,10 +106,10 @@ final class Wire {
             ("te", "trailers"), ("content-type", "application/grpc"),
         ]
         for (name, value) in changes {
-            let place = fields.firstIndex { $0.0 == name }
-            switch (place, value) {
-            case (let place?, let value?): fields[place].1 = value
-            case (let place?, nil): fields.remove(at: place)
+            let index = fields.firstIndex { $0.0 == name }
+            switch (index, value) {
+            case (let index?, let value?): fields[index].1 = value
+            case (let index?, nil): fields.remove(at: index)
             case (nil, let value?): fields.append((name, value))
             case (nil, nil): break
             }

@@ -2,29 +2,29 @@ import Basics
 
 /// Tracks one connection's share of the server-wide memory budget.
 ///
-/// The first `ownBytes` are not charged to the shared budget, so small requests are always served and touch no shared
+/// The first `guaranteedBytes` are not charged to the shared budget, so small requests are always served and touch no shared
 /// counter. The connection limit caps that memory. Anything more is reserved in chunks.
 struct ConnectionMemoryBudget {
-    static let ownBytes = 32_768
+    static let guaranteedBytes = 32_768
     private static let chunk = 16_384
     private static let slack = 4 * chunk
 
     private let shared: MemoryBudget
-    private let bound: Int
+    private let limit: Int
     private var reserved = 0
     private(set) var count = 0
 
-    /// - Parameter bound: The maximum number of bytes for this connection.
-    init(shared: MemoryBudget, bound: Int) {
+    /// - Parameter limit: The maximum number of bytes for this connection.
+    init(shared: MemoryBudget, limit: Int) {
         self.shared = shared
-        self.bound = bound
+        self.limit = limit
     }
 
     /// Reserves more bytes. Returns false and changes nothing if that would exceed the connection's limit or the shared
     /// one.
     mutating func hold(_ bytes: Int) -> Bool {
-        guard count + bytes <= bound else { return false }
-        let missing = count + bytes - Self.ownBytes - reserved
+        guard count + bytes <= limit else { return false }
+        let missing = count + bytes - Self.guaranteedBytes - reserved
         if missing > 0 {
             let taken = (missing + Self.chunk - 1) / Self.chunk * Self.chunk
             guard shared.reserve(taken) else { return false }
@@ -36,7 +36,7 @@ struct ConnectionMemoryBudget {
 
     mutating func letGo(_ bytes: Int) {
         count -= bytes
-        let spare = reserved - max(0, count - Self.ownBytes)
+        let spare = reserved - max(0, count - Self.guaranteedBytes)
         guard spare > Self.slack else { return }
         shared.release(spare - Self.chunk)
         reserved -= spare - Self.chunk

@@ -44,14 +44,14 @@ package enum GRPCResponse: Sendable {
     /// Waits for the response and returns it.
     package func bytes() async throws(GRPCStatus) -> ByteBuffer {
         switch self {
-        case .now(let answer): return answer
-        case .later(let answer): return try await answer()
-        case .after(let answer, let wait):
+        case .now(let response): return response
+        case .later(let response): return try await response()
+        case .after(let response, let wait):
             let status = await withCheckedContinuation { (continuation: CheckedContinuation<GRPCStatus?, Never>) in
                 wait { continuation.resume(returning: $0) }
             }
             if let status { throw status }
-            return answer
+            return response
         }
     }
 }

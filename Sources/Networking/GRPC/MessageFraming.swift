@@ -21,13 +21,13 @@ enum MessageFraming {
 
     /// Returns several framed messages in one buffer.
     static func frame(of messages: ArraySlice<ByteBuffer>, allocator: ByteBufferAllocator) -> ByteBuffer {
-        var piece = allocator.buffer(capacity: messages.reduce(0) { $0 + prefixBytes + $1.readableBytes })
+        var frame = allocator.buffer(capacity: messages.reduce(0) { $0 + prefixBytes + $1.readableBytes })
         for message in messages {
-            piece.writeInteger(UInt8(0))
-            piece.writeInteger(UInt32(truncatingIfNeeded: message.readableBytes))
-            piece.writeImmutableBuffer(message)
+            frame.writeInteger(UInt8(0))
+            frame.writeInteger(UInt32(truncatingIfNeeded: message.readableBytes))
+            frame.writeImmutableBuffer(message)
         }
-        return piece
+        return frame
     }
 }
 

@@ -29,8 +29,8 @@ package final class GRPCClient: Sendable {
         eventLoopGroup: any EventLoopGroup = MultiThreadedEventLoopGroup.singleton
     ) async throws(GRPCStatus) -> GRPCClient {
         var configuration = configuration
-        let place = HostPort.text(host, port)
-        if configuration.authority == nil { configuration.authority = place }
+        let address = HostPort.text(host, port)
+        if configuration.authority == nil { configuration.authority = address }
         let settings = configuration
         let deadline = NIODeadline.now() + TimeAmount(configuration.connectTimeout)
         let bootstrap = ClientBootstrap(group: eventLoopGroup)
@@ -44,7 +44,7 @@ package final class GRPCClient: Sendable {
             try await client.begin(by: deadline)
         } catch {
             guard !Task.isCancelled else { throw .cancelledLocally }
-            throw GRPCStatus(.unavailable, "connection to \(place): \(ClientStatus.reason(of: error))")
+            throw GRPCStatus(.unavailable, "connection to \(address): \(ClientStatus.reason(of: error))")
         }
         guard !Task.isCancelled else {
             await client.close()
@@ -101,7 +101,7 @@ package final class GRPCClient: Sendable {
     ) async throws(GRPCStatus) -> ByteBuffer {
         let stream = open(path, metadata, timeout: timeout)
         stream.start(first: message, isLast: true)
-        guard let answer = try await stream.next() else {
+        guard let response = try await stream.next() else {
             throw GRPCStatus(.internalError, "\(path): the server ended the call without a response")
         }
         // Read to the end, because the status follows the message.
@@ -109,7 +109,7 @@ package final class GRPCClient: Sendable {
             stream.cancel()
             throw GRPCStatus(.internalError, "\(path): the server sent more than one response")
         }
-        return answer
+        return response
     }
 
     /// Opens a bidirectional streaming call. The caller must read it to the end or call `cancel`.

@@ -8,19 +8,19 @@ import NIOCore
 struct ControlBudget {
     private static let perFrameSent = 4
 
-    private let bound: Int
+    private let limit: Int
     private let perSecond: Int
     private var credit: Int
     private var refilled: NIODeadline
 
-    init(bound: Int, perSecond: Int, now: NIODeadline) {
-        self.bound = bound
+    init(limit: Int, perSecond: Int, now: NIODeadline) {
+        self.limit = limit
         self.perSecond = perSecond
-        credit = bound
+        credit = limit
         refilled = now
     }
 
-    mutating func sentFrame() { credit = min(bound, credit + Self.perFrameSent) }
+    mutating func sentFrame() { credit = min(limit, credit + Self.perFrameSent) }
 
     /// Spends one token. Returns false if none is left.
     mutating func spend(now: @autoclosure () -> NIODeadline) -> Bool {
@@ -29,7 +29,7 @@ struct ControlBudget {
             let elapsed = min((now - refilled).nanoseconds, 3_600_000_000_000)
             let earned = Int(elapsed / 1_000_000) * perSecond / 1000
             guard earned > 0 else { return false }
-            credit = min(bound, earned)
+            credit = min(limit, earned)
             refilled = now
         }
         credit -= 1

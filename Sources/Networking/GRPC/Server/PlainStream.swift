@@ -5,7 +5,7 @@ import NIOHTTP2
 /// The stream of a plain HTTP request, as opposed to a gRPC call. Confined to the connection's event loop.
 final class PlainStream: ConnectionStream, HTTP2Stream {
     /// The estimated memory overhead of a request in bytes, excluding its headers.
-    static let ownBytes = 2_048
+    static let overheadBytes = 2_048
 
     private weak var connection: ServerConnection?
     /// The request's handler. Nil after `closed` has been called.

@@ -12,8 +12,8 @@ extension ServerConnection {
         if responseContentType == nil, let requests {
             return begin(fields, headers, isEnd: isEnd, id: id, for: requests)
         }
-        let ownBytes = max(ServerStream.ownBytes, fields.bytes)
-        guard held.hold(ownBytes) else {
+        let overheadBytes = max(ServerStream.overheadBytes, fields.bytes)
+        guard memory.hold(overheadBytes) else {
             metrics.count { $0.memoryOverLimit += 1 }
             return writeReset(id, .refusedStream)
         }
@@ -21,7 +21,7 @@ extension ServerConnection {
         let stream = ServerStream(
             id: id, responseContentType: responseContentType ?? CallHeaders.contentType,
             reader: MessageReader(bytesMax: configuration.maxMessageBytes, encoding: fields.encoding),
-            connection: self, eventLoop: context.eventLoop, ownBytes: ownBytes)
+            connection: self, eventLoop: context.eventLoop, overheadBytes: overheadBytes)
         stream.remoteEnded = isEnd
         add(stream)
         if responseContentType == nil {
@@ -109,12 +109,12 @@ extension ServerConnection {
         }
         let more = bytes - stream.heldRequestBytes
         if more > 0 {
-            guard held.hold(more) else {
+            guard memory.hold(more) else {
                 metrics.count { $0.memoryOverLimit += 1 }
                 return finish(stream, Self.outOfMemory)
             }
         } else if more < 0 {
-            held.letGo(-more)
+            memory.letGo(-more)
         }
         stream.heldRequestBytes = bytes
     }
@@ -124,7 +124,7 @@ extension ServerConnection {
         switch stream.work {
         case .collecting:
             guard stream.request != nil else { return finish(stream, .init(.unknown, "unexpected EOF")) }
-            answer(stream)
+            respond(to: stream)
         case .streaming(let handler):
             if stream.reader.bufferedBytes > 0 {
                 finish(stream, .init(.internalError, "unexpected EOF"))
@@ -139,21 +139,21 @@ extension ServerConnection {
     // MARK: Responses
 
     /// Runs the handler for a complete request. The request stays charged to the memory budget until the call ends.
-    func answer(_ stream: ServerStream) {
+    func respond(to stream: ServerStream) {
         guard case .collecting(let method, let call) = stream.work, let request = stream.request else { return }
         stream.request = nil
         do {
             switch method {
             case .immediate(let handler):
-                answer(stream, with: try handler(request, call))
+                respond(to: stream, with: try handler(request, call))
             case .immediateOrLater(let handler):
                 switch try handler(request, call) {
-                case .now(let response): answer(stream, with: response)
-                case .later(let response): answer(stream, byTask: response)
-                case .after(let response, let wait): answer(stream, with: response, after: wait)
+                case .now(let response): respond(to: stream, with: response)
+                case .later(let response): respond(to: stream, byTask: response)
+                case .after(let response, let wait): respond(to: stream, with: response, after: wait)
                 }
             case .unary(let handler):
-                answer(stream, byTask: { () throws(GRPCStatus) in try await handler(request, call) })
+                respond(to: stream, byTask: { () throws(GRPCStatus) in try await handler(request, call) })
             case .streaming:
                 break
             }
@@ -162,17 +162,17 @@ extension ServerConnection {
         }
     }
 
-    private func answer(_ stream: ServerStream, with response: ByteBuffer) {
+    private func respond(to stream: ServerStream, with response: ByteBuffer) {
         send(response, on: stream)
         finish(stream, .ok)
     }
 
-    private func answer(
-        _ stream: ServerStream, byTask response: @escaping @Sendable () async throws(GRPCStatus) -> ByteBuffer
+    private func respond(
+        to stream: ServerStream, byTask response: @escaping @Sendable () async throws(GRPCStatus) -> ByteBuffer
     ) {
         guard let context else { return }
         let eventLoop = context.eventLoop
-        let bound = NIOLoopBound((self, stream), eventLoop: eventLoop)
+        let loopBound = NIOLoopBound((self, stream), eventLoop: eventLoop)
         // The stream owns this task and cancels it when either side ends the call.
         let task = Task {
             let result: Result<ByteBuffer, GRPCStatus>
@@ -182,43 +182,43 @@ extension ServerConnection {
                 result = .failure(error)
             }
             eventLoop.execute {
-                let (connection, stream) = bound.value
-                connection.answered(stream, result)
+                let (connection, stream) = loopBound.value
+                connection.completed(stream, result)
             }
         }
         stream.work = .answering(task)
     }
 
-    private func answer(
-        _ stream: ServerStream, with response: ByteBuffer,
+    private func respond(
+        to stream: ServerStream, with response: ByteBuffer,
         after wait: (@escaping @Sendable (GRPCStatus?) -> Void) -> Void
     ) {
         guard let context else { return }
-        guard held.hold(response.readableBytes) else {
+        guard memory.hold(response.readableBytes) else {
             metrics.count { $0.memoryOverLimit += 1 }
             return finish(stream, Self.outOfMemory)
         }
         // Released together with the request's bytes.
         stream.heldRequestBytes += response.readableBytes
         let eventLoop = context.eventLoop
-        let bound = NIOLoopBound((self, stream), eventLoop: eventLoop)
+        let loopBound = NIOLoopBound((self, stream), eventLoop: eventLoop)
         stream.work = .waiting
         wait { status in
             eventLoop.execute {
-                let (connection, stream) = bound.value
-                connection.answered(stream, status.map { .failure($0) } ?? .success(response))
+                let (connection, stream) = loopBound.value
+                connection.completed(stream, status.map { .failure($0) } ?? .success(response))
             }
         }
     }
 
-    private func answered(_ stream: ServerStream, _ result: Result<ByteBuffer, GRPCStatus>) {
+    private func completed(_ stream: ServerStream, _ result: Result<ByteBuffer, GRPCStatus>) {
         switch stream.work {
         case .answering, .waiting: break
         // The call has already ended.
         case .beginning, .collecting, .streaming, .finished: return
         }
         switch result {
-        case .success(let response): answer(stream, with: response)
+        case .success(let response): respond(to: stream, with: response)
         case .failure(let status): finish(stream, status)
         }
     }
@@ -270,7 +270,7 @@ extension ServerConnection {
     /// Charges `count` bytes to the memory budget, sends the response headers if needed, and then calls `send`.
     private func send(_ count: Int, messages: Int, on stream: ServerStream, _ send: () -> Void) {
         guard let context, !stream.isFinished else { return }
-        guard held.hold(count) else {
+        guard memory.hold(count) else {
             metrics.count { $0.memoryOverLimit += 1 }
             return finish(stream, Self.outOfMemory)
         }
@@ -315,7 +315,7 @@ extension ServerConnection {
         stream.receivingSince = nil
         stream.request = nil
         stream.reader.drop()
-        held.letGo(stream.heldRequestBytes)
+        memory.letGo(stream.heldRequestBytes)
         stream.heldRequestBytes = 0
         sendHeaders(trailers, isLast: true, on: stream)
         flushSoon()

@@ -17,12 +17,12 @@ extension ServerConnection {
         var head = HTTP2Head(
             method: fields.method, scheme: fields.scheme, authority: fields.authority, path: fields.path, isWhole: isEnd
         )
-        var bytes = PlainStream.ownBytes
+        var bytes = PlainStream.overheadBytes
         for (name, value, _) in headers {
             bytes += name.utf8.count + value.utf8.count
             if name.utf8.first != UInt8(ascii: ":") { head.fields.append((name, value)) }
         }
-        guard held.hold(bytes) else {
+        guard memory.hold(bytes) else {
             metrics.count { $0.memoryOverLimit += 1 }
             return writeReset(id, .refusedStream)
         }
@@ -80,7 +80,7 @@ extension ServerConnection {
     }
 
     func closed(_ stream: PlainStream) {
-        held.letGo(stream.heldBytes)
+        memory.letGo(stream.heldBytes)
         let request = stream.request
         stream.request = nil
         request?.closed(isUnread: stream.isUnread)

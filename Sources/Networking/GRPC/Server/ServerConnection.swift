@@ -30,7 +30,7 @@ final class ServerConnection: HTTP2Connection {
     private(set) var phase = Phase.serving
     /// Handles requests that are not gRPC calls. If nil, they are rejected.
     let requests: (any HTTP2RequestHandlerFactory)?
-    var held: ConnectionMemoryBudget
+    var memory: ConnectionMemoryBudget
     var unsentBytes = 0
     /// Whether a stream became unwritable because of the connection-wide limit on unsent bytes.
     var isConnectionBlocked = false
@@ -58,11 +58,11 @@ final class ServerConnection: HTTP2Connection {
         self.farewell = farewell
         peer = channel.remoteAddress.map { "\($0.ipAddress ?? "?"):\($0.port ?? 0)" } ?? ""
         arrival = channel.localAddress
-        held = ConnectionMemoryBudget(shared: server.held, bound: server.configuration.maxConnectionBytes)
+        memory = ConnectionMemoryBudget(shared: server.held, limit: server.configuration.maxConnectionBytes)
         let now = channel.eventLoop.now
         resetsSince = now
         budget = ControlBudget(
-            bound: server.configuration.maxControlFrames, perSecond: server.configuration.controlFramesPerSecond,
+            limit: server.configuration.maxControlFrames, perSecond: server.configuration.controlFramesPerSecond,
             now: now)
         super.init(
             isServer: true, streamWindow: 262_144, connectionWindow: 1_048_576,
@@ -87,7 +87,7 @@ final class ServerConnection: HTTP2Connection {
         check?.cancel()
         check = nil
         for stream in takeStreams() { closed(stream, nil) }
-        held.releaseAll()
+        memory.releaseAll()
         ready = []
         ended = []
         unblocked = []
@@ -146,7 +146,7 @@ final class ServerConnection: HTTP2Connection {
 
     override func finishedReading() {
         guard !ready.isEmpty else { return }
-        for stream in ready { answer(stream) }
+        for stream in ready { respond(to: stream) }
         ready.removeAll(keepingCapacity: true)
     }
 
@@ -216,7 +216,7 @@ final class ServerConnection: HTTP2Connection {
         guard bytes > 0 else { return }
         call.unsentBytes -= bytes
         unsentBytes -= bytes
-        held.letGo(bytes)
+        memory.letGo(bytes)
         if call.unsentBytes > 0, let context { call.unsentSince = context.eventLoop.now }
         if call.isBlocked, call.unsentBytes <= configuration.unsentBytesLow { unblocked.append(call) }
     }
@@ -234,11 +234,11 @@ final class ServerConnection: HTTP2Connection {
                 .filter { $0.isBlocked && $0.unsentBytes <= configuration.unsentBytesLow }
         }
         while !(ended.isEmpty && unblocked.isEmpty && closing.isEmpty) {
-            let (answered, unblocked) = (ended, unblocked)
+            let (finished, unblocked) = (ended, unblocked)
             ended = []
             self.unblocked = []
             // Stop clients that are still sending after the response is complete (RFC 9113 §8.1).
-            for stream in answered where !stream.remoteEnded { reset(stream, .noError) }
+            for stream in finished where !stream.remoteEnded { reset(stream, .noError) }
             for stream in unblocked where stream.isBlocked && !stream.isFinished {
                 stream.isBlocked = false
                 stream.handler?.becameWritable()
@@ -266,7 +266,7 @@ final class ServerConnection: HTTP2Connection {
         if case .answering(let task) = stream.work { task.cancel() }
         stream.work = .finished
         unsentBytes -= stream.unsentBytes
-        held.letGo(stream.ownBytes + stream.unsentBytes + stream.heldRequestBytes)
+        memory.letGo(stream.overheadBytes + stream.unsentBytes + stream.heldRequestBytes)
         stream.unsentBytes = 0
         stream.heldRequestBytes = 0
         stream.reader.drop()

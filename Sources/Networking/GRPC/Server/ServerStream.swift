@@ -19,7 +19,7 @@ final class ServerStream: ConnectionStream, GRPCServerStream {
     }
 
     /// The estimated memory overhead of a call with typical headers, in bytes.
-    static let ownBytes = 512
+    static let overheadBytes = 512
 
     let responseContentType: String
     private weak var connection: ServerConnection?
@@ -44,14 +44,14 @@ final class ServerStream: ConnectionStream, GRPCServerStream {
     /// The request bytes charged to the memory budget.
     var heldRequestBytes = 0
     /// The overhead charged to the memory budget until the stream closes.
-    let ownBytes: Int
+    let overheadBytes: Int
     var deadline: Scheduled<Void>?
 
     init(
         id: HTTP2StreamID, responseContentType: String, reader: MessageReader, connection: ServerConnection,
-        eventLoop: any EventLoop, ownBytes: Int
+        eventLoop: any EventLoop, overheadBytes: Int
     ) {
-        self.ownBytes = ownBytes
+        self.overheadBytes = overheadBytes
         self.responseContentType = responseContentType
         self.reader = reader
         self.connection = connection
