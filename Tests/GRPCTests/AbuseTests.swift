@@ -42,20 +42,20 @@ struct AbuseTests {
     }
 
     /// CoreDNS pings every five seconds, even when idle.
-    @Test func pingsFiveSecondsApartAreAnsweredForever() throws {
+    @Test func periodicPingsAreAcknowledged() throws {
         let wire = try Wire()
         _ = try wire.open(Wire.fields("/test.Echo/Stream"))
         for _ in 0..<2000 {
             wire.write(.ping(HTTP2PingData(withInteger: 5), ack: false), on: .rootStream)
             try wire.pass(5)
         }
-        #expect(wire.log.pingAnswers == 2000)
+        #expect(wire.log.pingAcks == 2000)
         #expect(wire.isOpen)
         #expect(wire.log.goAway == nil)
     }
 
     /// Clients send a bandwidth-estimation ping for each response.
-    @Test func aPingForEachAnswerIsNoFlood() throws {
+    @Test func onePingPerResponseIsNotAFlood() throws {
         let wire = try Wire { $0.maxControlFrames = 300 }
         for _ in 0..<1500 {
             wire.write(.ping(HTTP2PingData(withInteger: 5), ack: false), on: .rootStream)
@@ -162,7 +162,7 @@ struct AbuseTests {
         #expect(wire.isOpen)
     }
 
-    @Test func silentStreamsStay() throws {
+    @Test func silentStreamsStayOpen() throws {
         let wire = try Wire()
         let id = try wire.open(Wire.fields("/test.Echo/Stream"))
         try wire.send(Self.ok, on: id)
@@ -237,7 +237,7 @@ struct AbuseTests {
         #expect(wire.counters.messagesSent > sent)
     }
 
-    @Test func unreadAnswersAreBoundedPerConnection() throws {
+    @Test func unreadResponsesAreLimitedPerConnection() throws {
         let wire = try Wire { $0.maxConnectionBytes = 3_000_000 }
         let answers = try (0..<5).map { _ in
             try wire.call(Wire.fields("/test.Echo/Big"), Wire.message(Array("1000000".utf8)))

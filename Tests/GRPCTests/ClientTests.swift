@@ -97,7 +97,7 @@ struct ClientTests {
         }
     }
 
-    @Test func manyCallsAtOnce() async throws {
+    @Test func concurrentCalls() async throws {
         try await serving { listener in
             let client = try await listener.connect()
             try await withThrowingTaskGroup(of: Void.self) { group in

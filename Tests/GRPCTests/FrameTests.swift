@@ -64,7 +64,7 @@ struct FrameTests {
     ]
 
     @Test(arguments: fatal)
-    func connectionsEnd(name: String, bytes: [UInt8], code: Int) throws {
+    func connectionErrorsSendGoAway(name: String, bytes: [UInt8], code: Int) throws {
         let raw = try RawClient()
         _ = try raw.receive()
         try raw.send(bytes)
@@ -150,7 +150,7 @@ struct FrameTests {
     // MARK: Valid frames
 
     /// Padding, priorities, CONTINUATION frames and unknown frame types do not affect a call.
-    @Test func framesWithMoreThanIsNeeded() throws {
+    @Test func optionalFrameFieldsAreIgnored() throws {
         let raw = try RawClient()
         _ = try raw.receive()
         let fields = Self.request([("content-length", "8")])
@@ -309,7 +309,7 @@ struct FrameTests {
     /// A response that ends with an empty frame while its window is negative is reset, whether the window shrinks
     /// before the frame is written or while it is queued.
     @Test(arguments: [true, false]) func emptyFrameWithNegativeWindow(isQueued: Bool) throws {
-        let handlers = PlainRequestTests.Answers()
+        let handlers = PlainRequestTests.RecordingFactory()
         let raw = try RawClient(requests: handlers)
         try raw.send(Wire.frame(1, flags: 5, on: 1, Self.request([(":path", "/wait"), ("content-type", nil)])))
         let stream = try #require(handlers.requests.first?.stream)
@@ -393,7 +393,7 @@ struct FrameTests {
                 + Wire.frame(1, flags: 4, on: 1, block([("a", "b")]))
         ),
     ])
-    func answersOutOfOrder(name: String, frames: [UInt8]) throws {
+    func invalidResponsesEndTheCall(name: String, frames: [UInt8]) throws {
         let channel = EmbeddedChannel()
         let client = try GRPCClient(channel, GRPCClientConfiguration())
         try channel.connect(to: SocketAddress(ipAddress: "127.0.0.1", port: 1)).wait()
@@ -433,7 +433,7 @@ struct FrameTests {
     }
 
     /// The client queues streams beyond the server's concurrency limit.
-    @Test func clientsWaitForTheirTurn() throws {
+    @Test func clientQueuesExcessStreams() throws {
         let channel = EmbeddedChannel()
         let client = try GRPCClient(channel, GRPCClientConfiguration())
         try channel.connect(to: SocketAddress(ipAddress: "127.0.0.1", port: 1)).wait()

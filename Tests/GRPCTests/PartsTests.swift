@@ -50,7 +50,7 @@ struct PartsTests {
                 bytes.writeBuffer(&first)
                 if var rest { bytes.writeBuffer(&rest) }
             }
-            var reader = MessageReader(bytesMax: 20_000, encoding: nil)
+            var reader = MessageReader(maxBytes: 20_000, encoding: nil)
             var found: [[UInt8]] = []
             while bytes.readableBytes > 0 {
                 let count = min(bytes.readableBytes, 1 + random.below(random.oneIn(2) ? 4000 : 3))
@@ -65,7 +65,7 @@ struct PartsTests {
     /// A few buffered bytes do not retain a large read buffer.
     @Test(arguments: [3, 5, 20]) func waitingBytesKeepNoLargeBufferAlive(_ count: Int) throws {
         let read = ByteBuffer(bytes: [0, 0, 0, 0, 99] + [UInt8](repeating: 1, count: 60_000))
-        var reader = MessageReader(bytesMax: 100, encoding: nil)
+        var reader = MessageReader(maxBytes: 100, encoding: nil)
         reader.append(try #require(read.getSlice(at: 0, length: count)))
         let message = try reader.next()
         #expect(message == nil)
@@ -74,7 +74,7 @@ struct PartsTests {
         #expect(buffer.storageCapacity <= 512 + 2 * buffer.readableBytes)
     }
 
-    @Test func budgetIsRefilledByTimeAndByAnswers() {
+    @Test func budgetIsRefilledByTimeAndResponses() {
         var now = NIODeadline.uptimeNanoseconds(1_000_000_000)
         var budget = ControlBudget(limit: 10, perSecond: 2, now: now)
         var paid = 0
@@ -94,7 +94,7 @@ struct PartsTests {
         #expect(paid == 26)
     }
 
-    @Test func heldMemoryIsTakenInChunksAndGivenBack() {
+    @Test func memoryIsReservedInChunksAndReleased() {
         let shared = MemoryBudget(bound: 100_000)
         let guaranteed = ConnectionMemoryBudget.guaranteedBytes
         var one = ConnectionMemoryBudget(shared: shared, limit: guaranteed + 80_000)

@@ -10,26 +10,26 @@ import Testing
 /// Plain HTTP requests on a gRPC connection.
 struct PlainRequestTests {
     /// A handler that responds according to the path and records its events.
-    final class Answers: HTTP2RequestHandlerFactory {
+    final class RecordingFactory: HTTP2RequestHandlerFactory {
         final class Request: HTTP2Request {
             let stream: any HTTP2Stream
-            var heard: [String] = []
+            var events: [String] = []
             private var path = ""
 
             init(_ stream: any HTTP2Stream) { self.stream = stream }
 
             func begin(_ head: HTTP2Head) {
                 path = head.path
-                heard.append("\(head.method) \(head.scheme)://\(head.authority ?? "-")\(head.path)")
-                heard += head.fields.map { "\($0.name)=\($0.value)" }
+                events.append("\(head.method) \(head.scheme)://\(head.authority ?? "-")\(head.path)")
+                events += head.fields.map { "\($0.name)=\($0.value)" }
                 if head.isWhole { answer() }
                 if path == "/early" { stream.send(status: 413, [], isLast: true) }
             }
 
-            func received(_ octets: [UInt8]) { heard.append("\(octets.count) octets") }
+            func received(_ octets: [UInt8]) { events.append("\(octets.count) octets") }
 
             func ended() {
-                heard.append("end")
+                events.append("end")
                 answer()
             }
 
@@ -42,19 +42,19 @@ struct PlainRequestTests {
                 case "/big":
                     stream.send(status: 200, [], isLast: false)
                     let octets = [UInt8](repeating: 1, count: 200_000)
-                    stream.send(octets, isLast: true) { self.heard.append("taken \($0)") }
+                    stream.send(octets, isLast: true) { self.events.append("taken \($0)") }
                 default:
                     stream.send(status: 200, [("a", "b")], isLast: false)
-                    stream.send([1, 2], isLast: true) { self.heard.append("taken \($0)") }
+                    stream.send([1, 2], isLast: true) { self.events.append("taken \($0)") }
                 }
             }
 
             func serverStops() {
-                heard.append("stops")
+                events.append("stops")
                 stream.send(status: 503, [], isLast: true)
             }
 
-            func closed(isUnread: Bool) { heard.append(isUnread ? "unread" : "closed") }
+            func closed(isUnread: Bool) { events.append(isUnread ? "unread" : "closed") }
         }
 
         var requests: [Request] = []
@@ -65,7 +65,7 @@ struct PlainRequestTests {
             return request
         }
 
-        var heard: [[String]] { requests.map(\.heard) }
+        var events: [[String]] { requests.map(\.events) }
     }
 
     private static func fields(_ path: String, _ more: [(String, String)] = []) -> HPACKHeaders {
@@ -73,7 +73,7 @@ struct PlainRequestTests {
     }
 
     @Test func plainRequestsAreServedAlongsideCalls() throws {
-        let answers = Answers()
+        let answers = RecordingFactory()
         let wire = try Wire(requests: answers)
         let put = try wire.call(Self.fields("/a", [("content-type", "application/json")]), [1, 2, 3])
         #expect(put.head == [":status: 200", "a: b"])
@@ -82,9 +82,9 @@ struct PlainRequestTests {
         #expect(put.reset == nil)
         let call = try wire.call(Wire.fields(), Wire.message([5]))
         #expect(call.data == Wire.message([5]))
-        let heard = try #require(answers.heard.first)
-        #expect(heard.prefix(4) == ["PUT http://h/a", "content-type=application/json", "3 octets", "end"])
-        #expect(heard.dropFirst(4).sorted() == ["closed", "taken true"])
+        let events = try #require(answers.events.first)
+        #expect(events.prefix(4) == ["PUT http://h/a", "content-type=application/json", "3 octets", "end"])
+        #expect(events.dropFirst(4).sorted() == ["closed", "taken true"])
         #expect(wire.counters.calls == [.ok: 1])
         #expect(wire.counters.notCalls == 0)
         #expect(wire.held.count == 0)
@@ -92,7 +92,7 @@ struct PlainRequestTests {
 
     @Test("An early response resets the rest of the request and keeps the connection open")
     func early() throws {
-        let answers = Answers()
+        let answers = RecordingFactory()
         let wire = try Wire(requests: answers)
         let id = try wire.open(Self.fields("/early"))
         #expect(wire.log.streams[id]?.head == [":status: 413"])
@@ -101,35 +101,35 @@ struct PlainRequestTests {
         try wire.send([1], on: id)
         try wire.pass(1)
         #expect(wire.log.streams[id]?.reset == .noError)
-        #expect(answers.heard == [["PUT http://h/early", "1 octets", "closed"]])
+        #expect(answers.events == [["PUT http://h/early", "1 octets", "closed"]])
         #expect(try wire.call(Self.fields("/next"), []).isEnded)
         #expect(wire.counters.streamsReset == 0)
     }
 
-    @Test func brokenAnswersAreReset() throws {
-        let answers = Answers()
+    @Test func abortedResponsesAreReset() throws {
+        let answers = RecordingFactory()
         let wire = try Wire(requests: answers)
         let stream = try wire.call(Self.fields("/broken"), [])
         #expect(stream.reset == .internalError)
         #expect(!stream.isEnded)
-        #expect(answers.heard == [["PUT http://h/broken", "closed"]])
+        #expect(answers.events == [["PUT http://h/broken", "closed"]])
     }
 
     @Test("A response stops at the client's window, and is reset if the client never reads it")
     func unread() throws {
-        let answers = Answers()
+        let answers = RecordingFactory()
         let wire = try Wire(requests: answers)
         let stream = try wire.call(Self.fields("/big"), [])
         #expect(stream.data.count == 65_535)
         try wire.pass(40)
         #expect(wire.log.streams[1]?.reset == .enhanceYourCalm)
-        #expect(answers.heard.first?.suffix(2).sorted() == ["taken false", "unread"])
+        #expect(answers.events.first?.suffix(2).sorted() == ["taken false", "unread"])
         #expect(wire.counters.deadlinesSending == 1)
         #expect(wire.isOpen)
     }
 
     @Test func windowsMoveWithTheirReader() throws {
-        let wire = try Wire(requests: Answers())
+        let wire = try Wire(requests: RecordingFactory())
         let id = try wire.open(Self.fields("/big"), isEnd: true)
         wire.write(.windowUpdate(windowSizeIncrement: 200_000), on: id)
         wire.write(.windowUpdate(windowSizeIncrement: 200_000), on: .rootStream)
@@ -140,17 +140,17 @@ struct PlainRequestTests {
 
     @Test("The window is replenished as a long request is read")
     func longRequests() throws {
-        let answers = Answers()
+        let answers = RecordingFactory()
         let wire = try Wire(requests: answers)
         let id = try wire.open(Self.fields("/long"))
         for _ in 0..<200 { try wire.send([UInt8](repeating: 3, count: 16_384), on: id) }
         try wire.send([], isEnd: true, on: id)
         #expect(wire.log.streams[id]?.isEnded == true)
-        #expect(answers.heard.first?.filter { $0 == "16384 octets" }.count == 200)
+        #expect(answers.events.first?.filter { $0 == "16384 octets" }.count == 200)
     }
 
     @Test func endWithTheirConnectionAndWithTheServer() throws {
-        let answers = Answers()
+        let answers = RecordingFactory()
         let wire = try Wire(requests: answers)
         let id = try wire.open(Self.fields("/wait"), isEnd: true)
         wire.server.pipeline.fireUserInboundEventTriggered(ChannelShouldQuiesceEvent())
@@ -160,13 +160,13 @@ struct PlainRequestTests {
         let cut = try Wire(requests: answers)
         _ = try cut.open(Self.fields("/wait"), isEnd: true)
         try cut.server.close().wait()
-        #expect(answers.heard == [["PUT http://h/wait", "stops", "closed"], ["PUT http://h/wait", "closed"]])
+        #expect(answers.events == [["PUT http://h/wait", "stops", "closed"], ["PUT http://h/wait", "closed"]])
         #expect(cut.held.count == 0)
     }
 
     @Test("Request heads are charged to the shared memory budget")
     func memory() throws {
-        let answers = Answers()
+        let answers = RecordingFactory()
         let wire = try Wire(heldBytes: 200_000, requests: answers)
         var refused = 0
         for _ in 0..<300 {

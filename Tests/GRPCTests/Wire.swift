@@ -151,7 +151,7 @@ final class FrameLog: ChannelInboundHandler {
     var streams: [HTTP2StreamID: Stream] = [:]
     var goAway: (HTTP2ErrorCode, String)?
     var pings = 0
-    var pingAnswers = 0
+    var pingAcks = 0
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
         let frame = unwrapInboundIn(data)
@@ -175,7 +175,7 @@ final class FrameLog: ChannelInboundHandler {
         case .goAway(_, let code, let text):
             goAway = (code, text.map { String(buffer: $0) } ?? "")
         case .ping(_, let ack):
-            if ack { pingAnswers += 1 } else { pings += 1 }
+            if ack { pingAcks += 1 } else { pings += 1 }
         default:
             break
         }
@@ -186,7 +186,7 @@ final class FrameLog: ChannelInboundHandler {
 
 /// A stream handler that runs the test's closures and records its events.
 final class ScriptedHandler: GRPCStreamHandler, Sendable {
-    let heard = Mutex<[String]>([])
+    let events = Mutex<[String]>([])
     private let stream: NIOLoopBound<any GRPCServerStream>
     private let onMessage: @Sendable (any GRPCServerStream, ByteBuffer) -> Void
     private let onWritable: @Sendable (any GRPCServerStream) -> Void
@@ -201,21 +201,21 @@ final class ScriptedHandler: GRPCStreamHandler, Sendable {
     }
 
     func received(_ message: ByteBuffer) {
-        heard.withLock { $0.append("message \(message.readableBytes)") }
+        events.withLock { $0.append("message \(message.readableBytes)") }
         onMessage(stream.value, message)
     }
 
     func endOfRequests() {
-        heard.withLock { $0.append("end") }
+        events.withLock { $0.append("end") }
         stream.value.finish(.ok)
     }
 
     func becameWritable() {
-        heard.withLock { $0.append("writable") }
+        events.withLock { $0.append("writable") }
         onWritable(stream.value)
     }
 
-    func closed() { heard.withLock { $0.append("closed") } }
+    func closed() { events.withLock { $0.append("closed") } }
 }
 
 /// Collects the handlers that were created, for inspection.
@@ -227,7 +227,7 @@ final class HandlerList: Sendable {
         return handler
     }
 
-    var all: [[String]] { handlers.withLock { $0.map { handler in handler.heard.withLock { $0 } } } }
+    var all: [[String]] { handlers.withLock { $0.map { handler in handler.events.withLock { $0 } } } }
 }
 
 extension GRPCRoutes {

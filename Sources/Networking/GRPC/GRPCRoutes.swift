@@ -82,18 +82,18 @@ package struct GRPCCall: Sendable {
     /// The request headers other than those of HTTP/2 and gRPC, in order and with lowercase names. Computed on demand
     /// because few calls need it.
     package var metadata: [(name: String, value: String)] {
-        fields.compactMap { Self.isOwn($0.name) ? nil : ($0.name, $0.value) }
+        fields.compactMap { Self.isReserved($0.name) ? nil : ($0.name, $0.value) }
     }
 
     /// Returns the first value of a metadata header.
-    package func metadata(_ name: String) -> String? { Self.isOwn(name) ? nil : fields.first(name: name) }
+    package func metadata(_ name: String) -> String? { Self.isReserved(name) ? nil : fields.first(name: name) }
 
     /// The client's `grpc-timeout`, if any. The server enforces it; handlers need it only to forward the call.
     package var timeout: Duration? {
         fields.first(name: "grpc-timeout").flatMap { CallTimeout.parse($0) }.map { .nanoseconds($0.nanoseconds) }
     }
 
-    private static func isOwn(_ name: String) -> Bool {
+    private static func isReserved(_ name: String) -> Bool {
         name.hasPrefix(":") || name.hasPrefix("grpc-") || name == "content-type" || name == "te"
     }
 }

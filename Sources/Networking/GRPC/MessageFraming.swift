@@ -35,15 +35,15 @@ enum MessageFraming {
 ///
 /// The caller drains all complete messages after each append, so the buffer stays below one message plus one frame.
 struct MessageReader {
-    private let bytesMax: Int
+    private let maxBytes: Int
     private let encoding: String?
     private(set) var buffer: ByteBuffer?
 
     /// - Parameters:
-    ///   - bytesMax: The maximum message size.
+    ///   - maxBytes: The maximum message size.
     ///   - encoding: The value of the `grpc-encoding` header.
-    init(bytesMax: Int, encoding: String?) {
-        self.bytesMax = bytesMax
+    init(maxBytes: Int, encoding: String?) {
+        self.maxBytes = maxBytes
         self.encoding = encoding == "identity" || encoding == "" ? nil : encoding
     }
 
@@ -66,15 +66,15 @@ struct MessageReader {
         guard let buffer, let flag = buffer.getInteger(at: buffer.readerIndex, as: UInt8.self),
             let length = buffer.getInteger(at: buffer.readerIndex + 1, as: UInt32.self).map({ Int($0) })
         else {
-            if let buffer { keepOnlyWhatIsNeeded(buffer) }
+            if let buffer { compact(buffer) }
             return nil
         }
-        guard length <= bytesMax else {
+        guard length <= maxBytes else {
             throw GRPCStatus(
-                .resourceExhausted, "grpc: received message larger than max (\(length) vs. \(bytesMax))")
+                .resourceExhausted, "grpc: received message larger than max (\(length) vs. \(maxBytes))")
         }
         guard buffer.readableBytes >= MessageFraming.prefixBytes + length else {
-            keepOnlyWhatIsNeeded(buffer)
+            compact(buffer)
             return nil
         }
         try check(flag: flag)
@@ -85,7 +85,7 @@ struct MessageReader {
     }
 
     /// Copies a small remainder so that it does not retain the whole read buffer.
-    private mutating func keepOnlyWhatIsNeeded(_ rest: ByteBuffer) {
+    private mutating func compact(_ rest: ByteBuffer) {
         guard rest.storageCapacity > Self.maxSpareBytes + 2 * rest.readableBytes else { return }
         buffer = ByteBuffer(bytes: rest.readableBytesView)
     }

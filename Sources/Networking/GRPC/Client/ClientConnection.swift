@@ -20,24 +20,24 @@ final class ClientConnection: HTTP2Connection {
     }
 
     private let configuration: GRPCClientConfiguration
-    private let began: EventLoopPromise<Void>
+    private let handshake: EventLoopPromise<Void>
     private var ids: [ObjectIdentifier: HTTP2StreamID] = [:]
     private var nextID = 1
     /// The status that new calls fail with, once the connection stops accepting them.
     private var refusal: GRPCStatus?
     private var isShutDown = false
-    private var alarm: Scheduled<Void>?
+    private var timer: Scheduled<Void>?
     private var pingSent: NIODeadline?
     /// The number of frames that advanced no call. Reset every second, except while the channel is unwritable.
     private var idleFrames = 0
     private var idleFramesSince = NIODeadline.distantPast
     private static let maxIdleFrames = 20_000
 
-    /// - Parameter began: Succeeds when the server's first HTTP/2 frame arrives. Fails with a `GRPCStatus` if the
+    /// - Parameter handshake: Succeeds when the server's first HTTP/2 frame arrives. Fails with a `GRPCStatus` if the
     ///   connection closes first.
-    init(_ configuration: GRPCClientConfiguration, began: EventLoopPromise<Void>) {
+    init(_ configuration: GRPCClientConfiguration, handshake: EventLoopPromise<Void>) {
         self.configuration = configuration
-        self.began = began
+        self.handshake = handshake
         super.init(
             isServer: false, streamWindow: configuration.streamWindow, connectionWindow: 16_777_216,
             maxHeaderBytes: 65_536, settings: [HTTP2Setting(parameter: .enablePush, value: 0)])
@@ -49,10 +49,10 @@ final class ClientConnection: HTTP2Connection {
 
     override func started(_ context: ChannelHandlerContext) { scheduleTimer(context) }
 
-    override func begun() { began.succeed() }
+    override func handshakeCompleted() { handshake.succeed() }
 
     override func disconnected() {
-        shutDown(GRPCStatus(.unavailable, hasBegun ? "connection closed by the server" : earlyCloseMessage))
+        shutDown(GRPCStatus(.unavailable, isHandshakeComplete ? "connection closed by the server" : earlyCloseMessage))
     }
 
     override func handlerRemoved(context: ChannelHandlerContext) {
@@ -62,12 +62,12 @@ final class ClientConnection: HTTP2Connection {
 
     override func transportFailed(_ error: any Error) {
         let reason =
-            hasBegun ? "connection failed: \(error)" : ClientStatus.isReset(error) ? earlyCloseMessage : "\(error)"
+            isHandshakeComplete ? "connection failed: \(error)" : ClientStatus.isReset(error) ? earlyCloseMessage : "\(error)"
         fail(GRPCStatus(.unavailable, reason))
     }
 
     override func failed(_ code: HTTP2ErrorCode, _ reason: String) {
-        let text = hasBegun ? "HTTP/2 protocol error: \(reason)" : "the server does not support HTTP/2"
+        let text = isHandshakeComplete ? "HTTP/2 protocol error: \(reason)" : "the server does not support HTTP/2"
         fail(GRPCStatus(.unavailable, text))
     }
 
@@ -90,19 +90,19 @@ final class ClientConnection: HTTP2Connection {
 
     /// Ends all calls. Calls `onClose` the first time, if the handshake had completed.
     private func shutDown(_ status: GRPCStatus) {
-        alarm?.cancel()
-        alarm = nil
+        timer?.cancel()
+        timer = nil
         let isFirst = !isShutDown
         isShutDown = true
         let reason = refusal ?? status
         refusal = reason
-        if !hasBegun { began.fail(reason) }
+        if !isHandshakeComplete { handshake.fail(reason) }
         ids = [:]
         for case let call as Call in takeStreams() {
             call.deadline?.cancel()
             call.stream.ended(reason)
         }
-        if isFirst, hasBegun { configuration.onClose?(reason) }
+        if isFirst, isHandshakeComplete { configuration.onClose?(reason) }
     }
 
     // MARK: Keepalive
@@ -115,7 +115,7 @@ final class ClientConnection: HTTP2Connection {
             ?? (lastRead + TimeAmount(interval) - now)
         // The interval may already have elapsed on a connection without calls. Check again after a full interval.
         let next = now + (wait > .zero ? wait : TimeAmount(interval))
-        alarm = context.eventLoop.assumeIsolated().scheduleTask(deadline: next) { self.timerFired(context) }
+        timer = context.eventLoop.assumeIsolated().scheduleTask(deadline: next) { self.timerFired(context) }
     }
 
     private func timerFired(_ context: ChannelHandlerContext) {
@@ -151,7 +151,7 @@ final class ClientConnection: HTTP2Connection {
             refusal = GRPCStatus(.unavailable, "connection has run out of stream IDs")
         }
         let call = Call(
-            id: id, stream: stream, reader: MessageReader(bytesMax: configuration.maxMessageBytes, encoding: nil))
+            id: id, stream: stream, reader: MessageReader(maxBytes: configuration.maxMessageBytes, encoding: nil))
         if let timeout = head.timeout {
             call.deadline = context.eventLoop.assumeIsolated().scheduleTask(in: TimeAmount(timeout)) {
                 self.end(stream, .deadlinePassed)
@@ -207,16 +207,16 @@ final class ClientConnection: HTTP2Connection {
         // A server that is shutting down refuses the streams it has not processed. A call that already has a status
         // ignores this one.
         if let code { call.stream.ended((code == .refusedStream ? refusal : nil) ?? ClientStatus.of(reset: code)) }
-        leaveSoon()
+        scheduleCloseIfDrained()
     }
 
-    private func leaveSoon() {
+    private func scheduleCloseIfDrained() {
         guard streams.isEmpty, refusal != nil, !isShutDown else { return }
-        context?.eventLoop.assumeIsolated().execute { self.leave() }
+        context?.eventLoop.assumeIsolated().execute { self.closeIfDrained() }
     }
 
     /// Closes a draining connection once its last call has ended.
-    private func leave() {
+    private func closeIfDrained() {
         guard streams.isEmpty, !isShutDown else { return }
         fail(refusal ?? GRPCStatus(.unavailable, "connection closed"))
     }
@@ -236,7 +236,7 @@ final class ClientConnection: HTTP2Connection {
     override func receivedGoAway(_ code: HTTP2ErrorCode, _ text: String) {
         let reason = text.isEmpty ? "" : " \(text)"
         refusal = refusal ?? GRPCStatus(.unavailable, "the server is closing the connection: \(code.name)\(reason)")
-        leaveSoon()
+        scheduleCloseIfDrained()
     }
 
     override func received(_ fields: HPACKHeaders, isLast: Bool, on stream: ConnectionStream) {
@@ -259,8 +259,8 @@ final class ClientConnection: HTTP2Connection {
         }
         guard isLast else { return }
         let status = ClientStatus.of(trailers: fields)
-        let isCut = status == .ok && call.reader.bufferedBytes > 0
-        conclude(call, isCut ? GRPCStatus(.internalError, "the response ended in the middle of a message") : status)
+        let isTruncated = status == .ok && call.reader.bufferedBytes > 0
+        conclude(call, isTruncated ? GRPCStatus(.internalError, "the response ended in the middle of a message") : status)
     }
 
     override func received(_ data: ByteBuffer, isLast: Bool, on stream: ConnectionStream) {
@@ -286,7 +286,7 @@ final class ClientConnection: HTTP2Connection {
     }
 
     /// Applies backpressure: the window is replenished only while the reader keeps up.
-    override func wantsMore(of stream: ConnectionStream) -> Bool { (stream as? Call)?.stream.takesMore ?? false }
+    override func wantsMore(of stream: ConnectionStream) -> Bool { (stream as? Call)?.stream.hasBufferSpace ?? false }
 
     /// Replenishes the stream's window after its reader has caught up.
     func refill(_ stream: GRPCClientStream) {

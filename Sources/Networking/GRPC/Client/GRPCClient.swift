@@ -8,15 +8,15 @@ package final class GRPCClient: Sendable {
     private let connection: NIOLoopBound<ClientConnection>
     private let configuration: GRPCClientConfiguration
     /// Succeeds when the server's first HTTP/2 frame arrives, or fails if the connection closes first.
-    private let began: EventLoopFuture<Void>
+    private let handshake: EventLoopFuture<Void>
 
     private init(
-        channel: any Channel, connection: NIOLoopBound<ClientConnection>, began: EventLoopFuture<Void>,
+        channel: any Channel, connection: NIOLoopBound<ClientConnection>, handshake: EventLoopFuture<Void>,
         configuration: GRPCClientConfiguration
     ) {
         self.channel = channel
         self.connection = connection
-        self.began = began
+        self.handshake = handshake
         self.configuration = configuration
     }
 
@@ -55,14 +55,14 @@ package final class GRPCClient: Sendable {
 
     /// Waits for the server's first frame, and closes the connection if it does not arrive by `deadline`.
     private func begin(by deadline: NIODeadline) async throws {
-        let alarm = channel.eventLoop.scheduleTask(deadline: deadline) { [connection, configuration] in
+        let timer = channel.eventLoop.scheduleTask(deadline: deadline) { [connection, configuration] in
             let protocols = configuration.scheme == "https" ? "TLS and HTTP/2" : "HTTP/2"
             connection.value.fail(
                 GRPCStatus(.unavailable, "the \(protocols) handshake timed out after \(configuration.connectTimeout)"))
         }
-        defer { alarm.cancel() }
+        defer { timer.cancel() }
         try await withTaskCancellationHandler {
-            try await began.get()
+            try await handshake.get()
         } onCancel: {
             channel.close(promise: nil)
         }
@@ -71,17 +71,17 @@ package final class GRPCClient: Sendable {
     /// Sets up the channel's pipeline. Must be called on the channel's event loop.
     package convenience init(_ channel: any Channel, _ configuration: GRPCClientConfiguration) throws {
         try configuration.configureTransport?(channel)
-        let began = channel.eventLoop.makePromise(of: Void.self)
-        let connection = ClientConnection(configuration, began: began)
+        let handshake = channel.eventLoop.makePromise(of: Void.self)
+        let connection = ClientConnection(configuration, handshake: handshake)
         do {
             try connection.addHandlers(to: channel)
         } catch {
-            began.fail(error)
+            handshake.fail(error)
             throw error
         }
         self.init(
             channel: channel, connection: NIOLoopBound(connection, eventLoop: channel.eventLoop),
-            began: began.futureResult, configuration: configuration)
+            handshake: handshake.futureResult, configuration: configuration)
     }
 
     /// Whether the connection accepts new calls. False once it is closed or closing, or the server has sent GOAWAY.

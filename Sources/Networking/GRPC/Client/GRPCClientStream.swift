@@ -76,14 +76,14 @@ package final class GRPCClientStream: Sendable {
     package func send(_ message: ByteBuffer) async throws(GRPCStatus) {
         await withTaskCancellationHandler {
             await withCheckedContinuation { continuation in
-                let goesOn = state.withLock { state in
+                let canResume = state.withLock { state in
                     guard state.end == nil, state.unsentBytes >= unsentBytesHigh, state.sender == nil else {
                         return true
                     }
                     state.sender = continuation
                     return false
                 }
-                if goesOn { continuation.resume() }
+                if canResume { continuation.resume() }
             }
         } onCancel: {
             cancel()
@@ -107,12 +107,12 @@ package final class GRPCClientStream: Sendable {
     package func next(isolation: isolated (any Actor)? = #isolation) async throws(GRPCStatus) -> ByteBuffer? {
         await withTaskCancellationHandler {
             await withCheckedContinuation { continuation in
-                let goesOn = state.withLock { state in
+                let canResume = state.withLock { state in
                     guard state.messages.isEmpty, state.end == nil, state.reader == nil else { return true }
                     state.reader = continuation
                     return false
                 }
-                if goesOn { continuation.resume() }
+                if canResume { continuation.resume() }
             }
         } onCancel: {
             cancel()
@@ -141,7 +141,7 @@ package final class GRPCClientStream: Sendable {
     var hasEnded: Bool { state.withLock { $0.end != nil } }
 
     /// False while the reader is so far behind that the window should not be replenished.
-    var takesMore: Bool { state.withLock { $0.waitingBytes < window / 2 } }
+    var hasBufferSpace: Bool { state.withLock { $0.waitingBytes < window / 2 } }
 
     func received(_ message: ByteBuffer) {
         let reader = state.withLock { state in

@@ -21,7 +21,7 @@ extension HTTP2Connection {
         }
         isFrameConsumed = false
         deliver()
-        guard !isOver else { return }
+        guard !isTerminated else { return }
         switch header.type {
         case .data:
             if !isFrameConsumed, header.length < Self.minDiscardedDataBytes { receivedOverhead(isPing: false) }
@@ -42,7 +42,7 @@ extension HTTP2Connection {
 
     /// Handles a frame that `NIOHTTP2Handler` has accepted.
     func receive(_ frame: HTTP2Frame) {
-        guard !isOver else { return }
+        guard !isTerminated else { return }
         switch frame.payload {
         case .data(let payload):
             receive(payload, on: frame.streamID)
@@ -94,9 +94,9 @@ extension HTTP2Connection {
             peerInitialWindow = window.value
             for stream in streams.values.filter(cannotEnd) { reset(stream, .flowControlError) }
         }
-        guard !hasBegun else { return }
-        hasBegun = true
-        begun()
+        guard !isHandshakeComplete else { return }
+        isHandshakeComplete = true
+        handshakeCompleted()
     }
 
     /// Ends the streams that the server will not process after GOAWAY.
@@ -115,7 +115,7 @@ extension HTTP2Connection {
 
     private func consumeConnectionWindow(_ bytes: Int) {
         receiveWindow -= bytes
-        guard !isOver, receiveWindow < connectionWindow / 2 else { return }
+        guard !isTerminated, receiveWindow < connectionWindow / 2 else { return }
         let increment = connectionWindow - receiveWindow
         receiveWindow = connectionWindow
         write(.windowUpdate(windowSizeIncrement: increment), on: .rootStream)
@@ -123,7 +123,7 @@ extension HTTP2Connection {
 
     /// Sends WINDOW_UPDATE for a stream once more than half of its window has been consumed.
     func replenishWindow(to stream: ConnectionStream) {
-        guard !isOver, !stream.isClosed, !stream.remoteEnded, stream.receiveWindow < streamWindow / 2,
+        guard !isTerminated, !stream.isClosed, !stream.remoteEnded, stream.receiveWindow < streamWindow / 2,
             wantsMore(of: stream)
         else { return }
         let increment = streamWindow - stream.receiveWindow
@@ -142,7 +142,7 @@ extension HTTP2Connection {
     }
 
     func handle(error: any Error) {
-        if let code = connectionErrorCode, !isOver {
+        if let code = connectionErrorCode, !isTerminated {
             // Oversized headers are reported as a flood, like too many CONTINUATION frames.
             let isFlood = error is NIOHTTP2Errors.ExcessivelyLargeHeaderBlock
             return failAfterGoAway(isFlood ? .enhanceYourCalm : code, code.name)
@@ -159,7 +159,7 @@ extension HTTP2Connection {
         case is any NIOHTTP2Error:
             // The peer violated the protocol on one stream, which has been reset. This counts as a reset by the peer,
             // because it wastes the same work (CVE-2025-8671).
-            if !isOver { receivedReset() }
+            if !isTerminated { receivedReset() }
         default:
             transportFailed(error)
         }

@@ -15,7 +15,7 @@ extension HTTP2Connection {
     }
 
     func sendHeaders(_ headers: HPACKHeaders, isLast: Bool = false, on stream: ConnectionStream) {
-        guard !stream.isClosed, !isOver else { return }
+        guard !stream.isClosed, !isTerminated else { return }
         writeCoalescedData(of: stream)
         write(.headers(.init(headers: headers, endStream: isLast)), on: stream.id)
     }
@@ -25,7 +25,7 @@ extension HTTP2Connection {
     func sendData(
         _ data: ByteBuffer, isLast: Bool = false, on stream: ConnectionStream, onWritten: ((Bool) -> Void)? = nil
     ) {
-        guard !stream.isClosed, !isOver, let context else { return onWritten?(false) ?? () }
+        guard !stream.isClosed, !isTerminated, let context else { return onWritten?(false) ?? () }
         if stream.hasBlockedData, !isLast, onWritten == nil, data.readableBytes < FrameHeader.maxLength {
             stream.coalescedData.setOrWriteImmutableBuffer(data)
             if (stream.coalescedData?.readableBytes ?? 0) >= FrameHeader.maxLength { writeCoalescedData(of: stream) }
@@ -66,7 +66,7 @@ extension HTTP2Connection {
 
     /// Moves as much data to the transport's buffer as flow control allows.
     func sendBlockedData() {
-        guard !isOver else { return }
+        guard !isTerminated else { return }
         context?.flush()
         while let stream = drainedStreams.popLast() {
             writeCoalescedData(of: stream)
@@ -117,7 +117,7 @@ extension HTTP2Connection {
 extension HTTP2Connection: NIOHTTP2FrameDelegate {
     /// Tracks the frames that are actually sent. Called while `NIOHTTP2Handler` encodes a frame, so it must not write.
     func wroteFrame(_ frame: HTTP2Frame) {
-        guard !isOver else { return }
+        guard !isTerminated else { return }
         switch frame.payload {
         case .data(let payload):
             abandonedStreamCount = 0

@@ -30,13 +30,13 @@ class HTTP2Connection: ChannelDuplexHandler {
     /// The highest stream ID opened so far.
     final var lastStreamID = HTTP2StreamID.rootStream
     /// True after an error GOAWAY or after the channel has closed. No more frames are processed.
-    final var isOver = false
+    final var isTerminated = false
     /// The code of the GOAWAY frame that `NIOHTTP2Handler` sent for a connection error.
     final var connectionErrorCode: HTTP2ErrorCode?
 
     // Reading.
     /// Whether the peer's initial SETTINGS frame has arrived.
-    final var hasBegun = false
+    final var isHandshakeComplete = false
     final var receiveWindow: Int
     /// Whether the frame being processed has reached a stream.
     final var isFrameConsumed = false
@@ -98,7 +98,7 @@ class HTTP2Connection: ChannelDuplexHandler {
     /// Called when the channel becomes active.
     func started(_ context: ChannelHandlerContext) {}
     /// Called when the peer's initial SETTINGS frame arrives.
-    func begun() {}
+    func handshakeCompleted() {}
     /// Called when any bytes arrive.
     func receivedBytes() {}
     /// Called when a client opens a stream.
@@ -176,20 +176,20 @@ class HTTP2Connection: ChannelDuplexHandler {
 
     /// Sends GOAWAY and fails the connection immediately.
     final func goAway(_ code: HTTP2ErrorCode, _ reason: String) {
-        guard !isOver else { return }
+        guard !isTerminated else { return }
         writeGoAway(code, reason)
         failAfterGoAway(code, reason)
     }
 
     final func failAfterGoAway(_ code: HTTP2ErrorCode, _ reason: String) {
-        isOver = true
+        isTerminated = true
         transport.flushToSocket()
         failed(code, reason)
     }
 
     /// Removes and returns all streams when the connection closes.
     final func takeStreams() -> [ConnectionStream] {
-        isOver = true
+        isTerminated = true
         transport.shutDown()
         drainedStreams = []
         let all = Array(streams.values)
@@ -212,10 +212,10 @@ class HTTP2Connection: ChannelDuplexHandler {
 
     /// Whether to process the next frame. A pause also applies to frames that have already been read, because a small
     /// frame can trigger a large response.
-    final var acceptsFrames: Bool { !isOver && !isReadPaused }
+    final var acceptsFrames: Bool { !isTerminated && !isReadPaused }
 
     func read(context: ChannelHandlerContext) {
-        if isReadPaused || transport.hasCompleteFrame && !isOver { isReadHeldBack = true } else { context.read() }
+        if isReadPaused || transport.hasCompleteFrame && !isTerminated { isReadHeldBack = true } else { context.read() }
     }
 
     /// Called by the transport before `NIOHTTP2Handler` sees the change, because that handler may fill the channel

@@ -20,7 +20,7 @@ extension ServerConnection {
         metrics.count { $0.callsOpen += 1 }
         let stream = ServerStream(
             id: id, responseContentType: responseContentType ?? CallHeaders.contentType,
-            reader: MessageReader(bytesMax: configuration.maxMessageBytes, encoding: fields.encoding),
+            reader: MessageReader(maxBytes: configuration.maxMessageBytes, encoding: fields.encoding),
             connection: self, eventLoop: context.eventLoop, overheadBytes: overheadBytes)
         stream.remoteEnded = isEnd
         add(stream)
@@ -86,7 +86,7 @@ extension ServerConnection {
                     stream.request = message
                     stream.reader.drop()
                     if !stream.remoteEnded { ready.append(stream) }
-                case .beginning, .answering, .waiting, .finished:
+                case .beginning, .responding, .waiting, .finished:
                     stream.reader.drop()
                 }
                 if stream.isFinished { break }
@@ -107,7 +107,7 @@ extension ServerConnection {
         } else if stream.request != nil {
             stream.receivingSince = nil
         }
-        let more = bytes - stream.heldRequestBytes
+        let more = bytes - stream.reservedRequestBytes
         if more > 0 {
             guard memory.hold(more) else {
                 metrics.count { $0.memoryOverLimit += 1 }
@@ -116,7 +116,7 @@ extension ServerConnection {
         } else if more < 0 {
             memory.letGo(-more)
         }
-        stream.heldRequestBytes = bytes
+        stream.reservedRequestBytes = bytes
     }
 
     /// Handles END_STREAM from the client.
@@ -131,7 +131,7 @@ extension ServerConnection {
             } else {
                 handler.endOfRequests()
             }
-        case .beginning, .answering, .waiting, .finished:
+        case .beginning, .responding, .waiting, .finished:
             break
         }
     }
@@ -186,7 +186,7 @@ extension ServerConnection {
                 connection.completed(stream, result)
             }
         }
-        stream.work = .answering(task)
+        stream.work = .responding(task)
     }
 
     private func respond(
@@ -199,7 +199,7 @@ extension ServerConnection {
             return finish(stream, Self.outOfMemory)
         }
         // Released together with the request's bytes.
-        stream.heldRequestBytes += response.readableBytes
+        stream.reservedRequestBytes += response.readableBytes
         let eventLoop = context.eventLoop
         let loopBound = NIOLoopBound((self, stream), eventLoop: eventLoop)
         stream.work = .waiting
@@ -213,7 +213,7 @@ extension ServerConnection {
 
     private func completed(_ stream: ServerStream, _ result: Result<ByteBuffer, GRPCStatus>) {
         switch stream.work {
-        case .answering, .waiting: break
+        case .responding, .waiting: break
         // The call has already ended.
         case .beginning, .collecting, .streaming, .finished: return
         }
@@ -307,7 +307,7 @@ extension ServerConnection {
     }
 
     private func finish(_ stream: ServerStream, _ status: GRPCStatus, _ trailers: HPACKHeaders) {
-        if case .answering(let task) = stream.work { task.cancel() }
+        if case .responding(let task) = stream.work { task.cancel() }
         stream.work = .finished
         stream.status = status.code
         stream.deadline?.cancel()
@@ -315,8 +315,8 @@ extension ServerConnection {
         stream.receivingSince = nil
         stream.request = nil
         stream.reader.drop()
-        memory.letGo(stream.heldRequestBytes)
-        stream.heldRequestBytes = 0
+        memory.letGo(stream.reservedRequestBytes)
+        stream.reservedRequestBytes = 0
         sendHeaders(trailers, isLast: true, on: stream)
         flushSoon()
     }

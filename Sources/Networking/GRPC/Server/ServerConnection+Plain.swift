@@ -35,7 +35,7 @@ extension ServerConnection {
     }
 
     func receive(_ data: ByteBuffer, isLast: Bool, on stream: PlainStream) {
-        if data.readableBytes < Self.tinyBytes, !isLast { spend("too many small frames") }
+        if data.readableBytes < Self.minFrameBytes, !isLast { spend("too many small frames") }
         guard phase != .ended else { return }
         if data.readableBytes > 0 { stream.request?.received(Array(data.readableBytesView)) }
         if isLast { stream.request?.ended() }

@@ -16,7 +16,7 @@ final class ServerConnection: HTTP2Connection {
     }
 
     /// DATA frames smaller than this count against the flood limit, unless they start a message or end the stream.
-    static let tinyBytes = 64
+    static let minFrameBytes = 64
     /// The total of unsent bytes at which all streams of the connection become unwritable.
     static let connectionUnsentHigh = 4_194_304
 
@@ -182,7 +182,7 @@ final class ServerConnection: HTTP2Connection {
             if let request = stream as? PlainStream { receive(data, isLast: isLast, on: request) }
             return
         }
-        if data.readableBytes < Self.tinyBytes, !isLast, !call.isFinished {
+        if data.readableBytes < Self.minFrameBytes, !isLast, !call.isFinished {
             // A small whole message is not charged, because it advances the call. Fragments are.
             let completes = call.reader.bufferedBytes == 0 && data.readableBytes >= MessageFraming.prefixBytes
             if !completes { spend("too many small frames") }
@@ -207,7 +207,7 @@ final class ServerConnection: HTTP2Connection {
 
     override func sent(_ bytes: Int, isLast: Bool, on stream: ConnectionStream) {
         // Tiny frames forced by a small window earn no tokens, so the client pays for each window update.
-        if isLast || bytes >= Self.tinyBytes || !stream.hasBlockedData { budget.sentFrame() }
+        if isLast || bytes >= Self.minFrameBytes || !stream.hasBlockedData { budget.sentFrame() }
         guard let call = stream as? ServerStream else {
             if let request = stream as? PlainStream { sent(bytes, isLast: isLast, on: request) }
             return
@@ -263,12 +263,12 @@ final class ServerConnection: HTTP2Connection {
             return
         }
         stream.deadline?.cancel()
-        if case .answering(let task) = stream.work { task.cancel() }
+        if case .responding(let task) = stream.work { task.cancel() }
         stream.work = .finished
         unsentBytes -= stream.unsentBytes
-        memory.letGo(stream.overheadBytes + stream.unsentBytes + stream.heldRequestBytes)
+        memory.letGo(stream.overheadBytes + stream.unsentBytes + stream.reservedRequestBytes)
         stream.unsentBytes = 0
-        stream.heldRequestBytes = 0
+        stream.reservedRequestBytes = 0
         stream.reader.drop()
         stream.request = nil
         if let handler = stream.handler {

@@ -10,7 +10,7 @@ final class ServerStream: ConnectionStream, GRPCServerStream {
         /// The request of a unary call is arriving or has arrived.
         case collecting(GRPCMethod, GRPCCall)
         /// A task is producing the response.
-        case answering(Task<Void, Never>)
+        case responding(Task<Void, Never>)
         /// The response is ready and is held until its `wait` callback fires.
         case waiting
         case streaming(any GRPCStreamHandler)
@@ -42,7 +42,7 @@ final class ServerStream: ConnectionStream, GRPCServerStream {
     /// When the server started waiting for the rest of the current message or request.
     var receivingSince: NIODeadline?
     /// The request bytes charged to the memory budget.
-    var heldRequestBytes = 0
+    var reservedRequestBytes = 0
     /// The overhead charged to the memory budget until the stream closes.
     let overheadBytes: Int
     var deadline: Scheduled<Void>?
