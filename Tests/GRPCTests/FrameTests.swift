@@ -19,11 +19,11 @@ struct FrameTests {
     /// Connection errors, each with its error code (RFC 9113 §7).
     static let fatal: [(String, [UInt8], Int)] = [
         ("frame too long", [0, 0x40, 1, 0, 0, 0, 0, 0, 1], 6),
-        ("data of no stream", Wire.frame(0), 1),
-        ("data of an idle stream", Wire.frame(0, on: 1, [1]), 1),
-        ("more padding than there is", Wire.frame(0, flags: 8, on: 1, [9, 0]), 1),
-        ("fields of no stream", Wire.frame(1, flags: 4, request()), 1),
-        ("fields of a stream of the server's", Wire.frame(1, flags: 4, on: 2, request()), 1),
+        ("DATA on stream 0", Wire.frame(0), 1),
+        ("DATA on an idle stream", Wire.frame(0, on: 1, [1]), 1),
+        ("padding longer than the frame", Wire.frame(0, flags: 8, on: 1, [9, 0]), 1),
+        ("HEADERS on stream 0", Wire.frame(1, flags: 4, request()), 1),
+        ("HEADERS on an even stream", Wire.frame(1, flags: 4, on: 2, request()), 1),
         ("DATA on an idle even stream", RawClient.call(3, [1]) + Wire.frame(0, on: 2, [1]), 1),
         ("RST_STREAM on an idle even stream", RawClient.call(3, [1]) + Wire.frame(3, on: 2, [0, 0, 0, 8]), 1),
         ("WINDOW_UPDATE on an idle even stream", RawClient.call(3, [1]) + Wire.frame(8, on: 2, [0, 0, 0, 1]), 1),
@@ -33,31 +33,34 @@ struct FrameTests {
         ("a stream that depends on itself", Wire.frame(2, on: 1, [0, 0, 0, 1, 1]), 1),
         ("short PRIORITY", Wire.frame(2, on: 1, [0]), 6),
         ("an acknowledgement of no SETTINGS", Wire.frame(4, flags: 1) + Wire.frame(4, flags: 1), 1),
-        ("no HPACK", Wire.frame(1, flags: 4, on: 1, [0x80]), 9),
-        ("an entry of the table that is not there", Wire.frame(1, flags: 4, on: 1, [0xff, 0x20]), 9),
-        ("a field without a name", Wire.frame(1, flags: 4, on: 1, request([("", "b")])), 9),
-        ("a frame within fields", Wire.frame(1, on: 1, request()) + Wire.frame(6, [UInt8](repeating: 0, count: 8)), 1),
-        ("fields that go on elsewhere", Wire.frame(1, on: 1, request()) + Wire.frame(9, flags: 4, on: 3), 1),
-        ("the rest of nothing", Wire.frame(9, flags: 4, on: 1), 1),
+        ("invalid HPACK", Wire.frame(1, flags: 4, on: 1, [0x80]), 9),
+        ("HPACK index out of range", Wire.frame(1, flags: 4, on: 1, [0xff, 0x20]), 9),
+        ("empty header name", Wire.frame(1, flags: 4, on: 1, request([("", "b")])), 9),
+        (
+            "PING inside a header block",
+            Wire.frame(1, on: 1, request()) + Wire.frame(6, [UInt8](repeating: 0, count: 8)), 1
+        ),
+        ("CONTINUATION on another stream", Wire.frame(1, on: 1, request()) + Wire.frame(9, flags: 4, on: 3), 1),
+        ("CONTINUATION without HEADERS", Wire.frame(9, flags: 4, on: 1), 1),
         ("PRIORITY on stream 0", Wire.frame(2, [0, 0, 0, 0, 1]), 1),
-        ("reset of no stream", Wire.frame(3, [0, 0, 0, 8]), 1),
+        ("RST_STREAM on stream 0", Wire.frame(3, [0, 0, 0, 8]), 1),
         ("reset of an idle stream", Wire.frame(3, on: 1, [0, 0, 0, 8]), 1),
         ("short reset", Wire.frame(3, on: 1, [0]), 6),
         ("SETTINGS on a stream other than 0", Wire.frame(4, on: 1), 1),
-        ("settings in part", Wire.frame(4, [0, 4, 0]), 6),
-        ("an answer with settings", Wire.frame(4, flags: 1, [0, 4, 0, 0, 0, 0]), 6),
-        ("push neither on nor off", Wire.frame(4, [0, 2, 0, 0, 0, 2]), 1),
+        ("truncated SETTINGS", Wire.frame(4, [0, 4, 0]), 6),
+        ("SETTINGS acknowledgement with a payload", Wire.frame(4, flags: 1, [0, 4, 0, 0, 0, 0]), 6),
+        ("invalid ENABLE_PUSH", Wire.frame(4, [0, 2, 0, 0, 0, 2]), 1),
         ("window too large", Wire.frame(4, [0, 4, 0x80, 0, 0, 0]), 3),
         ("frames too small", Wire.frame(4, [0, 5, 0, 0, 0, 1]), 1),
-        ("a promise", Wire.frame(5, flags: 4, on: 1, [0, 0, 0, 2]), 1),
-        ("ping of a stream", Wire.frame(6, on: 1, [UInt8](repeating: 0, count: 8)), 1),
+        ("PUSH_PROMISE", Wire.frame(5, flags: 4, on: 1, [0, 0, 0, 2]), 1),
+        ("PING on a stream", Wire.frame(6, on: 1, [UInt8](repeating: 0, count: 8)), 1),
         ("short ping", Wire.frame(6, [0]), 6),
-        ("window that grows by nothing", Wire.frame(8, [0, 0, 0, 0]), 1),
-        ("window beyond bounds", Wire.frame(8, [0x7f, 0xff, 0xff, 0xff]), 3),
+        ("window increment of 0", Wire.frame(8, [0, 0, 0, 0]), 1),
+        ("connection window overflow", Wire.frame(8, [0x7f, 0xff, 0xff, 0xff]), 3),
         ("window of an idle stream", Wire.frame(8, on: 1, [0, 0, 0, 1]), 1),
         ("short window", Wire.frame(8, [0]), 6),
         (
-            "a first window that is too much for a stream",
+            "initial window that overflows a stream",
             Wire.frame(1, flags: 4, on: 1, request()) + Wire.frame(8, on: 1, [0x7f, 0xff, 0, 0])
                 + Wire.frame(4, [0, 4, 0, 1, 0, 0]), 3
         ),
@@ -103,7 +106,7 @@ struct FrameTests {
         ("connection", request([("connection", "close")])),
         ("transfer-encoding", request([("transfer-encoding", "chunked")])),
         ("te", request([("te", "gzip")])),
-        ("a length that is none", request([("content-length", "-1")])),
+        ("a negative length", request([("content-length", "-1")])),
         ("a length with a sign", request([("content-length", "+8")])),
         ("two lengths", request([("content-length", "8")]) + block([("content-length", "9")])),
         ("a path to CONNECT", request([(":method", "CONNECT")])),
@@ -125,10 +128,10 @@ struct FrameTests {
 
     /// Stream errors after valid headers: the name, the `content-length`, the following frames and the error code.
     static let cut: [(String, String?, [UInt8], Int)] = [
-        ("longer than it said", "7", Wire.frame(0, flags: 1, on: 1, message), 1),
-        ("shorter than it said", "9", Wire.frame(0, flags: 1, on: 1, message), 1),
+        ("longer than content-length", "7", Wire.frame(0, flags: 1, on: 1, message), 1),
+        ("shorter than content-length", "9", Wire.frame(0, flags: 1, on: 1, message), 1),
         ("no data where some was announced", "9", Wire.frame(1, flags: 5, on: 1, block([("a", "b")])), 1),
-        ("fields that are no end", nil, Wire.frame(1, flags: 4, on: 1, block([("a", "b")])), 1),
+        ("trailers without END_STREAM", nil, Wire.frame(1, flags: 4, on: 1, block([("a", "b")])), 1),
         ("a path at the end", nil, Wire.frame(1, flags: 5, on: 1, block([(":path", "/")])), 1),
         ("a capital in a trailer", nil, Wire.frame(1, flags: 5, on: 1, block([("A", "b")])), 1),
         ("a line break in a trailer", nil, Wire.frame(1, flags: 5, on: 1, block([("a", "b\r\n")])), 1),
@@ -385,10 +388,10 @@ struct FrameTests {
 
     /// An invalid response ends its call but not the connection.
     @Test(arguments: [
-        ("an interim answer as the end", Wire.frame(1, flags: 5, on: 1, block([(":status", "100")]))),
-        ("data at first", Wire.frame(0, on: 1, message)),
+        ("informational response with END_STREAM", Wire.frame(1, flags: 5, on: 1, block([(":status", "100")]))),
+        ("DATA before HEADERS", Wire.frame(0, on: 1, message)),
         (
-            "fields in the middle",
+            "HEADERS in the middle",
             Wire.frame(1, flags: 4, on: 1, block([(":status", "200"), ("content-type", "application/grpc")]))
                 + Wire.frame(1, flags: 4, on: 1, block([("a", "b")]))
         ),
@@ -449,7 +452,7 @@ struct FrameTests {
         #expect(begun1 == [1, 3])
         streams[2].cancel()
         let begun2 = try opened()
-        #expect(begun2 == [], "one that has not begun ends without a word")
+        #expect(begun2 == [], "a queued stream is cancelled without a frame")
         streams[0].cancel()
         let begun3 = try opened()
         #expect(begun3 == [7])
