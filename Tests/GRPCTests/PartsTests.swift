@@ -99,14 +99,14 @@ struct PartsTests {
         let guaranteed = ConnectionMemoryBudget.guaranteedBytes
         var one = ConnectionMemoryBudget(shared: shared, limit: guaranteed + 80_000)
         var two = ConnectionMemoryBudget(shared: shared, limit: guaranteed + 80_000)
-        let answers = [one.hold(guaranteed), two.hold(guaranteed)]
+        let answers = [one.reserve(guaranteed), two.reserve(guaranteed)]
         #expect(answers == [true, true])
         #expect(shared.count == 0)
-        let further = [one.hold(80_000), one.hold(1), two.hold(40_000), two.hold(10_000)]
+        let further = [one.reserve(80_000), one.reserve(1), two.reserve(40_000), two.reserve(10_000)]
         #expect(further == [true, false, false, true])
         #expect(two.count == guaranteed + 10_000)
         let before = shared.count
-        one.letGo(80_000)
+        one.release(80_000)
         #expect(shared.count < before - 60_000)
         one.releaseAll()
         two.releaseAll()

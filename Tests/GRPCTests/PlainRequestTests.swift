@@ -26,7 +26,7 @@ struct PlainRequestTests {
                 if path == "/early" { stream.send(status: 413, [], isLast: true) }
             }
 
-            func received(_ octets: [UInt8]) { events.append("\(octets.count) octets") }
+            func received(_ bytes: [UInt8]) { events.append("\(bytes.count) bytes") }
 
             func ended() {
                 events.append("end")
@@ -41,8 +41,8 @@ struct PlainRequestTests {
                     stream.breakOff()
                 case "/big":
                     stream.send(status: 200, [], isLast: false)
-                    let octets = [UInt8](repeating: 1, count: 200_000)
-                    stream.send(octets, isLast: true) { self.events.append("taken \($0)") }
+                    let bytes = [UInt8](repeating: 1, count: 200_000)
+                    stream.send(bytes, isLast: true) { self.events.append("taken \($0)") }
                 default:
                     stream.send(status: 200, [("a", "b")], isLast: false)
                     stream.send([1, 2], isLast: true) { self.events.append("taken \($0)") }
@@ -83,7 +83,7 @@ struct PlainRequestTests {
         let call = try wire.call(Wire.fields(), Wire.message([5]))
         #expect(call.data == Wire.message([5]))
         let events = try #require(answers.events.first)
-        #expect(events.prefix(4) == ["PUT http://h/a", "content-type=application/json", "3 octets", "end"])
+        #expect(events.prefix(4) == ["PUT http://h/a", "content-type=application/json", "3 bytes", "end"])
         #expect(events.dropFirst(4).sorted() == ["closed", "taken true"])
         #expect(wire.counters.calls == [.ok: 1])
         #expect(wire.counters.notCalls == 0)
@@ -101,7 +101,7 @@ struct PlainRequestTests {
         try wire.send([1], on: id)
         try wire.pass(1)
         #expect(wire.log.streams[id]?.reset == .noError)
-        #expect(answers.events == [["PUT http://h/early", "1 octets", "closed"]])
+        #expect(answers.events == [["PUT http://h/early", "1 bytes", "closed"]])
         #expect(try wire.call(Self.fields("/next"), []).isEnded)
         #expect(wire.counters.streamsReset == 0)
     }
@@ -146,7 +146,7 @@ struct PlainRequestTests {
         for _ in 0..<200 { try wire.send([UInt8](repeating: 3, count: 16_384), on: id) }
         try wire.send([], isEnd: true, on: id)
         #expect(wire.log.streams[id]?.isEnded == true)
-        #expect(answers.events.first?.filter { $0 == "16384 octets" }.count == 200)
+        #expect(answers.events.first?.filter { $0 == "16384 bytes" }.count == 200)
     }
 
     @Test func endWithTheirConnectionAndWithTheServer() throws {

@@ -2,8 +2,8 @@ import Basics
 
 /// Tracks one connection's share of the server-wide memory budget.
 ///
-/// The first `guaranteedBytes` are not charged to the shared budget, so small requests are always served and touch no shared
-/// counter. The connection limit caps that memory. Anything more is reserved in chunks.
+/// The first `guaranteedBytes` are not charged to the shared budget, so small requests are always served and touch no
+/// shared counter. The connection limit caps that memory. Anything more is reserved in chunks.
 struct ConnectionMemoryBudget {
     static let guaranteedBytes = 32_768
     private static let chunk = 16_384
@@ -22,7 +22,7 @@ struct ConnectionMemoryBudget {
 
     /// Reserves more bytes. Returns false and changes nothing if that would exceed the connection's limit or the shared
     /// one.
-    mutating func hold(_ bytes: Int) -> Bool {
+    mutating func reserve(_ bytes: Int) -> Bool {
         guard count + bytes <= limit else { return false }
         let missing = count + bytes - Self.guaranteedBytes - reserved
         if missing > 0 {
@@ -34,7 +34,7 @@ struct ConnectionMemoryBudget {
         return true
     }
 
-    mutating func letGo(_ bytes: Int) {
+    mutating func release(_ bytes: Int) {
         count -= bytes
         let spare = reserved - max(0, count - Self.guaranteedBytes)
         guard spare > Self.slack else { return }

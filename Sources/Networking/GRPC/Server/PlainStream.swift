@@ -30,9 +30,9 @@ final class PlainStream: ConnectionStream, HTTP2Stream {
         connection?.send(status: status, fields, isLast: isLast, on: self)
     }
 
-    func send(_ octets: [UInt8], isLast: Bool, onWritten: @escaping (Bool) -> Void) {
+    func send(_ bytes: [UInt8], isLast: Bool, onWritten: @escaping (Bool) -> Void) {
         guard let connection else { return onWritten(false) }
-        connection.send(octets, isLast: isLast, on: self, onWritten: onWritten)
+        connection.send(bytes, isLast: isLast, on: self, onWritten: onWritten)
     }
 
     func breakOff() { connection?.breakOff(self, .internalError) }

@@ -13,7 +13,7 @@ extension ServerConnection {
             return begin(fields, headers, isEnd: isEnd, id: id, for: requests)
         }
         let overheadBytes = max(ServerStream.overheadBytes, fields.bytes)
-        guard memory.hold(overheadBytes) else {
+        guard memory.reserve(overheadBytes) else {
             metrics.count { $0.memoryOverLimit += 1 }
             return writeReset(id, .refusedStream)
         }
@@ -109,12 +109,12 @@ extension ServerConnection {
         }
         let more = bytes - stream.reservedRequestBytes
         if more > 0 {
-            guard memory.hold(more) else {
+            guard memory.reserve(more) else {
                 metrics.count { $0.memoryOverLimit += 1 }
                 return finish(stream, Self.outOfMemory)
             }
         } else if more < 0 {
-            memory.letGo(-more)
+            memory.release(-more)
         }
         stream.reservedRequestBytes = bytes
     }
@@ -194,7 +194,7 @@ extension ServerConnection {
         after wait: (@escaping @Sendable (GRPCStatus?) -> Void) -> Void
     ) {
         guard let context else { return }
-        guard memory.hold(response.readableBytes) else {
+        guard memory.reserve(response.readableBytes) else {
             metrics.count { $0.memoryOverLimit += 1 }
             return finish(stream, Self.outOfMemory)
         }
@@ -270,7 +270,7 @@ extension ServerConnection {
     /// Charges `count` bytes to the memory budget, sends the response headers if needed, and then calls `send`.
     private func send(_ count: Int, messages: Int, on stream: ServerStream, _ send: () -> Void) {
         guard let context, !stream.isFinished else { return }
-        guard memory.hold(count) else {
+        guard memory.reserve(count) else {
             metrics.count { $0.memoryOverLimit += 1 }
             return finish(stream, Self.outOfMemory)
         }
@@ -315,7 +315,7 @@ extension ServerConnection {
         stream.receivingSince = nil
         stream.request = nil
         stream.reader.drop()
-        memory.letGo(stream.reservedRequestBytes)
+        memory.release(stream.reservedRequestBytes)
         stream.reservedRequestBytes = 0
         sendHeaders(trailers, isLast: true, on: stream)
         flushSoon()

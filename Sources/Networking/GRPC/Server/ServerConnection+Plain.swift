@@ -22,7 +22,7 @@ extension ServerConnection {
             bytes += name.utf8.count + value.utf8.count
             if name.utf8.first != UInt8(ascii: ":") { head.fields.append((name, value)) }
         }
-        guard memory.hold(bytes) else {
+        guard memory.reserve(bytes) else {
             metrics.count { $0.memoryOverLimit += 1 }
             return writeReset(id, .refusedStream)
         }
@@ -52,12 +52,12 @@ extension ServerConnection {
         flushSoon()
     }
 
-    func send(_ octets: [UInt8], isLast: Bool, on stream: PlainStream, onWritten: @escaping (Bool) -> Void) {
+    func send(_ bytes: [UInt8], isLast: Bool, on stream: PlainStream, onWritten: @escaping (Bool) -> Void) {
         guard !stream.isFinished, stream.request != nil, let context else { return onWritten(false) }
         stream.isFinished = isLast
         if stream.unsentBytes == 0 { stream.unsentSince = context.eventLoop.now }
-        stream.unsentBytes += octets.count
-        sendData(ByteBuffer(bytes: octets), isLast: isLast, on: stream, onWritten: onWritten)
+        stream.unsentBytes += bytes.count
+        sendData(ByteBuffer(bytes: bytes), isLast: isLast, on: stream, onWritten: onWritten)
         flushSoon()
     }
 
@@ -80,7 +80,7 @@ extension ServerConnection {
     }
 
     func closed(_ stream: PlainStream) {
-        memory.letGo(stream.heldBytes)
+        memory.release(stream.heldBytes)
         let request = stream.request
         stream.request = nil
         request?.closed(isUnread: stream.isUnread)

@@ -216,7 +216,7 @@ final class ServerConnection: HTTP2Connection {
         guard bytes > 0 else { return }
         call.unsentBytes -= bytes
         unsentBytes -= bytes
-        memory.letGo(bytes)
+        memory.release(bytes)
         if call.unsentBytes > 0, let context { call.unsentSince = context.eventLoop.now }
         if call.isBlocked, call.unsentBytes <= configuration.unsentBytesLow { unblocked.append(call) }
     }
@@ -266,7 +266,7 @@ final class ServerConnection: HTTP2Connection {
         if case .responding(let task) = stream.work { task.cancel() }
         stream.work = .finished
         unsentBytes -= stream.unsentBytes
-        memory.letGo(stream.overheadBytes + stream.unsentBytes + stream.reservedRequestBytes)
+        memory.release(stream.overheadBytes + stream.unsentBytes + stream.reservedRequestBytes)
         stream.unsentBytes = 0
         stream.reservedRequestBytes = 0
         stream.reader.drop()
