@@ -14,10 +14,11 @@ struct IsolatedNodeTests {
             (false, false, false, nil, .peersNotPersisted),
         ] as [(Bool, Bool, Bool, IsolationMonitor.Problem?, IsolationMonitor.Problem?)])
     func cases(
-        hasPeerDiscovery: Bool, remembers: Bool, knewPeers: Bool, alone: IsolationMonitor.Problem?,
+        hasPeerDiscovery: Bool, persistsPeers: Bool, knewPeers: Bool, alone: IsolationMonitor.Problem?,
         together: IsolationMonitor.Problem?
     ) {
-        var watch = IsolationMonitor(hasPeerDiscovery: hasPeerDiscovery, remembers: remembers, knewPeers: knewPeers)
+        var watch = IsolationMonitor(
+            hasPeerDiscovery: hasPeerDiscovery, persistsPeers: persistsPeers, knewPeers: knewPeers)
         // Each problem is logged once and shown while it lasts. A member that dies later is reported separately.
         var (told, shown): ([IsolationMonitor.Problem?], [IsolationMonitor.Problem?]) = ([], [])
         for present in [1, 1, 3, 1] {

@@ -1,12 +1,14 @@
 import HTTPAdmin
 import HTTPServer
-import Logging
-import Persistence
-import RegistryStore
+package import Logging
+package import Metrics
+package import Persistence
+package import RegistryStore
+package import ServerRuntime
 import Synchronization
 
 /// Saves and logs the entries that replication discards because a peer deleted them long ago.
-final class DiscardRecorder: ServerPart {
+package final class DiscardRecorder: ServerPart {
     private struct State {
         var discarded = 0
         /// Why the latest copy could not be saved; nil if it was.
@@ -20,7 +22,7 @@ final class DiscardRecorder: ServerPart {
     /// Held while a copy is written, so that status requests do not wait for the disk.
     private let saving = Mutex(())
 
-    init(_ registry: Registry, directory: DataDirectory?, logger: Logger) {
+    package init(_ registry: Registry, directory: DataDirectory?, logger: Logger) {
         self.directory = directory
         self.logger = logger
         registry.setDiscardHandler { [weak self] entries in self?.record(entries) ?? false }
@@ -56,13 +58,13 @@ final class DiscardRecorder: ServerPart {
         return true
     }
 
-    var degradations: [Degradation] {
+    package var degradations: [Degradation] {
         guard let failure = state.withLock({ $0.failure }) else { return [] }
         let why = "entries that a peer has deleted are kept, because a copy of them cannot be saved: \(failure)"
         return [.init(what: "replication", why: why)]
     }
 
-    func metrics() -> [MetricFamily] {
+    package func metrics() -> [MetricFamily] {
         [
             MetricFamily(
                 "regdns_replication_discarded_total", .counter,

@@ -8,8 +8,8 @@ package import Replication
 package protocol ReplicationControl: Sendable {
     func sync() async throws(ClusterError) -> ClusterSync
     func verify() async throws(ClusterError) -> ClusterVerification
-    package func preserves() async throws(ClusterError) -> Bool
-    package func preserve(_ isOn: Bool) async throws(ClusterError)
+    func preserves() async throws(ClusterError) -> Bool
+    func preserve(_ isOn: Bool) async throws(ClusterError)
 }
 
 /// Implements the cluster API on top of the gossip node.

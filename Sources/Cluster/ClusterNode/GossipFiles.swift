@@ -1,19 +1,21 @@
+import Basics
 import Files
 import FoundationEssentials
-import Replication
+package import Replication
+package import Settings
 
 /// The gossip state that a node persists in its data directory.
-struct GossipFiles: Sendable {
+package struct GossipFiles: Sendable {
     private let directory: String
 
     /// Returns nil if there is no data directory.
-    init?(_ data: DataSettings?) {
-        guard let data else { return nil }
-        directory = data.directory
+    package init?(_ directory: String?) {
+        guard let directory else { return nil }
+        self.directory = directory
     }
 
     /// The file of known peers.
-    var candidates: CandidateFile { CandidateFile(path: directory + "/gossip-peers.json") }
+    package var candidates: CandidateFile { CandidateFile(path: directory + "/gossip-peers.json") }
 
     /// Whether this node has been part of a cluster before.
     var knowsPeers: Bool { (try? candidates.read().isEmpty) == false }
@@ -23,7 +25,7 @@ struct GossipFiles: Sendable {
     /// Returns the saved key epoch, which selects the key derived from the passphrase, or nil if none was saved.
     ///
     /// - Throws: If the file does not contain a number.
-    func epoch() throws(UserError) -> UInt32? {
+    package func epoch() throws(UserError) -> UInt32? {
         guard FileManager.default.fileExists(atPath: epochFile) else { return nil }
         do {
             let text = String(decoding: try TextFile.read(epochFile, maxBytes: 64), as: UTF8.self)
@@ -38,7 +40,7 @@ struct GossipFiles: Sendable {
         }
     }
 
-    func keep(epoch: UInt32) throws {
+    package func save(epoch: UInt32) throws {
         try Data("\(epoch)\n".utf8).write(to: URL(filePath: epochFile), options: .atomic)
     }
 }

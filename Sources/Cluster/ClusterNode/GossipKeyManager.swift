@@ -1,7 +1,8 @@
-import HTTPAdmin
+package import HTTPAdmin
 import Logging
 import Memberlist
-import Replication
+package import Replication
+import Settings
 import Synchronization
 
 /// Keeps the active gossip keys and the key file in sync.
@@ -44,7 +45,7 @@ final class GossipKeyManager: Sendable {
     /// Writes the keys of `chain` to the key file, if there is one. Call this before activating them.
     ///
     /// - Throws: If they cannot be saved. The active keys must then stay unchanged.
-    func keep(_ chain: KeyChain) throws(UserError) {
+    func persist(_ chain: KeyChain) throws(UserError) {
         guard let file = settings.file else { return }
         let known = state.withLock { $0.fileKeys }
         let wanted = chain.plainKeys.filter { !settings.given.contains($0) }
@@ -61,9 +62,11 @@ final class GossipKeyManager: Sendable {
     /// Returns a warning, with a remedy, if a restart would not restore the active keys.
     func loss(of chain: KeyChain) -> String? {
         let fileKeys = state.withLock { $0.fileKeys }
-        let kept = settings.given + fileKeys
+        let persisted = settings.given + fileKeys
         let first: GossipKey? = if case .key(let key)? = chain.sources.first { key } else { nil }
-        guard Set(kept) != Set(chain.plainKeys) || kept.first != first && !kept.isEmpty else { return nil }
+        guard Set(persisted) != Set(chain.plainKeys) || persisted.first != first && !persisted.isEmpty else {
+            return nil
+        }
         switch (settings.file, settings.givenSource) {
         case (nil, nil): return "the key is only in memory and will be lost on restart; use --gossip-key-file"
         case (nil, let place?):
@@ -104,7 +107,7 @@ extension KeyChain {
 
 extension GossipService {
     /// Performs one step of a manual key rotation: saves it to the key file and then activates it.
-    func change(_ change: KeyChain.Change) async throws(ClusterError) {
+    package func change(_ change: KeyChain.Change) async throws(ClusterError) {
         var chain = try await node.perform { node throws(GossipNodeError) in try await node.keys() }
         do throws(KeyRingError) {
             try chain.apply(change)
@@ -112,7 +115,7 @@ extension GossipService {
             throw ClusterError(.keys(error))
         }
         do throws(UserError) {
-            try keyManager.keep(chain)
+            try keyManager.persist(chain)
         } catch {
             throw .refused("\(error.what): \(error.why); \(error.remedy)")
         }

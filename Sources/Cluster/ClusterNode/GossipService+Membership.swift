@@ -1,13 +1,14 @@
 import DNSServer
-import HTTPAdmin
+package import HTTPAdmin
 import Logging
 import Memberlist
 import Replication
+import Settings
 
 /// Joining, leaving and rejoining the cluster.
 extension GossipService {
     /// Runs peer discovery whenever the node is a member of the cluster.
-    func join() async {
+    package func join() async {
         for await period in membership.periods {
             await withTaskGroup(of: Void.self) { group in
                 group.addTask { await self.joiner.run() }
@@ -19,7 +20,7 @@ extension GossipService {
     }
 
     /// Announces that this node is leaving. The node continues to serve, standalone.
-    func leave() async throws(ClusterError) {
+    package func leave() async throws(ClusterError) {
         try membership.move(from: .joined, to: .leaving)
         await performLeave()
         try membership.move(from: .leaving, to: .left)
@@ -79,7 +80,7 @@ extension GossipService {
     private func dial(_ addresses: [GossipAddress]) async throws(GossipNodeError) -> Set<GossipAddress> {
         let tags = localTags.resetForRejoin()
         names.forget()
-        try await node.rejoinCluster(meta: tags.meta)
+        try await node.comeBack(meta: tags.meta)
         return try await node.join(addresses)
     }
 }

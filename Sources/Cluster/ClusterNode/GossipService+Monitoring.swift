@@ -1,6 +1,6 @@
 import Logging
-import Memberlist
-import Replication
+package import Memberlist
+package import Replication
 import Synchronization
 
 /// Logs membership events and samples the member list once a second.
@@ -50,7 +50,7 @@ extension GossipService {
                 let isReady = notReady == nil
                 let view = try await node.view()
                 monitor.take(view)
-                if isReady { reportSize(view.members.count { !$0.state.isGone }) }
+                if isReady { reportSize(view.members.count { !$0.state.isDeadOrLeft }) }
                 try await follow(view)
             } catch {
                 // The node has shut down, so stop.
@@ -73,14 +73,14 @@ extension GossipService {
     }
 
     /// Returns the other regdns members that are neither dead nor have left.
-    func peers(_ view: GossipSnapshot) -> [(member: Member, tags: PeerTags)] {
-        view.members.filter { $0.name != node.name && !$0.state.isGone }.map { ($0, PeerTags($0)) }
+    package func peers(_ view: GossipSnapshot) -> [(member: Member, tags: PeerTags)] {
+        view.members.filter { $0.name != node.name && !$0.state.isDeadOrLeft }.map { ($0, PeerTags($0)) }
             .filter(\.1.isRegdns)
     }
 }
 
 /// The latest gossip view, and the cluster health that is derived from recent views.
-final class ClusterMonitor: Sendable {
+package final class ClusterMonitor: Sendable {
     private struct State {
         var view: GossipSnapshot?
         /// The running total of undecryptable packets and streams, sampled with each view over the last minute.
@@ -94,7 +94,9 @@ final class ClusterMonitor: Sendable {
 
     private let state: Mutex<State>
 
-    init(size: ClusterSizeMonitor, isolation: IsolationMonitor) { state = Mutex(State(size: size, isolation: isolation)) }
+    package init(size: ClusterSizeMonitor, isolation: IsolationMonitor) {
+        state = Mutex(State(size: size, isolation: isolation))
+    }
 
     /// The expected number of members.
     var expectedSize: Int {
@@ -102,7 +104,7 @@ final class ClusterMonitor: Sendable {
         set { state.withLock { if $0.size.wanted != newValue { $0.size = ClusterSizeMonitor(wanted: newValue) } } }
     }
 
-    func take(_ view: GossipSnapshot) {
+    package func take(_ view: GossipSnapshot) {
         state.withLock { state in
             state.view = view
             state.undecryptable.append(view.transport.undecryptable + view.transport.undecryptableStreams)
@@ -111,7 +113,7 @@ final class ClusterMonitor: Sendable {
     }
 
     /// Nil until the first sample, at most a second after startup.
-    var view: GossipSnapshot? { state.withLock { $0.view } }
+    package var view: GossipSnapshot? { state.withLock { $0.view } }
 
     /// Whether any undecryptable gossip arrived in the last minute.
     var isUndecryptableRising: Bool {

@@ -1,31 +1,42 @@
-import DNSServer
-import RegistryStore
+package import DNSServer
+package import NIOCore
+package import RegistryStore
 import Replication
+package import ServerRuntime
+package import Settings
 
-/// Builds the gossip and replication services of a cluster node.
-extension Composition {
-    /// Returns nil for a standalone node.
-    func makeGossip(_ registry: Registry, _ view: DNSView) async throws(UserError) -> GossipService? {
-        guard let configuration = settings.gossip else { return nil }
+extension GossipService {
+    /// Creates the gossip and replication services of a cluster node and binds their sockets. Returns nil for a
+    /// standalone node.
+    ///
+    /// - Parameter resolvers: The DNS servers that resolve the names of seeds.
+    package static func start(
+        _ configuration: ClusterConfiguration?, context: ServerContext, registry: Registry, view: DNSView,
+        dataDirectory: String?, resolvers: @escaping @Sendable () -> [SocketAddress], clock: RegistryClock
+    ) async throws(UserError) -> GossipService? {
+        guard let configuration else { return nil }
+        let logs = context.logs
         let logger = logs.logger("replication")
         var environment = SyncEnvironment()
         environment.clock = clock
         environment.logger = logger
         let replication = ReplicationService(
-            configuration.replicatorSettings(node: settings.node, isKnown: GossipFiles(settings.data)?.knowsPeers ?? false),
+            configuration.replicatorSettings(
+                node: context.node, isKnown: GossipFiles(dataDirectory)?.knowsPeers ?? false),
             registry: registry, clock: clock,
-            sync: SyncStreams(registry: registry, node: settings.node, environment: environment), logger: logger,
+            sync: SyncStreams(registry: registry, node: context.node, environment: environment), logger: logger,
             vouch: { view.vouch(until: $0) })
         // Until the node has synchronised with its peers, it cannot know which names exist.
         view.setHasContent(replication.notReady == nil)
         let gossip = try await GossipService.start(
             GossipService.Dependencies(
-                configuration: configuration, sockets: settings.sockets, registry: registry, replication: replication, view: view,
-                data: settings.data,
-                lookup: .system(servers: UpstreamProvider.resolvers(settings)), readiness: parts.readiness,
+                configuration: configuration, sockets: context.sockets, registry: registry, replication: replication,
+                view: view,
+                dataDirectory: dataDirectory,
+                lookup: .system(servers: resolvers()), readiness: context.parts.readiness,
                 clock: clock,
                 logger: logs.logger("gossip")))
-        await listeners.manage(for: gossip.node.listener, "--gossip", usesReserve: true)
+        await context.connectionLimiter.manage(for: gossip.node.listener, "--gossip", usesReserve: true)
         return gossip
     }
 }

@@ -1,22 +1,26 @@
 import HTTPAdmin
 import HTTPServer
 import Memberlist
+package import Metrics
 import Replication
+package import ServerRuntime
+package import Settings
 
 /// Reports the cluster's status and metrics. Replication has its own part, `ReplicationPart`.
 extension GossipService: ServerPart {
-    var shutdownTime: Duration { Self.leaveTime }
+    package var shutdownTime: Duration { Self.leaveTime }
 
     /// The node is ready once it has the data that existed when it joined. Later departures of other nodes do not make
     /// it unready.
-    var notReady: String? {
+    package var notReady: String? {
         let isInDoubt = names.isInDoubt(replication.nameClaim)
         return replication.notReady ?? (isInDoubt ? "gossip: checking whether another node is named \(node.name)" : nil)
     }
 
-    func prepare(_ change: SettingChange) -> SettingChange.Step? {
+    package func prepare(_ change: SettingChange) throws(UserError) -> SettingChange.Step? {
         let (preserves, allowsSkew) = (ClusterSettings.preservation.spec, ClusterSettings.allowSkew.spec)
-        guard change.concerns(preserves, allowsSkew, ClusterSettings.size.spec), let configuration = change.settings.gossip
+        guard change.concerns(preserves, allowsSkew, ClusterSettings.size.spec),
+            let configuration = try ClusterConfiguration(change.values, externalStore: nil)
         else { return nil }
         return { [self] in
             // Operators may have toggled this through the API since startup, so override it only if the setting itself
@@ -30,9 +34,9 @@ extension GossipService: ServerPart {
     }
 
     /// Reloads the gossip key file.
-    func reload() async { await reloadKeys() }
+    package func reload() async { await reloadKeys() }
 
-    var statusFields: [StatusField] {
+    package var statusFields: [StatusField] {
         let view = view
         let counts = NodeState.allCases.compactMap { state -> String? in
             let count = view?.members.count { $0.state == state } ?? 0
@@ -45,14 +49,16 @@ extension GossipService: ServerPart {
         ]
     }
 
-    var degradations: [Degradation] {
+    package var degradations: [Degradation] {
         let (view, mark) = (view, localTags.current.revisionMark)
         let conflictingNode = view.flatMap { view in peers(view).first { $0.tags.revisionMark == mark }?.member.name }
         var list: [Degradation] = []
         func add(_ why: String) { list.append(.init(what: "cluster", why: why)) }
         for why in nameDegradations { add(why) }
         if let problem = keyManager.problem { add(problem) }
-        if let conflictingNode { add("\(conflictingNode) uses the same etcd revision marker as this node; restart one of them") }
+        if let conflictingNode {
+            add("\(conflictingNode) uses the same etcd revision marker as this node; restart one of them")
+        }
         for peer in view.map({ peers($0) }) ?? [] where peer.tags.mistakesRevisions {
             add("\(peer.member.name) treats other nodes' etcd revisions as its own; upgrade or restart it")
         }
@@ -67,11 +73,13 @@ extension GossipService: ServerPart {
         return list
     }
 
-    func metrics() -> [MetricFamily] { view.map(GossipMetrics.families) ?? [] }
-    func add(to line: inout StartupLine) { line.gossip = boundAddress }
+    package func metrics() -> [MetricFamily] { view.map(GossipMetrics.families) ?? [] }
+    package func add(to line: inout StartupLine) { line.gossip = boundAddress }
 }
 
 /// Takes the place of `GossipService` on a standalone node.
-struct StandaloneNode: ServerPart {
-    var statusFields: [StatusField] { [(name: "gossip", value: "off")] }
+package struct StandaloneNode: ServerPart {
+    package init() {}
+
+    package var statusFields: [StatusField] { [(name: "gossip", value: "off")] }
 }

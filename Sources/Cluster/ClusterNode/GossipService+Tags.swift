@@ -1,19 +1,20 @@
-import Catalogs
+package import Catalogs
 import Logging
 import Memberlist
 import RegistryStore
-import Replication
+package import Replication
+import ServerRuntime
 
 /// Advertises this node's tags and reacts to those of its peers, for example by advancing the key epoch.
-extension GossipService {
+extension GossipService: SourceCluster {
     /// Advertises the HTTP port once the listener is bound.
-    func listening(_ http: [String]) {
+    package func listening(_ http: [String]) {
         let port = http.first?.split(separator: ":").last.flatMap { Int($0) }
         localTags.change { $0.adminPort = port }
     }
 
     /// Advertises this node's revision marker.
-    func tell(_ mark: UInt8) async {
+    package func advertise(revisionMark mark: UInt8) async {
         localTags.change { $0.revisionMark = mark }
         do {
             try await advertiseTags()
@@ -26,7 +27,7 @@ extension GossipService {
     /// it. The result is empty while this node is not in a cluster.
     ///
     /// Also advertises this node's own `hasSource`, which reaches peers within a second.
-    func sharers(of source: String, hasSource: Bool) -> [String] {
+    package func sharers(of source: String, hasSource: Bool) -> [String] {
         let short = GossipTags.short(source: source)
         localTags.change { $0.sources[short] = hasSource }
         guard membership.phase == .joined, let view else { return [] }
@@ -39,12 +40,12 @@ extension GossipService {
     }
 
     /// Lets the other nodes know, within a second, whether a shared source has been loaded once.
-    func advertise(source: String, isLoaded: Bool) {
+    package func advertise(source: String, isLoaded: Bool) {
         localTags.change { $0.loadedSources[GossipTags.short(source: source)] = isLoaded }
     }
 
     /// Returns the furthest state that any peer has reached in the initial load of a shared source.
-    func peerLoadState(of source: String) -> InitialLoad.PeerState {
+    package func peerLoadState(of source: String) -> InitialLoad.PeerState {
         guard membership.phase == .joined, let view else { return .unread }
         let short = GossipTags.short(source: source)
         let states = peers(view).map { peer -> InitialLoad.PeerState in
@@ -56,7 +57,7 @@ extension GossipService {
         return states.max() ?? .unread
     }
 
-    var isReady: Bool { readiness.isReady && notReady == nil }
+    package var isReady: Bool { readiness.isReady && notReady == nil }
 
     /// Refreshes this node's tags and gossips them if they have changed.
     func advertiseTags() async throws(GossipNodeError) {
@@ -70,7 +71,7 @@ extension GossipService {
     }
 
     /// Advances to the next key epoch if a peer or the date requires it, and then advertises any changed tags.
-    func follow(_ view: GossipSnapshot) async throws(GossipNodeError) {
+    package func follow(_ view: GossipSnapshot) async throws(GossipNodeError) {
         if view.keys.hasPassphrase, view.keys.epoch < .max {
             let next = view.keys.epoch + 1
             let due = configuration.keys.followsDate ? GossipKeys.epoch(atUnix: clock.unixMilliseconds()) : 0
@@ -84,11 +85,11 @@ extension GossipService {
     }
 
     /// Switches to the passphrase-derived key for `epoch` and saves the epoch.
-    func advance(to epoch: UInt32) async throws(GossipNodeError) {
+    package func advance(to epoch: UInt32) async throws(GossipNodeError) {
         try await node.change(.advance(epoch: epoch))
         logger.notice("rotated the passphrase-derived gossip key", metadata: ["epoch": "\(epoch)"])
         do {
-            try files?.keep(epoch: epoch)
+            try files?.save(epoch: epoch)
         } catch {
             logger.error("failed to save the gossip key epoch", metadata: ["epoch": "\(epoch)", "reason": "\(error)"])
         }

@@ -1,70 +1,77 @@
-import DNSServer
-import HTTPAdmin
-import Logging
+import Basics
+package import DNSServer
+package import HTTPAdmin
+package import Logging
 import Memberlist
-import RegistryStore
-import Replication
+package import RegistryStore
+package import Replication
+package import ServerRuntime
 import ServiceLifecycle
+package import Settings
 
 /// Runs this node's cluster membership: gossip, peer discovery and replication.
-final class GossipService: Service {
+package final class GossipService: Service {
     /// The service's dependencies.
-    struct Dependencies: Sendable {
-        let configuration: ClusterConfiguration
+    package struct Dependencies: Sendable {
+        package let configuration: ClusterConfiguration
         /// The sockets passed in by the service manager.
-        let sockets: InheritedSockets
-        let registry: Registry
+        package let sockets: InheritedSockets
+        package let registry: Registry
         /// Replicates `registry`.
-        let replication: ReplicationService
+        package let replication: ReplicationService
         /// The DNS view, which starts serving once the node has synchronised with its peers.
-        let view: DNSView
+        package let view: DNSView
         /// Nil if nothing is persisted across restarts.
-        let data: DataSettings?
-        let lookup: NameLookup
-        let readiness: Readiness
-        let clock: RegistryClock
-        let logger: Logger
+        package let dataDirectory: String?
+        package let lookup: NameLookup
+        package let readiness: Readiness
+        package let clock: RegistryClock
+        package let logger: Logger
     }
 
     /// How often the view is sampled for metrics and this node's tags are refreshed.
-    static let pause: Duration = .seconds(1)
+    package static let pause: Duration = .seconds(1)
     /// The maximum time that leaving the cluster may take.
     static let leaveTime: Duration = .seconds(8)
 
-    let node: GossipNode
-    let configuration: ClusterConfiguration
-    let logger: Logger
-    let lookup: NameLookup
-    let clock: RegistryClock
-    let replication: ReplicationService
-    let names = NameConflictMonitor()
+    package let node: GossipNode
+    package let configuration: ClusterConfiguration
+    package let logger: Logger
+    package let lookup: NameLookup
+    package let clock: RegistryClock
+    package let replication: ReplicationService
+    package let names = NameConflictMonitor()
     let keyManager: GossipKeyManager
-    let readiness: Readiness
-    let dns: DNSView
-    let files: GossipFiles?
+    package let readiness: Readiness
+    package let dns: DNSView
+    package let files: GossipFiles?
     let joiner: GossipJoiner
     let localTags: LocalTags
-    let monitor: ClusterMonitor
-    let membership = MembershipState()
+    package let monitor: ClusterMonitor
+    package let membership = MembershipState()
     /// Yields whenever the node must become ready: at startup and after each rejoin.
     let (joinEvents, joinContinuation) = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
 
     // MARK: Startup
 
     /// Loads the keys and binds the sockets. No peer is contacted until `run`.
-    static func start(_ dependencies: Dependencies) async throws(UserError) -> GossipService {
+    package static func start(_ dependencies: Dependencies) async throws(UserError) -> GossipService {
         // Changes replicated before this node has chosen its revision marker also need revisions that clients can
         // resume from. A persisted registry continues its existing sequence.
-        if dependencies.data == nil { dependencies.registry.beginRevisions(at: dependencies.clock.unixMilliseconds(), mark: 0) }
-        let files = GossipFiles(dependencies.data)
-        var chain = try await dependencies.configuration.keys.chain(unixMilliseconds: dependencies.clock.unixMilliseconds())
+        if dependencies.dataDirectory == nil {
+            dependencies.registry.beginRevisions(at: dependencies.clock.unixMilliseconds(), mark: 0)
+        }
+        let files = GossipFiles(dependencies.dataDirectory)
+        var chain = try await dependencies.configuration.keys.chain(
+            unixMilliseconds: dependencies.clock.unixMilliseconds())
         if chain.hasPassphrase, let epoch = try files?.epoch() { chain.advance(to: epoch) }
         var tags = GossipTags(origin: dependencies.registry.origin, version: BuildInfo.version)
         tags.take(chain)
         var environment = GossipEnvironment()
         environment.clock = dependencies.clock.monotonicMilliseconds
         environment.logger = dependencies.logger
-        var settings = dependencies.configuration.settings(node: dependencies.registry.node, meta: tags.meta, chain: chain)
+        var settings = dependencies.configuration.settings(
+            node: dependencies.registry.node, meta: tags.meta, chain: chain)
         settings.openDatagrams = dependencies.sockets.gossipSocket(isStream: false)
         settings.openStreams = dependencies.sockets.gossipSocket(isStream: true)
         do throws(GossipNodeError) {
@@ -89,12 +96,16 @@ final class GossipService: Service {
         lookup = dependencies.lookup
         clock = dependencies.clock
         let isolation = IsolationMonitor(
-            hasPeerDiscovery: dependencies.configuration.hasPeerDiscovery, persistsPeers: files != nil, knewPeers: files?.knowsPeers ?? false)
+            hasPeerDiscovery: dependencies.configuration.hasPeerDiscovery, persistsPeers: files != nil,
+            knewPeers: files?.knowsPeers ?? false)
         localTags = LocalTags(tags)
-        monitor = ClusterMonitor(size: ClusterSizeMonitor(wanted: dependencies.configuration.size), isolation: isolation)
+        monitor = ClusterMonitor(
+            size: ClusterSizeMonitor(wanted: dependencies.configuration.size), isolation: isolation)
         joiner = GossipJoiner(
-            node, dependencies.configuration.joinSettings(own: node.address, candidates: files?.candidates), lookup: dependencies.lookup,
-            clock: dependencies.clock.monotonicMilliseconds, wallClock: dependencies.clock.unixMilliseconds, logger: dependencies.logger)
+            node, dependencies.configuration.joinSettings(own: node.address, candidates: files?.candidates),
+            lookup: dependencies.lookup,
+            clock: dependencies.clock.monotonicMilliseconds, wallClock: dependencies.clock.unixMilliseconds,
+            logger: dependencies.logger)
     }
 
     /// The bound address, for the startup log line.
@@ -102,7 +113,7 @@ final class GossipService: Service {
 
     // MARK: Running
 
-    func run() async throws {
+    package func run() async throws {
         joinContinuation.yield()
         do {
             try await serve()
@@ -146,7 +157,16 @@ final class GossipService: Service {
     // MARK: State
 
     /// Nil until the first sample, at most a second after startup.
-    var view: GossipSnapshot? { monitor.view }
+    package var view: GossipSnapshot? { monitor.view }
 
-    var phase: MembershipState.Phase { membership.phase }
+    package var phase: MembershipState.Phase { membership.phase }
+
+    /// Returns the round-trip time to each member in microseconds, by node name. A node that has left has none.
+    package func roundTripTimes() async -> [String: Int64] {
+        let times = (try? await node.view())?.roundTrips ?? [:]
+        return Dictionary(times.map { (String(decoding: $0.key.bytes, as: UTF8.self), $0.value) }) { min($0, $1) }
+    }
+
+    /// The handler of the cluster routes of the HTTP API.
+    package var control: any ClusterControl { GossipControl(service: self, data: replicationPart) }
 }

@@ -1,5 +1,5 @@
 import Basics
-import Memberlist
+package import Memberlist
 import Replication
 import Synchronization
 
@@ -94,17 +94,17 @@ final class LocalTags: Sendable {
 }
 
 /// The decoded tags of another member.
-struct PeerTags: Sendable {
+package struct PeerTags: Sendable {
     /// The tags by name, or nil if the metadata has an unknown format.
-    let tags: [String: String]?
+    package let tags: [String: String]?
 
-    init(_ member: Member) { tags = MemberTags.decode(member.meta) }
+    package init(_ member: Member) { tags = MemberTags.decode(member.meta) }
 
-    var isRegdns: Bool { tags?["role"] == "regdns" }
-    var isReady: Bool? { tags?[ReplicationTags.readyTag].map { $0 == "1" } }
-    var version: String { tags?["v"] ?? "" }
-    var epoch: UInt32? { tags?["e"].flatMap { UInt32($0) } }
-    var revisionMark: UInt8? { tags?["m"].flatMap { UInt8($0) } }
+    package var isRegdns: Bool { tags?["role"] == "regdns" }
+    package var isReady: Bool? { tags?[ReplicationTags.readyTag].map { $0 == "1" } }
+    package var version: String { tags?["v"] ?? "" }
+    package var epoch: UInt32? { tags?["e"].flatMap { UInt32($0) } }
+    package var revisionMark: UInt8? { tags?["m"].flatMap { UInt8($0) } }
     /// Whether the peer is an older release that mistakes other nodes' revisions for its own.
     var mistakesRevisions: Bool { isRegdns && revisionMark == .max && tags?[GossipTags.commonRevisionsTag] == nil }
     /// Returns whether the peer has access to a shared source, or nil if it is not configured with that source.
@@ -115,7 +115,7 @@ struct PeerTags: Sendable {
         let marked = tags?[tag]?.split(separator: ",").first { $0.dropFirst() == short }
         return marked.map { $0.first == "+" }
     }
-    var keys: [String] { tags?["k"]?.split(separator: ",").map(String.init) ?? [] }
+    package var keys: [String] { tags?["k"]?.split(separator: ",").map(String.init) ?? [] }
 }
 
 extension KeyChain {

@@ -1,9 +1,9 @@
-import HTTPAdmin
+package import HTTPAdmin
 import Synchronization
 
 /// Tracks whether this node is a member of its cluster, and serialises requests to leave and rejoin.
-final class MembershipState: Sendable {
-    enum Phase: Hashable, Sendable {
+package final class MembershipState: Sendable {
+    package enum Phase: Hashable, Sendable {
         case joined
         case leaving
         case left
@@ -17,21 +17,21 @@ final class MembershipState: Sendable {
     }
 
     /// Yields one stream for each period of membership. That stream finishes when the node starts to leave.
-    let periods: AsyncStream<AsyncStream<Void>>
+    package let periods: AsyncStream<AsyncStream<Void>>
     private let periodContinuation: AsyncStream<AsyncStream<Void>>.Continuation
     private let state = Mutex(State())
 
-    init() {
+    package init() {
         (periods, periodContinuation) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
         begin()
     }
 
-    var phase: Phase { state.withLock { $0.phase } }
+    package var phase: Phase { state.withLock { $0.phase } }
 
     /// Atomically changes the phase from `old` to `new`, so that only one of several concurrent callers succeeds.
     ///
     /// - Throws: If the current phase is not `old`.
-    func move(from old: Phase, to new: Phase) throws(ClusterError) {
+    package func move(from old: Phase, to new: Phase) throws(ClusterError) {
         let (found, ended): (Phase, AsyncStream<Void>.Continuation?) = state.withLock { state in
             let found = state.phase
             guard found == old else { return (found, nil) }

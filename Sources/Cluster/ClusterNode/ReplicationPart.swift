@@ -1,15 +1,17 @@
-import HTTPAdmin
+package import HTTPAdmin
 import HTTPServer
-import RegistryStore
-import Replication
+package import Metrics
+package import RegistryStore
+package import Replication
+package import ServerRuntime
 
 /// Exposes replication to the cluster API, the status endpoints and metrics.
-struct ReplicationPart: ReplicationControl, ServerPart {
-    let service: ReplicationService
-    let node: GossipNode
-    let clock: RegistryClock
+package struct ReplicationPart: ReplicationControl, ServerPart {
+    package let service: ReplicationService
+    package let node: GossipNode
+    package let clock: RegistryClock
 
-    func sync() async throws(ClusterError) -> ClusterSync {
+    package func sync() async throws(ClusterError) -> ClusterSync {
         let digest = service.registry.digest()
         let status = service.status
         var sync = ClusterSync(
@@ -27,7 +29,7 @@ struct ReplicationPart: ReplicationControl, ServerPart {
         return sync
     }
 
-    func verify() async throws(ClusterError) -> ClusterVerification {
+    package func verify() async throws(ClusterError) -> ClusterVerification {
         let rows = await service.compare().map { row in
             let verdict: ClusterVerification.Row.Verdict =
                 switch row.verdict {
@@ -43,24 +45,24 @@ struct ReplicationPart: ReplicationControl, ServerPart {
         return ClusterVerification(contextHash: summary.context, entriesHash: summary.entries, members: rows)
     }
 
-    func preserves() async throws(ClusterError) -> Bool { service.status.preservation != nil }
+    package func preserves() async throws(ClusterError) -> Bool { service.status.preservation != nil }
 
-    func preserve(_ isOn: Bool) async throws(ClusterError) {
+    package func preserve(_ isOn: Bool) async throws(ClusterError) {
         service.preserve(isOn ? Preservation() : nil, on: node)
     }
 
-    var statusFields: [StatusField] { service.status.statusFields }
-    var degradations: [Degradation] { service.status.degradations }
-    func metrics() -> [MetricFamily] { ReplicationMetrics.families(service.status) }
+    package var statusFields: [StatusField] { service.status.statusFields }
+    package var degradations: [Degradation] { service.status.degradations }
+    package func metrics() -> [MetricFamily] { ReplicationMetrics.families(service.status) }
 }
 
 extension GossipService {
-    var replicationPart: ReplicationPart { ReplicationPart(service: replication, node: node, clock: clock) }
+    package var replicationPart: ReplicationPart { ReplicationPart(service: replication, node: node, clock: clock) }
 }
 
 extension ReplicationStatus {
     /// Replication problems that do not stop the node from serving.
-    var degradations: [Degradation] {
+    package var degradations: [Degradation] {
         var list: [Degradation] = []
         func add(_ why: String) { list.append(.init(what: "replication", why: why)) }
         switch clock {
@@ -89,7 +91,7 @@ extension ReplicationStatus {
         "\(Double(offset.magnitude) / 1_000) s \(offset > 0 ? "behind" : "ahead of")"
     }
 
-    var statusFields: [StatusField] {
+    package var statusFields: [StatusField] {
         [
             (name: "replication", value: phase.rawValue),
             (name: "preservation", value: preservation == nil ? "off" : preserves ? "keeping leases" : "on"),

@@ -1,6 +1,7 @@
 import Memberlist
 import RegistryStore
 import Replication
+package import Settings
 
 /// The marker that distinguishes a node's etcd revisions and lease IDs from those of other nodes (see
 /// `ClusterRevisions`).
@@ -45,7 +46,7 @@ extension GossipService {
     /// such a member learns of the other and chooses again.
     ///
     /// - Throws: If another node has this node's name.
-    func chooseRevisionMark() async throws(UserError) -> UInt8 {
+    package func chooseRevisionMark() async throws(UserError) -> UInt8 {
         if replication.notReady != nil { await runWithTimeout { [joiner] in _ = try? await joiner.step() } }
         do throws(UserError) {
             try await checkNameConflict(isStartupCheck: true)
@@ -57,7 +58,7 @@ extension GossipService {
         var mark = RevisionMark.preferred(of: replication.registry.node)
         for _ in 0..<Self.tries {
             mark = RevisionMark.free(mark, besides: Set(await others().compactMap(\.mark)), random: &random)
-            await tell(mark)
+            await advertise(revisionMark: mark)
             let witnesses = await others().prefix(Self.witnesses).map(\.address)
             guard !witnesses.isEmpty else { break }
             await runWithTimeout { [node] in _ = try? await node.exchange(with: witnesses) }
@@ -69,7 +70,7 @@ extension GossipService {
     /// Returns the other current members, ordered by name.
     private func others() async -> [(address: GossipAddress, mark: UInt8?)] {
         let members = (try? await node.members()) ?? []
-        return members.filter { $0.name != node.name && !$0.state.isGone }.map {
+        return members.filter { $0.name != node.name && !$0.state.isDeadOrLeft }.map {
             ($0.address, PeerTags($0).revisionMark)
         }
     }

@@ -48,8 +48,8 @@ package struct SettingSpec: Sendable {
         guard case .later(let harmless) = availability else { return nil }
         let words = placeholder?.split(separator: "|").map(String.init) ?? []
         let absent = words.filter { $0 != defaultText && !harmless.contains($0) }
-        let isWhole = absent.count == words.count
-        return "\(isWhole ? "" : absent.joined(separator: ", ") + " ")not available in this version"
+        let areAllAbsent = absent.count == words.count
+        return "\(areAllAbsent ? "" : absent.joined(separator: ", ") + " ")not available in this version"
     }
 }
 

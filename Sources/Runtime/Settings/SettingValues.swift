@@ -167,7 +167,8 @@ package struct SettingValues: Sendable {
         var texts: [String: (text: String, variable: String)] = [:]
         for spec in table.all {
             for variable in spec.variables {
-                guard let given = environment[variable.name], let text = variable.translate(given, environment) else {
+                guard let rawValue = environment[variable.name], let text = variable.translate(rawValue, environment)
+                else {
                     continue
                 }
                 if variable.isLenient, !spec.accepts(text) {

@@ -5,12 +5,12 @@ struct UnsupportedVariable: Sendable {
     /// Why the variable has no effect, and what to use instead.
     let reason: String
     /// Returns whether a value enables anything, and so deserves a warning.
-    let asks: @Sendable (String) -> Bool
+    let isEnabledBy: @Sendable (String) -> Bool
 
-    init(_ name: String, _ reason: String, asks: @escaping @Sendable (String) -> Bool = { _ in true }) {
+    init(_ name: String, _ reason: String, isEnabledBy: @escaping @Sendable (String) -> Bool = { _ in true }) {
         self.name = name
         self.reason = reason
-        self.asks = asks
+        self.isEnabledBy = isEnabledBy
     }
 
     static let all = [
@@ -33,7 +33,7 @@ struct UnsupportedVariable: Sendable {
     /// Returns a warning for each unsupported variable in `environment`.
     static func notes(_ environment: [String: String]) -> [String] {
         all.compactMap { variable in
-            guard let text = environment[variable.name], variable.asks(text) else { return nil }
+            guard let text = environment[variable.name], variable.isEnabledBy(text) else { return nil }
             return "\(variable.name) has no effect: \(variable.reason)"
         }
     }

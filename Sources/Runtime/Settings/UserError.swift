@@ -50,15 +50,15 @@ extension UserError {
     ///
     /// - Parameter why: The error message from the system or from the listener.
     package static func listener(_ flag: String, _ address: String, _ why: String) -> UserError {
-        func says(_ words: String...) -> Bool { words.contains { why.lowercased().contains($0) } }
+        func mentions(_ words: String...) -> Bool { words.contains { why.lowercased().contains($0) } }
         let remedy =
-            if says("permission", "permitted") {
+            if mentions("permission", "permitted") {
                 "ports below 1024 need the CAP_NET_BIND_SERVICE capability: run 'setcap cap_net_bind_service=+ep "
                     + "\(ProcessEnvironment.binary)', set AmbientCapabilities= in the systemd unit, or choose another "
                     + "port with \(flag)"
-            } else if says("cannot assign", "no such address", "no interface") {
+            } else if mentions("cannot assign", "no such address", "no interface") {
                 "choose an address of this machine with \(flag)"
-            } else if says("invalid argument"), address.hasPrefix("[fe80:"), !address.contains("%") {
+            } else if mentions("invalid argument"), address.hasPrefix("[fe80:"), !address.contains("%") {
                 "a link-local address needs its interface, as in \(flag) '[fe80::1%eth0]:PORT'"
             } else {
                 "stop the process that uses it, or choose another address with \(flag)"

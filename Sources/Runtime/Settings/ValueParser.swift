@@ -31,7 +31,7 @@ extension ValueParser where Value == String {
     }
     package static let url = ValueParser(noun: "a URL", example: "scheme://host:port") { $0.isEmpty ? nil : $0 }
 
-    package static func choice(_ words: String...) -> ValueParser {
+    package static func oneOf(_ words: String...) -> ValueParser {
         let choices = words.dropLast().joined(separator: ", ") + " or " + (words.last ?? "")
         return ValueParser(noun: "a valid choice", example: choices) { words.contains($0) ? $0 : nil }
     }

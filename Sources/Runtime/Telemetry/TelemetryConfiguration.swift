@@ -5,10 +5,10 @@ package import Settings
 /// The values of `TelemetrySettings`, parsed and validated.
 package struct TelemetryConfiguration: Sendable {
     /// Which queries are logged, or nil if the query log is off.
-    package let queryLog: QueryTap.Selection?
+    let queryLog: QueryTap.Selection?
     /// The query log's path, or nil for standard error.
     let queryLogFile: String?
-    package let dnstap: DnstapDestination
+    let dnstap: DnstapDestination
 
     package init(_ values: SettingValues) {
         queryLog = values.value(TelemetrySettings.queryLog).flatMap(QueryTap.Selection.init)

@@ -3,7 +3,7 @@ package import Settings
 /// The settings of the query log and dnstap. `TraceSettings` has those of tracing.
 package enum TelemetrySettings {
     static let queryLog = Setting(
-        "query-log", "off|sampled|all", .choice("off", "sampled", "all"), default: "off",
+        "query-log", "off|sampled|all", .oneOf("off", "sampled", "all"), default: "off",
         reloadable: true,
         help: "Log DNS queries and their results: all of them, or a sample of at most 10 per second.")
     static let queryLogFile = Setting(

@@ -8,7 +8,7 @@ import RegistryStore
 struct ClusterKeyMapping: Sendable {
     let range: KeyRange
     /// The namespaces with fixed ranges.
-    let places: [MirrorKeyMapping]
+    let mappings: [MirrorKeyMapping]
     /// The key prefix for all other namespaces, or nil if they are not stored.
     let tenants: [UInt8]?
 
@@ -20,15 +20,15 @@ struct ClusterKeyMapping: Sendable {
         (.settings, Array("settings".utf8)),
     ]
 
-    init(range: KeyRange, places: [MirrorKeyMapping] = [], tenants: [UInt8]? = nil) {
+    init(range: KeyRange, mappings: [MirrorKeyMapping] = [], tenants: [UInt8]? = nil) {
         self.range = range
-        self.places = places
+        self.mappings = mappings
         self.tenants = tenants
     }
 
     init(_ configuration: EtcdStoreConfiguration) {
         self.init(
-            range: KeyRange(prefix: configuration.prefix), places: configuration.keyMappings,
+            range: KeyRange(prefix: configuration.prefix), mappings: configuration.keyMappings,
             tenants: configuration.tenants)
     }
 
@@ -39,15 +39,15 @@ struct ClusterKeyMapping: Sendable {
         func add(_ namespace: Namespace) {
             if namespaces.contains(namespace), !ordered.contains(namespace) { ordered.append(namespace) }
         }
-        for namespace in [.default] + places.map(\.namespace) { add(namespace) }
+        for namespace in [.default] + mappings.map(\.namespace) { add(namespace) }
         let others = namespaces.subtracting(ordered).sorted()
         return ordered + others.filter { $0.kind == .registrations } + others.filter { $0.kind != .registrations }
     }
 
     /// Returns where the cluster stores a namespace's keys. Empty for the default namespace and for those that cannot
     /// be stored.
-    private func places(of namespace: Namespace) -> [MirrorKeyMapping] {
-        let fixed = places.filter { $0.namespace == namespace }
+    private func mappings(of namespace: Namespace) -> [MirrorKeyMapping] {
+        let fixed = mappings.filter { $0.namespace == namespace }
         guard fixed.isEmpty, namespace != .default, let tenants,
             let name = Self.kinds.first(where: { $0.kind == namespace.kind })?.name
         else { return fixed }
@@ -56,7 +56,7 @@ struct ClusterKeyMapping: Sendable {
     }
 
     /// Returns the tenant range that contains a cluster key, if any.
-    private func tenantPlace(of key: [UInt8]) -> MirrorKeyMapping? {
+    private func tenantMapping(of key: [UInt8]) -> MirrorKeyMapping? {
         guard let tenants, key.starts(with: tenants) else { return nil }
         let parts = key[tenants.count...].split(separator: Self.slash, maxSplits: 2, omittingEmptySubsequences: false)
         guard parts.count == 3, !parts[2].isEmpty,
@@ -65,28 +65,28 @@ struct ClusterKeyMapping: Sendable {
         // Accept only names that regdns would write itself, so that two cluster keys never map to one registry key.
         let namespace = Namespace(KeyLayout.decode(parts[0]), kind)
         guard (try? namespace.checkName()) != nil else { return nil }
-        return places(of: namespace).first { key.starts(with: $0.storePrefix) }
+        return mappings(of: namespace).first { key.starts(with: $0.storePrefix) }
     }
 
     /// Returns the registry namespace and key for a cluster key.
     func local(_ key: [UInt8]) -> (namespace: Namespace, key: [UInt8]) {
-        guard let place = places.first(where: { key.starts(with: $0.storePrefix) }) ?? tenantPlace(of: key) else {
+        guard let mapping = mappings.first(where: { key.starts(with: $0.storePrefix) }) ?? tenantMapping(of: key) else {
             return (.default, key)
         }
-        return (place.namespace, place.prefix + key.dropFirst(place.storePrefix.count))
+        return (mapping.namespace, mapping.prefix + key.dropFirst(mapping.storePrefix.count))
     }
 
     /// Returns the cluster key for a registry key, or nil if it does not map into the mirrored range.
     func remote(_ namespace: Namespace, _ key: [UInt8]) -> [UInt8]? {
         guard namespace == .default else {
-            return places(of: namespace).first { key.starts(with: $0.prefix) }
+            return mappings(of: namespace).first { key.starts(with: $0.prefix) }
                 .map { $0.storePrefix + key.dropFirst($0.prefix.count) }
         }
         return range.contains(key) && local(key).namespace == .default ? key : nil
     }
 
     /// Whether the cluster can store a namespace.
-    func canStore(_ namespace: Namespace) -> Bool { namespace == .default || !places(of: namespace).isEmpty }
+    func canStore(_ namespace: Namespace) -> Bool { namespace == .default || !mappings(of: namespace).isEmpty }
 
     /// Returns the cluster key of a registry entry.
     func remote(_ entry: Entry) -> [UInt8] { remote(entry.namespace, entry.key) ?? entry.key }
@@ -94,17 +94,17 @@ struct ClusterKeyMapping: Sendable {
     /// Returns the cluster ranges that contain the keys of a registry range and no other mirrored keys.
     func remote(_ namespace: Namespace, _ wanted: KeyRange) -> [KeyRange] {
         guard namespace == .default else {
-            return places(of: namespace).compactMap { place in
-                guard let part = wanted.common(with: KeyRange(prefix: place.prefix)) else { return nil }
-                let whole = KeyRange(prefix: place.storePrefix)
-                func moved(_ key: [UInt8]) -> [UInt8] { place.storePrefix + key.dropFirst(place.prefix.count) }
+            return mappings(of: namespace).compactMap { mapping in
+                guard let part = wanted.common(with: KeyRange(prefix: mapping.prefix)) else { return nil }
+                let storeRange = KeyRange(prefix: mapping.storePrefix)
+                func moved(_ key: [UInt8]) -> [UInt8] { mapping.storePrefix + key.dropFirst(mapping.prefix.count) }
                 return KeyRange(
                     lower: moved(part.lower),
-                    upper: part.upper.flatMap { $0.starts(with: place.prefix) ? moved($0) : nil } ?? whole.upper)
+                    upper: part.upper.flatMap { $0.starts(with: mapping.prefix) ? moved($0) : nil } ?? storeRange.upper)
             }
         }
         guard let followed = wanted.common(with: range) else { return [] }
-        return (places.map(\.storePrefix) + [tenants].compactMap { $0 }).reduce([followed]) { spans, start in
+        return (mappings.map(\.storePrefix) + [tenants].compactMap { $0 }).reduce([followed]) { spans, start in
             spans.flatMap { $0.without(KeyRange(prefix: start)) }
         }
     }
@@ -115,15 +115,15 @@ struct ClusterKeyMapping: Sendable {
             !registry.range(namespace: namespace, lower: span.lower, upper: span.upper, limit: 1).entries.isEmpty
         }
         return has(.default, span)
-            || registry.namespaces().flatMap(places(of:)).contains { place in
-                guard let part = span.common(with: KeyRange(prefix: place.storePrefix)) else { return false }
-                func moved(_ key: [UInt8]) -> [UInt8] { place.prefix + key.dropFirst(place.storePrefix.count) }
+            || registry.namespaces().flatMap(mappings(of:)).contains { mapping in
+                guard let part = span.common(with: KeyRange(prefix: mapping.storePrefix)) else { return false }
+                func moved(_ key: [UInt8]) -> [UInt8] { mapping.prefix + key.dropFirst(mapping.storePrefix.count) }
                 return has(
-                    place.namespace,
+                    mapping.namespace,
                     KeyRange(
                         lower: moved(part.lower),
-                        upper: part.upper.flatMap { $0.starts(with: place.storePrefix) ? moved($0) : nil }
-                            ?? KeyRange(prefix: place.prefix).upper))
+                        upper: part.upper.flatMap { $0.starts(with: mapping.storePrefix) ? moved($0) : nil }
+                            ?? KeyRange(prefix: mapping.prefix).upper))
             }
     }
 }

@@ -21,7 +21,7 @@ package enum ClusterReader {
         let end = ContinuousClock.now + timeout
         while true {
             do throws(GRPCStatus) {
-                return try await askAll(for: key, configuration)
+                return try await queryAll(for: key, configuration)
             } catch {
                 guard error.code == .unavailable, ContinuousClock.now < end,
                     (try? await Task.sleep(for: pause)) != nil
@@ -30,12 +30,12 @@ package enum ClusterReader {
         }
     }
 
-    private static func askAll(
+    private static func queryAll(
         for key: [UInt8], _ configuration: EtcdStoreConfiguration
     ) async throws(GRPCStatus) -> [UInt8]? {
         let answer = await first(
             of: configuration.endpoints.shuffled().prefix(maxMembers).map { endpoint in
-                { await ask(endpoint, for: key, configuration) }
+                { await query(endpoint, for: key, configuration) }
             })
         return try answer.get()
     }
@@ -46,7 +46,7 @@ package enum ClusterReader {
         of members: [@Sendable () async -> Result<Value, GRPCStatus>]
     ) async -> Result<Value, GRPCStatus> {
         let (answers, found) = AsyncStream.makeStream(of: Result<Value, GRPCStatus>.self)
-        let tasks = members.map { ask in Task { _ = found.yield(await ask()) } }
+        let tasks = members.map { query in Task { _ = found.yield(await query()) } }
         defer { for task in tasks { task.cancel() } }
         var last = Result<Value, GRPCStatus>.failure(GRPCStatus(.unavailable, "no etcd endpoint is configured"))
         for await answer in answers.prefix(members.count) {
@@ -56,7 +56,7 @@ package enum ClusterReader {
         return last
     }
 
-    private static func ask(
+    private static func query(
         _ endpoint: EtcdStoreConfiguration.Endpoint, for key: [UInt8], _ configuration: EtcdStoreConfiguration
     ) async -> Result<[UInt8]?, GRPCStatus> {
         var configuration = configuration

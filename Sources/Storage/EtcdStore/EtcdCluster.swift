@@ -1,5 +1,5 @@
 import FoundationEssentials
-import Settings
+package import Settings
 import TLS
 
 /// The validated connection settings for `--store etcd`.

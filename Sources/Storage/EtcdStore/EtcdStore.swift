@@ -40,8 +40,8 @@ package final class EtcdStore: Sendable {
             configuration, registry: registry, connection: connection, applied: applied, keepAlives: keepAlives,
             counters: counters, clock: clock, hasContent: { follower.currentStatus.hasContent })
         link = ProxyLink(configuration, counters: counters) {
-            let facts = follower.currentStatus
-            return facts.staleSince == nil ? facts.endpoint : nil
+            let status = follower.currentStatus
+            return status.staleSince == nil ? status.endpoint : nil
         }
         keys = ClusterKeyMapping(configuration)
         proxiesCalls = configuration.proxiesCalls
@@ -85,12 +85,12 @@ package final class EtcdStore: Sendable {
     }
 
     package var status: ExternalStoreStatus {
-        let facts = follower.currentStatus
+        let status = follower.currentStatus
         let now = clock.monotonicMilliseconds()
         return ExternalStoreStatus(
-            phase: facts.phase, endpoint: facts.endpoint, hasContent: facts.hasContent,
-            staleSeconds: facts.staleSince.map { Double(max(0, now - $0)) / 1000 }, problem: facts.problem,
-            revision: facts.position)
+            phase: status.phase, endpoint: status.endpoint, hasContent: status.hasContent,
+            staleSeconds: status.staleSince.map { Double(max(0, now - $0)) / 1000 }, problem: status.problem,
+            revision: status.position)
     }
 
     package var figures: [ExternalStoreMetric] {

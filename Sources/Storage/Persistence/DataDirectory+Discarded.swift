@@ -31,7 +31,7 @@ extension DataDirectory {
         // Left over from an attempt that failed.
         for suffix in ["", "-journal"] { FileOperations.remove(file + suffix) }
         do throws(SQLiteError) {
-            try RegistryFile.create(path: file, content: content, facts: DatabaseMetadata())
+            try RegistryFile.create(path: file, content: content, metadata: DatabaseMetadata())
         } catch {
             throw DataDirectoryError(path: file, reason: "cannot be written: \(error)", remedy: remedy)
         }

@@ -146,7 +146,7 @@ package final class DataDirectory: Sendable {
             }
             if let sound = try openIfIntact(&problem, reader) { return (sound.file, sound.reading, nil) }
             let (reading, problems) = try readDamaged()
-            return try salvage(reading, problems: Self.told(problems, first: problem))
+            return try salvage(reading, problems: Self.problemSummary(problems, first: problem))
         } catch {
             throw self.error(error)
         }
@@ -169,13 +169,13 @@ package final class DataDirectory: Sendable {
     }
 
     /// Opens the database without reading its rows. Returns nil if it is damaged.
-    func reopen(_ facts: DatabaseMetadata) throws(SQLiteError) -> RegistryFile? {
+    func reopen(_ metadata: DatabaseMetadata) throws(SQLiteError) -> RegistryFile? {
         do throws(SQLiteError) {
             let database = try SQLiteDatabase(path: file, creating: false)
             try check(database)
             // The upgrade is still pending if the server started on a full disk.
             try RegistryFile.upgrade(database)
-            return try RegistryFile(database: database, facts: facts)
+            return try RegistryFile(database: database, metadata: metadata)
         } catch {
             guard error.kind == .damaged else { throw self.error(error).outOfSpace ?? error }
             return nil
@@ -214,19 +214,19 @@ package final class DataDirectory: Sendable {
         /// A result code that SQLite never returns.
         private static let code: Int32 = -1
 
-        case notOurs
+        case foreignDatabase
         case newer
 
         var reason: String {
             switch self {
-            case .notOurs: "is an SQLite database of another program"
+            case .foreignDatabase: "is an SQLite database of another program"
             case .newer: "was written by a newer version of regdns"
             }
         }
 
         var remedy: String {
             switch self {
-            case .notOurs: "use a directory that only regdns writes to"
+            case .foreignDatabase: "use a directory that only regdns writes to"
             case .newer: "run that version or use a different directory"
             }
         }
@@ -236,7 +236,7 @@ package final class DataDirectory: Sendable {
 
     /// Returns the problems to report: those found while salvaging or, if there are none, the error from the first
     /// attempt to open the file.
-    static func told(_ problems: [String], first: String?) -> [String] {
+    static func problemSummary(_ problems: [String], first: String?) -> [String] {
         problems.isEmpty ? [first ?? "it could not be opened"] : problems
     }
 
@@ -254,7 +254,7 @@ package final class DataDirectory: Sendable {
             guard reading.problems.isEmpty else { return nil }
             // Upgrade only after a successful read, so that a damaged file is moved aside unmodified.
             try RegistryFile.upgrade(database)
-            return (try RegistryFile(database: database, facts: reading.facts), reading)
+            return (try RegistryFile(database: database, metadata: reading.metadata), reading)
         } catch {
             guard error.kind == .damaged else { throw error }
             if problem == nil { problem = "\(error)" }
@@ -265,7 +265,7 @@ package final class DataDirectory: Sendable {
     private func check(_ database: SQLiteDatabase) throws(SQLiteError) {
         let id = try database.integer("PRAGMA application_id") ?? 0
         let version = try database.integer("PRAGMA user_version") ?? 0
-        guard id == RegistryFile.applicationID else { throw Refusal.notOurs.error }
+        guard id == RegistryFile.applicationID else { throw Refusal.foreignDatabase.error }
         guard version <= RegistryFile.schemaVersion else { throw Refusal.newer.error }
     }
 
@@ -288,18 +288,18 @@ package final class DataDirectory: Sendable {
     private func salvage(
         _ reading: FileContents, problems: [String]
     ) throws(SQLiteError) -> (file: RegistryFile, reading: FileContents, damage: Damage?) {
-        try make(reading.content, reading.facts, at: newFile)
+        try make(reading.content, reading.metadata, at: newFile)
         try move(newFile, to: salvagedFile)
         let aside = unusedName(file + "-damaged-" + Self.timeText())
-        let isThere = exists(file)
+        let fileExists = exists(file)
         // Move the database before its WAL: while it still has its name, a restart must be able to read both again.
         for suffix in ["", "-wal", "-shm"] where exists(file + suffix) { try move(file + suffix, to: aside + suffix) }
         try move(salvagedFile, to: file)
         let database = try SQLiteDatabase(path: file, creating: false)
         let damage = Damage(
-            movedTo: isThere ? aside : aside + "-wal", problems: problems,
+            movedTo: fileExists ? aside : aside + "-wal", problems: problems,
             entriesRecovered: reading.content.entries.count)
-        return (try RegistryFile(database: database, facts: reading.facts), reading, damage)
+        return (try RegistryFile(database: database, metadata: reading.metadata), reading, damage)
     }
 
     /// Completes or rolls back a salvage that a crash interrupted.
@@ -317,9 +317,9 @@ package final class DataDirectory: Sendable {
         try move(salvagedFile, to: file)
     }
 
-    private func make(_ content: DurableContent, _ facts: DatabaseMetadata, at path: String) throws(SQLiteError) {
+    private func make(_ content: DurableContent, _ metadata: DatabaseMetadata, at path: String) throws(SQLiteError) {
         FileOperations.remove(path)
-        try RegistryFile.create(path: path, content: content, facts: facts)
+        try RegistryFile.create(path: path, content: content, metadata: metadata)
     }
 
     /// Renames a file and syncs the directory to make the rename durable.

@@ -14,7 +14,7 @@ package struct PersisterStatistics: Hashable, Sendable {
     /// The number of groups that could not be written.
     package var failures = 0
     /// The number of writes that waited for space in the journal.
-    package var waitsForRoom = 0
+    package var backpressureWaits = 0
     /// The size of the WAL at the last checkpoint, in bytes.
     package var logBytes = 0
     // Gauges:
@@ -33,7 +33,7 @@ extension RegistryPersister: RegistryDurability {
 
     package func waitForRoom() async throws(RegistryError) {
         guard !hasRoom else { return }
-        state.withLock { $0.counts.waitsForRoom += 1 }
+        state.withLock { $0.counts.backpressureWaits += 1 }
         while !hasRoom { try await settle() }
     }
 

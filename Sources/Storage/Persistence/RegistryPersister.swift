@@ -31,7 +31,7 @@ package final class RegistryPersister: Sendable {
         package let refused: Int
         package let damage: DataDirectory.Damage?
         /// The metadata that the file had before this start.
-        package let facts: DatabaseMetadata
+        package let metadata: DatabaseMetadata
     }
 
     /// Limits and intervals.
@@ -81,7 +81,7 @@ package final class RegistryPersister: Sendable {
         /// The WAL, opened separately for syncing.
         var log: OpenFile?
         /// The identity of the file.
-        var trace: FileStatus?
+        var fileStatus: FileStatus?
         /// A group that could not be written.
         var unwritten: DurableGroup?
         /// Whether a sync has failed. Linux may then mark pages clean that never reached the disk, so nothing written
@@ -89,7 +89,7 @@ package final class RegistryPersister: Sendable {
         var needsFullRewrite = false
         /// Whether the warning about an oversized WAL has been logged.
         var hasWarnedOfLog = false
-        var facts: DatabaseMetadata
+        var metadata: DatabaseMetadata
     }
 
     struct State {
@@ -129,17 +129,18 @@ package final class RegistryPersister: Sendable {
     ) throws(DataDirectoryError) -> (persister: RegistryPersister, start: Start) {
         let (file, reading, damage, outOfSpace) = try directory.openOrRead(for: registry.reader)
         let isSound = damage == nil && reading.problems.isEmpty
-        let isRenamed = reading.facts.node.map { $0 != registry.node } ?? false
+        let isRenamed = reading.metadata.node.map { $0 != registry.node } ?? false
         // After a crash, clients may have seen revisions that were not persisted: unchanged-value puts, and recent
         // changes that no caller waited for. All of them are within the reserved range, so skip past it.
         let refused = registry.restore(
             reading.content, history: isSound ? reading.history : nil, isRenamed: isRenamed,
-            above: directory.wasSealed && isSound ? nil : reading.facts.reserved)
+            above: directory.wasSealed && isSound ? nil : reading.metadata.reserved)
         registry.startJournal(maxCount: settings.maxJournalEntries, isWhole: isRenamed || reading.content.hasUnnumbered)
-        var facts = reading.facts
-        (facts.node, facts.layout) = (registry.node, layout)
+        var metadata = reading.metadata
+        (metadata.node, metadata.layout) = (registry.node, layout)
         // Without a trace, `reopen` salvages the file and writes the whole registry.
-        let disk = Disk(file: nil, log: nil, trace: isSound ? directory.currentFile : nil, unwritten: nil, facts: facts)
+        let disk = Disk(
+            file: nil, log: nil, fileStatus: isSound ? directory.currentFile : nil, unwritten: nil, metadata: metadata)
         let persister = RegistryPersister(registry, directory, disk, reading.notes, settings, logger)
         // The salvaged file does not contain the notes.
         if damage != nil { persister.writeAllNotes() }
@@ -147,7 +148,7 @@ package final class RegistryPersister: Sendable {
         if let outOfSpace { _ = persister.finish(0, outOfSpace, isScheduled: false) }
         let start = Start(
             entries: reading.content.entries.count - refused, tombstones: reading.content.tombstones.count,
-            refused: refused, damage: damage, facts: reading.facts)
+            refused: refused, damage: damage, metadata: reading.metadata)
         BackgroundResult.free(consume reading)
         return (persister, start)
     }
@@ -161,7 +162,7 @@ package final class RegistryPersister: Sendable {
         self.settings = settings
         self.logger = logger
         self.disk = Mutex(disk)
-        reserved = Atomic(disk.facts.reserved)
+        reserved = Atomic(disk.metadata.reserved)
         state.withLock { $0.allNotes = notes }
     }
 
@@ -178,10 +179,10 @@ package final class RegistryPersister: Sendable {
         } catch {
             return try tolerateFullDisk(error)
         }
-        let trace = directory.currentFile
+        let fileStatus = directory.currentFile
         disk.withLock { disk in
             disk.file = file
-            disk.trace = trace
+            disk.fileStatus = fileStatus
         }
     }
 
@@ -203,8 +204,10 @@ package final class RegistryPersister: Sendable {
         _ = finish(0, error, isScheduled: false)
     }
 
-    private func reserve(for revision: Int64, _ facts: inout DatabaseMetadata) {
-        if revision > facts.reserved &- settings.reservedLeft { facts.reserved = revision &+ settings.reservedAhead }
+    private func reserve(for revision: Int64, _ metadata: inout DatabaseMetadata) {
+        if revision > metadata.reserved &- settings.reservedLeft {
+            metadata.reserved = revision &+ settings.reservedAhead
+        }
     }
 
     /// The highest revision that an unchanged-value put may use while no more can be reserved. There is no limit in a
@@ -228,9 +231,9 @@ package final class RegistryPersister: Sendable {
     /// The number of entries looked up per acquisition of the store's lock.
     private static let lookupBatchSize = 256
 
-    private func entries(at places: [HistoryTable.PrunedEntry]) -> [JournalRecord] {
-        stride(from: 0, to: places.count, by: Self.lookupBatchSize).flatMap { start in
-            registry.notes(of: Array(places[start..<min(start + Self.lookupBatchSize, places.count)]))
+    private func entries(at prunedEntries: [HistoryTable.PrunedEntry]) -> [JournalRecord] {
+        stride(from: 0, to: prunedEntries.count, by: Self.lookupBatchSize).flatMap { start in
+            registry.notes(of: Array(prunedEntries[start..<min(start + Self.lookupBatchSize, prunedEntries.count)]))
         }
     }
 
@@ -284,7 +287,7 @@ package final class RegistryPersister: Sendable {
         do throws(SQLiteError) {
             if disk.file == nil { try reopen(&disk) }
             guard disk.file != nil else { return nil }
-            if disk.needsFullRewrite { try writeWhole(&disk) }
+            if disk.needsFullRewrite { try rewriteFile(&disk) }
             if let unwritten = disk.unwritten {
                 try write(unwritten, &disk)
                 disk.unwritten = nil
@@ -306,7 +309,7 @@ package final class RegistryPersister: Sendable {
     }
 
     /// Resets the WAL, rewrites the whole registry and syncs it.
-    private func writeWhole(_ disk: inout Disk) throws(SQLiteError) {
+    private func rewriteFile(_ disk: inout Disk) throws(SQLiteError) {
         // Truncate the WAL first: recovery stops at the first invalid frame, so old frames could hide the new group.
         try disk.file?.checkpointLog(truncating: true)
         registry.requestFullSnapshot()
@@ -328,19 +331,19 @@ package final class RegistryPersister: Sendable {
     }
 
     private func write(_ group: DurableGroup, _ disk: inout Disk) throws(SQLiteError) {
-        var facts = disk.facts
-        reserve(for: group.revision, &facts)
+        var metadata = disk.metadata
+        reserve(for: group.revision, &metadata)
         guard let file = disk.file else { return }
         let changes = changes(through: group.revision, after: file.history.through)
-        if let stretches = changes.last?.stretches { facts.stretches = stretches }
+        if let stretches = changes.last?.stretches { metadata.stretches = stretches }
         let notes = state.withLock { $0.notes }
-        guard file.needs(group, facts) || !changes.isEmpty || !notes.isEmpty else {
+        guard file.needs(group, metadata) || !changes.isEmpty || !notes.isEmpty else {
             return persistedPosition.store(group.position, ordering: .releasing)
         }
-        try disk.file?.write(group, facts: facts, changes: changes, notes: notes) { entries(at: $0) }
+        try disk.file?.write(group, metadata: metadata, changes: changes, notes: notes) { entries(at: $0) }
         state.withLock { state in for (key, note) in notes where state.notes[key] == note { state.notes[key] = nil } }
-        disk.facts = facts
-        reserved.store(facts.reserved, ordering: .relaxed)
+        disk.metadata = metadata
+        reserved.store(metadata.reserved, ordering: .relaxed)
         if disk.log == nil {
             guard let log = directory.openLog() else {
                 throw SQLiteError(code: 14, message: "cannot open the write-ahead log: \(OpenFile.reason)")
@@ -360,11 +363,11 @@ package final class RegistryPersister: Sendable {
     /// Reopens the database after a failure. A missing or damaged file is recreated from the registry.
     private func reopen(_ disk: inout Disk) throws(SQLiteError) {
         do throws(DataDirectoryError) {
-            try directory.relock(disk.trace)
+            try directory.relock(disk.fileStatus)
         } catch {
             throw SQLiteError(code: 14, message: "\(error)")
         }
-        var file = directory.has(disk.trace) ? try directory.reopen(disk.facts) : nil
+        var file = directory.has(disk.fileStatus) ? try directory.reopen(disk.metadata) : nil
         if file == nil {
             do throws(DataDirectoryError) {
                 let found = try directory.open()
@@ -379,19 +382,19 @@ package final class RegistryPersister: Sendable {
             disk.unwritten = nil
         }
         try file?.prepareForGroups(syncsAlways: settings.sync == .always)
-        disk.trace = directory.currentFile
+        disk.fileStatus = directory.currentFile
         disk.file = file
     }
 
     /// Records the result of a group and resumes its waiters. Returns false if other callers are still waiting.
     func finish(_ group: Int, _ error: SQLiteError?, isScheduled: Bool = true) -> Bool {
-        let (ready, isDone, news) = state.withLock { state -> ([Waiter], Bool, HealthChange?) in
-            var news: HealthChange?
+        let (ready, isDone, healthChange) = state.withLock { state -> ([Waiter], Bool, HealthChange?) in
+            var healthChange: HealthChange?
             // Update the registry under the lock, so that failures and recoveries from two threads stay in order.
             if let error {
                 if state.failure == nil {
                     registry.setPersistenceFailure(Self.refusal("\(error)"), equalPutsThrough: equalPutsThrough)
-                    news = .failed("\(error)")
+                    healthChange = .failed("\(error)")
                 }
                 state.failure = "\(error)"
                 state.lastBeforeFailure = max(state.lastBeforeFailure, group)
@@ -399,16 +402,16 @@ package final class RegistryPersister: Sendable {
             } else if state.failure != nil, group > state.lastBeforeFailure {
                 if !state.isClosing { registry.setPersistenceFailure(nil) }
                 state.failure = nil
-                news = .recovered
+                healthChange = .recovered
             }
             let ready = error == nil ? state.waiters.filter { $0.group <= group } : state.waiters
             state.waiters = error == nil ? state.waiters.filter { $0.group > group } : []
             state.hadConcurrentWriters = ready.count > 1
             let isDone = state.waiters.isEmpty
             if isDone, isScheduled { state.isScheduled = false }
-            return (ready, isDone, news)
+            return (ready, isDone, healthChange)
         }
-        logHealthChange(news)
+        logHealthChange(healthChange)
         let refusal = error.map { Self.refusal("\($0)") }
         for waiter in ready { waiter.done(refusal) }
         return isDone
@@ -419,8 +422,8 @@ package final class RegistryPersister: Sendable {
         case recovered
     }
 
-    private func logHealthChange(_ news: HealthChange?) {
-        switch news {
+    private func logHealthChange(_ healthChange: HealthChange?) {
+        switch healthChange {
         case .failed(let reason):
             logger.error(
                 "cannot write to the data directory; refusing writes until it recovers, still serving reads",
@@ -443,7 +446,7 @@ package final class RegistryPersister: Sendable {
     /// Enters the failed state if `registry.db` was deleted or replaced.
     func checkFile() {
         // Check under the lock, because a slow group in progress may reopen a file that has reappeared.
-        let isSame = disk.withLock { $0.file == nil || directory.has($0.trace) }
+        let isSame = disk.withLock { $0.file == nil || directory.has($0.fileStatus) }
         if !isSame { fail(SQLiteError(code: 14, message: "registry.db was deleted or replaced")) }
     }
 
@@ -479,8 +482,8 @@ package final class RegistryPersister: Sendable {
         for waiter in late { waiter.done(Self.stopping) }
         // Wait for any group that started meanwhile, which would otherwise reopen the closed file.
         writing.sync {}
-        let isWhole = disk.withLock { disk -> Bool in
-            let isWhole = disk.unwritten == nil && disk.file?.history.through == registry.revision && isSettled
+        let isComplete = disk.withLock { disk -> Bool in
+            let isComplete = disk.unwritten == nil && disk.file?.history.through == registry.revision && isSettled
             do throws(SQLiteError) {
                 try disk.file?.checkpointLog(truncating: true)
             } catch {
@@ -488,8 +491,8 @@ package final class RegistryPersister: Sendable {
             }
             disk.file = nil
             disk.log = nil
-            return isWhole
+            return isComplete
         }
-        if isWhole { directory.seal() }
+        if isComplete { directory.seal() }
     }
 }

@@ -1,7 +1,7 @@
 import FoundationEssentials
-import RESP
+package import RESP
 import RegistryStore
-import Settings
+package import Settings
 import TLS
 
 /// The validated connection settings for `--store redis`.
@@ -154,15 +154,15 @@ package struct RedisServers: Sendable {
     private static func sentinelCredentials(
         _ values: SettingValues, usesSentinel: Bool
     ) throws(UserError) -> RESPConfiguration.Credentials? {
-        guard let given = StoreSettings.sentinel.first(where: { values.entry($0.name) != nil }) else { return nil }
+        guard let setting = StoreSettings.sentinel.first(where: { values.entry($0.name) != nil }) else { return nil }
         guard usesSentinel else {
             throw UserError(
-                what: values.location(of: given.name), why: "the store address does not name a Sentinel",
+                what: values.location(of: setting.name), why: "the store address does not name a Sentinel",
                 remedy: "use --store-address redis+sentinel://HOST:26379/MASTER, or remove this setting")
         }
         guard let password = try values.storePassword(StoreSettings.sentinelPasswordFile) else {
             throw UserError(
-                what: values.location(of: given.name), why: "the Sentinel user has no password",
+                what: values.location(of: setting.name), why: "the Sentinel user has no password",
                 remedy: "add --store-sentinel-password-file")
         }
         return .init(user: values.value(StoreSettings.sentinelUser), password: password)

@@ -37,11 +37,11 @@ package final class RedisStore: Sendable {
     // MARK: Status
 
     package var status: ExternalStoreStatus {
-        let facts = follower.currentStatus
+        let status = follower.currentStatus
         let now = clock.monotonicMilliseconds()
         return ExternalStoreStatus(
-            phase: facts.phase, endpoint: client.server, hasContent: facts.hasContent,
-            staleSeconds: facts.staleSince.map { Double(max(0, now - $0)) / 1000 }, problem: facts.problem,
+            phase: status.phase, endpoint: client.server, hasContent: status.hasContent,
+            staleSeconds: status.staleSince.map { Double(max(0, now - $0)) / 1000 }, problem: status.problem,
             revision: registry.revision)
     }
 

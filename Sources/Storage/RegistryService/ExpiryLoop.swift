@@ -1,21 +1,31 @@
-import EtcdAPI
-import RegistryStore
+package import EtcdAPI
+package import RegistryStore
+import ServerRuntime
 import ServiceLifecycle
 
 /// Expires leases and etcd directories five times a second.
 ///
 /// The interval is no shorter because each tick wakes three threads, which is most of an idle server's CPU use.
-struct ExpiryLoop: Service, ServerPart {
+package struct ExpiryLoop: Service, ServerPart {
     /// Nil in a cluster, where each lease is expired by its owner node.
-    let registry: Registry?
-    let directories: EtcdTenants
+    package let registry: Registry?
+    package let directories: EtcdTenants
     /// The writer of the external store, if there is one.
-    let writer: (any RegistryWriter)?
-    var clock = RegistryClock.system
-    static let pause: Duration = .milliseconds(200)
+    package let writer: (any RegistryWriter)?
+    package let clock: RegistryClock
+    package static let pause: Duration = .milliseconds(200)
     static let pauseAfterFailure: Duration = .seconds(1)
 
-    func run() async throws {
+    package init(
+        registry: Registry?, directories: EtcdTenants, writer: (any RegistryWriter)?, clock: RegistryClock = .system
+    ) {
+        self.registry = registry
+        self.directories = directories
+        self.writer = writer
+        self.clock = clock
+    }
+
+    package func run() async throws {
         await cancelWhenGracefulShutdown {
             await withDiscardingTaskGroup { group in
                 group.addTask { await self.expire() }
@@ -25,10 +35,10 @@ struct ExpiryLoop: Service, ServerPart {
     }
 
     private func expire() async {
-        var watch = PauseMonitor()
+        var monitor = PauseMonitor()
         while (try? await Task.sleep(for: Self.pause)) != nil {
             // Expire large numbers of entries in batches, and yield in between.
-            while !step(&watch), !Task.isCancelled { await Task.yield() }
+            while !step(&monitor), !Task.isCancelled { await Task.yield() }
         }
     }
 
@@ -36,15 +46,15 @@ struct ExpiryLoop: Service, ServerPart {
     /// clients have time to renew.
     ///
     /// - Returns: Whether everything that was due has been expired.
-    func step(_ watch: inout PauseMonitor) -> Bool {
+    package func step(_ monitor: inout PauseMonitor) -> Bool {
         let now = clock.now
-        if let pause = watch.look(now: now.monotonic) {
+        if let pause = monitor.look(now: now.monotonic) {
             registry?.extendLeases(afterPause: pause)
             directories.extendDirectories(afterPause: pause)
         }
-        let ended = registry?.expireDue(at: now)?.changes.count ?? 0
-        let hasEndedDirectories = directories.expireDirectories(at: now.monotonic)
-        return hasEndedDirectories && ended < (registry?.limits.expiriesPerCall ?? .max)
+        let expired = registry?.expireDue(at: now)?.changes.count ?? 0
+        let hasExpiredDirectories = directories.expireDirectories(at: now.monotonic)
+        return hasExpiredDirectories && expired < (registry?.limits.expiriesPerCall ?? .max)
     }
 
     private func expireDirectories(through writer: any RegistryWriter) async {

@@ -1,13 +1,15 @@
-import DNSServer
-import HTTPAdmin
-import HTTPServer
-import Logging
-import RegistryStore
+package import DNSServer
+package import EtcdAPI
+package import Logging
+package import Metrics
+package import RegistryStore
+package import ServerRuntime
 import ServiceLifecycle
+import Settings
 
 /// Runs the connection to the external store (etcd or Redis) that this node mirrors, and reports its status.
-struct ExternalStoreService: Service, ServerPart {
-    let connection: StoreConnection
+package struct ExternalStoreService: Service, ServerPart {
+    package let connection: StoreConnection
     /// The name of the store, used in the help text of metrics.
     private let noun: String
     private let view: DNSView
@@ -15,7 +17,7 @@ struct ExternalStoreService: Service, ServerPart {
     /// The key of the shared settings, if they could not be read at startup, and the mirror in which they will appear.
     private let unreadSettings: (key: [UInt8], copy: Registry)?
 
-    init(
+    package init(
         _ connection: StoreConnection, noun: String, view: DNSView, logger: Logger,
         unreadSettings: (key: [UInt8], copy: Registry)? = nil
     ) {
@@ -27,9 +29,12 @@ struct ExternalStoreService: Service, ServerPart {
         view.setHasContent(false)
     }
 
-    var store: any ExternalStore { connection.store }
+    package var store: any ExternalStore { connection.store }
 
-    func run() async throws {
+    /// Access to the store on behalf of etcd clients, or nil unless the store is etcd.
+    package var etcdAccess: EtcdClientAccess? { connection.etcd }
+
+    package func run() async throws {
         await cancelWhenGracefulShutdown {
             await withDiscardingTaskGroup { group in
                 group.addTask { await store.run() }
@@ -49,7 +54,7 @@ struct ExternalStoreService: Service, ServerPart {
 
     /// Like `waitUntilReady`, but gives up before a resolver would time out. External names must resolve even if the
     /// store is unreachable at startup.
-    func waitBrieflyUntilReady() async {
+    package func waitBrieflyUntilReady() async {
         await withTaskGroup(of: Void.self) { group in
             group.addTask { await waitUntilReady() }
             group.addTask { try? await Task.sleep(for: .seconds(2)) }
@@ -59,16 +64,16 @@ struct ExternalStoreService: Service, ServerPart {
     }
 
     /// The node is not ready until it has loaded the store. After that, it serves cached data during outages.
-    var notReady: String? {
+    package var notReady: String? {
         let status = store.status
         if status.hasContent { return nil }
         return "store: not loaded yet from \(status.endpoint)" + (status.problem.map { ": \($0)" } ?? "")
     }
 
     /// Reloads the TLS files for future connections.
-    func reload() async { connection.tls?.reload(logger) }
+    package func reload() async { connection.tls?.reload(logger) }
 
-    var degradations: [Degradation] {
+    package var degradations: [Degradation] {
         var list: [Degradation] = []
         let status = store.status
         if status.hasContent, let seconds = status.staleSeconds {
@@ -80,7 +85,7 @@ struct ExternalStoreService: Service, ServerPart {
         return list
     }
 
-    func metrics() -> [MetricFamily] {
+    package func metrics() -> [MetricFamily] {
         let status = store.status
         return [
             MetricFamily(

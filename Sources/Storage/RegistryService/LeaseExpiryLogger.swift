@@ -34,7 +34,7 @@ final class LeaseExpiryLogger: RegistryObserver {
     }
 
     /// Logs the expiries since the last call.
-    func tell(_ logger: Logger) {
+    func log(_ logger: Logger) {
         let ended = state.withLock { state in
             defer { state = State() }
             return state

@@ -1,34 +1,39 @@
-import DNSServer
-import DNSWire
+package import DNSWire
 import HTTPAdmin
-import HTTPServer
-import Logging
-import RegistryStore
+package import Logging
+package import Metrics
+package import RegistryStore
+package import ServerRuntime
 import ServiceLifecycle
 
 /// Reports the registry's status and metrics, and logs skipped values and expired instances once a second.
-struct RegistryReport: Service, ServerPart {
+package struct RegistryReport: Service, ServerPart {
     private let registry: Registry
-    private let settings: ServeSettings
-    private let ends = LeaseExpiryLogger()
+    private let store: String
+    private let domains: [String]
+    private let expiries = LeaseExpiryLogger()
     private let logger: Logger
 
     /// The maximum number of skipped values logged individually per second. The rest are logged as a count.
     static let maxLoggedValuesPerSecond = 10
 
-    init(_ registry: Registry, _ settings: ServeSettings, logger: Logger) {
+    /// - Parameters:
+    ///   - store: The name of the store, for the status.
+    ///   - domains: The domains of the default namespace, for the status.
+    package init(_ registry: Registry, store: String, domains: [OwnerName], logger: Logger) {
         self.registry = registry
-        self.settings = settings
+        self.store = store
+        self.domains = domains.map(\.textWithoutFinalDot)
         self.logger = logger
-        registry.addObserver(ends)
+        registry.addObserver(expiries)
     }
 
-    func run() async throws {
+    package func run() async throws {
         await cancelWhenGracefulShutdown {
-            var told = LoggedValues()
+            var logged = LoggedValues()
             while (try? await Task.sleep(for: .seconds(1))) != nil {
-                logSkippedValues(&told)
-                ends.tell(logger)
+                logSkippedValues(&logged)
+                expiries.log(logger)
             }
         }
     }
@@ -40,12 +45,12 @@ struct RegistryReport: Service, ServerPart {
     }
 
     /// Logs each newly skipped value once.
-    private func logSkippedValues(_ told: inout LoggedValues) {
+    private func logSkippedValues(_ logged: inout LoggedValues) {
         let total = registry.counts().skippedValuesTotal
-        guard total > told.total else { return }
-        told.total = total
+        guard total > logged.total else { return }
+        logged.total = total
         let current = registry.skippedValues()
-        let new = current.filter { !told.values.contains($0) }
+        let new = current.filter { !logged.values.contains($0) }
         for value in new.prefix(Self.maxLoggedValuesPerSecond) {
             logger.warning(
                 "skipping a stored value that is not a valid service record",
@@ -57,20 +62,19 @@ struct RegistryReport: Service, ServerPart {
                 "skipping more invalid stored values; GET /api/v1/skipped lists them",
                 metadata: ["count": "\(new.count - Self.maxLoggedValuesPerSecond)"])
         }
-        told.values = Set(current)
+        logged.values = Set(current)
     }
 
     /// `domain` is the first domain, which is the only field that clients of the first release read.
-    var statusFields: [StatusField] {
-        let domains = settings.tenants.own.domains.map(\.textWithoutFinalDot)
+    package var statusFields: [StatusField] {
         let all = domains.count > 1 ? [(name: "domains", value: domains.joined(separator: ","))] : []
         return [
-            (name: "store", value: settings.store.account.name),
-            (name: "domain", value: settings.domain.textWithoutFinalDot),
+            (name: "store", value: store),
+            (name: "domain", value: domains.first ?? ""),
         ] + all
     }
 
-    var degradations: [Degradation] {
+    package var degradations: [Degradation] {
         let skipped = registry.counts().skippedValues
         guard skipped > 0 else { return [] }
         return [
@@ -80,5 +84,5 @@ struct RegistryReport: Service, ServerPart {
         ]
     }
 
-    func metrics() -> [MetricFamily] { RegistryMetrics.provider(registry)() }
+    package func metrics() -> [MetricFamily] { RegistryMetrics.provider(registry)() }
 }

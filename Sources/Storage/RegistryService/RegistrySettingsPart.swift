@@ -1,29 +1,29 @@
+package import APISupport
 import HTTPServer
-import RegistryStore
+package import RegistryStore
+package import ServerRuntime
+package import Settings
 
 /// Applies reloaded settings for lease durations and namespace capacity.
-struct RegistrySettingsPart: ServerPart {
-    let registry: Registry
-    let leases: LeasePolicy
+package struct RegistrySettingsPart: ServerPart {
+    private let registry: Registry
+    private let leases: LeasePolicy
 
-    func prepare(_ change: SettingChange) -> SettingChange.Step? {
+    package init(registry: Registry, leases: LeasePolicy) {
+        self.registry = registry
+        self.leases = leases
+    }
+
+    package func prepare(_ change: SettingChange) throws(UserError) -> SettingChange.Step? {
         guard
             change.concerns(
                 RegistrySettings.leaseDefault.spec, RegistrySettings.leaseMin.spec, RegistrySettings.leaseMax.spec,
                 RegistrySettings.namespaceCapacity.spec)
         else { return nil }
+        let configuration = try RegistryConfiguration(change.values)
         return { [registry, leases] in
-            leases.use(change.settings.leaseBounds)
-            registry.setNamespaceCapacity(change.settings.namespaceCapacity)
+            leases.use(configuration.leaseBounds)
+            registry.setNamespaceCapacity(configuration.namespaceCapacity)
         }
-    }
-}
-
-extension ServeSettings {
-    /// The default, minimum and maximum lease of instances registered through the HTTP APIs.
-    var leaseBounds: LeasePolicy.Bounds {
-        LeasePolicy.Bounds(
-            usual: leaseDefault.wholeMilliseconds, shortest: leaseMin.wholeMilliseconds,
-            longest: leaseMax.wholeMilliseconds)
     }
 }

@@ -1,5 +1,5 @@
-import EtcdStore
-import RedisStore
+package import EtcdStore
+package import RedisStore
 package import Settings
 
 /// The store that is the source of truth for the registry.

@@ -1,5 +1,13 @@
 import ArgumentParser
-import FoundationEssentials
+import Basics
+import CLI
+import Catalogs
+import ClusterNode
+import DNSForwarder
+import DNSZones
+import ServerRuntime
+import Settings
+import Telemetry
 
 /// `regdns check-config`: loads the configuration as `serve` would and prints each setting's value and origin.
 struct CheckConfigCommand: AsyncParsableCommand {
@@ -27,12 +35,12 @@ struct CheckConfigCommand: AsyncParsableCommand {
     func run() async throws {
         if template { return StandardStreams.print(SettingTemplate.text(.server)) }
         let (values, settings) = try await ServeSettings.load(options)
-        let complaints = try Self.checkFiles(settings, values)
+        let fileWarnings = try Self.checkFiles(settings, values)
         let notes = try await settings.gossip?.keys.fingerprints() ?? [:]
         let rows = SettingTable.server.all.map { spec -> SettingReport.Row in
             SettingReport.row(spec, entry: values.entry(spec.name), node: settings.node, note: notes[spec.name])
         }
-        for warning in settings.warnings + complaints {
+        for warning in settings.warnings + fileWarnings {
             StandardStreams.printError(PlainText.oneLine("regdns: warning: \(warning)"))
         }
         if let key = settings.unreadSettings {
@@ -50,31 +58,8 @@ struct CheckConfigCommand: AsyncParsableCommand {
     /// Secrets, certificates, users and kubeconfig files have already been read as part of the settings.
     private static func checkFiles(_ settings: ServeSettings, _ values: SettingValues) throws(UserError) -> [String] {
         var warnings = try ZoneFiles.check(settings.zones).map(\.line)
-        if let path = settings.catalogFiles {
-            warnings += try CatalogDirectory.check(path, checks: CatalogFileWarnings(settings))
-        }
-        if let ssdp = settings.ssdp { _ = try SSDPURNList(file: ssdp.urns, registry: nil) }
-        let upstreamWarnings = try UpstreamProvider.check(settings)
-        // The machine's own resolv.conf is not part of the configuration that is being checked.
-        if values.entry(ForwardSettings.forward.spec.name) != nil { warnings += upstreamWarnings }
-        if settings.queryLog != nil, let path = settings.queryLogFile {
-            warnings += outputWarnings(path, values.place(OperationSettings.queryLogFile.spec.name))
-        }
-        if case .file(let path) = settings.dnstap {
-            warnings += outputWarnings(path, values.place(OperationSettings.dnstap.spec.name))
-        }
-        return warnings
-    }
-
-    /// Returns a warning if the output file at `path` is not writable.
-    ///
-    /// This is not an error, because the service may run as another user, and systemd creates its log directory at
-    /// startup.
-    private static func outputWarnings(_ path: String, _ place: String) -> [String] {
-        let files = FileManager.default
-        let directory = URL(filePath: path).deletingLastPathComponent().path(percentEncoded: false)
-        guard !files.isWritableFile(atPath: files.fileExists(atPath: path) ? path : directory) else { return [] }
-        let why = files.fileExists(atPath: directory) ? "this user cannot write it" : "its directory does not exist"
-        return ["\(place) \(path): \(why), so 'regdns serve' would fail to start"]
+        warnings += try settings.discovery.check()
+        warnings += try settings.forwarding.checkFiles()
+        return warnings + settings.telemetry.checkFiles(values)
     }
 }

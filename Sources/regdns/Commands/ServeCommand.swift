@@ -1,8 +1,13 @@
 import ArgumentParser
+import CLI
+import RegistryService
+import ServerRuntime
+import Settings
+import Telemetry
 import UnixSignals
 
 /// `regdns serve`: runs the server.
-struct ServeCommand: AsyncParsableCommand {
+struct ServeCommand: AsyncParsableCommand, CustomReflectable {
     static let examples = (
         standalone: "regdns serve --domain home.arpa --data-dir ./data --forward 9.9.9.9",
         cluster: "regdns serve --gossip 10.0.0.2:7946 --join 10.0.0.1:7946 --data-dir ./data"
@@ -13,7 +18,13 @@ struct ServeCommand: AsyncParsableCommand {
         abstract: "Run the service registry and its DNS server.",
         discussion: CommandHelp.discussion(SettingsHelp.precedence, examples: examples.standalone, examples.cluster))
 
-    @OptionGroup var options: SettingOptions
+    let options: SettingOptions
+
+    // The command presents the options as its own instead of nesting them in an `@OptionGroup`. Debug builds of
+    // ArgumentParser validate each level of nesting several times, which would slow down every test that starts a server.
+    init() { options = SettingOptions() }
+    init(from decoder: any Decoder) throws { options = try SettingOptions(from: decoder) }
+    var customMirror: Mirror { Mirror(reflecting: options) }
 
     func run() async throws {
         ProcessLimits.exitOnStopSignals()
@@ -24,13 +35,13 @@ struct ServeCommand: AsyncParsableCommand {
         ProcessLimits.raiseOpenFiles()
         ProcessLimits.ignoreBrokenPipes()
         let logs = LogFactory(
-            format: settings.logFormat, level: settings.logLevel,
+            format: settings.runtime.logFormat, level: settings.runtime.logLevel,
             metadataProvider: settings.traces == nil ? nil : .traceIDs)
         logs.bootstrap()
-        let isAlone = options.file == nil && !settings.store.account.isExternal
+        let hasFixedSettings = options.file == nil && !settings.store.kind.isExternal
         let composition = Composition(loaded, logs: logs, hangups: hangups, manager: manager) {
             [options] () async throws(UserError) in
-            isAlone ? nil : try await ServeSettings.load(options, manager)
+            hasFixedSettings ? nil : try await ServeSettings.load(options, manager)
         }
         try await composition.run()
     }

@@ -1,4 +1,12 @@
+import APISupport
+import AccessControl
 import ArgumentParser
+import DNSForwarder
+import DNSServer
+import EtcdAPI
+import Persistence
+import ServerRuntime
+import Settings
 
 /// Help text for `serve` and `check-config`, the commands that take every setting.
 enum SettingsHelp {
@@ -29,13 +37,13 @@ enum SettingsHelp {
 
         COMMON OPTIONS:
           --config <FILE>       Read settings from a YAML file.
-          --dns <IP:PORT>       DNS listen address. \(shownDefault(ListenerSettings.dns.spec))
-          --http <IP:PORT>      HTTP API and dashboard. \(shownDefault(ListenerSettings.http.spec))
-          --etcd <IP:PORT>      etcd API, or off. \(shownDefault(ListenerSettings.etcd.spec))
+          --dns <IP:PORT>       DNS listen address. \(shownDefault(DNSSettings.listen.spec))
+          --http <IP:PORT>      HTTP API and dashboard. \(shownDefault(HTTPSettings.http.spec))
+          --etcd <IP:PORT>      etcd API, or off. \(shownDefault(EtcdSettings.etcd.spec))
           --domain <NAME>       DNS domain for services. \(shownDefault(DNSSettings.domain.spec))
           --forward <IP:PORT>   Upstream servers, or off. \(shownDefault(ForwardSettings.forward.spec))
           --zones <DIR>         Serve the zone files in this directory.
-          --data-dir <DIR>      Persist the registry here. \(shownDefault(StoreSettings.dataDirectory.spec))
+          --data-dir <DIR>      Persist the registry here. \(shownDefault(PersistenceSettings.dataDirectory.spec))
           --auth <MODE>         Authentication: none, trusted or jwt. \(shownDefault(AccessSettings.auth.spec))
           --gossip <IP:PORT>    Enable clustering on this address.
           --join <HOST:PORT>    Join the cluster through this member.

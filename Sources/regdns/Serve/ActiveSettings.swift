@@ -1,6 +1,8 @@
 import DNSServer
 import HTTPAdmin
 import Logging
+import ServerRuntime
+import Settings
 import Synchronization
 
 /// The settings that the server currently runs with.
@@ -8,10 +10,10 @@ import Synchronization
 /// On SIGHUP they are read again. Changes to reloadable settings are applied together or not at all, and the others are
 /// reported as requiring a restart.
 final class ActiveSettings: ServerPart {
-    typealias Settings = (values: SettingValues, settings: ServeSettings)
+    typealias Loaded = (values: SettingValues, settings: ServeSettings)
 
     private struct State {
-        var now: Settings
+        var now: Loaded
         /// The names of the changed settings that require a restart.
         var waiting: [String] = []
         /// The error that prevented the last reload.
@@ -21,14 +23,14 @@ final class ActiveSettings: ServerPart {
     private let parts: ServerParts
     private let logs: LogFactory
     private let logger: Logger
-    private let read: @Sendable () async throws(UserError) -> Settings?
+    private let read: @Sendable () async throws(UserError) -> Loaded?
     private let state: Mutex<State>
 
     /// - Parameter read: Reads all settings as at startup, with the same flags and variables. It returns nil if those
     ///   are the only sources, so that nothing can have changed.
     init(
-        _ settings: Settings, parts: ServerParts, logs: LogFactory, logger: Logger,
-        read: @escaping @Sendable () async throws(UserError) -> Settings?
+        _ settings: Loaded, parts: ServerParts, logs: LogFactory, logger: Logger,
+        read: @escaping @Sendable () async throws(UserError) -> Loaded?
     ) {
         self.parts = parts
         self.logs = logs
@@ -57,12 +59,12 @@ final class ActiveSettings: ServerPart {
         }
     }
 
-    private func change(to new: Settings) throws(UserError) {
+    private func change(to new: Loaded) throws(UserError) {
         let old = state.withLock { $0.now }
         let changed = SettingTable.server.all.filter {
             new.values.entry($0.name)?.text != old.values.entry($0.name)?.text
         }
-        let (ready, waiting) = Self.sort(changed, old.settings, new.settings)
+        let (ready, waiting) = Self.partition(changed, old.settings, new.settings)
         var values = new.values
         for spec in waiting { values.replace(spec.name, by: old.values.entry(spec.name)) }
         var settings = new.settings
@@ -70,7 +72,7 @@ final class ActiveSettings: ServerPart {
             settings = try ServeSettings(values, hostName: ProcessEnvironment.hostName)
             settings.sockets = new.settings.sockets
         }
-        let change = SettingChange(settings, names: Set(ready.map(\.name)))
+        let change = SettingChange(values, names: Set(ready.map(\.name)))
         if !ready.isEmpty { try parts.apply(change) }
         state.withLock { state in
             state.now = (values, settings)
@@ -85,13 +87,13 @@ final class ActiveSettings: ServerPart {
     }
 
     /// Splits changed settings into those that can be applied now and those that require a restart.
-    private static func sort(
+    private static func partition(
         _ changed: [SettingSpec], _ old: ServeSettings, _ new: ServeSettings
     ) -> (ready: [SettingSpec], waiting: [SettingSpec]) {
         // Adding or removing a namespace's client restriction changes which names exist, so it requires a restart.
-        let isOfSameShape = old.tenants.hasClientRestrictions == new.tenants.hasClientRestrictions
+        let isOfSameShape = old.dns.tenants.hasClientRestrictions == new.dns.tenants.hasClientRestrictions
         func isReady(_ spec: SettingSpec) -> Bool {
-            spec.isReloadable && (isOfSameShape || spec.name != RegistrySettings.namespaceClients.spec.name)
+            spec.isReloadable && (isOfSameShape || spec.name != DNSSettings.namespaceClients.spec.name)
         }
         return (changed.filter(isReady), changed.filter { !isReady($0) })
     }
@@ -115,7 +117,9 @@ final class ActiveSettings: ServerPart {
 
     func prepare(_ change: SettingChange) -> SettingChange.Step? {
         guard change.concerns(RuntimeSettings.logLevel.spec, RuntimeSettings.logFormat.spec) else { return nil }
-        return { [logs] in logs.use(format: change.settings.logFormat, level: change.settings.logLevel) }
+        let format = change.values.value(RuntimeSettings.logFormat) ?? .text
+        let level = change.values.value(RuntimeSettings.logLevel) ?? .info
+        return { [logs] in logs.use(format: format, level: level) }
     }
 
     var degradations: [Degradation] {
@@ -132,5 +136,5 @@ final class ActiveSettings: ServerPart {
 
 extension TenantSettings {
     /// For each namespace served over DNS, whether only certain clients may query it.
-    var hasClientRestrictions: [Bool] { ([own] + others).map { !$0.clients.isEmpty } }
+    var hasClientRestrictions: [Bool] { all.map { !$0.clients.isEmpty } }
 }

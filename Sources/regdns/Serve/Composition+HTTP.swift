@@ -1,5 +1,8 @@
 import APISupport
+import AccessControl
 import Basics
+import Catalogs
+import ClusterNode
 import ConsulAPI
 import DNSServer
 import Dashboard
@@ -8,6 +11,8 @@ import EurekaAPI
 import HTTPAdmin
 import HTTPServer
 import RegistryStore
+import ServerRuntime
+import Transfer
 
 /// Builds the HTTP listener and its APIs.
 extension Composition {
@@ -17,14 +22,15 @@ extension Composition {
     func makeHTTP(
         _ registry: Registry, writer: any RegistryWriter, _ dns: DNSServerService, _ etcd: EtcdTenants,
         _ gossip: GossipService?, _ access: AccessControl, _ consul: ConsulPart,
-        _ catalogs: CatalogsPart?, _ rate: QueryRate, _ revisions: RevisionSampler, _ guards: ListenerGuards,
+        _ discovery: CatalogsPart?, _ rate: QueryRate, _ revisions: RevisionSampler, _ guards: ListenerGuards,
         whenListening: @escaping @Sendable ([String]) -> Void
     ) -> HTTPPart {
         let (counters, activeSettings) = (httpCounters, activeSettings)
+        var providers = parts.providers { activeSettings.warnings }
+        providers.catalogs = { discovery?.sourceStatuses ?? [] }
         let operations = OperationsAPI(
             registry: registry, build: .init(version: BuildInfo.version, compiler: BuildInfo.compiler),
-            providers: parts.providers { activeSettings.warnings }, clock: clock)
-        let control = gossip.map { GossipControl(service: $0, data: $0.replicationPart) } as (any ClusterControl)?
+            providers: providers, clock: clock)
         var routes = RouteTable<APISupport.Operation>()
         makeAmalgam8(registry, writer, dns.view, counters).addRoutes(to: &routes)
         DefinitionsAPI(registry: registry, writer: writer).addRoutes(to: &routes)
@@ -35,19 +41,22 @@ extension Composition {
         var consulRoutes = RouteTable<APISupport.Operation>()
         consul.api.addRoutes(to: &consulRoutes)
         for (method, pattern, operation) in consulRoutes.routes {
-            routes.add(method, pattern, catalogs?.interceptingHeartbeats(operation, at: pattern) ?? operation)
+            routes.add(method, pattern, discovery?.intercepting(operation, at: pattern) ?? operation)
         }
         let transfer = TransferAPI(
-            registry: registry, writer: writer, wide: etcd.own.wide, consul: consul.api, leases: leases, clock: clock)
+            registry: registry, writer: writer, fullKeyspace: etcd.defaultHandler.fullKeyspace, consul: consul.api,
+            leases: leases, clock: clock)
         transfer.addRoutes(to: &routes)
         BackupAPI(transfer: transfer, isOpen: settings.access.isOpen).addRoutes(to: &routes)
         operations.addRoutes(to: &routes)
         LookupAPI(explain: ExplainedLookup(dns: dns).document).addRoutes(to: &routes)
         OpenAPIHandler().addRoutes(to: &routes)
-        catalogs?.addRoutes(to: &routes)
-        ClusterAPI(control: control ?? NoCluster(), counters: counters).addRoutes(to: &routes)
+        discovery?.addRoutes(to: &routes)
+        ClusterAPI(control: gossip?.control ?? NoCluster(), counters: counters).addRoutes(to: &routes)
         etcd.addRoutes(to: &routes, requiresTokens: !settings.access.isOpen)
-        makeDashboard(registry, dns.view, rate, revisions, etcd.own.wide, over: routes).addRoutes(to: &routes)
+        makeDashboard(
+            registry, dns.view, rate, revisions, etcd.defaultHandler.fullKeyspace, statusEditors: [eureka], over: routes
+        ).addRoutes(to: &routes)
         var rules = access.rules
         rules.initialLoad = guards.initialLoad
         let router = Router(
@@ -55,19 +64,20 @@ extension Composition {
             rules: rules, counters: counters, warnings: WarningLimiter(now: clock.monotonicMilliseconds),
             tracer: traces, logger: logs.logger("http"))
         return HTTPPart(
-            addresses: settings.sockets.addresses(settings.http, .http), router: router,
-            browserGuard: guards.browserGuard, counters: counters, hangReport: operations.hangReport, tls: settings.tls,
-            listeners: listeners,
-            logger: logs.loggerForEventLoops("http"), whenListening: whenListening)
+            settings.http, context: context, router: router, guards: guards, counters: counters,
+            hangReport: operations.hangReport,
+            bodyBytesByPath: [
+                TransferAPI.importPath: TransferAPI.importBodyLimit, BackupAPI.restorePath: BackupAPI.restoreBodyLimit,
+            ], whenListening: whenListening)
     }
 
     private func makeAmalgam8(
         _ registry: Registry, _ writer: any RegistryWriter, _ view: DNSView, _ counters: HTTPCounters
     ) -> Amalgam8API {
-        let answering = ServedNames(view)
+        let served = ServedNames(view)
         let names = DNSNames(
-            hasDomain: { answering.isServed($0) }, ofEntry: { answering.of($0) },
-            ofService: { answering.of(service: $0, in: $1) })
+            hasDomain: { served.isServed($0) }, ofEntry: { served.of($0) },
+            ofService: { served.of(service: $0, in: $1) })
         return Amalgam8API(
             registry: registry, writer: writer, leases: leases,
             feed: EventFeed(registry: registry, counters: counters, names: names), names: names)
@@ -76,18 +86,19 @@ extension Composition {
     /// - Parameter routes: The API routes, which the dashboard calls in-process.
     private func makeDashboard(
         _ registry: Registry, _ view: DNSView, _ rate: QueryRate, _ revisions: RevisionSampler,
-        _ wide: FullKeyspace?, over routes: RouteTable<APISupport.Operation>
+        _ fullKeyspace: FullKeyspace?, statusEditors: [any InstanceStatusEditor],
+        over routes: RouteTable<APISupport.Operation>
     ) -> DashboardAPI {
-        let answering = ServedNames(view)
+        let served = ServedNames(view)
         return DashboardAPI(
-            registry: registry, api: InternalDispatcher(routes),
+            registry: registry, api: InternalDispatcher(routes), statusEditors: statusEditors,
             dialect: DashboardDialect(requiresTokens: !settings.access.isOpen),
-            serviceNames: { answering.of(service: $0, in: $1) }, times: revisions.times,
-            traffic: { rate.history },
-            externalKeys: { () async throws(APIError) -> Registry? in try await wide?.store().registry })
+            serviceNames: { served.of(service: $0, in: $1) }, times: revisions.times,
+            traffic: {
+                rate.history.map {
+                    TrafficSample(questions: $0.queriesPerSecond, median: $0.medianLatency, slowest: $0.p99Latency)
+                }
+            },
+            externalKeys: { () async throws(APIError) -> Registry? in try await fullKeyspace?.store().registry })
     }
-}
-
-extension SocketEndpoint {
-    var listenAddress: ListenAddress { ListenAddress(host: host, port: port) }
 }

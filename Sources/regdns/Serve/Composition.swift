@@ -1,11 +1,23 @@
 import APISupport
+import AccessControl
+import Catalogs
+import ClusterNode
+import DNSForwarder
 import DNSServer
+import DNSZones
+import Dashboard
+import EtcdAPI
+import HTTPAdmin
 import HTTPServer
 import Logging
 import NIOCore
 import NIOPosix
 import Persistence
+import RegistryService
 import RegistryStore
+import ServerRuntime
+import Settings
+import Telemetry
 import UnixSignals
 
 /// The composition root: builds all server components from the settings, wires them together and runs them until

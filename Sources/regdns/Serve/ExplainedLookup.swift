@@ -1,3 +1,4 @@
+import CLI
 import DNSServer
 import DNSWire
 import HTTPAdmin

@@ -1,4 +1,13 @@
+import ClusterNode
+import DNSForwarder
+import DNSServer
+import DNSZones
+import EtcdAPI
+import HTTPAdmin
+import Persistence
+import RegistryService
 import ServerRuntime
+import Telemetry
 
 extension OutputOrder {
     static let statusFields = OutputOrder([

@@ -1,4 +1,5 @@
 import ArgumentParser
+import Settings
 
 /// Exposes one section of the setting table to ArgumentParser as flags.
 ///
@@ -56,21 +57,21 @@ struct SettingOptions: ParsableArguments {
         completion: .file(extensions: ["yaml", "yml"]))
     var config: String?
 
-    @OptionGroup(title: ListenerSettings.title) var listeners: SettingFlags<ListenerSettings>
-    @OptionGroup(title: DNSSettings.title) var answers: SettingFlags<DNSSettings>
-    @OptionGroup(title: ForwardSettings.title) var forwarding: SettingFlags<ForwardSettings>
-    @OptionGroup(title: RegistrySettings.title) var registrations: SettingFlags<RegistrySettings>
-    @OptionGroup(title: AccessSettings.title) var access: SettingFlags<AccessSettings>
-    @OptionGroup(title: StoreSettings.title) var store: SettingFlags<StoreSettings>
-    @OptionGroup(title: OperationSettings.title) var operation: SettingFlags<OperationSettings>
-    @OptionGroup(title: ClusterSettings.title) var cluster: SettingFlags<ClusterSettings>
-    @OptionGroup(title: CatalogSettings.title) var catalogs: SettingFlags<CatalogSettings>
+    @OptionGroup(title: ListenerSection.title) var listeners: SettingFlags<ListenerSection>
+    @OptionGroup(title: DNSSection.title) var dns: SettingFlags<DNSSection>
+    @OptionGroup(title: ForwardingSection.title) var forwarding: SettingFlags<ForwardingSection>
+    @OptionGroup(title: RegistrySection.title) var registrations: SettingFlags<RegistrySection>
+    @OptionGroup(title: AccessSection.title) var access: SettingFlags<AccessSection>
+    @OptionGroup(title: StorageSection.title) var store: SettingFlags<StorageSection>
+    @OptionGroup(title: OperationSection.title) var operation: SettingFlags<OperationSection>
+    @OptionGroup(title: ClusterSection.title) var cluster: SettingFlags<ClusterSection>
+    @OptionGroup(title: DiscoverySources.title) var discovery: SettingFlags<DiscoverySources>
 
     /// The values of all flags that were given, by setting name.
     var given: [String: [String]] {
         [
-            listeners.given, answers.given, forwarding.given, registrations.given, access.given, store.given,
-            operation.given, cluster.given, catalogs.given,
+            listeners.given, dns.given, forwarding.given, registrations.given, access.given, store.given,
+            operation.given, cluster.given, discovery.given,
         ].reduce(into: [:]) { $0.merge($1) { first, _ in first } }
     }
 
@@ -81,7 +82,7 @@ struct SettingOptions: ParsableArguments {
 
     /// Merges the flags, the environment and the configuration file by precedence.
     func resolve(environment: [String: String]) throws(UserError) -> SettingValues {
-        let file = try file.map { path throws(UserError) in try SettingsFile(path: path) }
+        let file = try file.map { path throws(UserError) in try SettingsFile(path: path, table: .server) }
         return try SettingValues(.server, flags: given, environment: environment, file: file)
     }
 }

@@ -1,5 +1,7 @@
+import CLI
 import JSON
 import RegistryStore
+import Settings
 
 /// The output of `regdns check-config`.
 enum SettingReport {

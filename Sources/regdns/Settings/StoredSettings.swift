@@ -1,7 +1,13 @@
+import Basics
+import DNSForwarder
+import DNSServer
 import EtcdStore
 import GRPC
 import JSON
+import RegistryService
 import RegistryStore
+import ServerRuntime
+import Settings
 
 /// SkyDNS's shared settings for all nodes: a JSON object in the store at `/<prefix>/config`.
 ///
@@ -47,7 +53,7 @@ struct StoredSettings: Sendable {
     ]
 
     /// The fields that regdns ignores, each with the reason.
-    private static let own = [
+    private static let ignored = [
         ("dns_addr", "each node sets its own listen address with --dns"),
         ("systemd", "each node sets its own listen address with --dns"),
         ("dnssec", "this version does not sign DNS responses"),
@@ -70,16 +76,28 @@ struct StoredSettings: Sendable {
             }
             if !text.isEmpty { texts[field.setting.name] = text }
         }
-        for (name, reason) in Self.own {
+        for (name, reason) in Self.ignored {
             guard let value = object.member(name), value.stringValue?.isEmpty == false || value.boolValue == true else {
                 continue
             }
             problems.append("\(key) in the store: \(name) has no effect: \(reason)")
         }
-        let known = Set(Self.fields.map(\.name) + Self.own.map(\.0))
+        let known = Set(Self.fields.map(\.name) + Self.ignored.map(\.0))
         for (name, _) in members where !known.contains(name.lowercased()) {
             problems.append("\(key) in the store: \(PlainText.quoted(name)) has no effect: regdns has no such setting")
         }
+    }
+}
+
+extension SettingValues {
+    /// Returns a copy in which the shared settings from the store override the local ones.
+    func overruled(by stored: StoredSettings) -> SettingValues {
+        var values = self
+        for problem in stored.problems { values.note(problem) }
+        for (name, text) in stored.texts.sorted(by: { $0.key < $1.key }) {
+            values.override(name, with: text, fromStoreKey: stored.key)
+        }
+        return values
     }
 }
 
@@ -106,10 +124,10 @@ extension ServeSettings {
     ) async throws(UserError) -> (values: SettingValues, settings: ServeSettings) {
         var own = try ServeSettings(values, hostName: ProcessEnvironment.hostName)
         guard case .etcd(let cluster) = own.store else { return (values, own) }
-        let place = own.layout.prefixBytes
-        let key = place + Array("config".utf8)
+        let prefix = own.dns.layout.prefixBytes
+        let key = prefix + Array("config".utf8)
         do throws(GRPCStatus) {
-            guard let json = try await ClusterReader.value(of: key, in: cluster.configuration(prefix: place)) else {
+            guard let json = try await ClusterReader.value(of: key, in: cluster.configuration(prefix: prefix)) else {
                 return (values, own)
             }
             return overruled(values, own, by: StoredSettings(key: String(decoding: key, as: UTF8.self), json: json))

@@ -2,18 +2,18 @@ import Basics
 import DNSWire
 
 /// The error thrown when a name and type do not form a valid DNS question.
-struct QuestionParseError: Error, Sendable {
+package struct QuestionParseError: Error, Sendable {
     /// The invalid field: `name` or `type`.
-    let field: String
-    let why: String
-    let remedy: String
+    package let field: String
+    package let why: String
+    package let remedy: String
 }
 
 extension Question {
     /// Parses a question from user input.
     ///
     /// An IP address is converted to its reverse name. The default type is PTR for an address and A otherwise.
-    init(_ name: String, type: String?) throws(QuestionParseError) {
+    package init(_ name: String, type: String?) throws(QuestionParseError) {
         let reverse = ReverseLookupName.of(name)
         let typeName = type ?? (reverse == nil ? "A" : "PTR")
         guard let type = RRType(name: typeName) else {

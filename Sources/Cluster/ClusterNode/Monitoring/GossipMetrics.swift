@@ -1,6 +1,7 @@
 import HTTPAdmin
 import HTTPServer
 import Memberlist
+import Metrics
 import Replication
 
 /// Converts gossip statistics to Prometheus metric families.

@@ -1,6 +1,6 @@
 /// Detects a node that is unexpectedly alone, or that would be after a restart. Such a node still serves.
-struct IsolationMonitor: Sendable {
-    enum Problem: Hashable, Sendable {
+package struct IsolationMonitor: Sendable {
+    package enum Problem: Hashable, Sendable {
         /// Seed nodes are configured, but no peer has been seen since startup.
         case noPeerResponds
         /// The previous run had peers, but no seed nodes are configured and no peer has been seen since startup.
@@ -8,7 +8,7 @@ struct IsolationMonitor: Sendable {
         /// The node has peers, but could not find them after a restart.
         case peersNotPersisted
 
-        var text: String {
+        package var text: String {
             switch self {
             case .noPeerResponds:
                 "no other member has responded since startup, so names registered on other nodes get NXDOMAIN; "
@@ -24,22 +24,22 @@ struct IsolationMonitor: Sendable {
     }
 
     /// Whether the settings list seed nodes or another way to discover peers.
-    let hasPeerDiscovery: Bool
+    package let hasPeerDiscovery: Bool
     /// Whether known peers are persisted across restarts.
     let persistsPeers: Bool
     /// Whether the previous run had any peers.
     let knewPeers: Bool
     private var hasPeers = false
-    private(set) var problem: Problem?
+    package private(set) var problem: Problem?
 
-    init(hasPeerDiscovery: Bool, persistsPeers: Bool, knewPeers: Bool) {
+    package init(hasPeerDiscovery: Bool, persistsPeers: Bool, knewPeers: Bool) {
         self.hasPeerDiscovery = hasPeerDiscovery
         self.persistsPeers = persistsPeers
         self.knewPeers = knewPeers
     }
 
     /// Records the current number of members, including this node, and returns a problem if it is new.
-    mutating func check(_ present: Int) -> Problem? {
+    package mutating func check(_ present: Int) -> Problem? {
         hasPeers = hasPeers || present > 1
         let now: Problem? =
             switch (hasPeers, hasPeerDiscovery) {

@@ -63,7 +63,7 @@ package final class NameConflictMonitor: Sendable {
     ///
     /// - Returns: The previous state: the conflicting node, and whether this address was already known to be
     ///   unresponsive.
-    package func record(_ claim: NameClaim, _ probeResult: Namesake, now: Int64) -> (
+    package func record(_ claim: NameClaim, _ probeResult: NameProbeResult, now: Int64) -> (
         duplicate: GossipAddress?, wasUnanswered: Bool
     ) {
         state.withLock { state in
@@ -73,7 +73,7 @@ package final class NameConflictMonitor: Sendable {
             }
             state.lastProbed[claim.address] = now
             state.duplicate = probeResult == .other ? claim.address : nil
-            state.unansweredClaim = probeResult == .nobody ? claim : nil
+            state.unansweredClaim = probeResult == .unclaimed ? claim : nil
             return before
         }
     }
@@ -108,10 +108,10 @@ extension GossipService {
     func checkNameConflict(isStartupCheck: Bool = false) async throws(UserError) {
         let now = clock.monotonicMilliseconds()
         guard let claim = replication.nameClaim, names.isDue(claim, now: now) else { return }
-        let probeResult = await replication.namesake(
+        let probeResult = await replication.probeOwnName(
             at: claim.address, on: node, timeout: isStartupCheck ? Self.startupNameProbeTimeout : Self.nameProbeTimeout
         )
-        guard !Task.isCancelled, !(isStartupCheck && probeResult == .nobody) else { return }
+        guard !Task.isCancelled, !(isStartupCheck && probeResult == .unclaimed) else { return }
         let before = names.record(claim, probeResult, now: clock.monotonicMilliseconds())
         switch probeResult {
         case .other:
@@ -120,11 +120,11 @@ extension GossipService {
             logger.error(
                 "another live node has the same name; give one of them a different --node",
                 metadata: ["member": "\(node.name)", "other_address": "\(claim.address)"])
-        case .nobody where before.duplicate == nil && !before.wasUnanswered:
+        case .unclaimed where before.duplicate == nil && !before.wasUnanswered:
             logger.warning(
                 "peers still list this node at an old address; they will accept it when that entry expires",
                 metadata: ["member": "\(node.name)", "other_address": "\(claim.address)"])
-        case .nobody, .itself:
+        case .unclaimed, .itself:
             guard before.duplicate != nil else { return }
             logger.notice(
                 "node name conflict resolved", metadata: ["member": "\(node.name)"])

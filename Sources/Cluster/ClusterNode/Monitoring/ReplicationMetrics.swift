@@ -1,5 +1,6 @@
 import HTTPAdmin
 import HTTPServer
+import Metrics
 import RegistryStore
 import Replication
 
@@ -38,11 +39,11 @@ enum ReplicationMetrics {
     private static func histogram(_ staleness: StalenessHistogram) -> MetricFamily {
         var sum = 0
         var samples: [MetricSample] = []
-        for (place, count) in staleness.counts.enumerated() {
+        for (index, count) in staleness.counts.enumerated() {
             sum += count
             let bound =
-                place < StalenessHistogram.bounds.count
-                ? "\(Double(StalenessHistogram.bounds[place]) / 1_000)" : "+Inf"
+                index < StalenessHistogram.bounds.count
+                ? "\(Double(StalenessHistogram.bounds[index]) / 1_000)" : "+Inf"
             samples.append(MetricSample(sum, labels: [("le", bound)], suffix: "_bucket"))
         }
         samples.append(MetricSample(Double(staleness.sumMilliseconds) / 1_000, suffix: "_sum"))

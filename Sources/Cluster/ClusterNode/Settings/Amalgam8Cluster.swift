@@ -1,3 +1,5 @@
+import Settings
+
 /// Maps the Amalgam8 registry's clustering variables to regdns settings. `A8_REPLICATION=true` alone enables
 /// clustering.
 enum Amalgam8Cluster {
@@ -26,5 +28,7 @@ enum Amalgam8Cluster {
     private static func isOn(_ text: String) -> Bool { ValueParser<Bool>.boolean.read(text) == true }
 
     /// Returns whether gossip was enabled through Amalgam8's variables and not through a regdns setting.
-    static func isRequested(_ values: SettingValues) -> Bool { values.isFromDropInVariable(ClusterSettings.gossip.spec) }
+    static func isRequested(_ values: SettingValues) -> Bool {
+        values.isFromDropInVariable(ClusterSettings.gossip.spec)
+    }
 }

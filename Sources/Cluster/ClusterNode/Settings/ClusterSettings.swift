@@ -1,28 +1,27 @@
-import Replication
+package import Replication
+package import Settings
 
-enum ClusterSettings: SettingSection {
-    static let title = "Cluster"
-
-    static let gossip = Setting(
+package enum ClusterSettings {
+    package static let gossip = Setting(
         "gossip", "IP:PORT", .gossip, default: "off", variables: Amalgam8Cluster.gossip,
         help: "Listen address for cluster gossip over UDP and TCP, usually on port 7946. Enables clustering.")
-    static let advertise = Setting(
+    package static let advertise = Setting(
         "advertise", "IP:PORT", .endpoint, note: "the --gossip address",
         help: "Gossip address to advertise to other nodes. Port 0 means the port of --gossip.")
-    static let join = Setting(
+    package static let join = Setting(
         "join", "HOST:PORT", .seed, list: true,
         help: "Gossip address of a cluster member to join.")
-    static let joinDNS = Setting(
+    package static let joinDNS = Setting(
         "join-dns", "NAME", .seed,
         help: "DNS name whose SRV or address records list the members to join. Resolved periodically.")
-    static let joinDirectory = Setting(
+    package static let joinDirectory = Setting(
         "join-dir", "DIR", .path, createsPath: true, variables: Amalgam8Cluster.directory,
         help: "Shared directory in which members find each other, as in Amalgam8.")
     static let joinTimeout = Setting(
         "join-timeout", "DURATION", .duration, default: "10s",
         variables: [DropInVariable("A8_SYNC_TIMEOUT", lenient: true)],
         help: "How long a new node tries to join before it becomes ready on its own.")
-    static let size = Setting(
+    package static let size = Setting(
         "cluster-size", "N", .integer(0...1_000), default: "0",
         reloadable: true, variables: [DropInVariable("A8_CLUSTER_SIZE", lenient: true)],
         help: "Expected number of members, including this node. An error is logged when there are fewer.")
@@ -33,21 +32,21 @@ enum ClusterSettings: SettingSection {
         "min-peers", "N", .integer(0...1_000), default: "0",
         help: "Number of other regdns nodes that must have joined before this node is ready.")
     static let profile = Setting(
-        "gossip-profile", "lan|wan|local|fast", .configuration("lan", "wan", "local", "fast"), default: "lan",
+        "gossip-profile", "lan|wan|local|fast", .oneOf("lan", "wan", "local", "fast"), default: "lan",
         help: "Timing preset for failure detection.")
-    static let dialect = Setting(
-        "gossip-dialect", "plain|serf", .configuration("plain", "serf"), default: "plain",
+    package static let dialect = Setting(
+        "gossip-dialect", "plain|serf", .oneOf("plain", "serf"), default: "plain",
         help: "Gossip protocol: plain for memberlist, or serf to also work with Serf agents.")
     static let allowSkew = Setting(
         "allow-skew", nil, .boolean, default: "false",
         reloadable: true,
         help: "Accept writes even if this node's clock differs from the cluster's by more than 5 seconds.")
-    static let preservation = Setting(
+    package static let preservation = Setting(
         "preservation", "off|on", .boolean, default: "off",
         reloadable: true,
         help: "Self-preservation: pause lease expiry when unusually many leases would expire together.")
 
-    static let key = Setting(
+    package static let key = Setting(
         "gossip-key", "BASE64", .text, list: true, secret: true,
         help: "Gossip encryption key of 16, 24 or 32 bytes. The first key encrypts; all keys decrypt.")
     static let keyFile = Setting(
@@ -63,16 +62,16 @@ enum ClusterSettings: SettingSection {
         help: "Use this fixed epoch for the key derived from the passphrase, instead of a new one every 30 days.")
 
     /// The settings that have no effect without `--gossip`.
-    static let others = [
+    package static let others = [
         advertise.spec, join.spec, joinDNS.spec, joinDirectory.spec, joinTimeout.spec, clusterName.spec, size.spec,
         minPeers.spec, profile.spec, dialect.spec, allowSkew.spec, preservation.spec, key.spec, keyFile.spec,
         passphraseFile.spec, keyEpoch.spec,
     ]
-    static let settings = [gossip.spec] + others
+    package static let all = [gossip.spec] + others
 }
 
 extension ValueParser where Value == ListenSpec {
-    static let gossip = ValueParser(
+    package static let gossip = ValueParser(
         noun: "a listen address", example: "IP:PORT such as 10.0.0.1:7946 or 0.0.0.0:7946, or off",
         read: ListenSpec.parse)
 }

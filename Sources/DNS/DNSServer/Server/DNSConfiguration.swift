@@ -13,7 +13,7 @@ package struct DNSConfiguration: Sendable {
 
     /// The namespaces served over DNS, with their domains and allowed clients.
     package let tenants: TenantSettings
-    let ttl: UInt32
+    package let ttl: UInt32
     let minTTL: UInt32
     let priority: Int
     /// The SOA email address, or nil for `hostmaster` in each domain.

@@ -67,7 +67,7 @@ package enum DNSSettings {
         .withoutEffect(warning: "this version does not sign DNS responses"),
         help: "Key pair from dnssec-keygen. Has no effect: this version does not sign responses.")
     package static let dnssecDenial = Setting(
-        "dnssec-denial", "compact|nsec3", .choice("compact", "nsec3"), default: "compact",
+        "dnssec-denial", "compact|nsec3", .oneOf("compact", "nsec3"), default: "compact",
         .withoutEffect(warning: "this version does not sign DNS responses"),
         help: "DNSSEC proof of nonexistence. Has no effect: this version does not sign responses.")
     package static let consulDomain = Setting(

@@ -37,7 +37,7 @@ package struct LogFactory: Sendable {
     /// Routes the logs of libraries that use swift-log through our handler, at warning level and above.
     package func bootstrap() {
         let rules = rules
-        LoggingSystem.bootstrap { ServerLogHandler(module: $0, rules, least: .warning) }
+        LoggingSystem.bootstrap { ServerLogHandler(module: $0, rules, minLevel: .warning) }
     }
 }
 

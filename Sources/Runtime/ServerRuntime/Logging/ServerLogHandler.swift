@@ -11,22 +11,22 @@ struct ServerLogHandler: LogHandler {
     /// Overrides the shared log level for this logger, if not nil.
     private var ownLevel: Logger.Level?
     /// The lowest level that this logger writes, regardless of the shared level.
-    private let least: Logger.Level
+    private let minLevel: Logger.Level
     private let write: @Sendable ([UInt8]) -> Void
 
     /// - Parameter write: Writes one line. Tests replace it to capture the output.
     init(
-        module: String, _ rules: LogConfiguration, least: Logger.Level = .trace,
+        module: String, _ rules: LogConfiguration, minLevel: Logger.Level = .trace,
         write: @escaping @Sendable ([UInt8]) -> Void = StandardStreams.error
     ) {
         self.module = module
         self.rules = rules
-        self.least = least
+        self.minLevel = minLevel
         self.write = write
     }
 
     var logLevel: Logger.Level {
-        get { max(ownLevel ?? rules.level, least) }
+        get { max(ownLevel ?? rules.level, minLevel) }
         set { ownLevel = newValue }
     }
 
@@ -38,7 +38,7 @@ struct ServerLogHandler: LogHandler {
     func log(event: LogEvent) {
         var fields = metadata
         if let provided = metadataProvider?.get() { fields.merge(provided) { _, new in new } }
-        if let given = event.metadata { fields.merge(given) { _, new in new } }
+        if let eventFields = event.metadata { fields.merge(eventFields) { _, new in new } }
         let sorted = fields.sorted { $0.key < $1.key }.map { (key: $0.key, value: "\($0.value)") }
         write(
             JournalPriority.mark(event.level)

@@ -24,16 +24,18 @@ package struct LivenessSignal: Sendable {
     ) -> LivenessSignal {
         let echoes = Echoes()
         return LivenessSignal(name) {
-            let heard = echoes.heard.load(ordering: .acquiring)
-            if echoes.asked.compareExchange(expected: heard, desired: heard &+ 1, ordering: .relaxed).exchanged {
-                execute { echoes.heard.add(1, ordering: .releasing) }
+            let completed = echoes.completed.load(ordering: .acquiring)
+            if echoes.requested.compareExchange(expected: completed, desired: completed &+ 1, ordering: .relaxed)
+                .exchanged
+            {
+                execute { echoes.completed.add(1, ordering: .releasing) }
             }
-            return heard
+            return completed
         }
     }
 
     private final class Echoes: Sendable {
-        let asked = Atomic<UInt64>(0)
-        let heard = Atomic<UInt64>(0)
+        let requested = Atomic<UInt64>(0)
+        let completed = Atomic<UInt64>(0)
     }
 }

@@ -43,7 +43,7 @@ package struct InheritedSocket: Hashable, Sendable {
     private init(_ descriptor: Int32, _ name: String) throws(UserError) {
         self.descriptor = descriptor
         self.name = name
-        let what = Self.place(descriptor, name)
+        let what = Self.label(descriptor, name)
         func refuse(_ why: String, _ remedy: String) -> UserError { UserError(what: what, why: why, remedy: remedy) }
         guard ServiceManagerSyscalls.setCloseOnExec(descriptor) else {
             throw refuse("is not open", "the service manager must pass as many sockets as LISTEN_FDS specifies")
@@ -64,9 +64,11 @@ package struct InheritedSocket: Hashable, Sendable {
     }
 
     /// A description of the socket for errors and warnings.
-    package var place: String { Self.place(descriptor, name) + " (\(endpoint), \(isStream ? "stream" : "datagram"))" }
+    package var location: String {
+        Self.label(descriptor, name) + " (\(endpoint), \(isStream ? "stream" : "datagram"))"
+    }
 
-    private static func place(_ descriptor: Int32, _ name: String) -> String {
+    private static func label(_ descriptor: Int32, _ name: String) -> String {
         "socket \(descriptor)\(name.isEmpty ? "" : " '\(name)'") from the service manager"
     }
 }

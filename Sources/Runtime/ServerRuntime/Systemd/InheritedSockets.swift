@@ -26,7 +26,7 @@ package struct InheritedSockets: Sendable {
             let use = try Self.use(of: socket, beside: sockets, values)
             guard socket.isStream || use.takesDatagrams else {
                 throw UserError(
-                    what: socket.place, why: "--\(use.rawValue) needs a stream socket, not a datagram socket",
+                    what: socket.location, why: "--\(use.rawValue) needs a stream socket, not a datagram socket",
                     remedy: "use ListenStream= in its socket unit")
             }
             byUse[use, default: []].append(socket)
@@ -35,7 +35,7 @@ package struct InheritedSockets: Sendable {
         let streams = gossip.count { $0.isStream }
         guard streams <= 1, gossip.count - streams <= 1, Set(gossip.map(\.endpoint)).count <= 1 else {
             throw UserError(
-                what: gossip.last?.place ?? "",
+                what: gossip.last?.location ?? "",
                 why: "--gossip needs one stream and one datagram socket on the same address",
                 remedy: "configure exactly one ListenStream= and one ListenDatagram= with the same address")
         }
@@ -48,14 +48,15 @@ package struct InheritedSockets: Sendable {
         let addresses = Self.addresses(sockets)
         let shown = addresses.map(\.description).joined(separator: ",")
         if let entry = values.entry(name), entry.origin != .byDefault {
-            let given = use.endpoints(values)
-            if given.isEmpty {
+            let configured = use.endpoints(values)
+            if configured.isEmpty {
                 byUse[use] = nil
                 return values.note(
-                    "\(sockets.map(\.place).joined(separator: ", ")): has no effect: \(values.location(of: name)) is off, "
+                    "\(sockets.map(\.location).joined(separator: ", ")): has no effect: "
+                        + "\(values.location(of: name)) is off, "
                         + "so clients that connect to it will hang; stop its socket unit")
             }
-            if Set(given) != Set(addresses) {
+            if Set(configured) != Set(addresses) {
                 values.note("\(values.location(of: name)) has no effect: the service manager has opened \(shown)")
             }
         }
@@ -90,7 +91,7 @@ package struct InheritedSockets: Sendable {
         let names = Use.allCases.map(\.rawValue)
         let nearest = EditDistance.nearest(to: socket.name, among: names).map { "did you mean '\($0)'? " } ?? ""
         throw UserError(
-            what: socket.place, why: "cannot determine which listener it is for",
+            what: socket.location, why: "cannot determine which listener it is for",
             remedy: nearest
                 + "set FileDescriptorName= in its socket unit to \(names.dropLast().joined(separator: ", ")) "
                 + "or \(names.last ?? "")")

@@ -15,7 +15,7 @@ package final class ServiceManager: Sendable {
 
     private struct State {
         var phase = Phase.starting
-        var place = ""
+        var listeners = ""
         /// The human-readable status that was last sent.
         var status = ""
         /// Whether the server's components have started.
@@ -51,11 +51,11 @@ package final class ServiceManager: Sendable {
 
     package init(_ environment: [String: String], pid: Int32) throws(UserError) {
         sockets = try InheritedSocket.all(environment, pid: pid)
-        let place = environment["NOTIFY_SOCKET"] ?? ""
-        socket = place.isEmpty ? nil : NotifySocket(place)
+        let socketName = environment["NOTIFY_SOCKET"] ?? ""
+        socket = socketName.isEmpty ? nil : NotifySocket(socketName)
         warnings =
-            place.isEmpty || socket != nil
-            ? [] : ["NOTIFY_SOCKET has no effect: \(PlainText.quoted(place)) is not a valid Unix socket address"]
+            socketName.isEmpty || socket != nil
+            ? [] : ["NOTIFY_SOCKET has no effect: \(PlainText.quoted(socketName)) is not a valid Unix socket address"]
         let isForUs = environment["WATCHDOG_PID"].map { $0 == "\(pid)" } ?? true
         let microseconds = environment["WATCHDOG_USEC"].flatMap { Int64($0) } ?? 0
         watchdogInterval = isForUs && microseconds > 1 ? .microseconds(microseconds / 2) : nil
@@ -74,13 +74,13 @@ package final class ServiceManager: Sendable {
         guard isPresent else { return }
         if let watchdogInterval {
             eventLoop.scheduleRepeatedTask(initialDelay: .zero, delay: watchdogInterval) { _ in
-                if isAlive() { self.socket?.send("WATCHDOG=1", waits: false) }
+                if isAlive() { self.socket?.send("WATCHDOG=1", blocking: false) }
             }
         }
         eventLoop.scheduleRepeatedTask(initialDelay: Self.startPause, delay: Self.startPause) { task in
             guard self.state.withLock({ $0.phase == .starting }) else { return task.cancel() }
             if isAlive(), self.makesProgress() {
-                self.socket?.send(Self.extending(by: Self.startTime), waits: false)
+                self.socket?.send(Self.extending(by: Self.startTime), blocking: false)
             }
         }
     }
@@ -105,12 +105,12 @@ package final class ServiceManager: Sendable {
     package func running() { state.withLock { $0.runs = true } }
 
     /// Reports that startup is complete and the server is serving.
-    package func ready(at place: String) {
-        let status = ServiceManagerReporter.line(notReady: [], degradations: [], place: place)
+    package func ready(at listeners: String) {
+        let status = ServiceManagerReporter.line(notReady: [], degradations: [], listeners: listeners)
         let hasChanges = state.withLock { state in
             guard state.phase == .starting else { return false }
             state.phase = .ready
-            state.place = place
+            state.listeners = listeners
             state.status = status
             return true
         }
@@ -118,7 +118,7 @@ package final class ServiceManager: Sendable {
     }
 
     /// The listen addresses, or an empty string until the server is ready.
-    package var place: String { state.withLock { $0.place } }
+    package var listeners: String { state.withLock { $0.listeners } }
 
     /// Reports that a reload has begun. A reload during startup counts as part of startup and is not reported.
     package func reloading() {
@@ -163,7 +163,7 @@ package final class ServiceManager: Sendable {
         }
     }
 
-    private func send(_ lines: [String]) { socket?.send(lines.joined(separator: "\n"), waits: true) }
+    private func send(_ lines: [String]) { socket?.send(lines.joined(separator: "\n"), blocking: true) }
 
     private static func shown(_ status: String) -> String { "STATUS=" + PlainText.oneLine(String(status.prefix(500))) }
 }

@@ -17,7 +17,7 @@ package struct ServiceManagerReporter: Service, ServerPart {
         await cancelWhenGracefulShutdown {
             repeat {
                 manager.reportStatus(
-                    Self.line(notReady: parts.notReady, degradations: parts.degradations, place: manager.place))
+                    Self.line(notReady: parts.notReady, degradations: parts.degradations, listeners: manager.listeners))
             } while (try? await Task.sleep(for: Self.pause)) != nil
         }
     }
@@ -25,17 +25,17 @@ package struct ServiceManagerReporter: Service, ServerPart {
     /// Returns the most important status: why the server is not ready, or else what is degraded, or else where it
     /// listens.
     ///
-    /// - Parameter place: The listen addresses. Empty until the server is listening.
-    package static func line(notReady: [String], degradations: [Degradation], place: String) -> String {
+    /// - Parameter listeners: The listen addresses. Empty until the server is listening.
+    package static func line(notReady: [String], degradations: [Degradation], listeners: String) -> String {
         func shown(_ reasons: [String]) -> String {
             (reasons.first ?? "") + (reasons.count > 1 ? "; and \(reasons.count - 1) more" : "")
         }
-        if place.isEmpty {
+        if listeners.isEmpty {
             let reasons = notReady.filter { $0 != Readiness.starting }
             return "Starting" + (reasons.isEmpty ? "" : ": \(shown(reasons))")
         }
         if !notReady.isEmpty { return "Not ready: \(shown(notReady))" }
         let problems = degradations.map { "\($0.what): \($0.why)" }
-        return problems.isEmpty ? "Ready: \(place)" : "Degraded: \(shown(problems))"
+        return problems.isEmpty ? "Ready: \(listeners)" : "Degraded: \(shown(problems))"
     }
 }

@@ -70,11 +70,11 @@ struct NotifySocket: Sendable {
     /// The address in `sun_path` format, in which abstract names start with a zero byte.
     private let path: [UInt8]
 
-    /// Returns nil if `place` is not a valid Unix socket address, or if no socket can be created.
+    /// Returns nil if `socketName` is not a valid Unix socket address, or if no socket can be created.
     ///
-    /// - Parameter place: An absolute path, or `@` followed by an abstract name.
-    init?(_ place: String) {
-        var path = Array(place.utf8)
+    /// - Parameter socketName: An absolute path, or `@` followed by an abstract name.
+    init?(_ socketName: String) {
+        var path = Array(socketName.utf8)
         guard path.count > 1, path.count < Self.maxPathBytes else { return nil }
         switch path[0] {
         case UInt8(ascii: "/"): path.append(0)
@@ -84,26 +84,26 @@ struct NotifySocket: Sendable {
         descriptor = socket(AF_UNIX, Int32(SOCK_DGRAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
         guard descriptor >= 0 else { return nil }
         self.path = path
-        var patience = timeval(tv_sec: 2, tv_usec: 0)
+        var timeout = timeval(tv_sec: 2, tv_usec: 0)
         _ = unsafe setsockopt(
-            descriptor, SOL_SOCKET, SO_SNDTIMEO, &patience, socklen_t(MemoryLayout<timeval>.size))
+            descriptor, SOL_SOCKET, SO_SNDTIMEO, &timeout, socklen_t(MemoryLayout<timeval>.size))
     }
 
     private static let maxPathBytes = 108
 
     /// Sends a message and returns whether that succeeded.
     ///
-    /// - Parameter waits: Whether to block for up to two seconds if the socket's buffer is full.
+    /// - Parameter blocking: Whether to block for up to two seconds if the socket's buffer is full.
     @discardableResult
-    func send(_ message: String, waits: Bool) -> Bool {
+    func send(_ message: String, blocking: Bool) -> Bool {
         var address = sockaddr_un()
         address.sun_family = sa_family_t(AF_UNIX)
         let start = MemoryLayout<sa_family_t>.size
         unsafe withUnsafeMutableBytes(of: &address) { bytes in
-            for (place, byte) in path.enumerated() { unsafe bytes[start + place] = byte }
+            for (offset, byte) in path.enumerated() { unsafe bytes[start + offset] = byte }
         }
         let content = Array(message.utf8)
-        let flags = Int32(MSG_NOSIGNAL) | (waits ? 0 : Int32(MSG_DONTWAIT))
+        let flags = Int32(MSG_NOSIGNAL) | (blocking ? 0 : Int32(MSG_DONTWAIT))
         let sent = unsafe content.withUnsafeBytes { message in
             unsafe withUnsafePointer(to: &address) { pointer in
                 unsafe pointer.withMemoryRebound(to: sockaddr.self, capacity: 1) {

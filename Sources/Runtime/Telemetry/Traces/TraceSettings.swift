@@ -1,4 +1,4 @@
-import NIOHTTP1
+package import NIOHTTP1
 package import Settings
 
 /// The settings of `--traces`.

@@ -1,7 +1,7 @@
 import Basics
 import HTTPServer
 import JSON
-import RegistryStore
+package import RegistryStore
 
 /// Encodes traced requests as OTLP JSON (opentelemetry-proto, trace/v1), in which IDs are hexadecimal.
 struct TraceSpans: Sendable {
@@ -94,8 +94,10 @@ struct TraceSpans: Sendable {
 }
 
 /// Wraps a writer and records in the request's trace how long each call waited for the disk or the external store.
-struct TracedWriter: RegistryWriter {
+package struct TracedWriter: RegistryWriter {
     let writer: any RegistryWriter
+
+    package init(writer: any RegistryWriter) { self.writer = writer }
 
     private func traced<Result>(
         _ name: String, _ body: () async throws(RegistryError) -> Result
@@ -112,40 +114,40 @@ struct TracedWriter: RegistryWriter {
         }
     }
 
-    func apply(_ intents: [Intent]) async throws(RegistryError) -> Receipt {
+    package func apply(_ intents: [Intent]) async throws(RegistryError) -> Receipt {
         try await traced("store write") { () async throws(RegistryError) in try await writer.apply(intents) }
     }
 
-    func renew(namespace: Namespace, id: String) async throws(RegistryError) {
+    package func renew(namespace: Namespace, id: String) async throws(RegistryError) {
         try await traced("store renewal") { () async throws(RegistryError) in
             try await writer.renew(namespace: namespace, id: id)
         }
     }
 
-    func tryRenew(namespace: Namespace, id: String) throws(RegistryError) -> Bool {
+    package func tryRenew(namespace: Namespace, id: String) throws(RegistryError) -> Bool {
         try writer.tryRenew(namespace: namespace, id: id)
     }
 
-    var hasContent: Bool { writer.hasContent }
-    var takesSingleWrites: Bool { writer.takesSingleWrites }
+    package var hasContent: Bool { writer.hasContent }
+    package var takesSingleWrites: Bool { writer.takesSingleWrites }
 
-    func seek(namespace: Namespace, id: String) async throws(RegistryError) {
+    package func seek(namespace: Namespace, id: String) async throws(RegistryError) {
         try await traced("store read") { () async throws(RegistryError) in
             try await writer.seek(namespace: namespace, id: id)
         }
     }
 
-    func grantLease(
+    package func grantLease(
         id: LeaseID?, milliseconds: Int64, in namespace: Namespace
     ) async throws(RegistryError) -> LeaseInfo {
         try await writer.grantLease(id: id, milliseconds: milliseconds, in: namespace)
     }
 
-    func revokeLease(_ id: LeaseID, in namespace: Namespace) async throws(RegistryError) -> Receipt {
+    package func revokeLease(_ id: LeaseID, in namespace: Namespace) async throws(RegistryError) -> Receipt {
         try await writer.revokeLease(id, in: namespace)
     }
 
-    func keepAlive(_ id: LeaseID, in namespace: Namespace) async throws(RegistryError) -> LeaseInfo {
+    package func keepAlive(_ id: LeaseID, in namespace: Namespace) async throws(RegistryError) -> LeaseInfo {
         try await writer.keepAlive(id, in: namespace)
     }
 }

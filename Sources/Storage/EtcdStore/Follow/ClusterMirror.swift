@@ -22,7 +22,7 @@ struct ClusterMirror: Sendable {
 
     /// Applies the events of one revision. Duplicates are dropped, because some etcd versions repeat events.
     func apply(_ batch: FollowerCore.Batch) -> Outcome {
-        var news: [Namespace: [MirrorChange]] = [:]
+        var updates: [Namespace: [MirrorChange]] = [:]
         for change in batch.changes {
             let (namespace, change) = local(change)
             let entry = registry.entry(namespace: namespace, key: change.key)
@@ -31,9 +31,9 @@ struct ClusterMirror: Sendable {
                 case .put(let value): entry.map { value.modRevision > $0.modRevision } ?? true
                 case .delete: entry.map { batch.revision > $0.modRevision } ?? false
                 }
-            if isNew { news[namespace, default: []].append(change) }
+            if isNew { updates[namespace, default: []].append(change) }
         }
-        return mirror(news, revision: batch.revision, restarts: false)
+        return mirror(updates, revision: batch.revision, restarts: false)
     }
 
     /// Replaces the registry's content with a list, in one batch.
@@ -119,21 +119,21 @@ struct ClusterMirror: Sendable {
         let entries = entries(namespace)
         var puts: [MirroredValue] = []
         var removals: [MirrorChange] = []
-        var place = 0
+        var index = 0
         func surplus(_ entry: Entry) { if counts(.surplus(entry)) { removals.append(.delete(key: entry.key)) } }
         for value in values {
-            while place < entries.count, entries[place].key.lexicographicallyPrecedes(value.key) {
-                surplus(entries[place])
-                place += 1
+            while index < entries.count, entries[index].key.lexicographicallyPrecedes(value.key) {
+                surplus(entries[index])
+                index += 1
             }
-            guard place < entries.count, entries[place].key == value.key else {
+            guard index < entries.count, entries[index].key == value.key else {
                 if counts(.missing(namespace, value)) { puts.append(value) }
                 continue
             }
-            if !isSame(entries[place], value), counts(.different(entries[place], value)) { puts.append(value) }
-            place += 1
+            if !isSame(entries[index], value), counts(.different(entries[index], value)) { puts.append(value) }
+            index += 1
         }
-        for entry in entries[place...] { surplus(entry) }
+        for entry in entries[index...] { surplus(entry) }
         puts.sort { $0.modRevision < $1.modRevision }
         return removals + puts.map { .put($0) }
     }

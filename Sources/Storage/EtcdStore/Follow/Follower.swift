@@ -22,7 +22,7 @@ actor Follower {
     private let jobs: AsyncStream<Job>
     private let newJobs: AsyncStream<Job>.Continuation
     /// The follower's status, readable without an actor hop.
-    private let facts: Mutex<FollowerStatus>
+    private let status: Mutex<FollowerStatus>
 
     /// The timeout for one page. Because of `hasleader`, a member with no leader fails immediately.
     private static let pageTimeout: Duration = .seconds(10)
@@ -56,10 +56,10 @@ actor Follower {
         self.clock = clock
         self.logger = logger
         (jobs, newJobs) = AsyncStream.makeStream()
-        facts = Mutex(FollowerStatus(staleSince: clock.monotonicMilliseconds()))
+        status = Mutex(FollowerStatus(staleSince: clock.monotonicMilliseconds()))
     }
 
-    nonisolated var currentStatus: FollowerStatus { facts.withLock { $0 } }
+    nonisolated var currentStatus: FollowerStatus { status.withLock { $0 } }
 
     /// Mirrors the cluster until the task is cancelled.
     func run() async {
@@ -81,7 +81,7 @@ actor Follower {
 
     private func handle(_ input: FollowerCore.Input) {
         for effect in core.handle(input, now: clock.monotonicMilliseconds(), random: &random) { begin(effect) }
-        updateFacts()
+        updateStatus()
     }
 
     // MARK: Effects
@@ -99,7 +99,7 @@ actor Follower {
             newJobs.yield(.list(request, isAudit: isAudit, epoch: epoch))
         case .watch(let request, let epoch): newJobs.yield(.watch(request, epoch: epoch))
         case .endWatch: endWatch()
-        case .askProgress: askProgress()
+        case .requestProgress: requestProgress()
         case .wake(let milliseconds): newJobs.yield(.tick(after: milliseconds))
         case .replace(let values, let revision, let restarts):
             counters.lists.count()
@@ -125,7 +125,7 @@ actor Follower {
     }
 
     private func didApply(_ outcome: ClusterMirror.Outcome) {
-        leases.ask(for: outcome.newLeases)
+        leases.fetch(for: outcome.newLeases)
         guard outcome.refused > 0 else { return }
         counters.refusedKeys.count(outcome.refused)
         logger.error(
@@ -138,7 +138,7 @@ actor Follower {
         watch = nil
     }
 
-    private func askProgress() {
+    private func requestProgress() {
         guard let watch else { return }
         var request = EtcdWatchRequest()
         request.progressRequest = EtcdWatchProgressRequest()
@@ -202,31 +202,31 @@ actor Follower {
 
     // MARK: Status and logging
 
-    private func updateFacts() {
+    private func updateStatus() {
         let isLive = core.isLive
         // Set the TTL limit before publishing the status, because readers start serving as soon as they see content.
         table.registry.deadlines.maxAnswerSeconds = core.isCurrent ? .max : staleAnswerSeconds
         let now = clock.monotonicMilliseconds()
-        facts.withLock { facts in
-            facts.phase = core.phase.rawValue
-            facts.hasContent = core.hasContent
-            facts.position = core.position
-            facts.clusterID = core.clusterID
-            facts.endpoint = endpoints[core.endpoint].description
-            if isLive { facts.staleSince = nil } else if facts.staleSince == nil { facts.staleSince = now }
+        status.withLock { status in
+            status.phase = core.phase.rawValue
+            status.hasContent = core.hasContent
+            status.position = core.position
+            status.clusterID = core.clusterID
+            status.endpoint = endpoints[core.endpoint].description
+            if isLive { status.staleSince = nil } else if status.staleSince == nil { status.staleSince = now }
         }
     }
 
     private func report(_ note: FollowerCore.Note) {
         switch note {
         case .live:
-            facts.withLock { $0.problem = nil }
+            status.withLock { $0.problem = nil }
             logger.info("watching the etcd cluster", metadata: ["server": "\(endpoints[core.endpoint])"])
         case .lost(let reason, let pause):
             // Shutting down also closes the streams, which is not a loss.
             guard !Task.isCancelled else { return }
             counters.losses.count()
-            facts.withLock { $0.problem = reason }
+            status.withLock { $0.problem = reason }
             let meanwhile = core.hasContent ? "serving cached data" : "responding with SERVFAIL"
             logger.warning(
                 "cannot sync with the etcd cluster; \(meanwhile)",

@@ -36,7 +36,7 @@ struct FollowerCore {
         case list(EtcdRangeRequest, isAudit: Bool, epoch: Int)
         case watch(EtcdWatchCreateRequest, epoch: Int)
         case endWatch
-        case askProgress
+        case requestProgress
         /// Replaces the whole content. `restarts` is true for the first list and after the cluster's history has
         /// changed.
         case replace([MirroredValue], revision: Int64, restarts: Bool)
@@ -323,7 +323,7 @@ struct FollowerCore {
             var effects = audit(now: now, random: &random)
             if now >= nextProgress {
                 nextProgress = now + timings.progress
-                effects.append(.askProgress)
+                effects.append(.requestProgress)
             }
             return effects
         case .idle, .connecting, .listing:

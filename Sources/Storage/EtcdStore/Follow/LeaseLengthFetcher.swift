@@ -31,7 +31,7 @@ final class LeaseLengthFetcher: Sendable {
 
     var waiting: Int { state.withLock { $0.queue.count } }
 
-    func ask(for leases: [LeaseID]) {
+    func fetch(for leases: [LeaseID]) {
         guard !leases.isEmpty else { return }
         state.withLock { state in
             for lease in leases where state.queued.insert(lease).inserted { state.queue.append(lease) }
@@ -53,15 +53,15 @@ final class LeaseLengthFetcher: Sendable {
             // Skip leases that are gone, or whose length is known from a grant or renewal.
             guard registry.hasLease(lease), registry.lease(lease) == nil else { continue }
             do throws(GRPCStatus) {
-                try await ask(lease)
+                try await fetch(lease)
             } catch {
-                ask(for: [lease])
+                fetch(for: [lease])
                 if (try? await Task.sleep(for: Self.pauseAfterFailure)) == nil { return }
             }
         }
     }
 
-    private func ask(_ lease: LeaseID) async throws(GRPCStatus) {
+    private func fetch(_ lease: LeaseID) async throws(GRPCStatus) {
         counters.leaseLengthRequests.count()
         var request = EtcdLeaseTimeToLiveRequest()
         request.id = lease.rawValue

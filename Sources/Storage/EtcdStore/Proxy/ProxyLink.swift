@@ -96,18 +96,18 @@ final class ProxyLink: Sendable {
         await withDiscardingTaskGroup { group in
             group.addTask { await self.wakePeriodically() }
             state.withLock { $0.phase = .connecting([]) }
-            var looks = 0
+            var checkCount = 0
             var endpoint: String?
             for await _ in wakeUps {
                 if let client = currentClient { await suspect(client) }
                 if currentClient == nil {
                     endpoint = await connect()
-                    looks = 0
+                    checkCount = 0
                 } else if let better = preferred(), better != endpoint {
-                    looks += 1
-                    if looks >= Self.checksBeforeMove { await leave() }
+                    checkCount += 1
+                    if checkCount >= Self.checksBeforeMove { await leave() }
                 } else {
-                    looks = 0
+                    checkCount = 0
                 }
             }
             await leave()

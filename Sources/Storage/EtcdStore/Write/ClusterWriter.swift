@@ -87,14 +87,14 @@ final class ClusterWriter: Sendable {
                 // Let the mirror catch up with the conflicting write before planning again.
                 let timeout = revision == .max ? Self.unknownMilliseconds : Self.catchUpMilliseconds
                 _ = await applied.wait(for: revision, until: clock.monotonicMilliseconds() + timeout)
-            case .leaseGone(let lease): distrusted.insert(lease)
+            case .leaseNotFound(let lease): distrusted.insert(lease)
             }
         }
         throw .unavailable(reason: "concurrent writes keep changing the keys", retryAfterSeconds: 1)
     }
 
     private func check(_ intent: Intent) throws(RegistryError) {
-        let (namespace, key) = intent.place
+        let (namespace, key) = intent.target
         guard keys.canStore(namespace) else {
             throw .invalid(
                 field: "namespace", value: String(namespace.tenant.prefix(64)),
@@ -118,7 +118,7 @@ final class ClusterWriter: Sendable {
         /// A condition failed. The mirror should reach this revision before the next attempt.
         case conflict(Int64)
         /// A lease that the plan reuses no longer exists.
-        case leaseGone(LeaseID)
+        case leaseNotFound(LeaseID)
     }
 
     private func run(_ plan: WritePlan) async throws(RegistryError) -> Attempt {
@@ -127,7 +127,7 @@ final class ClusterWriter: Sendable {
             guard case .put(_, .present(let lease, let key)) = write,
                 plan.changes.contains(where: { $0.current.map(keys.remote) == key })
             else { continue }
-            guard try await renewLease(lease) != nil else { return .leaseGone(lease) }
+            guard try await renewLease(lease) != nil else { return .leaseNotFound(lease) }
         }
         let leases = try await grant(plan.grants)
         let answer: EtcdTxnResponse
@@ -154,7 +154,7 @@ final class ClusterWriter: Sendable {
                 guard case .put(_, let life) = write else { continue }
                 switch life {
                 case .shared(let lease): throw .unknownLease(lease)
-                case .present(let lease, _): return .leaseGone(lease)
+                case .present(let lease, _): return .leaseNotFound(lease)
                 case .permanent, .keep, .own: continue
                 }
             }
@@ -376,7 +376,7 @@ extension Version {
 
 extension Intent {
     /// The intent's namespace, and its key or the start of its range.
-    fileprivate var place: (Namespace, [UInt8]) {
+    fileprivate var target: (Namespace, [UInt8]) {
         switch self {
         case .put(let namespace, let key, _, _, _), .renew(let namespace, let key), .delete(let namespace, let key, _),
             .reassert(let namespace, let key):

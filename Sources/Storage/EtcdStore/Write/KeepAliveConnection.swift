@@ -92,7 +92,7 @@ final class KeepAliveConnection: Sendable {
             state.count += 1
             return isFirst ? state.stream : nil
         }
-        if let stream { await ask(for: lease.rawValue, on: stream) }
+        if let stream { await sendKeepAlive(for: lease.rawValue, on: stream) }
         return try await promise.wait().get()
     }
 
@@ -104,7 +104,7 @@ final class KeepAliveConnection: Sendable {
         return stream.call
     }
 
-    private func ask(for lease: Int64, on stream: GRPCClientStream) async {
+    private func sendKeepAlive(for lease: Int64, on stream: GRPCClientStream) async {
         var request = EtcdLeaseKeepAliveRequest()
         request.id = lease
         // Use a separate task, because cancelling a send (when its client disconnects) would cancel the shared stream.
@@ -160,7 +160,7 @@ final class KeepAliveConnection: Sendable {
                 state.isReopening = false
                 return (stream, Array(state.waiting.keys))
             }
-            for lease in leases { await ask(for: lease, on: stream) }
+            for lease in leases { await sendKeepAlive(for: lease, on: stream) }
         } catch {
             fail(nil, error)
         }

@@ -64,11 +64,11 @@ struct WritePlan {
             case .delete(let entry, let isGuarded): delete(entry, isGuarded: isGuarded, in: registry)
             case .deleteRange(let namespace, let lower, let upper, let entries):
                 let spans = keys.remote(namespace, KeyRange(lower: lower, upper: upper))
-                let isWhole = !puts.contains { put in spans.contains { $0.contains(put) } }
-                if isWhole { ranges += spans }
+                let canDeleteRanges = !puts.contains { put in spans.contains { $0.contains(put) } }
+                if canDeleteRanges { ranges += spans }
                 for entry in entries {
                     // A default-namespace key under the tenants' prefix is in no span and must be deleted individually.
-                    if isWhole, spans.contains(where: { $0.contains(keys.remote(entry)) }) {
+                    if canDeleteRanges, spans.contains(where: { $0.contains(keys.remote(entry)) }) {
                         changes.append(Planned(previous: entry, current: nil))
                     } else {
                         delete(entry, isGuarded: false, in: registry)
@@ -131,17 +131,17 @@ struct WritePlan {
 
     /// Finds the leases that lose their last key, so that they are revoked instead of left to expire.
     private mutating func findEndingLeases(in registry: Registry) {
-        var kept: Set<LeaseID> = []
+        var retained: Set<LeaseID> = []
         for write in writes.values {
             if case .put(_, let life) = write {
                 switch life {
-                case .shared(let lease), .present(let lease, _): kept.insert(lease)
+                case .shared(let lease), .present(let lease, _): retained.insert(lease)
                 case .permanent, .keep, .own: break
                 }
             }
         }
         for change in changes {
-            guard let lease = change.previous?.lease, !kept.contains(lease) else { continue }
+            guard let lease = change.previous?.lease, !retained.contains(lease) else { continue }
             let isLeft = registry.keys(of: lease).allSatisfy { entry in
                 switch writes[keys.remote(entry)] {
                 case .delete: true
@@ -176,8 +176,8 @@ struct WritePlan {
             for key in wanted {
                 guard let existing = registry.entry(namespace: .default, key: key) else {
                     // A new alias has no lease to keep, so it takes its registration's lease.
-                    let kept = previous?.lease.map { Life.shared($0) } ?? .permanent
-                    write(key, .put(value: value, life == .keep ? kept : life), guarded: nil)
+                    let previousLife = previous?.lease.map { Life.shared($0) } ?? .permanent
+                    write(key, .put(value: value, life == .keep ? previousLife : life), guarded: nil)
                     continue
                 }
                 if Self.isAlias(existing, of: planned.key, in: registry) {
@@ -188,8 +188,8 @@ struct WritePlan {
         if let previous { deleteAliases(of: previous, besides: wanted, in: registry) }
     }
 
-    private mutating func deleteAliases(of entry: Entry, besides kept: [[UInt8]] = [], in registry: Registry) {
-        for key in Self.aliasKeys(of: entry, in: registry) where !kept.contains(key) {
+    private mutating func deleteAliases(of entry: Entry, besides retained: [[UInt8]] = [], in registry: Registry) {
+        for key in Self.aliasKeys(of: entry, in: registry) where !retained.contains(key) {
             guard let existing = registry.entry(namespace: .default, key: key),
                 Self.isAlias(existing, of: entry.key, in: registry)
             else { continue }

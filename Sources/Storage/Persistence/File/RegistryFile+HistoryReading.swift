@@ -10,17 +10,17 @@ extension SQLiteDatabase {
         while try statement.step() {
             let (revision, after, bytes) = (statement.integer(0), statement.integer(1), statement.bytes(2))
             guard HistoryTable.checksum(revision, after: after, bytes) == statement.integer(3),
-                let kept = HistoryBytes.decode(bytes)
+                let decoded = HistoryBytes.decode(bytes)
             else {
                 reading.problems.append("the history up to revision \(revision) is corrupt")
                 return
             }
             if after != through { (batches, compacted) = ([], after) }
-            batches += kept
+            batches += decoded
             through = revision
         }
         guard let compacted, let through else { return }
-        let stretches = reading.facts.takeStretches(through: through)
+        let stretches = reading.metadata.takeStretches(through: through)
         guard !stretches.isEmpty else { return }
         reading.history = DurableHistory(
             revision: through, stretches: stretches, compacted: compacted, batches: batches)
@@ -42,24 +42,24 @@ extension DatabaseMetadata {
 extension DurableContent {
     /// Updates entries with the revisions of their latest unchanged-value puts, which do not rewrite the entry's row.
     fileprivate mutating func correct(by batches: [DurableBatch]) {
-        struct Place: Hashable {
+        struct EntryKey: Hashable {
             let namespace: Namespace
             let key: [UInt8]
         }
-        var equalPuts: [Place: EntryRevisions] = [:]
+        var equalPuts: [EntryKey: EntryRevisions] = [:]
         for batch in batches {
             for change in batch.changes {
-                let place = Place(namespace: change.namespace, key: change.key)
+                let entryKey = EntryKey(namespace: change.namespace, key: change.key)
                 if change.contentChanged {
-                    if !equalPuts.isEmpty { equalPuts[place] = nil }
+                    if !equalPuts.isEmpty { equalPuts[entryKey] = nil }
                 } else {
-                    equalPuts[place] = change.after
+                    equalPuts[entryKey] = change.after
                 }
             }
         }
         guard !equalPuts.isEmpty else { return }
         for index in entries.indices {
-            if let revisions = equalPuts[Place(namespace: entries[index].namespace, key: entries[index].key)] {
+            if let revisions = equalPuts[EntryKey(namespace: entries[index].namespace, key: entries[index].key)] {
                 entries[index].revisions = revisions
             }
         }

@@ -4,7 +4,7 @@ import RegistryStore
 /// The contents read from a database file.
 struct FileContents: Sendable {
     var content = DurableContent()
-    var facts = DatabaseMetadata()
+    var metadata = DatabaseMetadata()
     /// The changes that led to `content`, or nil if they are unknown, as in format 1.
     var history: DurableHistory?
     /// Per-key metadata stored by the APIs.
@@ -22,7 +22,7 @@ extension SQLiteDatabase {
     /// - Parameter reader: The value reader of the registry that will load the entries.
     func readRegistry(for reader: ValueReader? = nil) throws(SQLiteError) -> FileContents {
         var reading = FileContents()
-        try reading.attempt("metadata") { (reading) throws(SQLiteError) in try readFacts(&reading) }
+        try reading.attempt("metadata") { (reading) throws(SQLiteError) in try readMetadata(&reading) }
         if isExclusive || !readBothEnds(&reading, reader) { try readEntries(&reading) }
         try reading.attempt("leases") { (reading) throws(SQLiteError) in try readLeases(&reading) }
         try reading.attempt("origins") { (reading) throws(SQLiteError) in try readOrigins(&reading) }
@@ -38,7 +38,7 @@ extension SQLiteDatabase {
 
     private var format: Int64 { get throws(SQLiteError) { try integer("PRAGMA user_version") ?? 0 } }
 
-    private func readFacts(_ reading: inout FileContents) throws(SQLiteError) {
+    private func readMetadata(_ reading: inout FileContents) throws(SQLiteError) {
         let statement = try SQLiteStatement(self, "SELECT name, value, checksum FROM facts")
         while try statement.step() {
             let (name, value) = (statement.text(0), statement.text(1))
@@ -51,10 +51,10 @@ extension SQLiteDatabase {
             }
             switch name {
             case "clock": reading.content.clock = Self.clock(value)
-            case "reserved": reading.facts.reserved = Int64(value) ?? 0
-            case "node": reading.facts.node = value
-            case "layout": reading.facts.layout = value
-            case "revisions": reading.facts.stretches = StretchText.stretches(value) ?? []
+            case "reserved": reading.metadata.reserved = Int64(value) ?? 0
+            case "node": reading.metadata.node = value
+            case "layout": reading.metadata.layout = value
+            case "revisions": reading.metadata.stretches = StretchText.stretches(value) ?? []
             default: break
             }
         }
@@ -70,7 +70,7 @@ extension SQLiteDatabase {
 
     // MARK: Entries
 
-    private struct Place: Hashable {
+    private struct EntryKey: Hashable {
         let namespace: String
         let key: [UInt8]
     }
@@ -123,11 +123,11 @@ extension SQLiteDatabase {
 
     /// Reads the entries in key order. If a page is damaged, also reads backwards from the end to that page.
     private func readEntries(_ reading: inout FileContents) throws(SQLiteError) {
-        var seen: Place?
+        var seen: EntryKey?
         var changed = 0
         do throws(SQLiteError) {
             try forEachRow("ORDER BY 1, 2") { row, isSound in
-                seen = Place(namespace: row.namespace, key: row.key)
+                seen = EntryKey(namespace: row.namespace, key: row.key)
                 changed += reading.add(row, isSound: isSound) ? 0 : 1
                 return true
             }
@@ -140,7 +140,7 @@ extension SQLiteDatabase {
             reading.problems.append("the entries table has a damaged page: \(error)")
             try reading.attempt("entries") { (reading) throws(SQLiteError) in
                 try forEachRow("ORDER BY 1 DESC, 2 DESC") { row, isSound in
-                    guard Place(namespace: row.namespace, key: row.key) != seen else { return false }
+                    guard EntryKey(namespace: row.namespace, key: row.key) != seen else { return false }
                     changed += reading.add(row, isSound: isSound) ? 0 : 1
                     return true
                 }
@@ -195,15 +195,15 @@ extension SQLiteDatabase {
     private func readTenants(of leases: inout [DurableLease]) throws(SQLiteError) {
         guard try integer("SELECT count(*) FROM sqlite_master WHERE name = 'lease_tenants'") == 1 else { return }
         let statement = try SQLiteStatement(self, "SELECT id, tenant, checksum FROM lease_tenants")
-        var kept: [Int64: (tenant: Namespace, checksum: Int64)] = [:]
+        var tenants: [Int64: (tenant: Namespace, checksum: Int64)] = [:]
         while try statement.step() {
-            kept[statement.integer(0)] = (Namespace(text: statement.text(1)), statement.integer(2))
+            tenants[statement.integer(0)] = (Namespace(text: statement.text(1)), statement.integer(2))
         }
-        for place in leases.indices {
-            guard let (tenant, checksum) = kept[leases[place].id.rawValue] else { continue }
-            var lease = leases[place]
+        for index in leases.indices {
+            guard let (tenant, checksum) = tenants[leases[index].id.rawValue] else { continue }
+            var lease = leases[index]
             lease.namespace = tenant
-            if RegistryFile.checksumWithTenant(of: lease) == checksum { leases[place] = lease }
+            if RegistryFile.checksumWithTenant(of: lease) == checksum { leases[index] = lease }
         }
     }
 
@@ -223,16 +223,16 @@ extension SQLiteDatabase {
         let statement = try SQLiteStatement(self, "SELECT origin, head, gaps, floor, checksum FROM origins")
         while try statement.step() {
             let origin = UInt64(bitPattern: statement.integer(0))
-            let kept = OriginText.gaps(statement.text(2)).map {
+            let stored = OriginText.gaps(statement.text(2)).map {
                 DurableOrigin(
                     head: UInt64(bitPattern: statement.integer(1)), gaps: $0,
                     floor: UInt64(bitPattern: statement.integer(3)))
             }
-            guard let kept, OriginText.checksum(origin, kept) == statement.integer(4) else {
+            guard let stored, OriginText.checksum(origin, stored) == statement.integer(4) else {
                 reading.problems.append("the replication state of origin \(String(origin, radix: 16)) is corrupt")
                 continue
             }
-            reading.content.origins[origin] = kept
+            reading.content.origins[origin] = stored
         }
     }
 }
@@ -268,7 +268,7 @@ extension FileContents {
 
     /// Returns whether the row added last is in order, given that all earlier rows are.
     fileprivate func isLastInOrder(fromEnd: Bool) -> Bool {
-        func isInOrder<Kept>(_ all: [Kept], _ precedes: (Kept, Kept) -> Bool) -> Bool {
+        func isInOrder<Element>(_ all: [Element], _ precedes: (Element, Element) -> Bool) -> Bool {
             guard all.count > 1 else { return true }
             let (last, new) = (all[all.count - 2], all[all.count - 1])
             return fromEnd ? precedes(new, last) : precedes(last, new)

@@ -44,13 +44,13 @@ struct RegistryFile: Sendable {
     private let dropTenant: SQLiteStatement
     private let putOrigin: SQLiteStatement
     private let dropOrigin: SQLiteStatement
-    private let putFact: SQLiteStatement
+    private let putMetadata: SQLiteStatement
     private let putNote: SQLiteStatement
     private let dropNote: SQLiteStatement
     private let repeatedWrites: RepeatedWriteTable
     private(set) var history: HistoryTable
     /// The metadata as currently stored in the file.
-    private(set) var facts: DatabaseMetadata
+    private(set) var metadata: DatabaseMetadata
     private var contextOrigins: [UInt64: CausalContext.Origin] = [:]
     private var floors: [UInt64: UInt64] = [:]
     private var clock: DurableClock?
@@ -112,21 +112,21 @@ struct RegistryFile: Sendable {
     }
 
     /// Creates a database with the given content. It is complete and synced when the call returns.
-    static func create(path: String, content: DurableContent, facts: DatabaseMetadata) throws(SQLiteError) {
+    static func create(path: String, content: DurableContent, metadata: DatabaseMetadata) throws(SQLiteError) {
         let database = try SQLiteDatabase(path: path, creating: true)
         // Use a rollback journal and a full sync, so that the result is one durable file with no WAL.
         try database.execute("PRAGMA journal_mode = DELETE; PRAGMA synchronous = FULL; BEGIN IMMEDIATE;")
         try database.execute(schema)
-        var file = try RegistryFile(database: database, facts: DatabaseMetadata())
+        var file = try RegistryFile(database: database, metadata: DatabaseMetadata())
         try file.fill(content)
-        try file.setFacts(facts)
+        try file.setMetadata(metadata)
         try database.execute("COMMIT")
     }
 
-    /// - Parameter facts: The metadata currently stored in the file.
-    init(database: SQLiteDatabase, facts: DatabaseMetadata) throws(SQLiteError) {
+    /// - Parameter metadata: The metadata currently stored in the file.
+    init(database: SQLiteDatabase, metadata: DatabaseMetadata) throws(SQLiteError) {
         self.database = database
-        self.facts = facts
+        self.metadata = metadata
         begin = try SQLiteStatement(database, "BEGIN IMMEDIATE")
         commit = try SQLiteStatement(database, "COMMIT")
         putRow = try SQLiteStatement(
@@ -144,7 +144,7 @@ struct RegistryFile: Sendable {
         dropTenant = try SQLiteStatement(database, "DELETE FROM lease_tenants WHERE id=?1")
         putOrigin = try SQLiteStatement(database, "INSERT OR REPLACE INTO origins VALUES(?1,?2,?3,?4,?5)")
         dropOrigin = try SQLiteStatement(database, "DELETE FROM origins WHERE origin=?1")
-        putFact = try SQLiteStatement(database, "INSERT OR REPLACE INTO facts VALUES(?1,?2,?3)")
+        putMetadata = try SQLiteStatement(database, "INSERT OR REPLACE INTO facts VALUES(?1,?2,?3)")
         putNote = try SQLiteStatement(database, "INSERT OR REPLACE INTO notes VALUES(?1,?2,?3)")
         dropNote = try SQLiteStatement(database, "DELETE FROM notes WHERE key=?1")
         repeatedWrites = try RepeatedWriteTable(database)
@@ -175,29 +175,29 @@ struct RegistryFile: Sendable {
     ///   - notes: Per-key metadata from the APIs. A nil value deletes the note.
     ///   - entries: Looks up the current state of entries, omitting those modified after the given revision.
     mutating func write(
-        _ group: DurableGroup, facts: DatabaseMetadata, changes: [HistoryPage], notes: [[UInt8]: [UInt8]?],
+        _ group: DurableGroup, metadata: DatabaseMetadata, changes: [HistoryPage], notes: [[UInt8]: [UInt8]?],
         entries: ([HistoryTable.PrunedEntry]) -> [JournalRecord]
     ) throws(SQLiteError) {
-        let before = (self.facts, contextOrigins, floors, clock, history)
+        let before = (self.metadata, contextOrigins, floors, clock, history)
         do throws(SQLiteError) {
             try begin.run()
             try fill(group)
-            func keep(_ told: [HistoryTable.PrunedEntry]) throws(SQLiteError) {
-                for note in entries(told) { try put(FinalState(note: note, tombstone: nil), group.now) }
+            func preserveEntries(_ pruned: [HistoryTable.PrunedEntry]) throws(SQLiteError) {
+                for note in entries(pruned) { try put(FinalState(note: note, tombstone: nil), group.now) }
             }
             for part in changes {
-                try keep(try history.makeRoom(for: part))
+                try preserveEntries(try history.makeRoom(for: part))
                 let bytes = try history.add(part)
                 logGrowth += Self.pageBytes + bytes
             }
             for (key, note) in notes { try put(note, of: key) }
             if let compacted = changes.last?.compacted {
-                try keep(try history.prune(through: compacted))
+                try preserveEntries(try history.prune(through: compacted))
             }
-            try setFacts(facts)
+            try setMetadata(metadata)
             try commit.run()
         } catch {
-            (self.facts, contextOrigins, floors, clock, history) = before
+            (self.metadata, contextOrigins, floors, clock, history) = before
             // Some errors have already rolled the transaction back. A rollback error adds nothing to the original one.
             if database.isInTransaction { try? database.execute("ROLLBACK") }
             throw error
@@ -205,8 +205,8 @@ struct RegistryFile: Sendable {
     }
 
     /// Returns whether the group or the metadata contains anything that is not yet in the file.
-    func needs(_ group: DurableGroup, _ facts: DatabaseMetadata) -> Bool {
-        group.isWhole || group.changeCount > 0 || facts != self.facts || group.context.origins != contextOrigins
+    func needs(_ group: DurableGroup, _ metadata: DatabaseMetadata) -> Bool {
+        group.isWhole || group.changeCount > 0 || metadata != self.metadata || group.context.origins != contextOrigins
             || group.floors != floors || hasOldSync(group)
     }
 
@@ -251,11 +251,11 @@ struct RegistryFile: Sendable {
         for tombstone in content.tombstones { try put(Row(tombstone)) }
         try repeatedWrites.write(content.repeatedWrites)
         for lease in content.leases { try put(lease) }
-        for (origin, kept) in content.origins { try put(origin, kept) }
+        for (origin, stored) in content.origins { try put(origin, stored) }
         if let clock = content.clock { try put(clock) }
     }
 
-    private struct Place: Hashable {
+    private struct EntryKey: Hashable {
         let namespace: Namespace
         let key: [UInt8]
     }
@@ -271,21 +271,26 @@ struct RegistryFile: Sendable {
             // A single change needs no deduplication.
             return try put(FinalState(note: group.notes.first, tombstone: group.tombstones.first), group.now)
         }
-        var words: [Place: FinalState] = [:]
-        words.reserveCapacity(group.notes.count + group.tombstones.count)
+        var finalStates: [EntryKey: FinalState] = [:]
+        finalStates.reserveCapacity(group.notes.count + group.tombstones.count)
         for note in group.notes {
-            words[Place(namespace: note.entry.namespace, key: note.entry.key), default: FinalState()].note = note
+            finalStates[EntryKey(namespace: note.entry.namespace, key: note.entry.key), default: FinalState()].note =
+                note
         }
         for tombstone in group.tombstones {
-            words[Place(namespace: tombstone.namespace, key: tombstone.key), default: FinalState()].tombstone =
+            finalStates[EntryKey(namespace: tombstone.namespace, key: tombstone.key), default: FinalState()].tombstone =
                 tombstone
         }
-        for word in words.values { try put(word, group.now) }
+        for finalState in finalStates.values { try put(finalState, group.now) }
     }
 
-    private mutating func put(_ word: FinalState, _ now: Moment) throws(SQLiteError) {
-        if case .put(let entry, let lease)? = word.note { return try put(Row(DurableEntry(entry, ownLease: lease))) }
-        if let tombstone = word.tombstone, tombstone.version >= word.note?.entry.version ?? tombstone.version {
+    private mutating func put(_ finalState: FinalState, _ now: Moment) throws(SQLiteError) {
+        if case .put(let entry, let lease)? = finalState.note {
+            return try put(Row(DurableEntry(entry, ownLease: lease)))
+        }
+        if let tombstone = finalState.tombstone,
+            tombstone.version >= finalState.note?.entry.version ?? tombstone.version
+        {
             let age = max(0, now.monotonic &- tombstone.removedAt)
             return try put(
                 Row(
@@ -294,7 +299,7 @@ struct RegistryFile: Sendable {
                         removedAt: now.unix &- age, wasLeased: tombstone.wasLeased)))
         }
         // The entry was removed without a tombstone.
-        if let entry = word.note?.entry { try drop(entry.namespace, entry.key) }
+        if let entry = finalState.note?.entry { try drop(entry.namespace, entry.key) }
     }
 
     private mutating func put(_ row: Row) throws(SQLiteError) {
@@ -416,39 +421,39 @@ struct RegistryFile: Sendable {
         (contextOrigins, floors) = (origins, group.floors)
     }
 
-    private mutating func put(_ origin: UInt64, _ kept: DurableOrigin) throws(SQLiteError) {
-        let gaps = OriginText.text(of: kept.gaps)
+    private mutating func put(_ origin: UInt64, _ stored: DurableOrigin) throws(SQLiteError) {
+        let gaps = OriginText.text(of: stored.gaps)
         try putOrigin.bind(1, Int64(bitPattern: origin))
-        try putOrigin.bind(2, Int64(bitPattern: kept.head))
+        try putOrigin.bind(2, Int64(bitPattern: stored.head))
         try putOrigin.bind(3, gaps)
-        try putOrigin.bind(4, Int64(bitPattern: kept.floor))
-        try putOrigin.bind(5, OriginText.checksum(origin, kept))
+        try putOrigin.bind(4, Int64(bitPattern: stored.floor))
+        try putOrigin.bind(5, OriginText.checksum(origin, stored))
         try putOrigin.run()
         rowsWritten += 1
     }
 
     private mutating func put(_ clock: DurableClock) throws(SQLiteError) {
         guard clock != self.clock else { return }
-        try putFact("clock", "\(clock.hlc) \(clock.origin) \(clock.sequence) \(clock.syncedAt ?? -1)")
+        try putMetadata("clock", "\(clock.hlc) \(clock.origin) \(clock.sequence) \(clock.syncedAt ?? -1)")
         self.clock = clock
     }
 
-    private mutating func setFacts(_ new: DatabaseMetadata) throws(SQLiteError) {
-        if new.reserved != facts.reserved { try putFact("reserved", String(new.reserved)) }
-        if let node = new.node, node != facts.node { try putFact("node", node) }
-        if let layout = new.layout, layout != facts.layout { try putFact("layout", layout) }
-        if new.stretches != facts.stretches { try putFact("revisions", StretchText.text(of: new.stretches)) }
-        facts = new
+    private mutating func setMetadata(_ new: DatabaseMetadata) throws(SQLiteError) {
+        if new.reserved != metadata.reserved { try putMetadata("reserved", String(new.reserved)) }
+        if let node = new.node, node != metadata.node { try putMetadata("node", node) }
+        if let layout = new.layout, layout != metadata.layout { try putMetadata("layout", layout) }
+        if new.stretches != metadata.stretches { try putMetadata("revisions", StretchText.text(of: new.stretches)) }
+        metadata = new
     }
 
-    private mutating func putFact(_ name: String, _ value: String) throws(SQLiteError) {
+    private mutating func putMetadata(_ name: String, _ value: String) throws(SQLiteError) {
         var sum = Checksum()
         sum.add(name)
         sum.add(value)
-        try putFact.bind(1, name)
-        try putFact.bind(2, value)
-        try putFact.bind(3, sum.value)
-        try putFact.run()
+        try putMetadata.bind(1, name)
+        try putMetadata.bind(2, value)
+        try putMetadata.bind(3, sum.value)
+        try putMetadata.run()
         rowsWritten += 1
     }
 }
@@ -463,19 +468,19 @@ enum OriginText {
     static func gaps(_ text: String) -> [ClosedRange<UInt64>]? {
         var gaps: [ClosedRange<UInt64>] = []
         for part in text.split(separator: ",") {
-            let ends = part.split(separator: "-").map { UInt64($0) }
-            guard ends.count == 2, let lower = ends[0], let upper = ends[1], lower <= upper else { return nil }
+            let bounds = part.split(separator: "-").map { UInt64($0) }
+            guard bounds.count == 2, let lower = bounds[0], let upper = bounds[1], lower <= upper else { return nil }
             gaps.append(lower...upper)
         }
         return gaps
     }
 
-    static func checksum(_ origin: UInt64, _ kept: DurableOrigin) -> Int64 {
+    static func checksum(_ origin: UInt64, _ stored: DurableOrigin) -> Int64 {
         var sum = Checksum()
         sum.add(Int64(bitPattern: origin))
-        sum.add(Int64(bitPattern: kept.head))
-        sum.add(text(of: kept.gaps))
-        sum.add(Int64(bitPattern: kept.floor))
+        sum.add(Int64(bitPattern: stored.head))
+        sum.add(text(of: stored.gaps))
+        sum.add(Int64(bitPattern: stored.floor))
         return sum.value
     }
 }

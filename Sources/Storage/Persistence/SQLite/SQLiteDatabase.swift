@@ -114,25 +114,25 @@ import Files
 
     deinit { unsafe sqlite3_finalize(handle) }
 
-    func bind(_ place: Int32, _ number: Int64) throws(SQLiteError) {
-        try check(unsafe sqlite3_bind_int64(handle, place, number))
+    func bind(_ index: Int32, _ number: Int64) throws(SQLiteError) {
+        try check(unsafe sqlite3_bind_int64(handle, index, number))
     }
 
-    func bind(_ place: Int32, _ text: String?) throws(SQLiteError) {
-        guard let text else { return try bindNull(place) }
-        try check(unsafe sqlite3_bind_text(handle, place, text, Int32(clamping: text.utf8.count), Self.transient))
+    func bind(_ index: Int32, _ text: String?) throws(SQLiteError) {
+        guard let text else { return try bindNull(index) }
+        try check(unsafe sqlite3_bind_text(handle, index, text, Int32(clamping: text.utf8.count), Self.transient))
     }
 
-    func bind(_ place: Int32, _ bytes: [UInt8]?) throws(SQLiteError) {
-        guard let bytes else { return try bindNull(place) }
-        guard !bytes.isEmpty else { return try check(unsafe sqlite3_bind_zeroblob(handle, place, 0)) }
+    func bind(_ index: Int32, _ bytes: [UInt8]?) throws(SQLiteError) {
+        guard let bytes else { return try bindNull(index) }
+        guard !bytes.isEmpty else { return try check(unsafe sqlite3_bind_zeroblob(handle, index, 0)) }
         let code = unsafe bytes.withUnsafeBytes {
-            unsafe sqlite3_bind_blob(handle, place, $0.baseAddress, Int32(clamping: $0.count), Self.transient)
+            unsafe sqlite3_bind_blob(handle, index, $0.baseAddress, Int32(clamping: $0.count), Self.transient)
         }
         try check(code)
     }
 
-    func bindNull(_ place: Int32) throws(SQLiteError) { try check(unsafe sqlite3_bind_null(handle, place)) }
+    func bindNull(_ index: Int32) throws(SQLiteError) { try check(unsafe sqlite3_bind_null(handle, index)) }
 
     /// Advances to the next row. Returns false if there is none.
     func step() throws(SQLiteError) -> Bool {

@@ -1,35 +1,37 @@
 import DNSWire
-import HTTPAdmin
-import HTTPServer
-import Logging
-import Persistence
-import RegistryStore
+package import Logging
+package import Metrics
+package import RegistryStore
+package import ServerRuntime
 import ServiceLifecycle
+package import Settings
 
 /// Persists the registry in the data directory: loads it at startup, writes changes while the server runs and closes it
 /// at shutdown.
-struct DataService: Service, ServerPart {
-    let keeper: RegistryPersister
-    let start: RegistryPersister.Start
-    let settings: DataSettings
+package struct DataService: Service, ServerPart {
+    package let persister: RegistryPersister
+    package let start: RegistryPersister.Start
+    package let settings: DataConfiguration
     private let overruled: OverruledDataMonitor
     private let logger: Logger
 
     /// Loads the data directory into `registry`, which must be empty.
-    init(_ settings: DataSettings, registry: Registry, clock: RegistryClock, logger: Logger) throws(UserError) {
+    package init(_ settings: DataConfiguration, registry: Registry, clock: RegistryClock, logger: Logger)
+        throws(UserError)
+    {
         do throws(DataDirectoryError) {
-            let began = clock.monotonicMilliseconds()
-            (keeper, start) = try RegistryPersister.open(
+            let startedAt = clock.monotonicMilliseconds()
+            (persister, start) = try RegistryPersister.open(
                 try DataDirectory(path: settings.directory), registry: registry, layout: Self.layout(of: registry),
                 settings: .init(sync: settings.sync), logger: logger)
-            try keeper.reserve()
+            try persister.reserve()
             self.settings = settings
             self.logger = logger
             overruled = OverruledDataMonitor(
                 loadedRevision: registry.revision, startTime: clock.unixMilliseconds(),
-                wasSealed: keeper.directory.wasSealed)
+                wasSealed: persister.directory.wasSealed)
             registry.addObserver(overruled)
-            logLoadResult(registry, milliseconds: clock.monotonicMilliseconds() - began, logger)
+            logLoadResult(registry, milliseconds: clock.monotonicMilliseconds() - startedAt, logger)
         } catch {
             throw UserError(error, settings)
         }
@@ -55,22 +57,22 @@ struct DataService: Service, ServerPart {
                 "dropped stored entries that exceed the registry limits",
                 metadata: ["registrations": "\(start.refused)"])
         }
-        if let node = start.facts.node, node != registry.node {
+        if let node = start.metadata.node, node != registry.node {
             logger.warning(
                 "the data directory belongs to a node with another name; taking over its leases",
                 metadata: ["before": "\(node)", "now": "\(registry.node)"])
         }
-        if let layout = start.facts.layout, layout != Self.layout(of: registry) {
+        if let layout = start.metadata.layout, layout != Self.layout(of: registry) {
             logger.warning(
                 "the data directory has a different --domain or --path-prefix; the old names no longer resolve",
                 metadata: ["before": "\(layout)", "now": "\(Self.layout(of: registry))"])
         }
     }
 
-    func run() async throws {
+    package func run() async throws {
         await cancelWhenGracefulShutdown {
             await withDiscardingTaskGroup { group in
-                group.addTask { await keeper.run() }
+                group.addTask { await persister.run() }
                 while (try? await Task.sleep(for: .seconds(1))) != nil {
                     overruled.report(directory: settings.directory, to: logger)
                 }
@@ -80,22 +82,22 @@ struct DataService: Service, ServerPart {
     }
 
     /// Returns a writer whose calls complete once the write has been persisted.
-    func writer(_ registry: Registry) -> any RegistryWriter {
-        DurableWriter(registry: registry, durability: keeper)
+    package func writer(_ registry: Registry) -> any RegistryWriter {
+        DurableWriter(registry: registry, durability: persister)
     }
 
     // MARK: Status and metrics
 
-    var statusFields: [StatusField] {
+    package var statusFields: [StatusField] {
         [
             (name: "data_dir", value: settings.directory), (name: "sync", value: settings.sync.rawValue),
-            (name: "data", value: keeper.failure.map { "cannot be written: \($0)" } ?? "ok"),
+            (name: "data", value: persister.failure.map { "cannot be written: \($0)" } ?? "ok"),
         ]
     }
 
-    var degradations: [Degradation] {
+    package var degradations: [Degradation] {
         var list: [Degradation] = []
-        if let failure = keeper.failure {
+        if let failure = persister.failure {
             list.append(
                 .init(what: "data", why: "writes are refused because the data directory cannot be written: \(failure)"))
         }
@@ -103,8 +105,8 @@ struct DataService: Service, ServerPart {
         return list
     }
 
-    func metrics() -> [MetricFamily] {
-        let counts = keeper.counts
+    package func metrics() -> [MetricFamily] {
+        let counts = persister.counts
         func counter(_ name: String, _ help: String, _ value: Int) -> MetricFamily {
             MetricFamily("regdns_data_\(name)_total", .counter, help: help, value: value)
         }
@@ -123,7 +125,7 @@ struct DataService: Service, ServerPart {
             counter("failures", "Transactions that could not be written to the data directory.", counts.failures),
             counter(
                 "waits_for_room", "Writes that were delayed because the queue for the disk was full.",
-                counts.waitsForRoom),
+                counts.backpressureWaits),
             gauge("waiting", "Changed entries waiting to be written to the data directory.", counts.waiting),
             gauge(
                 "log_bytes", "Size of the write-ahead log at the last checkpoint, in bytes.",
@@ -131,7 +133,7 @@ struct DataService: Service, ServerPart {
             gauge("waiters", "Write requests waiting for their data to be persisted.", counts.waiters),
             gauge(
                 "failing", "1 while writes are refused because the data directory cannot be written, otherwise 0.",
-                keeper.failure == nil ? 0 : 1),
+                persister.failure == nil ? 0 : 1),
         ]
     }
 }

@@ -4,15 +4,15 @@ struct DeadlineBuckets {
     /// The width of a bucket in milliseconds.
     private static let width: Int64 = 64
     private var buckets: [Int64: [[UInt8]]] = [:]
-    private var places: [[UInt8]: Int64] = [:]
+    private var bucketByKey: [[UInt8]: Int64] = [:]
     /// The first bucket that has not been taken.
     private var next = Int64.min
 
     mutating func add(_ key: [UInt8], at deadline: Int64) {
         guard deadline != .max else { return }
         let bucket = max(deadline / Self.width, next)
-        if let place = places[key], place <= bucket { return }
-        places[key] = bucket
+        if let current = bucketByKey[key], current <= bucket { return }
+        bucketByKey[key] = bucket
         buckets[bucket, default: []].append(key)
     }
 
@@ -26,8 +26,8 @@ struct DeadlineBuckets {
         let due = isShort ? Array(next..<end) : buckets.keys.filter { $0 < end }
         return due.flatMap { bucket in
             (buckets.removeValue(forKey: bucket) ?? []).filter { key in
-                guard places[key] == bucket else { return false }
-                places[key] = nil
+                guard bucketByKey[key] == bucket else { return false }
+                bucketByKey[key] = nil
                 return true
             }
         }

@@ -33,7 +33,7 @@ final class InstanceTable: Sendable {
 
     private struct Row {
         /// The entry's location in the registry, or nil if the value is not usable.
-        var place: (namespace: Namespace, key: [UInt8])?
+        var entryKey: (namespace: Namespace, key: [UInt8])?
         var lease: Lease?
         /// The hash of the value.
         var hash: UInt64
@@ -53,8 +53,8 @@ final class InstanceTable: Sendable {
     private struct State {
         var rows: [[UInt8]: Row] = [:]
         /// Removed keys with the serial of the reply that reported it, retained until no older request can be pending.
-        var gone: [[UInt8]: UInt64] = [:]
-        /// Replies up to this serial are ignored for keys without a row, because `gone` overflowed and was cleared.
+        var deletedSerials: [[UInt8]: UInt64] = [:]
+        /// Replies up to this serial are ignored for keys without a row, because `deletedSerials` overflowed.
         var forgotten: UInt64 = 0
         var deadlines = DeadlineBuckets()
         var lastLease: Int64 = 0
@@ -66,7 +66,7 @@ final class InstanceTable: Sendable {
     private let address: StoredInstance.Address
     private let state = Mutex(State())
 
-    private static let maxGone = 100_000
+    private static let maxDeletedSerials = 100_000
     /// The difference, in milliseconds, below which two readings of a deadline are considered equal.
     private static let tolerance: Int64 = 20
 
@@ -97,35 +97,35 @@ final class InstanceTable: Sendable {
     func take(_ readings: [Reading], serial: UInt64) -> Receipt {
         state.withLock { state in
             let now = clock.now
-            var news = PendingBatch(revision: registry.revision + 1)
+            var batch = PendingBatch(revision: registry.revision + 1)
             for reading in readings {
-                let last = state.rows[reading.key]?.serial ?? state.gone[reading.key] ?? state.forgotten
+                let last = state.rows[reading.key]?.serial ?? state.deletedSerials[reading.key] ?? state.forgotten
                 guard last < serial else { continue }
                 if let value = reading.value {
-                    take(value, reading, serial, &state, &news, now: now)
+                    take(value, reading, serial, &state, &batch, now: now)
                 } else {
-                    state.gone[reading.key] = serial
-                    if let row = state.rows.removeValue(forKey: reading.key) { remove(row, reading.key, &news) }
+                    state.deletedSerials[reading.key] = serial
+                    if let row = state.rows.removeValue(forKey: reading.key) { remove(row, reading.key, &batch) }
                 }
             }
             // Prune only after the whole reply is applied, so that its own keys are not ignored.
-            if state.gone.count > Self.maxGone, let last = state.gone.values.max() {
-                (state.gone, state.forgotten) = ([:], max(last, state.forgotten))
+            if state.deletedSerials.count > Self.maxDeletedSerials, let last = state.deletedSerials.values.max() {
+                (state.deletedSerials, state.forgotten) = ([:], max(last, state.forgotten))
             }
-            var receipt = Receipt(revision: news.revision - 1, changes: [])
-            if !news.spaces.isEmpty {
-                let spaces = news.spaces.sorted { $0.key < $1.key }.map { MirroredSpace($0.key, $0.value) }
-                let mirrored = registry.mirror(spaces: spaces, revision: news.revision)
+            var receipt = Receipt(revision: batch.revision - 1, changes: [])
+            if !batch.spaces.isEmpty {
+                let spaces = batch.spaces.sorted { $0.key < $1.key }.map { MirroredSpace($0.key, $0.value) }
+                let mirrored = registry.mirror(spaces: spaces, revision: batch.revision)
                 state.refused += mirrored.refused
                 receipt = mirrored.receipt
             }
-            for (lease, remaining) in news.leases { updateLease(lease, remaining) }
+            for (lease, remaining) in batch.leases { updateLease(lease, remaining) }
             return receipt
         }
     }
 
     private func take(
-        _ value: [UInt8], _ reading: Reading, _ serial: UInt64, _ state: inout State, _ news: inout PendingBatch,
+        _ value: [UInt8], _ reading: Reading, _ serial: UInt64, _ state: inout State, _ batch: inout PendingBatch,
         now: Moment
     ) {
         let hash = FNV1a(value).value
@@ -134,14 +134,14 @@ final class InstanceTable: Sendable {
         row.serial = serial
         if known?.hash != hash {
             row.hash = hash
-            replace(&row, by: value, reading, &state, &news)
+            replace(&row, by: value, reading, &state, &batch)
         }
         // Assume the full lease if there is no expiry yet, because Amalgam8 sets it with a second command.
         let assumed = row.lease.flatMap { $0.suspendedSince == nil ? $0.milliseconds : nil }
         let deadline = (reading.remaining ?? assumed).map { now.monotonic + $0 } ?? .max
         let isRenewed = reading.remaining != nil && abs(deadline - row.deadline) > Self.tolerance
         if let lease = row.lease, known?.hash != hash || isRenewed {
-            news.leases.append((lease, remaining: reading.remaining ?? lease.milliseconds))
+            batch.leases.append((lease, remaining: reading.remaining ?? lease.milliseconds))
         }
         row.deadline = deadline
         state.rows[reading.key] = row
@@ -150,7 +150,7 @@ final class InstanceTable: Sendable {
 
     /// Updates a row for a new or changed value.
     private func replace(
-        _ row: inout Row, by value: [UInt8], _ reading: Reading, _ state: inout State, _ news: inout PendingBatch
+        _ row: inout Row, by value: [UInt8], _ reading: Reading, _ state: inout State, _ batch: inout PendingBatch
     ) {
         let key = RedisKey(reading.key)
         let content: Content
@@ -158,24 +158,24 @@ final class InstanceTable: Sendable {
             guard let key else { throw UnusableValueError(description: "the key does not contain an instance ID") }
             content = try self.content(value, at: key)
         } catch {
-            if row.place != nil { remove(row, reading.key, &news) }
-            (row.place, row.lease) = (nil, nil)
+            if row.entryKey != nil { remove(row, reading.key, &batch) }
+            (row.entryKey, row.lease) = (nil, nil)
             registry.noteSkipped(
                 SkippedValue(namespace: key?.namespace ?? .default, key: reading.key, reason: error.description))
             return
         }
         guard let key else { return }
-        if row.place?.key != content.key { remove(row, reading.key, &news) }
-        row.place = (key.namespace, content.key)
+        if row.entryKey?.key != content.key { remove(row, reading.key, &batch) }
+        row.entryKey = (key.namespace, content.key)
         row.lease = content.instance.flatMap { lease(of: $0, reading.remaining, &state, over: row.lease) }
         let previous = registry.entry(namespace: key.namespace, key: content.key)
         // A renewal alone is not a change.
         if let previous, previous.lease == row.lease?.id, registry.value(of: previous) == content.value { return }
         let mirrored = MirroredValue(
             key: content.key, value: content.value, lease: row.lease?.id,
-            createRevision: previous?.createRevision ?? news.revision, modRevision: news.revision,
+            createRevision: previous?.createRevision ?? batch.revision, modRevision: batch.revision,
             putCount: (previous?.putCount ?? 0) + 1)
-        news.spaces[key.namespace, default: []].append(.put(mirrored))
+        batch.spaces[key.namespace, default: []].append(.put(mirrored))
     }
 
     /// The registry's representation of a Redis value.
@@ -195,9 +195,9 @@ final class InstanceTable: Sendable {
             value: SkyDNSMessage.encode(instance.registration), instance: instance)
     }
 
-    private func remove(_ row: Row, _ key: [UInt8], _ news: inout PendingBatch) {
-        if let place = row.place {
-            news.spaces[place.namespace, default: []].append(.delete(key: place.key))
+    private func remove(_ row: Row, _ key: [UInt8], _ batch: inout PendingBatch) {
+        if let entryKey = row.entryKey {
+            batch.spaces[entryKey.namespace, default: []].append(.delete(key: entryKey.key))
         } else {
             registry.forgetSkipped(RedisKey(key)?.namespace ?? .default, key)
         }
@@ -243,7 +243,7 @@ final class InstanceTable: Sendable {
     /// Returns the keys with no reply since `serial`, which a scan that started then did not return.
     func keys(olderThan serial: UInt64) -> [[UInt8]] {
         state.withLock { state in
-            state.gone = state.gone.filter { $0.value >= serial }
+            state.deletedSerials = state.deletedSerials.filter { $0.value >= serial }
             return state.rows.filter { $0.value.serial < serial }.map(\.key)
         }
     }

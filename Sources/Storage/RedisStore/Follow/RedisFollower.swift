@@ -7,7 +7,7 @@ import Synchronization
 /// keys named in keyspace events and those whose deadline has passed.
 final class RedisFollower: Sendable {
     /// A snapshot of the follower's status.
-    struct Facts: Sendable {
+    struct Status: Sendable {
         var phase = "connecting"
         var hasContent = false
         /// When the mirror went out of sync, in monotonic milliseconds, or nil while it is in sync.
@@ -23,7 +23,7 @@ final class RedisFollower: Sendable {
     private let clock: RegistryClock
     private let logger: Logger
     private let hints = KeyspaceEventBuffer()
-    private let facts: Mutex<Facts>
+    private let status: Mutex<Status>
 
     private static let pageKeys = 500
 
@@ -38,10 +38,10 @@ final class RedisFollower: Sendable {
         self.counters = counters
         self.clock = clock
         self.logger = logger
-        facts = Mutex(Facts(staleSince: clock.monotonicMilliseconds()))
+        status = Mutex(Status(staleSince: clock.monotonicMilliseconds()))
     }
 
-    var currentStatus: Facts { facts.withLock { $0 } }
+    var currentStatus: Status { status.withLock { $0 } }
 
     /// Mirrors Redis until the task is cancelled.
     func run() async {
@@ -57,13 +57,13 @@ final class RedisFollower: Sendable {
         counters.losses.count()
         registry.deadlines.maxAnswerSeconds = configuration.staleAnswerSeconds
         let now = clock.monotonicMilliseconds()
-        let isNews = facts.withLock { facts in
-            defer { facts.problem = reason }
-            facts.phase = "connecting"
-            if facts.staleSince == nil { facts.staleSince = now }
-            return facts.problem != reason
+        let hasChanged = status.withLock { status in
+            defer { status.problem = reason }
+            status.phase = "connecting"
+            if status.staleSince == nil { status.staleSince = now }
+            return status.problem != reason
         }
-        guard isNews else { return }
+        guard hasChanged else { return }
         logger.warning(
             "cannot sync with Redis; serving cached data",
             metadata: ["reason": "\(reason)", "next_try_ms": "\(pause)"])
@@ -73,12 +73,12 @@ final class RedisFollower: Sendable {
 
     private func follow(_ connection: RESPConnection) async throws(RESPError) {
         counters.connects.count()
-        facts.withLock { $0.phase = "reading" }
+        status.withLock { $0.phase = "reading" }
         hints.reset()
         // Subscribe before the first scan, so that no change is missed in between.
-        let news = try await client.another(beside: connection)
+        let subscriber = try await client.another(beside: connection)
         let subscription = KeyspaceEventBuffer.subscription(database: configuration.server.database)
-        try await news.listen(subscription) { [hints, counters, logger] value in
+        try await subscriber.listen(subscription) { [hints, counters, logger] value in
             if case .refusal(let refusal) = value {
                 logger.notice(
                     "cannot subscribe to Redis keyspace events; polling instead",
@@ -87,28 +87,28 @@ final class RedisFollower: Sendable {
             if hints.take(value) { counters.events.count() }
         }
         do throws(RESPError) {
-            try await keepReading(connection, news)
+            try await keepReading(connection, subscriber)
         } catch {
-            await news.close()
+            await subscriber.close()
             throw error
         }
-        await news.close()
+        await subscriber.close()
     }
 
-    private func keepReading(_ connection: RESPConnection, _ news: RESPConnection) async throws(RESPError) {
+    private func keepReading(_ connection: RESPConnection, _ subscriber: RESPConnection) async throws(RESPError) {
         var nextScan = clock.monotonicMilliseconds()
         while !Task.isCancelled {
             if clock.monotonicMilliseconds() >= nextScan {
-                let isWhole = try await readAll(over: connection)
+                let isComplete = try await readAll(over: connection)
                 noteLive(connection)
                 let timings = configuration.timings
-                let pause = !isWhole ? 0 : hints.takeHasWriteEvents() ? timings.scanWithEvents : timings.scan
+                let pause = !isComplete ? 0 : hints.takeHasWriteEvents() ? timings.scanWithEvents : timings.scan
                 // Jitter keeps nodes that started together from scanning together.
                 nextScan = clock.monotonicMilliseconds() + Int64.random(in: pause / 10 * 9...pause)
             }
             if try await !readChangedKeys(over: connection) { nextScan = 0 }
             try await connection.checkOpen()
-            guard news.isOpen else { throw .lost("the connection for keyspace events was closed") }
+            guard subscriber.isOpen else { throw .lost("the connection for keyspace events was closed") }
             // Cancellation ends the sleep early, and the loop then exits.
             try? await Task.sleep(for: .milliseconds(configuration.timings.tick))
         }
@@ -117,14 +117,14 @@ final class RedisFollower: Sendable {
     private func noteLive(_ connection: RESPConnection) {
         // Lift the TTL limit before publishing the status, because readers start serving as soon as they see it.
         registry.deadlines.maxAnswerSeconds = .max
-        let wasStale = facts.withLock { facts in
+        let wasStale = status.withLock { status in
             defer {
-                facts.phase = "following"
-                facts.hasContent = true
-                facts.staleSince = nil
-                facts.problem = nil
+                status.phase = "following"
+                status.hasContent = true
+                status.staleSince = nil
+                status.problem = nil
             }
-            return facts.staleSince != nil
+            return status.staleSince != nil
         }
         guard wasStale else { return }
         logger.info("synced with Redis", metadata: ["server": "\(connection.server)"])
@@ -136,7 +136,7 @@ final class RedisFollower: Sendable {
     /// only keys that existed throughout. Returns false if the scan must be repeated.
     private func readAll(over connection: RESPConnection) async throws(RESPError) -> Bool {
         counters.scans.count()
-        var isWhole = true
+        var isComplete = true
         let start = try await connection.send([]).serial
         var cursor = Array("0".utf8)
         repeat {
@@ -146,10 +146,10 @@ final class RedisFollower: Sendable {
             else { throw .lost("the SCAN response does not contain a cursor and keys") }
             cursor = next
             try await read(keys.compactMap(\.bytes), over: connection)
-            if try await !readChangedKeys(over: connection) { isWhole = false }
+            if try await !readChangedKeys(over: connection) { isComplete = false }
         } while cursor != Array("0".utf8)
         try await read(table.keys(olderThan: start), over: connection)
-        return isWhole
+        return isComplete
     }
 
     /// Reads the keys named in events and those whose deadline has passed. Returns false if the events overflowed.
@@ -169,9 +169,9 @@ final class RedisFollower: Sendable {
             guard let values = answers.values.first?.elements, values.count == page.count else {
                 throw .lost("the MGET response does not have one value per key")
             }
-            let readings = page.indices.map { place in
+            let readings = page.indices.map { index in
                 InstanceTable.Reading(
-                    key: page[place], value: values[place], lifetime: answers.values[place + 1])
+                    key: page[index], value: values[index], lifetime: answers.values[index + 1])
             }
             table.take(readings, serial: answers.serial)
         }

@@ -119,9 +119,9 @@ extension StoredInstance {
     static func renewed(_ bytes: [UInt8], at unixMilliseconds: Int64) -> [UInt8]? {
         guard case .object(var members)? = try? JSONValue.parse(bytes) else { return nil }
         members.removeAll { JSONText.matches($0.0, field: "LastRenewal") }
-        let place = members.firstIndex { JSONText.matches($0.0, field: "TTL") } ?? members.endIndex
+        let index = members.firstIndex { JSONText.matches($0.0, field: "TTL") } ?? members.endIndex
         let time = CivilTime(unixMilliseconds: unixMilliseconds).rfc3339
-        members.insert(("LastRenewal", .string(time)), at: place)
+        members.insert(("LastRenewal", .string(time)), at: index)
         return JSONValue.object(members).serialized()
     }
 

@@ -93,11 +93,11 @@ struct RedisWriter: Sendable {
 
     /// Reads a key from Redis into the mirror.
     func read(_ key: RedisKey) async throws(RegistryError) {
-        let (found, serial) = try await look(at: key, over: try connection())
+        let (found, serial) = try await fetch(at: key, over: try connection())
         table.take([found], serial: serial)
     }
 
-    private func look(
+    private func fetch(
         at key: RedisKey, over connection: RESPConnection
     ) async throws(RegistryError) -> (found: InstanceTable.Reading, serial: UInt64) {
         // Use MGET like the follower: it returns null for a non-string key, where GET fails.
@@ -118,8 +118,8 @@ struct RedisWriter: Sendable {
     func renew(_ key: RedisKey) async throws(RegistryError) {
         counters.renewals.count()
         let connection = try connection()
-        let (found, serial) = try await look(at: key, over: connection)
-        guard var wanted = found.value else { throw gone(key, serial) }
+        let (found, serial) = try await fetch(at: key, over: connection)
+        guard var wanted = found.value else { throw notFound(key, serial) }
         var (remaining, expected) = (found.remaining, wanted)
         for _ in 0..<Self.maxAttempts {
             let now = clock.unixMilliseconds()
@@ -134,7 +134,7 @@ struct RedisWriter: Sendable {
             let (values, serial) = try await transact(
                 [RESPCommand("GET", [key.bytes]), RESPCommand("PTTL", [key.bytes]), write.command], over: connection)
             let before = InstanceTable.Reading(key: key.bytes, value: values[0], lifetime: values[1])
-            guard let covered = before.value else { throw gone(key, serial) }
+            guard let covered = before.value else { throw notFound(key, serial) }
             // An older value is not a change: another node's renewal wrote it temporarily, and that node restores the
             // newer one.
             if StoredInstance.isSame(covered, expected) || StoredInstance.isOlder(covered, than: wanted) {
@@ -147,7 +147,7 @@ struct RedisWriter: Sendable {
         throw .unavailable(reason: "concurrent writes keep changing the instance", retryAfterSeconds: 1)
     }
 
-    private func gone(_ key: RedisKey, _ serial: UInt64) -> RegistryError {
+    private func notFound(_ key: RedisKey, _ serial: UInt64) -> RegistryError {
         table.take([.init(key: key.bytes, value: nil, remaining: nil)], serial: serial)
         return .notFound(key: key.bytes)
     }

@@ -81,13 +81,13 @@ struct WriteBatch {
     /// Adds a write, merging it with an earlier one for the same key. Moving an instance to another service is a delete
     /// and a put with one ID, and so one Redis key.
     private mutating func add(_ write: Write) {
-        guard let place = writes.firstIndex(where: { $0.key == write.key }) else { return writes.append(write) }
-        let earlier = writes[place]
-        writes[place] = write
+        guard let index = writes.firstIndex(where: { $0.key == write.key }) else { return writes.append(write) }
+        let earlier = writes[index]
+        writes[index] = write
         guard let condition = earlier.condition else { return }
-        writes[place].condition = condition
-        writes[place].dependsOnVersion = earlier.dependsOnVersion
-        writes[place].index = earlier.index
+        writes[index].condition = condition
+        writes[index].dependsOnVersion = earlier.dependsOnVersion
+        writes[index].index = earlier.index
     }
 
     /// Returns a lease's length, or 0 for none, and whether it is running.

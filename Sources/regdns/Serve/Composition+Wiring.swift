@@ -1,0 +1,83 @@
+import APISupport
+import AccessControl
+import ClusterNode
+import ConsulAPI
+import DNSForwarder
+import DNSServer
+import DNSWire
+import EtcdAPI
+import HTTPAdmin
+import Logging
+import NIOCore
+import Persistence
+import RegistryService
+import RegistryStore
+import ServerRuntime
+import Settings
+
+/// Creates the components that need something from another feature. Features do not import each other, so they are
+/// connected here.
+extension Composition {
+    func makeRegistry() -> Registry {
+        var limits = RegistryLimits()
+        limits.namespaceCapacity = settings.registry.namespaceCapacity
+        limits.hasTenants = !settings.access.isOpen
+        return Registry(
+            layout: settings.dns.layout, node: settings.node, origin: .random(in: 1 ... .max), limits: limits,
+            clock: clock, isMirror: settings.store.kind.isExternal)
+    }
+
+    func makeData(_ registry: Registry) throws(UserError) -> DataService? {
+        guard let data = settings.data else { return nil }
+        return try DataService(data, registry: registry, clock: clock, logger: logs.logger("data"))
+    }
+
+    func makeDNS(_ registry: Registry, _ forwarding: ForwardingPart, taps: [QueryTap]) -> DNSPart {
+        DNSPart(settings.dns, context: context, registry: registry, clock: clock, forwarding: forwarding, taps: taps) {
+            if let name = settings.dns.consulDomain { $0.serveConsulNames(in: makeConsulDomain(name, registry)) }
+        }
+    }
+
+    private func makeConsulDomain(_ name: OwnerName, _ registry: Registry) -> ConsulDomain {
+        let nodes = ConsulNodes(registry: registry, agent: settings.consulAgent)
+        return ConsulDomain(name: name, datacenter: settings.dns.consulDatacenter) { name in
+            nodes.node(named: name).map { ConsulDomain.Node(host: $0.host, texts: $0.texts) }
+        } nodeAlone: { entry in
+            nodes.nodeAlone(of: entry)
+        }
+    }
+
+    func makeGuards(_ access: AccessControl, _ view: DNSView) -> ListenerGuards {
+        let domains = settings.dns.tenants.all.flatMap(\.domains) + [settings.dns.consulDomain].compactMap(\.self)
+        return ListenerGuards(
+            settings.http, context: context, advertisedHosts: settings.etcd.advertisedHosts,
+            domains: domains.map(\.textWithoutFinalDot), clock: clock, hasInitialState: { view.isFilled },
+            verifiesSecret: { access.verifiesSecret($0) })
+    }
+
+    func makeConsul(_ registry: Registry, _ writer: any RegistryWriter, _ gossip: GossipService?) -> ConsulPart {
+        ConsulPart(
+            .init(
+                agent: settings.consulAgent, requiresTokens: !settings.access.isOpen,
+                supportsConditionalWrites: gossip == nil, signsChecks: settings.store.isEtcd),
+            context: context, registry: registry, writer: writer, dialect: Amalgam8Dialect(clock: clock)
+        ) {
+            await gossip?.roundTripTimes() ?? [:]
+        }
+    }
+
+    func makeAnnouncer(logger: Logger) -> StartupAnnouncer {
+        let store = settings.store.kind
+        return StartupAnnouncer(
+            StartupLine(node: settings.node, domain: settings.dns.domain.textWithoutFinalDot, store: store.name),
+            storageLocation: settings.data.map { "in \($0.directory), sync \($0.sync.rawValue)" }
+                ?? store.locationPhrase,
+            parts: parts, manager: manager, logger: logger)
+    }
+
+    func makeHangMonitor(_ registry: Registry, _ view: DNSView, on eventLoop: any EventLoop) -> HangMonitor {
+        HangMonitor(
+            parts, locks: ["registry lock": { _ = registry.revision }, "DNS view lock": { _ = view.counts }],
+            eventLoop: eventLoop, logger: logs.loggerForEventLoops("watch"))
+    }
+}
