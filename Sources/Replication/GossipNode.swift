@@ -92,11 +92,12 @@ package final class GossipNode: Sendable {
     /// Leaves the cluster gracefully. Returns when the leave has been gossiped, or after a few seconds. The sockets
     /// stay open until `shutdown`, so late probes still get a response.
     package func leave() async {
-        let patience = leaveTimeout + 3_000
+        let waitMilliseconds = leaveTimeout + 3_000
         let done = try? await on { loop in
             let promise = loop.eventLoop.makePromise(of: Void.self)
             loop.leaves.append(promise)
-            let timeout = loop.eventLoop.assumeIsolated().scheduleTask(in: .milliseconds(patience)) { [weak loop] in
+            let timeout = loop.eventLoop.assumeIsolated().scheduleTask(in: .milliseconds(waitMilliseconds)) {
+                [weak loop] in
                 loop?.endLeaves()
             }
             promise.futureResult.assumeIsolated().whenComplete { _ in timeout.cancel() }

@@ -26,7 +26,7 @@ package struct GossipSnapshot: Sendable {
 extension GossipLoop {
     func view() -> GossipSnapshot {
         let members = core.members
-        roundTrips.keep(members)
+        roundTrips.prune(keeping: members)
         let queues = core.queues
         return GossipSnapshot(
             members: members, roundTrips: roundTrips.last.mapValues { $0.nanoseconds / 1_000 }, now: clock(),

@@ -8,7 +8,7 @@ struct ClusterKeysTests {
     private static let other = Namespace("other")
     private let keys = ClusterKeyMapping(
         range: KeyRange(prefix: Array("/p/".utf8)),
-        places: [
+        mappings: [
             MirrorKeyMapping(namespace: other, prefix: Array("dir/p/".utf8), storePrefix: Array("/p/_x/d/".utf8)),
             MirrorKeyMapping(namespace: other, prefix: Array("last".utf8), storePrefix: Array("/p/_x/last".utf8)),
         ])

@@ -96,7 +96,7 @@ struct CoreTests {
                     + (request.serializable ? " serializable" : "")
             case .watch(let request, _): return "watch from \(request.startRevision)"
             case .endWatch: return "end watch"
-            case .askProgress: return "progress?"
+            case .requestProgress: return "progress?"
             case .replace(let values, let revision, let restarts):
                 return "replace by \(values.count) at \(revision)" + (restarts ? " restarting" : "")
             case .apply(let batches):

@@ -12,7 +12,7 @@ struct TenantKeyMappingTests {
     private static let root = "/p/_regdns/tenants/"
     private let keys = ClusterKeyMapping(
         range: KeyRange(prefix: Array("/p/".utf8)),
-        places: [
+        mappings: [
             MirrorKeyMapping(
                 namespace: Namespace.default.with(.directories), prefix: Array("dir/p/".utf8),
                 storePrefix: Array("/p/_regdns/directories/".utf8))

@@ -99,7 +99,7 @@ struct ConnectionPoolTests {
         try channel.pipeline.syncOperations.addHandlers([counter, handler])
         try channel.connect(to: SocketAddress(ipAddress: "127.0.0.1", port: 1)).wait()
         let request = HTTPRequestHead(version: .http1_1, method: .GET, uri: "/")
-        handler.begin(request, nil, HTTPTimeouts(), until: nil, kept: nil)
+        handler.begin(request, nil, HTTPTimeouts(), until: nil, pool: nil)
         let before = counter.reads
         let head = handler.next()
         #expect(counter.reads == before + 1)

@@ -120,23 +120,24 @@ struct ReplyTests {
     struct Slow: Sendable, CustomTestStringConvertible {
         let name: String
         let text: String
-        let waits: HTTPTimeouts
+        let timeouts: HTTPTimeouts
         let why: String
         var testDescription: String { name }
     }
 
     private static let short = Duration.milliseconds(50)
     static let slow = [
-        Slow(name: "no answer", text: "", waits: HTTPTimeouts(answer: short), why: "did not respond within \(short)"),
         Slow(
-            name: "half a head", text: "HTTP/1.1 200 OK\r\nConte", waits: HTTPTimeouts(answer: short),
+            name: "no answer", text: "", timeouts: HTTPTimeouts(answer: short), why: "did not respond within \(short)"),
+        Slow(
+            name: "half a head", text: "HTTP/1.1 200 OK\r\nConte", timeouts: HTTPTimeouts(answer: short),
             why: "did not respond within \(short)"),
         Slow(
             name: "silence in the body", text: "HTTP/1.1 200 OK\r\nContent-Length: 10\r\n\r\nabc",
-            waits: HTTPTimeouts(silence: short), why: "sent nothing for \(short) in the middle of the response"),
+            timeouts: HTTPTimeouts(silence: short), why: "sent nothing for \(short) in the middle of the response"),
         Slow(
             name: "time for all of it", text: "HTTP/1.1 200 OK\r\nContent-Length: 10\r\n\r\nabc",
-            waits: HTTPTimeouts(total: short), why: "did not respond within \(short)"),
+            timeouts: HTTPTimeouts(total: short), why: "did not respond within \(short)"),
     ]
 
     @Test("A request to a stalled server times out", arguments: slow)

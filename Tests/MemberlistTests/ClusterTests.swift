@@ -96,7 +96,7 @@ import Testing
         network.run(for: Milliseconds(seed * 37 % 1_000))
         network.kill(count - 1)
         let time = network.run(atMost: 60_000) { network in
-            (0..<count - 1).allSatisfy { Cluster.sees(network, $0, count - 1)?.isGone ?? true }
+            (0..<count - 1).allSatisfy { Cluster.sees(network, $0, count - 1)?.isDeadOrLeft ?? true }
         }
         let victim = NodeName("n\(count - 1)")
         #expect(network.records.allSatisfy { Cluster.victim($0) ?? victim == victim }, "no other death")
@@ -198,7 +198,7 @@ import Testing
         let others = [0, 1, 2, 3]
         if hearsNothing { network.cut(from: others, to: [4]) } else { network.cut(from: [4], to: others) }
         network.run(for: 40_000)
-        #expect(others.allSatisfy { Cluster.sees(network, $0, 4)?.isGone ?? true })
+        #expect(others.allSatisfy { Cluster.sees(network, $0, 4)?.isDeadOrLeft ?? true })
         #expect(others.allSatisfy { viewer in others.allSatisfy { Cluster.sees(network, viewer, $0) == .alive } })
         network.heal()
         let time = network.run(atMost: 30_000) { Cluster.isHealthy($0, 0..<5) }

@@ -57,7 +57,7 @@ import Testing
             default: "other"
             }
         }
-        #expect(told == (isTaken ? [state.isGone ? "joined" : "updated"] : []))
+        #expect(told == (isTaken ? [state.isDeadOrLeft ? "joined" : "updated"] : []))
         #expect(fixture.core.counters.falseDeaths == (isTaken && state == .dead ? 1 : 0))
         #expect(fixture.gossip().contains(.alive(CoreFixture.alive("a", incarnation, meta: [9]))) == isTaken)
     }
@@ -75,7 +75,7 @@ import Testing
         for incarnation in [5, 6] as [UInt32] {
             var fixture = Self.fixture(state) { $0.reclaimAfter = reclaimAfter }
             // Do not advance the clock for a suspect, or its suspicion would time out.
-            if state.isGone { fixture.runAnsweringProbes(for: 10_001) }
+            if state.isDeadOrLeft { fixture.runAnsweringProbes(for: 10_001) }
             let other = GossipAddress(10, 9, 9, 9, port: 7_946)
             let effects = fixture.hear(.alive(CoreFixture.alive("a", incarnation, at: other)))
             let isTaken = state == .left || state == .dead && reclaimAfter > 0
@@ -218,7 +218,7 @@ import Testing
         for from in ["x", "a"] as [NodeName] {
             var fixture = Self.fixture(state)
             let effects = fixture.hear(Self.dead("a", incarnation, from: from))
-            let isTaken = !state.isGone && incarnation >= 5
+            let isTaken = !state.isDeadOrLeft && incarnation >= 5
             #expect(fixture.state("a") == (isTaken ? (from == "a" ? .left : .dead) : state))
             if isTaken, let member = fixture.core.member("a") {
                 #expect(effects.notices == [from == "a" ? .left(member) : .failed(member)])

@@ -1,3 +1,4 @@
+import Files
 import RegdnsTestKit
 import Synchronization
 import Testing
@@ -22,7 +23,7 @@ struct BusyLogTests {
     @Test("After a failed sync, writes are refused until the WAL can be reset", .timeLimit(.minutes(1)))
     func afterFailedSync() async throws {
         let directory = try TemporaryDirectory()
-        let kept = try Kept(directory)
+        let kept = try PersistedRegistry(directory)
         for name in ["a", "b"] { try await kept.writer.apply([put(name)]) }
         let reader = try reader(of: directory)
         // Syncing /dev/null fails.
@@ -38,13 +39,13 @@ struct BusyLogTests {
         #expect(kept.persister.failure == nil)
         #expect(kept.persister.disk.withLock { !$0.needsFullRewrite })
         try await kept.writer.apply([put("c")])
-        #expect(try Kept(try directory.copy()).content == kept.content)
+        #expect(try PersistedRegistry(try directory.copy()).content == kept.content)
     }
 
     @Test("Truncating a WAL that is being read fails, and closing loses no data")
     func atTheEnd() async throws {
         let directory = try TemporaryDirectory()
-        let kept = try Kept(directory)
+        let kept = try PersistedRegistry(directory)
         try await kept.writer.apply([put("a")])
         let reader = try reader(of: directory)
         try kept.persister.disk.withLock { disk in
@@ -56,6 +57,6 @@ struct BusyLogTests {
         }
         kept.persister.close()
         try reader.execute("COMMIT")
-        #expect(try Kept(try directory.copy()).content == kept.content)
+        #expect(try PersistedRegistry(try directory.copy()).content == kept.content)
     }
 }

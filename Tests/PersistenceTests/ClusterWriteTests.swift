@@ -18,7 +18,7 @@ struct ClusterWriteTests {
         arguments: [LeaseRequest.permanent, .own(milliseconds: 60_000)], [1, 3])
     func equalWrite(lease: LeaseRequest, writes: Int) async throws {
         let directory = try TemporaryDirectory()
-        let kept = try Kept(directory)
+        let kept = try PersistedRegistry(directory)
         kept.registry.startReplicating()
         for _ in 0...writes {
             kept.clock.advance(milliseconds: 1000)
@@ -26,7 +26,7 @@ struct ClusterWriteTests {
         }
         // Only the periodic writes of a leased entry are acknowledged before they are on disk.
         if lease != .permanent, writes > 1 { try await kept.persister.settle() }
-        let again = try Kept(try directory.copy(), clock: kept.clock)
+        let again = try PersistedRegistry(try directory.copy(), clock: kept.clock)
         again.registry.startReplicating()
         again.registry.merge([Self.operation("a", .delete, at: kept.clock.registryClock.now.unix - 500)])
         #expect(again.registry.entry(namespace: .default, key: key("a")) != nil)
@@ -35,14 +35,14 @@ struct ClusterWriteTests {
     @Test("A delete of an unseen key or range still beats an earlier write after a restart", arguments: [false, true])
     func unseenDelete(isRange: Bool) async throws {
         let directory = try TemporaryDirectory()
-        let kept = try Kept(directory)
+        let kept = try PersistedRegistry(directory)
         kept.registry.startReplicating()
         try await kept.writer.apply([
             isRange
                 ? .deleteRange(namespace: .default, lower: key(""), upper: nil)
                 : .delete(namespace: .default, key: key("a"))
         ])
-        let again = try Kept(try directory.copy(), clock: kept.clock)
+        let again = try PersistedRegistry(try directory.copy(), clock: kept.clock)
         again.registry.startReplicating()
         again.registry.merge([Self.operation("a", .write, at: kept.clock.registryClock.now.unix - 500)])
         #expect(again.registry.entry(namespace: .default, key: key("a")) == nil)
@@ -51,7 +51,7 @@ struct ClusterWriteTests {
     @Test("A copy of discarded entries opens as a data directory")
     func discarded() async throws {
         let directory = try TemporaryDirectory()
-        let kept = try Kept(directory)
+        let kept = try PersistedRegistry(directory)
         let tenant = Namespace("tenant")
         try await kept.writer.apply([
             .put(namespace: .default, key: key("a"), value: .bytes([0xff]), lease: .permanent),

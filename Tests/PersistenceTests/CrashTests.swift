@@ -15,7 +15,7 @@ struct CrashTests {
         /// The index of the latest state that was acknowledged to a client.
         var acknowledged = 0
 
-        mutating func step(_ kept: Kept) async throws {
+        mutating func step(_ kept: PersistedRegistry) async throws {
             let name = "k\(Int.random(in: 0..<12, using: &random))"
             let namespace = Bool.random(using: &random) ? Namespace.default : Namespace("t")
             switch Int.random(in: 0..<14, using: &random) {
@@ -73,7 +73,7 @@ struct CrashTests {
             }
         }
 
-        mutating func run(_ kept: Kept) async throws {
+        mutating func run(_ kept: PersistedRegistry) async throws {
             do {
                 try await step(kept)
             } catch let error as RegistryError {
@@ -94,7 +94,9 @@ struct CrashTests {
         var history = History(random: SeededRandom(test: "crash round \(round)"))
         let seed = history.random.seed
         let directory = try TemporaryDirectory()
-        let kept = try Kept(directory, sync: round % 2 == 0 ? .interval : .always) { $0.checkpointThreshold = 100_000 }
+        let kept = try PersistedRegistry(directory, sync: round % 2 == 0 ? .interval : .always) {
+            $0.checkpointThreshold = 100_000
+        }
         for _ in 0..<60 {
             for _ in 0..<Int.random(in: 1..<6, using: &history.random) { try await history.run(kept) }
             let acknowledged = history.acknowledged
@@ -106,7 +108,7 @@ struct CrashTests {
             #expect((place ?? 0) >= acknowledged, "seed \(seed): acknowledged writes are lost")
         }
         try await kept.persister.settle()
-        let again = try Kept(try directory.copy(), clock: kept.clock)
+        let again = try PersistedRegistry(try directory.copy(), clock: kept.clock)
         #expect(again.content == kept.content, "seed \(seed)")
         #expect(again.registry.inconsistency == nil, "seed \(seed)")
         #expect(shownIDs(again.registry) == shownIDs(kept.registry), "seed \(seed)")
@@ -125,7 +127,7 @@ struct CrashTests {
         var history = History(random: SeededRandom(test: "cut log round \(round)"))
         let seed = history.random.seed
         let directory = try TemporaryDirectory()
-        let kept = try Kept(directory)
+        let kept = try PersistedRegistry(directory)
         for _ in 0..<80 { try await history.run(kept) }
         try await kept.persister.settle()
         let crashed = try kept.persister.disk.withLock { _ in try directory.copy() }
@@ -141,7 +143,7 @@ struct CrashTests {
     @Test("Every acknowledged concurrent write is in the file", .timeLimit(.minutes(1)))
     func concurrentWriters() async throws {
         let directory = try TemporaryDirectory()
-        let kept = try Kept(directory)
+        let kept = try PersistedRegistry(directory)
         let writer = kept.writer
         let answered = AcknowledgedKeys()
         try await withThrowingTaskGroup(of: Void.self) { group in

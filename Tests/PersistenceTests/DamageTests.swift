@@ -1,3 +1,4 @@
+import Files
 import Foundation
 import RegdnsTestKit
 import Testing
@@ -12,7 +13,7 @@ struct DamageTests {
     /// Returns a cleanly closed directory with `count` registrations and no WAL.
     private func filled(_ count: Int = count) async throws -> TemporaryDirectory {
         let directory = try TemporaryDirectory()
-        let kept = try Kept(directory)
+        let kept = try PersistedRegistry(directory)
         for number in 0..<count {
             _ = try kept.registry.apply([
                 .put(
@@ -27,9 +28,9 @@ struct DamageTests {
 
     @Test("A damage report always lists at least one problem")
     func told() {
-        #expect(DataDirectory.told(["page 7"], first: "malformed") == ["page 7"])
-        #expect(DataDirectory.told([], first: "malformed") == ["malformed"])
-        #expect(DataDirectory.told([], first: nil).allSatisfy { !$0.isEmpty })
+        #expect(DataDirectory.problemSummary(["page 7"], first: "malformed") == ["page 7"])
+        #expect(DataDirectory.problemSummary([], first: "malformed") == ["malformed"])
+        #expect(DataDirectory.problemSummary([], first: nil).allSatisfy { !$0.isEmpty })
     }
 
     private func change(_ directory: TemporaryDirectory, _ body: (inout Data) throws -> Void) throws {
@@ -52,7 +53,7 @@ struct DamageTests {
 
     /// Opens a damaged directory, checks the salvage and returns the startup summary.
     private func salvaged(_ directory: TemporaryDirectory) throws -> RegistryPersister.Start {
-        let kept = try Kept(directory)
+        let kept = try PersistedRegistry(directory)
         let damage = try #require(kept.start.damage)
         #expect(FileManager.default.fileExists(atPath: damage.movedTo))
         #expect(!damage.problems.isEmpty && damage.entriesRecovered == kept.start.entries)
@@ -60,7 +61,7 @@ struct DamageTests {
         #expect(kept.registry.counts().entries == kept.start.entries)
         #expect(kept.registry.inconsistency == nil)
         // The next start finds an intact file with the same content.
-        let again = try Kept(try directory.copy())
+        let again = try PersistedRegistry(try directory.copy())
         #expect(again.start.damage == nil && again.start.entries == kept.start.entries)
         return kept.start
     }
@@ -91,7 +92,7 @@ struct DamageTests {
     }
 
     private func removeHalf(of count: Int, _ directory: TemporaryDirectory) throws {
-        let kept = try Kept(directory)
+        let kept = try PersistedRegistry(directory)
         for number in count / 2..<count {
             _ = try kept.registry.apply([.delete(namespace: .default, key: key("web/\(1000 + number)"))])
         }
@@ -132,7 +133,7 @@ struct DamageTests {
     func schema(place: String, kept: Int) async throws {
         let directory = try await filled()
         try change(directory) { data in data[try #require(data.firstRange(of: Data(place.utf8))).lowerBound] ^= 1 }
-        let start = try Kept(directory).start
+        let start = try PersistedRegistry(directory).start
         #expect(start.entries == kept)
         #expect(start.damage != nil || kept == Self.count)
     }
@@ -141,11 +142,11 @@ struct DamageTests {
     func bytes(round: Int) async throws {
         var random = SeededRandom(test: "turned byte round \(round)")
         let directory = try await filled()
-        let before = try Kept(try directory.copy()).content.entries
+        let before = try PersistedRegistry(try directory.copy()).content.entries
         let place = Int.random(
             in: 100..<(try Data(contentsOf: URL(fileURLWithPath: directory.file)).count), using: &random)
         try change(directory) { $0[place] ^= 1 << UInt8.random(in: 0..<8, using: &random) }
-        let kept = try Kept(directory)
+        let kept = try PersistedRegistry(directory)
         let found = kept.content.entries
         #expect(Set(found).isSubset(of: before), "seed \(random.seed), byte \(place)")
         if found.count < before.count { #expect(kept.start.damage != nil, "seed \(random.seed), byte \(place)") }
@@ -170,7 +171,7 @@ struct DamageTests {
     @Test("A missing database with a leftover WAL is reported as damage")
     func missing() async throws {
         let directory = try TemporaryDirectory()
-        let kept = try Kept(directory)
+        let kept = try PersistedRegistry(directory)
         try await kept.writer.apply([
             .put(namespace: .default, key: key("a"), value: .bytes([1]), lease: .permanent)
         ])
@@ -184,7 +185,7 @@ struct DamageTests {
         let directory = try await filled()
         try FileManager.default.moveItem(atPath: directory.file, toPath: directory.file + ".salvaged")
         try Data("half".utf8).write(to: URL(fileURLWithPath: directory.file + ".new"))
-        let kept = try Kept(directory)
+        let kept = try PersistedRegistry(directory)
         #expect(kept.start.entries == Self.count && kept.start.damage == nil)
         #expect(try directory.names(".new").isEmpty && directory.names(".salvaged").isEmpty)
     }
@@ -193,13 +194,13 @@ struct DamageTests {
     func interruptedBeforeLog() async throws {
         let directory = try await filled()
         let other = try TemporaryDirectory()
-        let kept = try Kept(other)
+        let kept = try PersistedRegistry(other)
         try await kept.writer.apply([
             .put(namespace: .default, key: key("a"), value: .bytes([1]), lease: .permanent)
         ])
         try FileManager.default.moveItem(atPath: directory.file, toPath: directory.file + ".salvaged")
         try FileManager.default.copyItem(atPath: other.file + "-wal", toPath: directory.file + "-wal")
-        let again = try Kept(directory)
+        let again = try PersistedRegistry(directory)
         #expect(again.start.entries == Self.count && again.start.damage == nil)
         #expect(try directory.names("damaged").count == 1)
         withExtendedLifetime(kept) {}
@@ -209,7 +210,7 @@ struct DamageTests {
 
     private func refusal(_ directory: TemporaryDirectory) -> DataDirectoryError? {
         do {
-            _ = try Kept(directory)
+            _ = try PersistedRegistry(directory)
             return nil
         } catch {
             return error as? DataDirectoryError

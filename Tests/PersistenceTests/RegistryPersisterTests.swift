@@ -1,3 +1,4 @@
+import Files
 import Foundation
 import RegdnsTestKit
 import Synchronization
@@ -15,7 +16,7 @@ struct RegistryPersisterTests {
     @Test("Concurrent writes are batched into groups")
     func groups() async throws {
         let directory = try TemporaryDirectory()
-        let kept = try Kept(directory, sync: .always)
+        let kept = try PersistedRegistry(directory, sync: .always)
         let (writer, before) = (kept.writer, kept.persister.counts)
         try await withThrowingTaskGroup(of: Void.self) { group in
             for task in 0..<16 {
@@ -28,14 +29,14 @@ struct RegistryPersisterTests {
         let counts = kept.persister.counts
         #expect(counts.rows - before.rows >= 320)
         #expect(counts.groups - before.groups < 320 && counts.syncs >= counts.groups - before.groups)
-        #expect(try Kept(try directory.copy()).content == kept.content)
+        #expect(try PersistedRegistry(try directory.copy()).content == kept.content)
     }
 
     @Test(
         "A full disk rejects writes but not heartbeats or expiry, and recovers when space is freed")
     func full() async throws {
         let directory = try TemporaryDirectory()
-        let kept = try Kept(directory)
+        let kept = try PersistedRegistry(directory)
         let writer = kept.writer
         let leased = Intent.put(
             namespace: .default, key: key("web/1"), value: .registration(registration("web", "1")),
@@ -78,14 +79,14 @@ struct RegistryPersisterTests {
         try await kept.persister.settle()
         #expect(kept.persister.failure == nil && kept.persister.isSettled)
         try await writer.apply([put("other")])
-        let again = try Kept(try directory.copy(), clock: kept.clock)
+        let again = try PersistedRegistry(try directory.copy(), clock: kept.clock)
         #expect(again.content == kept.content)
     }
 
     @Test("A deleted or replaced database is recreated from the registry", arguments: [false, true])
     func gone(isReplaced: Bool) async throws {
         let directory = try TemporaryDirectory()
-        let kept = try Kept(directory)
+        let kept = try PersistedRegistry(directory)
         try await kept.writer.apply([put("a")])
         kept.persister.keep(note: [7], of: [1])
         try await kept.persister.settle()
@@ -99,7 +100,7 @@ struct RegistryPersisterTests {
         try await kept.persister.settle()
         #expect(kept.persister.failure == nil)
         try await kept.writer.apply([put("c")])
-        let again = try Kept(try directory.copy())
+        let again = try PersistedRegistry(try directory.copy())
         #expect(again.content == kept.content)
         #expect(again.persister.persistedNotes == [[1]: [7]])
         #expect(try directory.names("damaged").isEmpty != isReplaced)
@@ -108,7 +109,7 @@ struct RegistryPersisterTests {
     @Test("Writes are rejected while the directory is missing")
     func directoryGone() async throws {
         let directory = try TemporaryDirectory()
-        let kept = try Kept(directory)
+        let kept = try PersistedRegistry(directory)
         try await kept.writer.apply([put("a")])
         try FileManager.default.moveItem(atPath: directory.path, toPath: directory.path + "-moved")
         defer { try? FileManager.default.removeItem(atPath: directory.path + "-moved") }
@@ -122,32 +123,32 @@ struct RegistryPersisterTests {
         try FileManager.default.moveItem(atPath: directory.path + "-moved", toPath: directory.path)
         try await kept.persister.settle()
         try await kept.writer.apply([put("b")])
-        #expect(try Kept(try directory.copy()).content == kept.content)
+        #expect(try PersistedRegistry(try directory.copy()).content == kept.content)
     }
 
     @Test("Fast writers wait for journal space, and an overflow causes a full rewrite")
     func room() async throws {
         let directory = try TemporaryDirectory()
-        let kept = try Kept(directory) {
+        let kept = try PersistedRegistry(directory) {
             $0.maxPendingEntries = 10
             $0.maxJournalEntries = 50
         }
         for count in 0..<10 { _ = try kept.registry.apply([put("n\(count)")]) }
         #expect(!kept.persister.hasRoom)
         try await kept.writer.apply([put("waits")])
-        #expect(kept.persister.counts.waitsForRoom == 1 && kept.persister.counts.waiting == 0)
+        #expect(kept.persister.counts.backpressureWaits == 1 && kept.persister.counts.waiting == 0)
         for count in 0..<200 { _ = try kept.registry.apply([put("m\(count)")]) }
         #expect(kept.persister.counts.waiting <= 50)
         // The discarded journal records still count as pending.
         #expect(!kept.persister.hasRoom)
         try await kept.persister.settle()
-        #expect(try Kept(try directory.copy()).content == kept.content)
+        #expect(try PersistedRegistry(try directory.copy()).content == kept.content)
     }
 
     @Test("Replicated deletes respect the journal limit while nothing is written")
     func removals() async throws {
         let directory = try TemporaryDirectory()
-        let kept = try Kept(directory) {
+        let kept = try PersistedRegistry(directory) {
             $0.maxPendingEntries = 10
             $0.maxJournalEntries = 50
         }
@@ -163,19 +164,19 @@ struct RegistryPersisterTests {
         for number in 40..<500 {
             kept.registry.merge(removals(number..<number + 1))
             #expect(kept.registry.journalCount <= 50)
-            #expect(kept.registry.state.withLock { $0.core.tombstones.news?.count ?? 0 } <= 50)
+            #expect(kept.registry.state.withLock { $0.core.tombstones.pendingUpdates?.count ?? 0 } <= 50)
         }
         #expect(!kept.persister.hasRoom)
         try await kept.persister.settle()
         #expect(kept.persister.hasRoom)
-        #expect(try Kept(try directory.copy()).content == kept.content)
+        #expect(try PersistedRegistry(try directory.copy()).content == kept.content)
         #expect(kept.content.tombstones.count == 500)
     }
 
     @Test("A failed sync causes a full rewrite")
     func failedSync() async throws {
         let directory = try TemporaryDirectory()
-        let kept = try Kept(directory)
+        let kept = try PersistedRegistry(directory)
         for name in ["a", "b", "c"] { try await kept.writer.apply([put(name)]) }
         let lease = try await kept.writer.grantLease(id: nil, milliseconds: 5000)
         try kept.persister.disk.withLock { disk in
@@ -190,7 +191,7 @@ struct RegistryPersisterTests {
         try await kept.persister.settle()
         #expect(kept.persister.failure == nil)
         #expect(kept.persister.disk.withLock { !$0.needsFullRewrite })
-        let again = try Kept(try directory.copy())
+        let again = try PersistedRegistry(try directory.copy())
         #expect(again.content == kept.content)
         #expect(again.content.entries.count == 3 && again.registry.lease(lease.id) != nil)
     }
@@ -198,7 +199,7 @@ struct RegistryPersisterTests {
     @Test("A missing WAL is a disk failure")
     func logGone() async throws {
         let directory = try TemporaryDirectory()
-        let kept = try Kept(directory)
+        let kept = try PersistedRegistry(directory)
         try await kept.writer.apply([put("a")])
         try FileManager.default.removeItem(atPath: directory.file + "-wal")
         kept.persister.disk.withLock { $0.log = nil }
@@ -206,13 +207,13 @@ struct RegistryPersisterTests {
         #expect(kept.persister.failure?.contains("log") == true)
         try await kept.persister.settle()
         try await kept.writer.apply([put("c")])
-        #expect(try Kept(try directory.copy()).content == kept.content)
+        #expect(try PersistedRegistry(try directory.copy()).content == kept.content)
     }
 
     @Test("Unchanged-value puts use only reserved revisions while the disk is failing")
     func numbers() async throws {
         let directory = try TemporaryDirectory()
-        let kept = try Kept(directory) {
+        let kept = try PersistedRegistry(directory) {
             $0.reservedAhead = 200
             $0.reservedLeft = 100
             $0.reservedForOthers = 20
@@ -227,7 +228,7 @@ struct RegistryPersisterTests {
         await #expect(throws: RegistryError.self) {
             try await kept.writer.apply([put("big", [UInt8](repeating: 1, count: 50_000))])
         }
-        let reserved = try Kept(try directory.copy()).start.facts.reserved
+        let reserved = try PersistedRegistry(try directory.copy()).start.metadata.reserved
         var taken = 0
         while taken < 1000, (try? kept.registry.apply([leased])) != nil { taken += 1 }
         #expect(taken > 100 && kept.registry.revision == reserved - 20)
@@ -240,13 +241,13 @@ struct RegistryPersisterTests {
         }
         try await kept.persister.settle()
         try await kept.writer.apply([leased])
-        #expect(try Kept(try directory.copy()).start.facts.reserved > kept.registry.revision)
+        #expect(try PersistedRegistry(try directory.copy()).start.metadata.reserved > kept.registry.revision)
     }
 
     @Test("An external reader makes the WAL grow, with a warning, until it finishes")
     func longLog() async throws {
         let directory = try TemporaryDirectory()
-        let kept = try Kept(directory) { $0.checkpointThreshold = 50_000 }
+        let kept = try PersistedRegistry(directory) { $0.checkpointThreshold = 50_000 }
         try await kept.writer.apply([put("a")])
         let reader = try SQLiteDatabase(path: directory.file, creating: false)
         try reader.execute("BEGIN")
@@ -265,33 +266,33 @@ struct RegistryPersisterTests {
         try await write(2)
         #expect(kept.persister.counts.logBytes < 200_000)
         #expect(kept.persister.disk.withLock { !$0.hasWarnedOfLog })
-        #expect(try Kept(try directory.copy()).content == kept.content)
+        #expect(try PersistedRegistry(try directory.copy()).content == kept.content)
     }
 
     @Test("Shutdown writes pending changes, removes the WAL and rejects later writes", .timeLimit(.minutes(1)))
     func end() async throws {
         let directory = try TemporaryDirectory()
-        let kept = try Kept(directory)
+        let kept = try PersistedRegistry(directory)
         let task = Task { await kept.persister.run() }
         _ = try kept.registry.apply([put("a")])
         task.cancel()
         await task.value
         #expect(try directory.names("-wal").isEmpty)
         await #expect(throws: RegistryError.self) { try await kept.persister.settle() }
-        #expect(try Kept(try directory.copy()).content == kept.content)
+        #expect(try PersistedRegistry(try directory.copy()).content == kept.content)
     }
 
     @Test("Changes that no caller waits for are written in the background", .timeLimit(.minutes(1)))
     func background() async throws {
         let directory = try TemporaryDirectory()
-        let kept = try Kept(directory) { $0.syncInterval = .milliseconds(200) }
+        let kept = try PersistedRegistry(directory) { $0.syncInterval = .milliseconds(200) }
         let task = Task { await kept.persister.run() }
         let before = kept.persister.counts
         _ = try kept.registry.apply([put("a")])
         while kept.persister.counts.rows == before.rows || kept.persister.counts.syncs == before.syncs {
             try await Task.sleep(for: .milliseconds(10))
         }
-        #expect(try Kept(try directory.copy()).content == kept.content)
+        #expect(try PersistedRegistry(try directory.copy()).content == kept.content)
         task.cancel()
         await task.value
     }

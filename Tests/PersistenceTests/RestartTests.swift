@@ -13,7 +13,7 @@ struct RestartTests {
         let directory = try TemporaryDirectory()
         let before: DurableContent
         do {
-            let kept = try Kept(directory)
+            let kept = try PersistedRegistry(directory)
             let writer = kept.writer
             let other = Namespace("tenant/é")
             try await writer.apply([
@@ -42,7 +42,7 @@ struct RestartTests {
             before = kept.content
         }
         #expect(before.entries.count == 6 && before.tombstones.count == 1 && before.leases.count == 2)
-        let again = try Kept(try directory.copy())
+        let again = try PersistedRegistry(try directory.copy())
         #expect(again.content == before)
         #expect(again.registry.inconsistency == nil)
         #expect(again.start.entries == 6 && again.start.tombstones == 1 && again.start.damage == nil)
@@ -54,7 +54,7 @@ struct RestartTests {
         let directory = try TemporaryDirectory()
         let before: DurableContent
         do {
-            let kept = try Kept(directory)
+            let kept = try PersistedRegistry(directory)
             let all = 0..<(Int(SQLiteDatabase.longCount) + 501)
             for start in stride(from: 0, to: all.count, by: 1000) {
                 _ = try kept.registry.apply(
@@ -79,7 +79,7 @@ struct RestartTests {
             data[try #require(data.firstRange(of: Data("10.0.0.1:80".utf8))).lowerBound] ^= 1
             try data.write(to: url)
         }
-        let again = try Kept(directory)
+        let again = try PersistedRegistry(directory)
         #expect(again.registry.inconsistency == nil)
         #expect(again.start.entries == before.entries.count - turned && (again.start.damage != nil) == (turned > 0))
         #expect(again.content.tombstones == before.tombstones)
@@ -91,7 +91,7 @@ struct RestartTests {
         let directory = try TemporaryDirectory()
         let team = Namespace("team")
         do {
-            let kept = try Kept(directory)
+            let kept = try PersistedRegistry(directory)
             for (id, namespace) in [(5, team), (6, .default), (7, team), (8, team)] as [(Int64, Namespace)] {
                 _ = try await kept.writer.grantLease(id: LeaseID(id), milliseconds: 60_000, in: namespace)
             }
@@ -102,7 +102,7 @@ struct RestartTests {
             ])
         }
         let copy = try directory.copy()
-        let again = try Kept(copy)
+        let again = try PersistedRegistry(copy)
         #expect(again.registry.leases(in: team) == [LeaseID(5), LeaseID(7)])
         #expect(again.registry.leases(in: .default) == [LeaseID(6), LeaseID(8)])
 
@@ -116,7 +116,7 @@ struct RestartTests {
             try database.execute(
                 "UPDATE leases SET length = 9000, checksum = \(RegistryFile.checksum(of: lease)) WHERE id = 5")
         }
-        let upgraded = try Kept(older)
+        let upgraded = try PersistedRegistry(older)
         #expect(upgraded.start.damage == nil)
         #expect(upgraded.registry.leases(in: team) == [LeaseID(7)])
         #expect(upgraded.registry.lease(LeaseID(5), in: .default)?.lengthMilliseconds == 9_000)
@@ -127,13 +127,13 @@ struct RestartTests {
         let directory = try TemporaryDirectory()
         let clock = VirtualClock()
         do {
-            let kept = try Kept(directory, origin: 5, clock: clock)
+            let kept = try PersistedRegistry(directory, origin: 5, clock: clock)
             try await kept.writer.apply([
                 .put(namespace: .default, key: key("a"), value: .bytes([1]), lease: .permanent)
             ])
         }
         clock.shiftWallClock(milliseconds: -3_600_000)
-        let again = try Kept(try directory.copy(), origin: 6, clock: clock)
+        let again = try PersistedRegistry(try directory.copy(), origin: 6, clock: clock)
         let old = try #require(again.registry.entry(namespace: .default, key: key("a"))).version
         try await again.writer.apply([
             // Write the new key first, because overwriting the old one would advance the clock.
@@ -152,7 +152,7 @@ struct RestartTests {
         let directory = try TemporaryDirectory()
         let clock = VirtualClock()
         do {
-            let kept = try Kept(directory, clock: clock)
+            let kept = try PersistedRegistry(directory, clock: clock)
             try await kept.writer.apply([
                 .put(
                     namespace: .default, key: key("web/1"), value: .registration(registration("web", "1")),
@@ -162,7 +162,7 @@ struct RestartTests {
         }
         clock.advance(milliseconds: 86_400_000)
         let second = try directory.copy()
-        let again = try Kept(second, clock: clock)
+        let again = try PersistedRegistry(second, clock: clock)
         let entry = try #require(again.registry.entry(namespace: .default, key: key("web/1")))
         #expect(again.registry.leaseInfo(of: entry)?.remainingMilliseconds == 30_000)
         clock.advance(milliseconds: 29_900)
@@ -170,14 +170,14 @@ struct RestartTests {
         clock.advance(milliseconds: 200)
         #expect(again.registry.expireDue() != nil)
         try await again.persister.settle()
-        let last = try Kept(try second.copy(), clock: clock)
+        let last = try PersistedRegistry(try second.copy(), clock: clock)
         #expect(last.content.entries.isEmpty && last.content.tombstones.count == 1)
     }
 
     @Test("Unchanged-value puts use up revisions, and more are reserved")
     func equalPuts() async throws {
         let directory = try TemporaryDirectory()
-        let kept = try Kept(directory) {
+        let kept = try PersistedRegistry(directory) {
             $0.reservedAhead = 10
             $0.reservedLeft = 5
         }
@@ -187,9 +187,9 @@ struct RestartTests {
             ])
         }
         try await kept.persister.settle()
-        let again = try Kept(try directory.copy())
-        #expect(again.start.facts.reserved > kept.registry.revision)
-        #expect(again.start.facts.node == "a" && again.start.facts.layout == Kept.layout)
+        let again = try PersistedRegistry(try directory.copy())
+        #expect(again.start.metadata.reserved > kept.registry.revision)
+        #expect(again.start.metadata.node == "a" && again.start.metadata.layout == PersistedRegistry.layout)
     }
 
     @Test("A renamed node takes ownership of its old leases with new versions")
@@ -197,7 +197,7 @@ struct RestartTests {
         let directory = try TemporaryDirectory()
         let old: Version
         do {
-            let kept = try Kept(directory, node: "a")
+            let kept = try PersistedRegistry(directory, node: "a")
             try await kept.writer.apply([
                 .put(namespace: .default, key: key("l"), value: .bytes([1]), lease: .own(milliseconds: 10_000)),
                 .put(namespace: .default, key: key("p"), value: .bytes([1]), lease: .permanent),
@@ -205,19 +205,19 @@ struct RestartTests {
             old = try #require(kept.registry.entry(namespace: .default, key: key("l"))).version
         }
         let second = try directory.copy()
-        let again = try Kept(second, node: "b")
+        let again = try PersistedRegistry(second, node: "b")
         let entry = try #require(again.registry.entry(namespace: .default, key: key("l")))
         #expect(entry.version > old)
         #expect(again.registry.leaseInfo(of: entry)?.ownerNode == "b")
         try await again.persister.settle()
-        #expect(try Kept(try second.copy(), node: "b").content == again.content)
+        #expect(try PersistedRegistry(try second.copy(), node: "b").content == again.content)
     }
 
     @Test("Replicated operations, their leases and the causal context survive a restart")
     func merged() async throws {
         let directory = try TemporaryDirectory()
         let clock = VirtualClock()
-        let kept = try Kept(directory, clock: clock)
+        let kept = try PersistedRegistry(directory, clock: clock)
         let hlc = UInt64(clock.registryClock.now.unix) << 16
         func version(_ sequence: UInt64, _ kind: OperationKind = .write) -> Version {
             Version(hlc: hlc + sequence, kind: kind, origin: 9, sequence: sequence)
@@ -234,7 +234,7 @@ struct RestartTests {
             RemoteOperation(namespace: .default, key: key("gone"), version: version(6, .delete), value: nil),
         ])
         try await kept.persister.settle()
-        let again = try Kept(try directory.copy(), clock: clock)
+        let again = try PersistedRegistry(try directory.copy(), clock: clock)
         #expect(again.content == kept.content)
         #expect(again.registry.context().origins[9] == kept.registry.context().origins[9])
         #expect(again.registry.lease(LeaseID(500))?.ownerNode == "z")
@@ -248,13 +248,13 @@ struct RestartTests {
         let clock = VirtualClock()
         var limits = RegistryLimits()
         limits.permanentTombstoneMilliseconds = 10_000
-        let kept = try Kept(directory, origin: 3, clock: clock, limits: limits)
+        let kept = try PersistedRegistry(directory, origin: 3, clock: clock, limits: limits)
         try await kept.writer.apply([
             .put(namespace: .default, key: key("a"), value: .bytes([1]), lease: .permanent)
         ])
         try await kept.writer.apply([.delete(namespace: .default, key: key("a"))])
         clock.advance(milliseconds: 6_000)
-        let middle = try Kept(try directory.copy(), clock: clock, limits: limits)
+        let middle = try PersistedRegistry(try directory.copy(), clock: clock, limits: limits)
         #expect(middle.content.tombstones.count == 1)
         // The tombstone's age includes the time before the restart.
         clock.advance(milliseconds: 5_000)
@@ -262,7 +262,7 @@ struct RestartTests {
         #expect(middle.content.tombstones.isEmpty)
         _ = kept.registry.expireDue()
         try await kept.persister.settle()
-        let last = try Kept(try directory.copy(), clock: clock, limits: limits)
+        let last = try PersistedRegistry(try directory.copy(), clock: clock, limits: limits)
         #expect(last.content.tombstones.isEmpty)
         #expect(last.registry.state.withLock { $0.core.tombstones.floors } == [3: 2])
     }
@@ -270,7 +270,7 @@ struct RestartTests {
     @Test("Entries that are discarded without a tombstone are gone after a restart")
     func withoutTrace() async throws {
         let directory = try TemporaryDirectory()
-        let kept = try Kept(directory)
+        let kept = try PersistedRegistry(directory)
         let version = Version(hlc: 1 << 40, kind: .write, origin: 9, sequence: 1)
         func operation(_ name: String, _ sequence: UInt64) -> RemoteOperation {
             var version = version
@@ -291,7 +291,7 @@ struct RestartTests {
         var session = kept.registry.beginSession()
         try kept.registry.receive(page, in: &session)
         try await kept.persister.settle()
-        let again = try Kept(try directory.copy(), clock: kept.clock)
+        let again = try PersistedRegistry(try directory.copy(), clock: kept.clock)
         #expect(again.content == kept.content)
         #expect(again.content.entries.map(\.key) == [key("b")] && again.content.tombstones.isEmpty)
     }
@@ -300,20 +300,20 @@ struct RestartTests {
     func aloneTooLong() async throws {
         let directory = try TemporaryDirectory()
         let clock = VirtualClock()
-        let kept = try Kept(directory, clock: clock)
+        let kept = try PersistedRegistry(directory, clock: clock)
         _ = kept.registry.agrees(with: kept.registry.summary())
         try await kept.persister.settle()
         #expect(kept.registry.takeIsolation() == nil)
-        let soon = try Kept(try directory.copy(), clock: clock)
+        let soon = try PersistedRegistry(try directory.copy(), clock: clock)
         #expect(soon.registry.takeIsolation() == nil)
         clock.advance(milliseconds: RegistryLimits().tombstoneMilliseconds + 1)
-        #expect(try Kept(try directory.copy(), clock: clock).registry.takeIsolation() != nil)
+        #expect(try PersistedRegistry(try directory.copy(), clock: clock).registry.takeIsolation() != nil)
     }
 
     @Test("An ID claimed by two keys keeps its holder across a restart")
     func claimedIDs() async throws {
         let directory = try TemporaryDirectory()
-        let kept = try Kept(directory)
+        let kept = try PersistedRegistry(directory)
         let value = Array(#"{"host":"10.0.0.1","port":1,"service":"web","id":"same"}"#.utf8)
         try await kept.writer.apply([
             .put(namespace: .default, key: key("web/one"), value: .bytes(value), lease: .permanent)
@@ -321,7 +321,7 @@ struct RestartTests {
         try await kept.writer.apply([
             .put(namespace: .default, key: key("web/two"), value: .bytes(value), lease: .permanent)
         ])
-        let again = try Kept(try directory.copy())
+        let again = try PersistedRegistry(try directory.copy())
         #expect(again.content == kept.content)
         #expect(again.registry.entry(namespace: .default, id: "same")?.key == key("web/two"))
         #expect(again.registry.inconsistency == nil)
@@ -330,7 +330,7 @@ struct RestartTests {
     @Test("An ID that passed to another key stays with it across a restart")
     func idGoesOn() async throws {
         let directory = try TemporaryDirectory()
-        let kept = try Kept(directory)
+        let kept = try PersistedRegistry(directory)
         let value = Array(#"{"host":"10.0.0.1","port":1,"service":"web","id":"same"}"#.utf8)
         for name in ["web/two", "web/one"] {
             try await kept.writer.apply([
@@ -339,7 +339,7 @@ struct RestartTests {
         }
         try await kept.writer.apply([.delete(namespace: .default, key: key("web/one"))])
         let before = try #require(kept.registry.entry(namespace: .default, key: key("web/two")))
-        let again = try Kept(try directory.copy())
+        let again = try PersistedRegistry(try directory.copy())
         #expect(again.content == kept.content)
         let after = try #require(again.registry.entry(namespace: .default, key: key("web/two")))
         #expect(again.registry.identity(of: after)?.id == "same")

@@ -34,7 +34,7 @@ struct RevisionTests {
         var start: Int64 = 0
         var (before, last): ([String], Int64) = ([], 0)
         for life in 0..<3 {
-            let kept = try Kept(directory, clock: clock)
+            let kept = try PersistedRegistry(directory, clock: clock)
             if life > 0 {
                 #expect(kept.registry.revision == last, "seed \(random.seed)")
                 #expect(try Self.told(kept.registry, after: start) == before, "seed \(random.seed)")
@@ -71,13 +71,13 @@ struct RevisionTests {
     @Test("After a crash, watches resume from persisted revisions but not from lost ones")
     func crash() async throws {
         let (directory, clock) = (try TemporaryDirectory(), VirtualClock())
-        let kept = try Kept(directory, clock: clock)
+        let kept = try PersistedRegistry(directory, clock: clock)
         try await kept.writer.apply([Self.put("a", 1)])
         let last = try await kept.writer.apply([Self.put("a", 2)]).revision
         let crashed = try directory.copy()
         // Watchers see this write, but the crash loses it.
         let lost = try kept.registry.apply([Self.put("a", 3)]).revision
-        let again = try Kept(crashed, clock: clock).registry
+        let again = try PersistedRegistry(crashed, clock: clock).registry
         let entry = try #require(again.entry(namespace: .default, key: key("a")))
         #expect(EntryRevisions(entry) == EntryRevisions(created: last - 1, modified: last, puts: 2))
         #expect(again.canFollow(fromRevision: last - 1) && again.canFollow(fromRevision: last + 1))
@@ -91,7 +91,7 @@ struct RevisionTests {
     func backup(hasItsTimes: Bool) async throws {
         let (directory, clock) = (try TemporaryDirectory(), VirtualClock())
         func live(_ value: UInt8) async throws -> Int64 {
-            let kept = try Kept(directory, clock: clock)
+            let kept = try PersistedRegistry(directory, clock: clock)
             defer { kept.persister.close() }
             return try await kept.writer.apply([Self.put("a", value)]).revision
         }
@@ -110,7 +110,7 @@ struct RevisionTests {
             let date = try #require(attributes[.modificationDate])
             try FileManager.default.setAttributes([.modificationDate: date], ofItemAtPath: directory.file)
         }
-        let registry = try Kept(directory, clock: clock).registry
+        let registry = try PersistedRegistry(directory, clock: clock).registry
         #expect(registry.canFollow(fromRevision: first + 1) && !registry.canFollow(fromRevision: later + 1))
         #expect(registry.revision > later)
     }
@@ -120,12 +120,12 @@ struct RevisionTests {
         let (directory, clock) = (try TemporaryDirectory(), VirtualClock())
         let last: Int64
         do {
-            let kept = try Kept(directory, clock: clock)
+            let kept = try PersistedRegistry(directory, clock: clock)
             last = try await kept.writer.apply([Self.put("a", 1)]).revision
             kept.persister.close()
         }
         try SQLiteDatabase(path: directory.file, creating: false).execute("UPDATE history SET after = after + 1")
-        let again = try Kept(directory, clock: clock)
+        let again = try PersistedRegistry(directory, clock: clock)
         #expect(again.start.damage != nil && again.start.entries == 1)
         #expect(!again.registry.canFollow(fromRevision: last + 1) && again.registry.revision > last)
         #expect(throws: RegistryError.self) { try again.registry.changes(after: last) }
@@ -135,14 +135,14 @@ struct RevisionTests {
     func foreignFile() async throws {
         let (directory, other, clock) = (try TemporaryDirectory(), try TemporaryDirectory(), VirtualClock())
         do {
-            let kept = try Kept(other, clock: clock)
+            let kept = try PersistedRegistry(other, clock: clock)
             for value in 1...5 as ClosedRange<UInt8> { try await kept.writer.apply([Self.put("b", value)]) }
             kept.persister.close()
         }
         let (start, last): (Int64, Int64)
         let told: [String]
         do {
-            let kept = try Kept(directory, clock: clock)
+            let kept = try PersistedRegistry(directory, clock: clock)
             start = kept.registry.revision
             try await kept.writer.apply([Self.put("a", 1)])
             for name in try directory.names("registry.db") {
@@ -156,7 +156,7 @@ struct RevisionTests {
             last = kept.registry.revision
             kept.persister.close()
         }
-        let again = try Kept(directory, clock: clock).registry
+        let again = try PersistedRegistry(directory, clock: clock).registry
         #expect(try Self.told(again, after: start) == told && again.revision == last)
     }
 
@@ -165,13 +165,13 @@ struct RevisionTests {
         let (directory, clock) = (try TemporaryDirectory(), VirtualClock())
         let crashed: TemporaryDirectory
         do {
-            let kept = try Kept(directory, clock: clock)
+            let kept = try PersistedRegistry(directory, clock: clock)
             kept.registry.beginRevisions(at: 1, mark: 9)
             try await kept.writer.apply([Self.put("a", 0)])
             crashed = try directory.copy()
             kept.persister.close()
         }
-        let again = try Kept(isCrash ? crashed : directory, clock: clock).registry
+        let again = try PersistedRegistry(isCrash ? crashed : directory, clock: clock).registry
         for value in 1...100 as ClosedRange<UInt8> {
             #expect(ClusterRevisions.mark(of: try again.apply([Self.put("a", value)]).revision) == 9)
         }
@@ -187,7 +187,7 @@ struct RevisionTests {
             ["a", "b"].compactMap { registry.entry(namespace: .default, key: key($0)).map { EntryRevisions($0) } }
         }
         do {
-            let kept = try Kept(directory, clock: clock, limits: limits)
+            let kept = try PersistedRegistry(directory, clock: clock, limits: limits)
             for _ in 0..<3 { for name in ["a", "b"] { _ = try kept.registry.apply([Self.put(name, 1)]) } }
             for round in 0..<120 {
                 for _ in 0..<50 { _ = try kept.registry.apply([Self.put("b", 1)]) }
@@ -199,20 +199,20 @@ struct RevisionTests {
         #expect(expected.map(\.puts) == [3, 6_003])
         let rows = try SQLiteDatabase(path: directory.file, creating: false).integer("SELECT sum(count) FROM history")
         #expect(try #require(rows) < 5_500)
-        let found = revisions(try Kept(directory, clock: clock, limits: limits).registry)
+        let found = revisions(try PersistedRegistry(directory, clock: clock, limits: limits).registry)
         #expect(found == expected)
     }
 
     @Test("API notes survive a restart, and deleted ones stay deleted")
     func notes() async throws {
         let directory = try TemporaryDirectory()
-        let kept = try Kept(directory)
+        let kept = try PersistedRegistry(directory)
         for number in 0..<3 as Range<UInt8> { kept.persister.keep(note: [number], of: [number, 0]) }
         try await kept.persister.settle()
         kept.persister.keep(note: nil, of: [1, 0])
         kept.persister.keep(note: [9], of: [2, 0])
         try await kept.persister.settle()
-        #expect(try Kept(try directory.copy()).persister.persistedNotes == [[0, 0]: [0], [2, 0]: [9]])
+        #expect(try PersistedRegistry(try directory.copy()).persister.persistedNotes == [[0, 0]: [0], [2, 0]: [9]])
     }
 
     @Test("A format 1 file is upgraded, and revisions continue above its reservation")
@@ -247,7 +247,7 @@ struct RevisionTests {
         let revisions: EntryRevisions
         let last: Int64
         do {
-            let kept = try Kept(directory)
+            let kept = try PersistedRegistry(directory)
             #expect(kept.start.damage == nil && kept.start.entries == 1)
             #expect(!kept.registry.canFollow(fromRevision: 900_000_000_000))
             revisions = EntryRevisions(try #require(kept.registry.entry(namespace: .default, key: key("a"))))
@@ -256,7 +256,7 @@ struct RevisionTests {
             #expect(kept.registry.canFollow(fromRevision: last))
             kept.persister.close()
         }
-        let again = try Kept(directory).registry
+        let again = try PersistedRegistry(directory).registry
         #expect(again.revision == last)
         #expect(again.entry(namespace: .default, key: key("a")).map { EntryRevisions($0) } == revisions)
     }

@@ -37,9 +37,9 @@ final class TemporaryDirectory: Sendable {
 }
 
 /// A registry with its persister, opened on a temporary directory.
-struct Kept {
+struct PersistedRegistry {
     let registry: Registry
-    let keeper: RegistryPersister
+    let persister: RegistryPersister
     let start: RegistryPersister.Start
     let clock: VirtualClock
 
@@ -57,14 +57,14 @@ struct Kept {
         change(&settings)
         var logger = Logger(label: "test")
         logger.logLevel = .critical
-        let (keeper, start) = try RegistryPersister.open(
+        let (persister, start) = try RegistryPersister.open(
             try DataDirectory(path: directory.path), registry: registry, layout: Self.layout, settings: settings,
             logger: logger)
-        try keeper.reserve()
-        (self.registry, self.persister, self.start, self.clock) = (registry, keeper, start, clock)
+        try persister.reserve()
+        (self.registry, self.persister, self.start, self.clock) = (registry, persister, start, clock)
     }
 
-    var writer: DurableWriter { DurableWriter(registry: registry, durability: keeper) }
+    var writer: DurableWriter { DurableWriter(registry: registry, durability: persister) }
 
     /// The registry's current content, in the form in which it is persisted.
     var content: DurableContent { registry.keptContent() }

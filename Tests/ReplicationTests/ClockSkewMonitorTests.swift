@@ -14,7 +14,7 @@ struct ClockSkewMonitorTests {
     private static func watch(_ offsets: [Int64], allowsSkew: Bool = false, at time: Int64 = 0) -> ClockSkewMonitor {
         var watch = ClockSkewMonitor(allowsSkew: allowsSkew)
         for (peer, offset) in offsets.enumerated() {
-            watch.heard(from: "p\(peer)", sentUnix: moment(time).unix + offset, now: moment(time))
+            watch.recordSample(from: "p\(peer)", sentUnix: moment(time).unix + offset, now: moment(time))
         }
         return watch
     }
@@ -31,9 +31,9 @@ struct ClockSkewMonitorTests {
     func median(offsets: [Int64], verdict: ClockSkewMonitor.Verdict) {
         guard offsets != [.max] else {
             var watch = ClockSkewMonitor(allowsSkew: false)
-            watch.heard(from: "p", sentUnix: .max, now: Self.moment(0))
+            watch.recordSample(from: "p", sentUnix: .max, now: Self.moment(0))
             #expect(watch.verdict(now: Self.moment(0)) == verdict)
-            watch.heard(from: "q", sentUnix: .min, now: Self.moment(0))
+            watch.recordSample(from: "q", sentUnix: .min, now: Self.moment(0))
             #expect(watch.offset(now: Self.moment(0)) == Int64.max - 1_700_000_000_000)
             return
         }
@@ -54,7 +54,7 @@ struct ClockSkewMonitorTests {
         watch = {
             var copy = watch
             for time in stride(from: Int64(60_000), to: 61_000, by: 100) {
-                copy.heard(from: "p0", sentUnix: Self.moment(time).unix + 4600, now: Self.moment(time))
+                copy.recordSample(from: "p0", sentUnix: Self.moment(time).unix + 4600, now: Self.moment(time))
             }
             return copy
         }()
@@ -89,7 +89,7 @@ struct ClockSkewMonitorTests {
     func delay() {
         var watch = ClockSkewMonitor(allowsSkew: false)
         for delay in [9000, 40, 7000] as [Int64] {
-            watch.heard(from: "p", sentUnix: Self.moment(0).unix - delay, now: Self.moment(0))
+            watch.recordSample(from: "p", sentUnix: Self.moment(0).unix - delay, now: Self.moment(0))
         }
         #expect(watch.offset(now: Self.moment(0)) == -40)
     }

@@ -9,12 +9,12 @@ struct LeaseManagerTests {
         Moment(monotonic: milliseconds, unix: 1_700_000_000_000 + milliseconds)
     }
 
-    static func keeper(
+    static func makeManager(
         _ members: [String] = ["a", "b", "c"], node: String = "a", preservation: Preservation? = nil
     ) -> LeaseManager {
-        var keeper = LeaseManager(LeaseManagerSettings(node: node, preservation: preservation))
-        _ = keeper.step(.members(members), now: moment(0))
-        return keeper
+        var leaseManager = LeaseManager(LeaseManagerSettings(node: node, preservation: preservation))
+        _ = leaseManager.step(.members(members), now: moment(0))
+        return leaseManager
     }
 
     static func heartbeat(_ id: Int64, ownerNode: String, at: Int64 = 0) -> LeaseEvent {
@@ -42,15 +42,15 @@ struct LeaseManagerTests {
 
     @Test("Heartbeats are batched every 250 ms, retried after 250, 500 and 1000 ms, and adopted after 2 s")
     func repeats() {
-        var keeper = Self.leaseManager()
-        _ = keeper.step(.tick, now: Self.moment(0))
-        #expect(keeper.step(Self.heartbeat(1, ownerNode: "b", at: 100), now: Self.moment(100)).isEmpty)
-        _ = keeper.step(Self.heartbeat(1, ownerNode: "b", at: 150), now: Self.moment(150))
-        _ = keeper.step(Self.heartbeat(2, ownerNode: "c", at: 160), now: Self.moment(160))
+        var leaseManager = Self.makeManager()
+        _ = leaseManager.step(.tick, now: Self.moment(0))
+        #expect(leaseManager.step(Self.heartbeat(1, ownerNode: "b", at: 100), now: Self.moment(100)).isEmpty)
+        _ = leaseManager.step(Self.heartbeat(1, ownerNode: "b", at: 150), now: Self.moment(150))
+        _ = leaseManager.step(Self.heartbeat(2, ownerNode: "c", at: 160), now: Self.moment(160))
         var sent: [String: [Int64]] = [:]
         var adopted: [(Int64, [LeaseID])] = []
         for time in stride(from: Int64(200), to: 4000, by: 50) {
-            let effects = keeper.step(.tick, now: Self.moment(time))
+            let effects = leaseManager.step(.tick, now: Self.moment(time))
             for (batch, target) in Self.batches(effects) {
                 sent[target, default: []].append(time)
                 #expect(batch.renewals.count == 1)
@@ -65,9 +65,9 @@ struct LeaseManagerTests {
         #expect(sent == ["b": [250, 500, 750, 1250], "c": [250, 500, 750, 1250]])
         #expect(adopted.map(\.0) == [2250])
         #expect(adopted.first?.1 == [LeaseID(1), LeaseID(2)])
-        #expect(keeper.counts.batches == 2)
-        #expect(keeper.counts.repeats == 6)
-        #expect(keeper.counts.unanswered == 2)
+        #expect(leaseManager.counts.batches == 2)
+        #expect(leaseManager.counts.repeats == 6)
+        #expect(leaseManager.counts.unanswered == 2)
     }
 
     /// The state of a heartbeat when the process stalled.
@@ -77,20 +77,20 @@ struct LeaseManagerTests {
         "After a stall, a lease is adopted only if the earlier heartbeat would still keep it alive",
         arguments: [(4_000, 3_900, true), (4_000, 9_000, false), (2_000, 2_900, true), (30_000, 9_000, true)],
         Place.allCases)
-    func heartbeatsBeforeStandstill(_ times: (length: Int64, standstill: Int64, isAdopted: Bool), place: Place) throws {
-        var keeper = Self.leaseManager(["a", "b"])
+    func heartbeatsBeforeStall(_ times: (length: Int64, stall: Int64, isAdopted: Bool), place: Place) throws {
+        var leaseManager = Self.makeManager(["a", "b"])
         let leases = [Self.lease(1, ownerNode: "b", length: times.length)]
-        let later = Self.moment(times.standstill)
+        let later = Self.moment(times.stall)
         let effects: [LeaseEffect]
         if place == .unsent {
             // There is no other node to forward it to.
-            _ = keeper.step(.members(["a"]), now: Self.moment(0), leases)
-            effects = keeper.step(Self.heartbeat(1, ownerNode: "b"), now: later, leases)
+            _ = leaseManager.step(.members(["a"]), now: Self.moment(0), leases)
+            effects = leaseManager.step(Self.heartbeat(1, ownerNode: "b"), now: later, leases)
         } else {
-            _ = keeper.step(Self.heartbeat(1, ownerNode: "b"), now: Self.moment(0), leases)
-            let (batch, _) = try #require(Self.batches(keeper.step(.tick, now: Self.moment(0), leases)).first)
+            _ = leaseManager.step(Self.heartbeat(1, ownerNode: "b"), now: Self.moment(0), leases)
+            let (batch, _) = try #require(Self.batches(leaseManager.step(.tick, now: Self.moment(0), leases)).first)
             let refusal = LeaseEvent.answered(RenewResponseFrame(batch: batch.batch, refused: [LeaseID(1)]), from: "b")
-            effects = keeper.step(place == .refused ? refusal : .tick, now: later, leases)
+            effects = leaseManager.step(place == .refused ? refusal : .tick, now: later, leases)
         }
         let adoption = LeaseEffect.adopt([LeaseID(1)], syncWith: place == .refused ? "b" : nil)
         #expect(effects.contains(adoption) == times.isAdopted)
@@ -98,27 +98,27 @@ struct LeaseManagerTests {
 
     @Test("A response stops the retries, and refused leases are adopted after a sync with the responder")
     func answers() throws {
-        var keeper = Self.leaseManager()
-        _ = keeper.step(Self.heartbeat(1, ownerNode: "b"), now: Self.moment(0))
-        _ = keeper.step(Self.heartbeat(2, ownerNode: "b"), now: Self.moment(0))
-        let (batch, _) = try #require(Self.batches(keeper.step(.tick, now: Self.moment(0))).first)
+        var leaseManager = Self.makeManager()
+        _ = leaseManager.step(Self.heartbeat(1, ownerNode: "b"), now: Self.moment(0))
+        _ = leaseManager.step(Self.heartbeat(2, ownerNode: "b"), now: Self.moment(0))
+        let (batch, _) = try #require(Self.batches(leaseManager.step(.tick, now: Self.moment(0))).first)
         #expect(batch.renewals.map(\.id) == [LeaseID(1), LeaseID(2)])
         let answer = RenewResponseFrame(batch: batch.batch, refused: [LeaseID(2), LeaseID(99)])
         // A response counts only from the batch's target, only once, and only for leases in the batch.
-        #expect(keeper.step(.answered(answer, from: "c"), now: Self.moment(10)).isEmpty)
+        #expect(leaseManager.step(.answered(answer, from: "c"), now: Self.moment(10)).isEmpty)
         #expect(
-            keeper.step(.answered(answer, from: "b"), now: Self.moment(10))
+            leaseManager.step(.answered(answer, from: "b"), now: Self.moment(10))
                 == [.adopt([LeaseID(2)], syncWith: "b")])
-        #expect(keeper.step(.answered(answer, from: "b"), now: Self.moment(10)).isEmpty)
-        #expect(Self.batches(keeper.step(.tick, now: Self.moment(900))).isEmpty)
+        #expect(leaseManager.step(.answered(answer, from: "b"), now: Self.moment(10)).isEmpty)
+        #expect(Self.batches(leaseManager.step(.tick, now: Self.moment(900))).isEmpty)
     }
 
     @Test("A heartbeat for an absent owner goes to its successor, which adopts the lease")
     func stewardOfHeartbeat() throws {
         let successor = try #require(Rendezvous.successor(of: "gone", among: ["a", "b", "c"]))
         for node in ["a", "b", "c"] {
-            var keeper = Self.leaseManager(node: node)
-            let effects = keeper.step(Self.heartbeat(1, ownerNode: "gone"), now: Self.moment(0))
+            var leaseManager = Self.makeManager(node: node)
+            let effects = leaseManager.step(Self.heartbeat(1, ownerNode: "gone"), now: Self.moment(0))
             if node == successor {
                 #expect(effects == [.adopt([LeaseID(1)], syncWith: nil)])
                 let refused = LeaseEvent.renewed(
@@ -131,13 +131,13 @@ struct LeaseManagerTests {
                 ]
                 let answer = RenewResponseFrame(batch: 7, refused: [LeaseID(2), LeaseID(3)])
                 #expect(
-                    keeper.step(refused, now: Self.moment(0), known) == [
+                    leaseManager.step(refused, now: Self.moment(0), known) == [
                         .adopt([LeaseID(1)], syncWith: nil),
                         .send(
                             Frame(.renewAnswer(answer)), to: "x"),
                     ])
             } else {
-                let targets = Self.batches(keeper.step(.tick, now: Self.moment(0))).map(\.1)
+                let targets = Self.batches(leaseManager.step(.tick, now: Self.moment(0))).map(\.1)
                 #expect(targets == [successor])
             }
         }
@@ -148,12 +148,14 @@ struct LeaseManagerTests {
         var settings = LeaseManagerSettings(node: "a")
         settings.maxBatchesInFlight = 1
         settings.maxBatchSize = 2
-        var keeper = LeaseManager(settings)
-        _ = keeper.step(.members(["a", "b"]), now: Self.moment(0))
-        for id in 1...3 { _ = keeper.step(Self.heartbeat(Int64(id), ownerNode: "b"), now: Self.moment(0)) }
-        #expect(Self.batches(keeper.step(.tick, now: Self.moment(0))).map(\.0.renewals.count) == [2, 1])
+        var leaseManager = LeaseManager(settings)
+        _ = leaseManager.step(.members(["a", "b"]), now: Self.moment(0))
+        for id in 1...3 { _ = leaseManager.step(Self.heartbeat(Int64(id), ownerNode: "b"), now: Self.moment(0)) }
+        #expect(Self.batches(leaseManager.step(.tick, now: Self.moment(0))).map(\.0.renewals.count) == [2, 1])
         #expect(
-            keeper.step(Self.heartbeat(4, ownerNode: "b"), now: Self.moment(1)) == [.adopt([LeaseID(4)], syncWith: nil)]
+            leaseManager.step(Self.heartbeat(4, ownerNode: "b"), now: Self.moment(1)) == [
+                .adopt([LeaseID(4)], syncWith: nil)
+            ]
         )
     }
 
@@ -162,15 +164,15 @@ struct LeaseManagerTests {
     @Test("A successor expires each lease after its full duration plus the grace period")
     func takeover() throws {
         let successor = try #require(Rendezvous.successor(of: "d", among: ["a", "b", "c"]))
-        var keeper = Self.leaseManager(["a", "b", "c", "d"], node: successor)
+        var leaseManager = Self.makeManager(["a", "b", "c", "d"], node: successor)
         var leases = [
             Self.lease(1, ownerNode: "d"), Self.lease(2, ownerNode: "d", length: 4000),
             Self.lease(3, ownerNode: "d", isSuspended: true), Self.lease(4, ownerNode: "a", length: 1000),
         ]
-        #expect(keeper.step(.members(["a", "b", "c"]), now: Self.moment(1000), leases).isEmpty)
+        #expect(leaseManager.step(.members(["a", "b", "c"]), now: Self.moment(1000), leases).isEmpty)
         var ended: [(Int64, [LeaseID])] = []
         for time in stride(from: Int64(1000), through: 50_000, by: 100) {
-            for effect in keeper.step(.tick, now: Self.moment(time), leases) {
+            for effect in leaseManager.step(.tick, now: Self.moment(time), leases) {
                 guard case .expire(let ids, of: "d") = effect else {
                     Issue.record("unexpected \(effect)")
                     continue
@@ -182,18 +184,18 @@ struct LeaseManagerTests {
         // 4 s plus a 10 s grace period, and 30 s plus a 15 s grace period.
         #expect(ended.map(\.0) == [15_000, 46_000])
         #expect(ended.map(\.1) == [[LeaseID(2)], [LeaseID(1)]])
-        #expect(keeper.counts.expiredAsSuccessor == 2)
+        #expect(leaseManager.counts.expiredAsSuccessor == 2)
     }
 
     @Test("A successor expires nothing once the owner returns")
     func homeBack() throws {
         let successor = try #require(Rendezvous.successor(of: "d", among: ["a", "b", "c"]))
-        var keeper = Self.leaseManager(["a", "b", "c", "d"], node: successor)
+        var leaseManager = Self.makeManager(["a", "b", "c", "d"], node: successor)
         let leases = [Self.lease(1, ownerNode: "d")]
-        _ = keeper.step(.members(["a", "b", "c"]), now: Self.moment(0), leases)
-        _ = keeper.step(.members(["a", "b", "c", "d"]), now: Self.moment(10), leases)
+        _ = leaseManager.step(.members(["a", "b", "c"]), now: Self.moment(0), leases)
+        _ = leaseManager.step(.members(["a", "b", "c", "d"]), now: Self.moment(10), leases)
         for time in stride(from: Int64(0), to: 60_000, by: 500) {
-            #expect(keeper.step(.tick, now: Self.moment(time), leases).isEmpty)
+            #expect(leaseManager.step(.tick, now: Self.moment(time), leases).isEmpty)
         }
     }
 
@@ -201,12 +203,12 @@ struct LeaseManagerTests {
     func handover() throws {
         let others = ["a", "b", "c"]
         let successor = try #require(Rendezvous.successor(of: "d", among: others))
-        var leaving = Self.leaseManager(others + ["d"], node: "d")
+        var leaving = Self.makeManager(others + ["d"], node: "d")
         let leases =
             (1...150).map { Self.lease(Int64($0), ownerNode: "d", length: 1000) }
             + [Self.lease(200, ownerNode: "d", isSuspended: true)]
         let effects = leaving.step(.leaving, now: Self.moment(0), leases)
-        var keeper = Self.leaseManager(others + ["d"], node: successor)
+        var leaseManager = Self.makeManager(others + ["d"], node: successor)
         var told = 0
         for effect in effects {
             guard case .send(let frame, to: successor) = effect, case .handover(let handed) = frame.body else {
@@ -214,29 +216,29 @@ struct LeaseManagerTests {
                 continue
             }
             told += handed.count
-            _ = keeper.step(.handover(handed, from: "d"), now: Self.moment(0))
+            _ = leaseManager.step(.handover(handed, from: "d"), now: Self.moment(0))
         }
         #expect(effects.count == 2)
         #expect(told == 150)
         // Use a duration that differs from the handover, to show which one applies.
         let longer = [Self.lease(1, ownerNode: "d", length: 8000)]
-        _ = keeper.step(.members(others), now: Self.moment(500), longer)
-        #expect(keeper.step(.tick, now: Self.moment(10_999), longer).isEmpty)
-        #expect(keeper.step(.tick, now: Self.moment(11_000), longer) == [.expire([LeaseID(1)], of: "d")])
+        _ = leaseManager.step(.members(others), now: Self.moment(500), longer)
+        #expect(leaseManager.step(.tick, now: Self.moment(10_999), longer).isEmpty)
+        #expect(leaseManager.step(.tick, now: Self.moment(11_000), longer) == [.expire([LeaseID(1)], of: "d")])
     }
 
     @Test("A handover is ignored if the owner's departure is noticed much later", arguments: [10_000, 10_001])
     func handoverOfFormerLife(goneAt: Int64) throws {
         let others = ["a", "b", "c"]
         let successor = try #require(Rendezvous.successor(of: "d", among: others))
-        var keeper = Self.leaseManager(others + ["d"], node: successor)
+        var leaseManager = Self.makeManager(others + ["d"], node: successor)
         let handed = [Handover(id: LeaseID(1), remainingMilliseconds: 1000)]
-        _ = keeper.step(.handover(handed, from: "d"), now: Self.moment(0))
+        _ = leaseManager.step(.handover(handed, from: "d"), now: Self.moment(0))
         let leases = [Self.lease(1, ownerNode: "d", length: 8000)]
-        _ = keeper.step(.members(others), now: Self.moment(goneAt), leases)
+        _ = leaseManager.step(.members(others), now: Self.moment(goneAt), leases)
         let end = goneAt <= 10_000 ? 11_000 : goneAt + 18_000
-        #expect(keeper.step(.tick, now: Self.moment(end - 1), leases).isEmpty)
-        #expect(keeper.step(.tick, now: Self.moment(end), leases) == [.expire([LeaseID(1)], of: "d")])
+        #expect(leaseManager.step(.tick, now: Self.moment(end - 1), leases).isEmpty)
+        #expect(leaseManager.step(.tick, now: Self.moment(end), leases) == [.expire([LeaseID(1)], of: "d")])
     }
 
     @Test("Handover entries are limited, and a lease beyond the limit gets its full duration")
@@ -245,42 +247,44 @@ struct LeaseManagerTests {
         let successor = try #require(Rendezvous.successor(of: "d", among: others))
         var settings = LeaseManagerSettings(node: successor)
         settings.maxHandoverLeases = 5
-        var keeper = LeaseManager(settings)
-        _ = keeper.step(.members(others + ["d", "e"]), now: Self.moment(0))
+        var leaseManager = LeaseManager(settings)
+        _ = leaseManager.step(.members(others + ["d", "e"]), now: Self.moment(0))
         func hand(_ ids: ClosedRange<Int64>, from ownerNode: String) {
             let handed = ids.map { Handover(id: LeaseID($0), remainingMilliseconds: 1000) }
-            _ = keeper.step(.handover(handed, from: ownerNode), now: Self.moment(0))
+            _ = leaseManager.step(.handover(handed, from: ownerNode), now: Self.moment(0))
         }
         hand(100...102, from: "e")
         hand(1...4, from: "d")
         // Repeating a known entry uses no additional capacity.
         hand(1...2, from: "d")
-        #expect(keeper.counts.handedOverBeyondLimit == 2)
-        #expect(keeper.handedOver.reduce(0) { $0 + $1.deadlines.count } == 5)
+        #expect(leaseManager.counts.handedOverBeyondLimit == 2)
+        #expect(leaseManager.handedOver.reduce(0) { $0 + $1.deadlines.count } == 5)
         let leases = (1...3).map { Self.lease(Int64($0), ownerNode: "d", length: 8000) }
-        _ = keeper.step(.members(others + ["e"]), now: Self.moment(0), leases)
-        var later = keeper
+        _ = leaseManager.step(.members(others + ["e"]), now: Self.moment(0), leases)
+        var later = leaseManager
         #expect(
-            keeper.step(.tick, now: Self.moment(11_000), leases) == [.expire([1, 2].map { LeaseID($0) }, of: "d")])
+            leaseManager.step(.tick, now: Self.moment(11_000), leases) == [
+                .expire([1, 2].map { LeaseID($0) }, of: "d")
+            ])
         #expect(
             later.step(.tick, now: Self.moment(18_000), leases) == [.expire([1, 2, 3].map { LeaseID($0) }, of: "d")])
     }
 
     @Test("A lone node sends no handover")
     func leavesAlone() {
-        var keeper = Self.leaseManager(["a"])
-        #expect(keeper.step(.leaving, now: Self.moment(0), [Self.lease(1, ownerNode: "a")]).isEmpty)
+        var leaseManager = Self.makeManager(["a"])
+        #expect(leaseManager.step(.leaving, now: Self.moment(0), [Self.lease(1, ownerNode: "a")]).isEmpty)
     }
 
     @Test("After a stall, owned leases are extended first and a successor restarts its deadlines")
     func pause() throws {
         let successor = try #require(Rendezvous.successor(of: "d", among: ["a", "b", "c"]))
-        var keeper = Self.leaseManager(["a", "b", "c", "d"], node: successor)
+        var leaseManager = Self.makeManager(["a", "b", "c", "d"], node: successor)
         let leases = [Self.lease(1, ownerNode: "d", length: 1000)]
-        _ = keeper.step(.members(["a", "b", "c"]), now: Self.moment(0), leases)
-        _ = keeper.step(.tick, now: Self.moment(0), leases)
-        #expect(keeper.step(.tick, now: Self.moment(60_000), leases) == [.extendOwn(afterPause: 60_000)])
-        #expect(keeper.step(.tick, now: Self.moment(60_900), leases).isEmpty)
+        _ = leaseManager.step(.members(["a", "b", "c"]), now: Self.moment(0), leases)
+        _ = leaseManager.step(.tick, now: Self.moment(0), leases)
+        #expect(leaseManager.step(.tick, now: Self.moment(60_000), leases) == [.extendOwn(afterPause: 60_000)])
+        #expect(leaseManager.step(.tick, now: Self.moment(60_900), leases).isEmpty)
     }
 
     // MARK: Rendezvous

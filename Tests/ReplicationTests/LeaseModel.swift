@@ -17,7 +17,7 @@ final class LeaseModel {
         let name: String
         let clock = VirtualClock()
         var registry: Registry
-        var keeper: LeaseManager
+        var leaseManager: LeaseManager
         /// Which nodes this one considers alive.
         var view: [Bool]
         var isUp = true
@@ -95,7 +95,7 @@ final class LeaseModel {
             var node = Node(
                 name: "node-\(number)",
                 registry: Registry(layout: layout, node: "", origin: 1, limits: limits, clock: clock.registryClock),
-                keeper: LeaseManager(LeaseManagerSettings(node: "")),
+                leaseManager: LeaseManager(LeaseManagerSettings(node: "")),
                 view: [Bool](repeating: true, count: count))
             node.clock.shiftWallClock(milliseconds: Int64(random.below(41) - 20) * 1000)
             boot(&node)

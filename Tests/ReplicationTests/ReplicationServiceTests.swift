@@ -160,10 +160,10 @@ struct ReplicationServiceTests {
         let gone = try await TestNode.start("n2")
         await gone.node.shutdown()
         for (address, expected) in [
-            (twin.node.address, .other), (foreign.node.address, .other), (first.node.address, .nobody),
-            (gone.node.address, .nobody), (own.node.address, .itself),
-        ] as [(GossipAddress, Namesake)] {
-            let found = await own.service.namesake(at: address, on: own.node, timeout: 5_000)
+            (twin.node.address, .other), (foreign.node.address, .other), (first.node.address, .unclaimed),
+            (gone.node.address, .unclaimed), (own.node.address, .itself),
+        ] as [(GossipAddress, NameProbeResult)] {
+            let found = await own.service.probeOwnName(at: address, on: own.node, timeout: 5_000)
             #expect(found == expected, "\(address)")
         }
         #expect(own.service.nameClaim == nil)

@@ -25,7 +25,7 @@ struct ReplicatorTests {
     }
 
     @Test("After a stall, a node does not serve until it has synced with a peer or no peer responds")
-    func standstill() throws {
+    func stall() throws {
         for isCut in [false, true] {
             let net = try ReplicatorCluster(count: 3)
             try net.run(milliseconds: 500)

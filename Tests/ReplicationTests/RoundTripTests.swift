@@ -49,7 +49,7 @@ struct RoundTripTests {
         #expect(trips.last.isEmpty)
         trips.receive([.ack(Ack(sequence: 2))], from: peer, now: start + .milliseconds(1))
         #expect(trips.last.count == 1)
-        trips.keep([])
+        trips.prune(keeping: [])
         #expect(trips.last.isEmpty)
     }
 }

@@ -86,13 +86,13 @@ struct SyncTroubleTests {
             a.application.set { _, stream in for await _ in held {} }
             async let first = b.failure(from: a)
             try await b.wait("start") { $0.pulled.started == 2 }
-            #expect(try await b.failure(from: a) == .busyHere)
+            #expect(try await b.failure(from: a) == .locallyBusy)
             release.finish()
             guard case .unreachable = try await first else {
                 Issue.record("a stream without answer gave something")
                 return
             }
-            #expect(b.sync.counters.busyHere == 1)
+            #expect(b.sync.counters.locallyBusy == 1)
             a.application.set(nil)
             try await within(.seconds(5), "room") {
                 while try await b.failure(from: a) != nil { try await Task.sleep(for: .milliseconds(10)) }

@@ -77,8 +77,8 @@ package struct AccessConfiguration: Sendable {
         if let index = modes.firstIndex(of: "trusted"), index < modes.count - 1 {
             let others = modes[(index + 1)...].joined(separator: ", ")
             lines.append(
-                "\(values.location(of: "auth")): trusted accepts every token, so \(others) is never tried; put trusted last"
-            )
+                "\(values.location(of: "auth")): trusted accepts every token, so \(others) is never tried; "
+                    + "put trusted last")
         }
         return lines
     }

@@ -3,7 +3,7 @@ package import Settings
 /// The settings for authentication and rate limiting.
 package enum AccessSettings {
     package static let auth = Setting(
-        "auth", "none|trusted|jwt", .choice("none", "trusted", "jwt"), default: "none", list: true,
+        "auth", "none|trusted|jwt", .oneOf("none", "trusted", "jwt"), default: "none", list: true,
         variables: [DropInVariable("A8_AUTH_MODE")],
         help: "Authentication mode: none, trusted (the token is the namespace name) or jwt (a signed token names "
             + "the namespace). Several modes are tried in order.")

@@ -48,7 +48,7 @@ package enum DockerSettings: SettingSection {
         "catalog-docker-cleanup", "BOOL", .boolean, default: "false",
         help: "Remove instances left behind by Registrator.")
     package static let deregister = Setting(
-        "catalog-docker-deregister", "always|on-success", .choice("always", "on-success"), default: "always",
+        "catalog-docker-deregister", "always|on-success", .oneOf("always", "on-success"), default: "always",
         help: "Deregister a container whenever it exits, or only when it exits successfully.")
     package static let hostName = Setting(
         "catalog-docker-hostname", "NAME", .text, note: "host name", help: "Host name to use in instance IDs.")

@@ -19,7 +19,7 @@ enum KubernetesSettings {
     static let namespaces = Setting(
         "catalog-kubernetes-namespace", "NAME", .text, note: "all", list: true, help: "Kubernetes namespaces to watch.")
     static let tags = Setting(
-        "catalog-kubernetes-tags", "merged|version|labels", .choice("merged", "version", "labels"),
+        "catalog-kubernetes-tags", "merged|version|labels", .oneOf("merged", "version", "labels"),
         note: "merged", help: "Tags: the version from pod labels or the pod name, from the name only, or all labels.")
     static let annotations = Setting(
         "catalog-kubernetes-annotations", "PREFIX", .text, note: "only annotations without a domain prefix", list: true,

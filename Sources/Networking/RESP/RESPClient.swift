@@ -64,13 +64,13 @@ package final class RESPClient: Sendable {
         var pauses = configuration.pauses
         var attempt = Int.random(in: 0..<1_024, using: &random)
         while !Task.isCancelled {
-            var began: ContinuousClock.Instant?
+            var startedAt: ContinuousClock.Instant?
             var candidates: [RESPConfiguration.Server] = []
             let reason: String
             do throws(RESPError) {
                 candidates = try await locate()
                 let connection = try await open(candidates[attempt % candidates.count])
-                began = .now
+                startedAt = .now
                 reason = await runSession(connection, use)
             } catch {
                 reason = error.description
@@ -78,7 +78,7 @@ package final class RESPClient: Sendable {
             }
             guard !Task.isCancelled else { return }
             attempt &+= 1
-            let use = began.map { Int64((ContinuousClock.now - $0) / .milliseconds(1)) } ?? 0
+            let use = startedAt.map { Int64((ContinuousClock.now - $0) / .milliseconds(1)) } ?? 0
             let pause = pauses.next(afterUse: use, random: &random)
             lost(reason, pause)
             await backOff(milliseconds: pause, after: Set(candidates))

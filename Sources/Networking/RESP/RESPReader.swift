@@ -68,9 +68,9 @@ package struct RESPReader {
     /// Returns the next complete reply, or nil if more bytes are needed. Consumes the parsed bytes from `buffer`.
     package mutating func next(_ buffer: inout ByteBuffer) throws(RESPParseError) -> RESPValue? {
         while let item = try readItem(&buffer) {
-            guard case .value(let value) = item, let whole = close(value) else { continue }
+            guard case .value(let value) = item, let completed = close(value) else { continue }
             (values, byteCount) = (0, 0)
-            return whole
+            return completed
         }
         // With back-to-back replies the buffer may never become empty, so compact it here.
         buffer.discardReadBytes()

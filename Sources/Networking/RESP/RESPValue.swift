@@ -44,8 +44,8 @@ package enum RESPValue: Hashable, Sendable {
     /// Returns a map's value for the key `name`.
     package func member(_ name: String) -> RESPValue? {
         guard case .map(let parts) = self else { return nil }
-        let place = stride(from: 0, to: parts.count - 1, by: 2).first { parts[$0].string == name }
-        return place.map { parts[$0 + 1] }
+        let index = stride(from: 0, to: parts.count - 1, by: 2).first { parts[$0].string == name }
+        return index.map { parts[$0 + 1] }
     }
 }
 

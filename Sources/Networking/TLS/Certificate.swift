@@ -58,15 +58,15 @@ import NIOCore
     var names: CertificateNames {
         var names = CertificateNames()
         let subject = unsafe X509_get_subject_name(pointer)
-        let place = unsafe X509_NAME_get_index_by_NID(subject, NID_commonName, -1)
-        if place >= 0 {
-            names.commonName = unsafe Self.text(X509_NAME_ENTRY_get_data(X509_NAME_get_entry(subject, place)))
+        let index = unsafe X509_NAME_get_index_by_NID(subject, NID_commonName, -1)
+        if index >= 0 {
+            names.commonName = unsafe Self.text(X509_NAME_ENTRY_get_data(X509_NAME_get_entry(subject, index)))
         }
         let others = unsafe OpaquePointer(X509_get_ext_d2i(pointer, NID_subject_alt_name, nil, nil))
         defer { unsafe GENERAL_NAMES_free(others) }
-        for place in 0..<max(0, unsafe copenssl_count(others)) {
+        for index in 0..<max(0, unsafe copenssl_count(others)) {
             var kind: Int32 = 0
-            guard let value = unsafe GENERAL_NAME_get0_value(copenssl_name(others, place), &kind) else { continue }
+            guard let value = unsafe GENERAL_NAME_get0_value(copenssl_name(others, index), &kind) else { continue }
             switch kind {
             case GEN_DNS:
                 if let name = unsafe Self.text(value.assumingMemoryBound(to: ASN1_STRING.self)) {

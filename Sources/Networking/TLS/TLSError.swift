@@ -46,15 +46,15 @@ struct TLSError: Error, CustomStringConvertible {
     /// Describes an alert from the peer (RFC 8446 §6.2).
     private static func meaning(ofAlert number: Int32, _ context: TLSContext) -> String? {
         let other = "the \(context.side.other)"
-        let ours = context.side.isClient ? "our client certificate" : "our certificate"
+        let localCertificate = context.side.isClient ? "our client certificate" : "our certificate"
         let demand = "the server requires \(context.hasCertificate ? "a different" : "a") client certificate"
         return switch number {
         case SSL3_AD_BAD_CERTIFICATE where !context.hasCertificate, TLS13_AD_CERTIFICATE_REQUIRED: demand
-        case SSL3_AD_BAD_CERTIFICATE, SSL3_AD_CERTIFICATE_UNKNOWN: "\(other) rejected \(ours)"
-        case TLS1_AD_UNKNOWN_CA: "\(other) does not trust the CA of \(ours)"
-        case SSL3_AD_CERTIFICATE_EXPIRED: "\(other) rejected \(ours) as expired or not yet valid"
+        case SSL3_AD_BAD_CERTIFICATE, SSL3_AD_CERTIFICATE_UNKNOWN: "\(other) rejected \(localCertificate)"
+        case TLS1_AD_UNKNOWN_CA: "\(other) does not trust the CA of \(localCertificate)"
+        case SSL3_AD_CERTIFICATE_EXPIRED: "\(other) rejected \(localCertificate) as expired or not yet valid"
         case SSL3_AD_UNSUPPORTED_CERTIFICATE:
-            "\(other) rejected \(ours) as not valid for \(context.side.isClient ? "clients" : "servers")"
+            "\(other) rejected \(localCertificate) as not valid for \(context.side.isClient ? "clients" : "servers")"
         case TLS1_AD_PROTOCOL_VERSION: "\(other) does not support TLS 1.2 or newer"
         case TLS1_AD_NO_APPLICATION_PROTOCOL: "\(other) offers no supported application protocol (ALPN)"
         default: nil

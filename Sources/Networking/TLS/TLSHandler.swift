@@ -11,9 +11,9 @@ final class TLSHandler: ChannelDuplexHandler {
     typealias OutboundOut = ByteBuffer
 
     private enum State {
-        case waits, handshaking, isOpen
+        case idle, handshaking, active
         /// The connection is closing or closed.
-        case isClosed
+        case closed
     }
 
     /// The maximum plaintext size of a record (RFC 8446 §5.1).
@@ -37,14 +37,14 @@ final class TLSHandler: ChannelDuplexHandler {
     /// The host that a client connects to. Nil on a server.
     private let host: String?
     private let handshakeLimit: TimeAmount?
-    private var state = State.waits
+    private var state = State.idle
     private var timer: Scheduled<Void>?
 
     private var text = ByteBuffer()
     private var promise: EventLoopPromise<Void>?
     /// A flush and an output close that were requested during the handshake.
     private var waitingFlush = false
-    private var waitingEnd: (isAsked: Bool, promise: EventLoopPromise<Void>?) = (false, nil)
+    private var pendingShutdown: (isRequested: Bool, promise: EventLoopPromise<Void>?) = (false, nil)
 
     private var hasSentEnd = false
     private var hasReceivedEnd = false
@@ -89,7 +89,7 @@ final class TLSHandler: ChannelDuplexHandler {
     }
 
     private func begin(_ context: ChannelHandlerContext) {
-        guard state == .waits else { return }
+        guard state == .idle else { return }
         state = .handshaking
         if let handshakeLimit {
             timer = context.eventLoop.assumeIsolated().scheduleTask(in: handshakeLimit) {
@@ -115,7 +115,7 @@ final class TLSHandler: ChannelDuplexHandler {
             send(context)
             open(context)
         }
-        guard state == .isOpen else { return }
+        guard state == .active else { return }
         var text = context.channel.allocator.buffer(capacity: 0)
         let reading = session.read(into: &text)
         let words = send(context)
@@ -128,22 +128,22 @@ final class TLSHandler: ChannelDuplexHandler {
             context.fireChannelRead(wrapInboundOut(text))
         }
         switch reading {
-        case .waits: return
-        case .ended: hasReceivedEnd = true
+        case .needsMoreData: return
+        case .closed: hasReceivedEnd = true
         case .failed(let failure): fail(context, TLSError(failure, session.context, host: host))
         }
     }
 
     private func open(_ context: ChannelHandlerContext) {
         timer?.cancel()
-        state = .isOpen
+        state = .active
         let agreement = session.agreement
         self.agreement = agreement
         context.fireUserInboundEventTriggered(agreement)
         if waitingFlush { flush(context: context) }
-        if waitingEnd.isAsked {
-            let promise = waitingEnd.promise
-            waitingEnd.promise = nil
+        if pendingShutdown.isRequested {
+            let promise = pendingShutdown.promise
+            pendingShutdown.promise = nil
             close(context: context, mode: .output, promise: promise)
         }
     }
@@ -156,7 +156,7 @@ final class TLSHandler: ChannelDuplexHandler {
     }
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-        guard state == .handshaking || state == .isOpen, !hasReceivedEnd else { return }
+        guard state == .handshaking || state == .active, !hasReceivedEnd else { return }
         do {
             try session.receive(unwrapInboundIn(data))
         } catch {
@@ -176,8 +176,8 @@ final class TLSHandler: ChannelDuplexHandler {
     /// Handles the peer's close_notify as a half-close if that is allowed, and otherwise closes the channel.
     private func reportEnd(_ context: ChannelHandlerContext) {
         hasReportedEnd = true
-        let staysOpen = try? context.channel.syncOptions?.getOption(.allowRemoteHalfClosure)
-        if staysOpen == true, !hasSentEnd {
+        let allowsHalfClosure = try? context.channel.syncOptions?.getOption(.allowRemoteHalfClosure)
+        if allowsHalfClosure == true, !hasSentEnd {
             context.fireUserInboundEventTriggered(ChannelEvent.inputClosed)
         } else {
             close(context: context, mode: .all, promise: nil)
@@ -208,22 +208,22 @@ final class TLSHandler: ChannelDuplexHandler {
         guard !hasReceivedEnd else { return }
         switch state {
         case .handshaking: fail(context, .interruptedHandshake(session.context))
-        case .isOpen: fail(context, .truncated(session.context))
-        case .waits, .isClosed: return
+        case .active: fail(context, .truncated(session.context))
+        case .idle, .closed: return
         }
     }
 
     // MARK: Writing
 
     func write(context: ChannelHandlerContext, data: NIOAny, promise: EventLoopPromise<Void>?) {
-        guard state != .isClosed, !hasSentEnd, !waitingEnd.isAsked else {
-            promise?.fail(state == .isClosed ? ChannelError.ioOnClosedChannel : ChannelError.outputClosed)
+        guard state != .closed, !hasSentEnd, !pendingShutdown.isRequested else {
+            promise?.fail(state == .closed ? ChannelError.ioOnClosedChannel : ChannelError.outputClosed)
             return
         }
         var added = unwrapOutboundIn(data)
         self.promise.setOrCascade(to: promise)
         if text.readableBytes == 0 { text = added } else { text.writeBuffer(&added) }
-        if state == .isOpen {
+        if state == .active {
             if text.readableBytes >= Self.recordBytes { encrypt(context) }
         } else if text.readableBytes > Self.maxPendingBytes {
             fail(
@@ -233,7 +233,7 @@ final class TLSHandler: ChannelDuplexHandler {
     }
 
     func flush(context: ChannelHandlerContext) {
-        guard state == .isOpen else {
+        guard state == .active else {
             waitingFlush = true
             return
         }
@@ -251,9 +251,9 @@ final class TLSHandler: ChannelDuplexHandler {
             do {
                 try session.write(piece)
             } catch {
-                let fault = TLSError(error, session.context, host: host)
-                promise?.fail(fault)
-                return fail(context, fault)
+                let tlsError = TLSError(error, session.context, host: host)
+                promise?.fail(tlsError)
+                return fail(context, tlsError)
             }
             guard let bytes = session.takeOutput(context.channel.allocator) else { continue }
             context.write(wrapOutboundOut(bytes), promise: text.readableBytes == 0 ? promise : nil)
@@ -275,8 +275,8 @@ final class TLSHandler: ChannelDuplexHandler {
 
     func close(context: ChannelHandlerContext, mode: CloseMode, promise: EventLoopPromise<Void>?) {
         switch (mode, state) {
-        case (.output, .isOpen), (.all, .isOpen): end(context, mode, promise)
-        case (.output, .handshaking): waitingEnd = (true, promise)
+        case (.output, .active), (.all, .active): end(context, mode, promise)
+        case (.output, .handshaking): pendingShutdown = (true, promise)
         default:
             if mode == .all { stop(ChannelError.ioOnClosedChannel) }
             context.close(mode: mode, promise: promise)
@@ -291,7 +291,7 @@ final class TLSHandler: ChannelDuplexHandler {
         hasSentEnd = true
         let sent = context.eventLoop.makePromise(of: Void.self)
         if mode == .all {
-            state = .isClosed
+            state = .closed
             // Limit the wait for a peer that does not read.
             timer = context.eventLoop.scheduleTask(in: Self.closeTimeout) { sent.succeed() }
         }
@@ -310,13 +310,13 @@ final class TLSHandler: ChannelDuplexHandler {
     }
 
     /// Closes the connection with an error.
-    private func fail(_ context: ChannelHandlerContext, _ fault: TLSError) {
-        guard state != .isClosed else { return }
+    private func fail(_ context: ChannelHandlerContext, _ tlsError: TLSError) {
+        guard state != .closed else { return }
         let isRefusal = state == .handshaking && !session.context.side.isClient
         // Send the alert, if OpenSSL produced one.
         let hasAlert = send(context) > 0
-        stop(fault)
-        context.fireErrorCaught(fault)
+        stop(tlsError)
+        context.fireErrorCaught(tlsError)
         guard isRefusal, hasAlert, context.channel.isActive else { return context.close(promise: nil) }
         // The client may already have sent its request. Closing with unread input would reset the connection, and the
         // client could lose the alert.
@@ -328,11 +328,11 @@ final class TLSHandler: ChannelDuplexHandler {
 
     /// Enters the closed state and fails all pending operations.
     private func stop(_ error: any Error) {
-        state = .isClosed
+        state = .closed
         timer?.cancel()
         failWaiting(error)
-        let promise = waitingEnd.promise
-        waitingEnd.promise = nil
+        let promise = pendingShutdown.promise
+        pendingShutdown.promise = nil
         promise?.fail(error)
     }
 

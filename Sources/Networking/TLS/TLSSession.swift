@@ -13,9 +13,9 @@ import NIOCore
 @safe final class TLSSession {
     enum Reading {
         /// More input is needed.
-        case waits
+        case needsMoreData
         /// The peer sent close_notify.
-        case ended
+        case closed
         case failed(TLSFailure)
     }
 
@@ -69,8 +69,8 @@ import NIOCore
         let count = Int32(clamping: bytes.readableBytes)
         guard count > 0 else { return }
         ERR_clear_error()
-        let taken = unsafe bytes.withUnsafeReadableBytes { unsafe BIO_write(received, $0.baseAddress, count) }
-        guard taken == count else { throw .newest() }
+        let written = unsafe bytes.withUnsafeReadableBytes { unsafe BIO_write(received, $0.baseAddress, count) }
+        guard written == count else { throw .newest() }
     }
 
     /// Returns the bytes to send to the peer, or nil if there are none.
@@ -107,8 +107,8 @@ import NIOCore
             }
             guard result != 1 else { continue }
             switch unsafe SSL_get_error(ssl, result) {
-            case SSL_ERROR_WANT_READ: return .waits
-            case SSL_ERROR_ZERO_RETURN: return .ended
+            case SSL_ERROR_WANT_READ: return .needsMoreData
+            case SSL_ERROR_ZERO_RETURN: return .closed
             default: return .failed(failure())
             }
         }

@@ -37,13 +37,13 @@ package struct ClockSkewMonitor: Sendable {
     package init(allowsSkew: Bool) { self.allowsSkew = allowsSkew }
 
     /// Records the send timestamp of a message that has just arrived.
-    package mutating func heard(from peer: String, sentUnix: Int64, now: Moment) {
+    package mutating func recordSample(from peer: String, sentUnix: Int64, now: Moment) {
         guard samples[peer] != nil || samples.count < Self.maxPeers else { return }
         let difference = sentUnix.subtractingReportingOverflow(now.monotonic)
         guard !difference.overflow else { return }
-        var kept = recent(samples[peer] ?? [], now: now.monotonic).suffix(Self.maxSamples - 1)
-        kept.append(Sample(at: now.monotonic, difference: difference.partialValue))
-        samples[peer] = Array(kept)
+        var window = recent(samples[peer] ?? [], now: now.monotonic).suffix(Self.maxSamples - 1)
+        window.append(Sample(at: now.monotonic, difference: difference.partialValue))
+        samples[peer] = Array(window)
     }
 
     private func recent(_ samples: [Sample], now: Int64) -> [Sample] {

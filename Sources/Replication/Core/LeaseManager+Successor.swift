@@ -54,19 +54,19 @@ extension LeaseManager {
         let all = due.flatMap(\.leases)
         // Decide for all owners together, so that the last instance of a service that spans several owners is preserved
         // too.
-        let ending = Set(preserver?.admit(all, own: own, now: now) ?? all.map(\.id))
+        let expiring = Set(preserver?.admit(all, own: own, now: now) ?? all.map(\.id))
         return due.flatMap { ownerNode, leases in
-            let ended = leases.map(\.id).filter(ending.contains)
-            let kept = leases.filter { !ending.contains($0.id) }
-            noteEnded(ended.count, preserved: kept.count { !$0.isPreserved }, isOwn: own != nil)
+            let expired = leases.map(\.id).filter(expiring.contains)
+            let retained = leases.filter { !expiring.contains($0.id) }
+            recordExpiries(expired.count, preserved: retained.count { !$0.isPreserved }, isOwn: own != nil)
             if own == nil, let index = absent.firstIndex(where: { sameName($0.name, ownerNode) }) {
                 for lease in leases { absent[index].deadlines[lease.id] = now &+ 1000 }
-                for id in ended { absent[index].deadlines[id] = nil }
-                if !kept.isEmpty { absent[index].isPreserved = true }
+                for id in expired { absent[index].deadlines[id] = nil }
+                if !retained.isEmpty { absent[index].isPreserved = true }
             }
             // A lease that is still marked as preserved has not been renewed, so it needs no new mark.
-            let fresh = kept.filter { !$0.isPreserved }.map(\.id)
-            return (ended.isEmpty ? [] : [LeaseEffect.expire(ended, of: ownerNode)])
+            let fresh = retained.filter { !$0.isPreserved }.map(\.id)
+            return (expired.isEmpty ? [] : [LeaseEffect.expire(expired, of: ownerNode)])
                 + (fresh.isEmpty ? [] : [.preserve(fresh, of: ownerNode)])
         }
     }

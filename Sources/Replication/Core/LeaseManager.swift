@@ -124,9 +124,9 @@ package struct LeaseManager: Sendable {
         let before = members
         members = names.sorted(by: precedes)
         if before.count == 1, members.count > 1 { hasLeft = false }
-        let gone = before.filter { !isAlive($0) }
+        let departed = before.filter { !isAlive($0) }
         let back = members.filter { name in !before.contains { sameName($0, name) } }
-        preserver?.updateMembers(members, gone: gone, now: now)
+        preserver?.updateMembers(members, departed: departed, now: now)
         var effects: [LeaseEffect] = []
         for index in absent.indices where isAlive(absent[index].name) { effects += absent[index].forget() }
         absent = absent.filter { !isAlive($0.name) }
@@ -134,9 +134,9 @@ package struct LeaseManager: Sendable {
         // longer applies.
         handedOver.removeAll { handed in
             back.contains { sameName($0, handed.ownerNode) }
-                || now &- handed.at > Self.handoverValidity && gone.contains { sameName($0, handed.ownerNode) }
+                || now &- handed.at > Self.handoverValidity && departed.contains { sameName($0, handed.ownerNode) }
         }
-        return effects + trackAbsentOwners(gone, now: now, book)
+        return effects + trackAbsentOwners(departed, now: now, book)
     }
 
     /// Returns the node responsible for an owner's leases: the owner if it is alive, otherwise its successor.
@@ -163,12 +163,12 @@ package struct LeaseManager: Sendable {
         _ batch: UInt64, to sender: String, _ refused: [RenewFrame.Renewal], _ book: some LeaseReader
     ) -> [LeaseEffect] {
         // The first heartbeat for a lease of an absent owner makes the successor its owner.
-        let taken = refused.filter { renewal in
+        let adoptable = refused.filter { renewal in
             book.lease(renewal.id).map { !isAlive($0.ownerNode) && sameName(counter(of: $0.ownerNode), settings.node) }
                 ?? false
         }
-        let others = refused.filter { !taken.contains($0) }.map(\.id)
-        return adopt(taken, syncWith: nil, book) + [
+        let others = refused.filter { !adoptable.contains($0) }.map(\.id)
+        return adopt(adoptable, syncWith: nil, book) + [
             .send(Frame(.renewAnswer(RenewResponseFrame(batch: batch, refused: others))), to: sender)
         ]
     }
@@ -192,7 +192,7 @@ package struct LeaseManager: Sendable {
     package mutating func setPreservation(_ rules: Preservation?) {
         guard preserver?.rules != rules else { return }
         preserver = rules.map { LeasePreserver($0) }
-        preserver?.updateMembers(members, gone: [], now: 0)
+        preserver?.updateMembers(members, departed: [], now: 0)
     }
 
     package var preservation: Preservation? { preserver?.rules }
@@ -203,7 +203,7 @@ package struct LeaseManager: Sendable {
     mutating func noteHandedOverBeyondLimit(_ count: Int) { counts.handedOverBeyondLimit += count }
 
     /// - Parameter preserved: The number of newly preserved leases.
-    mutating func noteEnded(_ count: Int, preserved: Int, isOwn: Bool) {
+    mutating func recordExpiries(_ count: Int, preserved: Int, isOwn: Bool) {
         counts.preserved += preserved
         if !isOwn { counts.expiredAsSuccessor += count }
     }

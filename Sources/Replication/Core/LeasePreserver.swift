@@ -10,11 +10,11 @@ struct LeasePreserver: Sendable {
     private var ownSince: Int64?
     private var alive = 1
     /// The members that disappeared within the window and have not returned.
-    private var gone: [(at: Int64, name: String)] = []
+    private var departed: [(at: Int64, name: String)] = []
     /// When preservation of absent owners' leases began, and the member count before that.
     private var orphans: (since: Int64, membersBefore: Int)?
     /// The expiry times of each service's instances within the window.
-    private var ends: [ServiceName: [Int64]] = [:]
+    private var expiryTimes: [ServiceName: [Int64]] = [:]
 
     private struct ServiceName: Hashable, Sendable {
         let namespace: Namespace
@@ -27,18 +27,18 @@ struct LeasePreserver: Sendable {
 
     /// Updates the member list. Preservation for absent owners is decided now, when they disappear, and not when their
     /// leases come due.
-    mutating func updateMembers(_ names: [String], gone went: [String], now: Int64) {
+    mutating func updateMembers(_ names: [String], departed newlyDeparted: [String], now: Int64) {
         forget(now)
-        gone.removeAll { member in names.contains { sameName($0, member.name) } }
-        gone += went.map { (now, $0) }
+        departed.removeAll { member in names.contains { sameName($0, member.name) } }
+        departed += newlyDeparted.map { (now, $0) }
         alive = names.count
         if let orphans {
             // Preservation ends when enough members return or are replaced.
             let isEnough = alive * 100 >= orphans.membersBefore * (100 - rules.membersPercent)
             if alive > 1, isEnough { self.orphans = nil }
-        } else if !gone.isEmpty {
-            let before = alive + gone.count
-            if alive <= 1 || gone.count * 100 > before * rules.membersPercent { orphans = (now, before) }
+        } else if !departed.isEmpty {
+            let before = alive + departed.count
+            if alive <= 1 || departed.count * 100 > before * rules.membersPercent { orphans = (now, before) }
         }
     }
 
@@ -52,18 +52,20 @@ struct LeasePreserver: Sendable {
         // After the maximum time, leases expire anyway, except for the last of each service.
         if let since, now &- since < rules.max { return [] }
         var admitted: [LeaseID] = []
-        var ending: [ServiceName: Int] = [:]
-        for lease in due where mayEnd(lease, &ending, isPaused: since != nil, now: now) { admitted.append(lease.id) }
+        var expiringNow: [ServiceName: Int] = [:]
+        for lease in due where mayExpire(lease, &expiringNow, isPaused: since != nil, now: now) {
+            admitted.append(lease.id)
+        }
         return admitted
     }
 
     private mutating func forget(_ now: Int64) {
         lapses.removeAll { now &- $0.at >= rules.window }
-        gone.removeAll { now &- $0.at >= rules.window }
+        departed.removeAll { now &- $0.at >= rules.window }
         if let orphans, now &- orphans.since >= rules.max { self.orphans = nil }
-        for (service, times) in ends where times.first.map({ now &- $0 >= rules.window }) ?? true {
-            let kept = times.filter { now &- $0 < rules.window }
-            ends[service] = kept.isEmpty ? nil : kept
+        for (service, times) in expiryTimes where times.first.map({ now &- $0 >= rules.window }) ?? true {
+            let recentTimes = times.filter { now &- $0 < rules.window }
+            expiryTimes[service] = recentTimes.isEmpty ? nil : recentTimes
         }
     }
 
@@ -79,22 +81,22 @@ struct LeasePreserver: Sendable {
         return ownSince
     }
 
-    /// - Parameter ending: The instances already admitted in this pass, which `serviceCount` still includes.
-    private mutating func mayEnd(
-        _ lease: DueLease, _ ending: inout [ServiceName: Int], isPaused: Bool, now: Int64
+    /// - Parameter expiringNow: The instances already admitted in this pass, which `serviceCount` still includes.
+    private mutating func mayExpire(
+        _ lease: DueLease, _ expiringNow: inout [ServiceName: Int], isPaused: Bool, now: Int64
     ) -> Bool {
         guard let service = lease.service else { return true }
         let name = ServiceName(namespace: lease.namespace, service: Array(service.utf8))
-        let alsoNow = ending[name] ?? 0
+        let alsoNow = expiringNow[name] ?? 0
         if isPaused, lease.serviceCount - alsoNow <= lease.instances { return false }
         // The percentage applies to the instance count before the expiries in this window.
-        let recent = ends[name]?.count ?? 0
+        let recent = expiryTimes[name]?.count ?? 0
         let before = lease.serviceCount - alsoNow + recent
         let share = max(rules.minInstances, before * rules.instancesPercent / 100)
         // A lease expires as a whole, even if its instances alone exceed the allowance.
         guard recent == 0 || recent + lease.instances <= share else { return false }
-        ends[name, default: []] += [Int64](repeating: now, count: lease.instances)
-        ending[name] = alsoNow + lease.instances
+        expiryTimes[name, default: []] += [Int64](repeating: now, count: lease.instances)
+        expiringNow[name] = alsoNow + lease.instances
         return true
     }
 }

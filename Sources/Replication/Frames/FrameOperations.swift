@@ -44,12 +44,12 @@ extension ByteWriter {
             varint(originTable.count == 1 ? 0 : originIndices[version.origin] ?? 0)
             varint(version.sequence)
             fixed64(version.hlc)
-            varint(namespaces.place(of: operations[index].namespace.text))
+            varint(namespaces.position(of: operations[index].namespace.text))
             string(operations[index].key)
             if let lease = operations[index].lease {
                 fixed64(UInt64(bitPattern: lease.id.rawValue))
                 varint(Int(lease.milliseconds))
-                varint(ownerNodes.place(of: lease.ownerNode))
+                varint(ownerNodes.position(of: lease.ownerNode))
             }
             switch operations[index].value {
             case .bytes(let bytes): string(bytes)
@@ -123,19 +123,19 @@ extension ByteReader {
 /// Maps names to their table indices. Caches the last lookup, because consecutive operations usually share names.
 private struct NameIndex {
     let table: [[UInt8]]
-    private let places: [[UInt8]: Int]
-    private var last: (name: String, place: Int)?
+    private let positions: [[UInt8]: Int]
+    private var last: (name: String, position: Int)?
 
     init(_ names: Set<[UInt8]>) {
         table = names.sorted { $0.lexicographicallyPrecedes($1) }
-        places = Dictionary(uniqueKeysWithValues: table.enumerated().map { ($1, $0) })
+        positions = Dictionary(uniqueKeysWithValues: table.enumerated().map { ($1, $0) })
     }
 
-    mutating func place(of name: String) -> Int {
-        if let last, sameName(last.name, name) { return last.place }
-        let place = places[Array(name.utf8)] ?? 0
-        last = (name, place)
-        return place
+    mutating func position(of name: String) -> Int {
+        if let last, sameName(last.name, name) { return last.position }
+        let position = positions[Array(name.utf8)] ?? 0
+        last = (name, position)
+        return position
     }
 }
 

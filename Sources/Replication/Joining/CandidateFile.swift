@@ -3,7 +3,7 @@ package import Memberlist
 
 /// Persists the most recently known peers for the next start, as a JSON array of `ADDRESS:PORT` strings.
 package struct CandidateFile: Sendable {
-    static let bytesMax = 65_536
+    static let maxBytes = 65_536
 
     /// The file exists but is not a valid address list.
     package struct Malformed: Error, CustomStringConvertible {
@@ -20,7 +20,7 @@ package struct CandidateFile: Sendable {
     /// Returns the saved addresses, or an empty list if the file does not exist.
     package func read() throws -> [GossipAddress] {
         guard FileManager.default.fileExists(atPath: path) else { return [] }
-        guard let data = FileManager.default.contents(atPath: path), data.count <= Self.bytesMax,
+        guard let data = FileManager.default.contents(atPath: path), data.count <= Self.maxBytes,
             let texts = try? JSONDecoder().decode([String].self, from: data)
         else { throw Malformed(path: path) }
         return try texts.map { text in

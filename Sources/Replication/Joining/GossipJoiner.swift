@@ -86,7 +86,7 @@ package actor GossipJoiner {
             found += readCandidates()
             for case .address(let address) in settings.seeds { found.append(address) }
         }
-        let members = try await node.members().filter { !$0.state.isGone && $0.name != node.name }
+        let members = try await node.members().filter { !$0.state.isDeadOrLeft && $0.name != node.name }
         if nextNames <= now {
             found += await resolveNames()
             nextNames = now + (members.isEmpty ? Self.lookupIntervalWhileAlone : Self.lookupInterval)
@@ -127,14 +127,14 @@ package actor GossipJoiner {
 
     private func resolveNames() async -> [GossipAddress] {
         var found: [GossipAddress] = []
-        for name in settings.names { found += await ask(name) { try await self.lookup.members(named: name) } }
+        for name in settings.names { found += await resolve(name) { try await self.lookup.members(named: name) } }
         for seed in settings.seeds {
-            if case .host = seed { found += await ask(seed) { try await self.lookup.addresses(of: seed) } }
+            if case .host = seed { found += await resolve(seed) { try await self.lookup.addresses(of: seed) } }
         }
         return found
     }
 
-    private func ask(
+    private func resolve(
         _ seed: Seed, _ question: @Sendable () async throws -> [GossipAddress]
     ) async -> [GossipAddress] {
         do {

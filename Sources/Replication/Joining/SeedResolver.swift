@@ -20,7 +20,7 @@ struct SeedResolver: Sendable {
     func services(_ name: String) async throws -> [(host: String, port: UInt16)] {
         guard !servers.isEmpty else { return [] }
         var found: [SRVData] = []
-        for record in try await ask(name, .srv) { found.append(try SRVData(rdata: record.rdata)) }
+        for record in try await query(name, .srv) { found.append(try SRVData(rdata: record.rdata)) }
         let sorted = found.sorted { ($0.priority, $1.weight) < ($1.priority, $0.weight) }
         // The target "." means that the service is not available (RFC 2782).
         return sorted.filter { !$0.target.isRoot }.map { ("\($0.target)", $0.port) }
@@ -29,11 +29,11 @@ struct SeedResolver: Sendable {
     func addresses(_ host: String) async throws -> [[UInt8]] {
         guard !servers.isEmpty else { return [] }
         var found: [[UInt8]] = []
-        for type in [RRType.a, .aaaa] { found += try await ask(host, type).map(\.rdata) }
+        for type in [RRType.a, .aaaa] { found += try await query(host, type).map(\.rdata) }
         return found
     }
 
-    private func ask(_ text: String, _ type: RRType) async throws -> [ResourceRecord] {
+    private func query(_ text: String, _ type: RRType) async throws -> [ResourceRecord] {
         let question = Question(name: try DomainName(text), type: type)
         var reason = "no name servers are configured"
         for _ in 0..<Self.rounds {

@@ -19,22 +19,22 @@ struct AnnouncementQueue: Sendable {
         let at: Int64
     }
 
-    private struct Place: Sendable {
+    private struct Slot: Sendable {
         let key: Key
         let serial: UInt64
     }
 
-    private let bytesMax: Int
+    private let maxBytes: Int
     private var items: [Key: Item] = [:]
     /// One FIFO per send count. A slot whose serial differs from its item's is stale and is skipped.
-    private var levels: [Deque<Place>] = []
+    private var levels: [Deque<Slot>] = []
     /// The number of slots in all levels, including stale ones.
     private var slotCount = 0
     /// The serial of the most recently added slot.
     private(set) var lastSerial: UInt64 = 0
     private(set) var bytes = 0
 
-    init(bytesMax: Int) { self.bytesMax = bytesMax }
+    init(maxBytes: Int) { self.maxBytes = maxBytes }
 
     var count: Int { items.count }
 
@@ -45,27 +45,27 @@ struct AnnouncementQueue: Sendable {
         if let item = items[key] {
             guard item.version < version else { return true }
         } else {
-            guard bytes + key.cost <= bytesMax else { return false }
+            guard bytes + key.cost <= maxBytes else { return false }
             bytes += key.cost
         }
-        place(key, Item(version: version, serial: 0, at: now))
+        enqueue(key, Item(version: version, serial: 0, at: now))
         return true
     }
 
     /// Counts another node's announcement of the same version as one send.
-    mutating func heard(_ key: Key, _ version: Version, limit: Int) {
+    mutating func noteReceived(_ key: Key, _ version: Version, limit: Int) {
         guard var item = items[key], item.version == version else { return }
         item.sends += 1
-        if item.sends >= limit { remove(key) } else { place(key, item) }
+        if item.sends >= limit { remove(key) } else { enqueue(key, item) }
     }
 
-    private mutating func place(_ key: Key, _ item: Item) {
+    private mutating func enqueue(_ key: Key, _ item: Item) {
         lastSerial += 1
         var item = item
         item.serial = lastSerial
         items[key] = item
         while levels.count <= item.sends { levels.append([]) }
-        levels[item.sends].append(Place(key: key, serial: lastSerial))
+        levels[item.sends].append(Slot(key: key, serial: lastSerial))
         slotCount += 1
         if slotCount > 2 * items.count + 1024 { removeStaleSlots() }
     }
@@ -90,10 +90,10 @@ struct AnnouncementQueue: Sendable {
     mutating func dropUnsent(before time: Int64) -> Int {
         guard !levels.isEmpty else { return 0 }
         var dropped = 0
-        while let place = levels[0].first {
-            if let item = items[place.key], item.serial == place.serial {
+        while let slot = levels[0].first {
+            if let item = items[slot.key], item.serial == slot.serial {
                 guard item.at < time else { break }
-                remove(place.key)
+                remove(slot.key)
                 dropped += 1
             }
             removeFirst(of: 0)
@@ -109,21 +109,21 @@ struct AnnouncementQueue: Sendable {
     mutating func take(sends: Int, limit: Int, through serial: UInt64, _ accept: (Key) -> Acceptance) {
         var sent: [(Key, Item)] = []
         search: for level in levels.indices {
-            while let place = levels[level].first {
-                guard let item = items[place.key], item.serial == place.serial else {
+            while let slot = levels[level].first {
+                guard let item = items[slot.key], item.serial == slot.serial else {
                     removeFirst(of: level)
                     continue
                 }
-                guard place.serial <= serial else { break }
+                guard slot.serial <= serial else { break }
                 if level >= limit {
-                    remove(place.key)
+                    remove(slot.key)
                     removeFirst(of: level)
                     continue
                 }
-                switch accept(place.key) {
+                switch accept(slot.key) {
                 case .full: break search
-                case .given: sent.append((place.key, item))
-                case .useless: remove(place.key)
+                case .included: sent.append((slot.key, item))
+                case .useless: remove(slot.key)
                 }
                 removeFirst(of: level)
             }
@@ -131,12 +131,12 @@ struct AnnouncementQueue: Sendable {
         for (key, item) in sent {
             var item = item
             item.sends += sends
-            if item.sends >= limit { remove(key) } else { self.place(key, item) }
+            if item.sends >= limit { remove(key) } else { self.enqueue(key, item) }
         }
     }
 
     enum Acceptance {
-        case given
+        case included
         /// The message is full.
         case full
         /// The key cannot be announced and is removed from the queue.

@@ -123,7 +123,7 @@ extension Replicator {
             }
             operations.append(operation)
             message = longer
-            return .given
+            return .included
         }
         if tooLong > 0 {
             counters.announcementsTooLong += tooLong
@@ -146,7 +146,7 @@ extension Replicator {
         }
         let fresh = Set(receipt.fresh.map(\.version))
         for operation in operations where !fresh.contains(operation.version) {
-            queue.heard(
+            queue.noteReceived(
                 AnnouncementQueue.Key(namespace: operation.namespace, key: operation.key), operation.version,
                 limit: limit)
         }

@@ -12,7 +12,7 @@ struct BootstrapState: Sendable {
     func isReady(_ peer: String) -> Bool { readyPeers.contains { sameName($0, peer) } }
     func isSynced(_ peer: String) -> Bool { synced.contains { sameName($0, peer) } }
 
-    mutating func ended(with peer: String, _ outcome: PullOutcome) {
+    mutating func pullFinished(with peer: String, _ outcome: PullOutcome) {
         switch outcome {
         case .complete:
             synced.append(peer)
@@ -78,8 +78,8 @@ extension Replicator {
         let candidates = ready.isEmpty ? open : ready
         guard !candidates.isEmpty else { return }
         let first = Int.random(in: 0..<candidates.count, using: &dice)
-        for place in candidates.indices {
-            if pull(from: candidates[(first + place) % candidates.count], for: .bootstrap) { return }
+        for offset in candidates.indices {
+            if pull(from: candidates[(first + offset) % candidates.count], for: .bootstrap) { return }
         }
     }
 }

@@ -72,8 +72,8 @@ extension Replicator {
         case .rejoin:
             if outcome == .complete { pulls.rejoinedPeers?.append(pull.peer) }
             continueRejoining()
-        case .doubt: if outcome == .complete { standstill.staleSince = nil }
-        case .bootstrap: bootstrap.ended(with: pull.peer, outcome)
+        case .doubt: if outcome == .complete { stall.staleSince = nil }
+        case .bootstrap: bootstrap.pullFinished(with: pull.peer, outcome)
         // Leases that the pull expired are gone. The remaining ones need an owner.
         case .adoption(let leases): adopt(leases)
         }

@@ -45,10 +45,10 @@ extension Replicator {
     mutating func tickRepair() {
         endSessions()
         // Wait during a bootstrap pull, because other peers would send the same data again.
-        for lack in repair.lacking where !isBootstrapping && now.monotonic &- lack.since >= ReplicatorSettings.patience
-        {
+        for lack in repair.lacking
+        where !isBootstrapping && now.monotonic &- lack.since >= ReplicatorSettings.repairDelay {
             repair.lacking.removeAll { sameName($0.peer, lack.peer) }
-            if registry.compare(with: lack.digest) == .lacking { ask(lack.peer, for: lack.digest) }
+            if registry.compare(with: lack.digest) == .lacking { requestRepair(lack.peer, for: lack.digest) }
         }
         guard !peers.isEmpty, needsDigests || now.monotonic >= repair.nextDigest else { return }
         let targets = randomPeers(needsDigests ? settings.fanout : 1)
@@ -75,7 +75,7 @@ extension Replicator {
     // MARK: Digests
 
     mutating func take(_ digest: DigestFrame, from peer: String) {
-        clocks.heard(from: peer, sentUnix: digest.clock, now: now)
+        clocks.recordSample(from: peer, sentUnix: digest.clock, now: now)
         if registry.agrees(with: digest.summary) {
             repair.agreedAt[peer] = now.monotonic
             repair.diverged[peer] = nil
@@ -85,13 +85,13 @@ extension Replicator {
         // Send digests more often, to make up for lost packets in the exchange that follows.
         noteChange()
         guard let rows = digest.origins else { return sendLong(to: peer) }
-        let theirs = ReplicaDigest(summary: digest.summary, origins: rows)
-        switch registry.compare(with: theirs) {
-        case .lacking: note(lacking: theirs, of: peer)
+        let peerDigest = ReplicaDigest(summary: digest.summary, origins: rows)
+        switch registry.compare(with: peerDigest) {
+        case .lacking: note(lacking: peerDigest, of: peer)
         case .diverged where !digest.isPart && !isRejoining: noteDiverged(peer)
         case .covered, .diverged: break
         }
-        if lacks(theirs, isPart: digest.isPart) { sendLong(to: peer) }
+        if lacks(peerDigest, isPart: digest.isPart) { sendLong(to: peer) }
     }
 
     /// The number of digest rows per packet. Each takes at most 34 bytes.
@@ -112,12 +112,12 @@ extension Replicator {
     }
 
     /// Returns whether the digest shows that the peer lacks operations that this node has.
-    private func lacks(_ theirs: ReplicaDigest, isPart: Bool) -> Bool {
+    private func lacks(_ peerDigest: ReplicaDigest, isPart: Bool) -> Bool {
         let own = registry.digest()
-        let rows = Dictionary(theirs.origins.map { ($0.origin, $0) }) { first, _ in first }
-        return own.origins.contains { mine in
-            guard let row = rows[mine.origin] else { return !isPart }
-            return row.head < mine.head || row.missing > mine.missing
+        let rows = Dictionary(peerDigest.origins.map { ($0.origin, $0) }) { first, _ in first }
+        return own.origins.contains { localRow in
+            guard let row = rows[localRow.origin] else { return !isPart }
+            return row.head < localRow.head || row.missing > localRow.missing
         }
     }
 
@@ -145,7 +145,7 @@ extension Replicator {
 
     // MARK: Requesting missing operations
 
-    private mutating func ask(_ peer: String, for digest: ReplicaDigest) {
+    private mutating func requestRepair(_ peer: String, for digest: ReplicaDigest) {
         guard !repair.sessions.contains(where: { sameName($0.peer, peer) }) else { return }
         let known = registry.context()
         var missing: UInt64 = 0

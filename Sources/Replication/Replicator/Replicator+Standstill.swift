@@ -13,27 +13,27 @@ struct StallState: Sendable {
 extension Replicator {
     /// The monotonic time in milliseconds until which the registry may be served, or nil while it may be stale.
     package var vouchedUntil: Int64? {
-        standstill.staleSince == nil ? now.monotonic &+ ReplicatorSettings.stallThreshold : nil
+        stall.staleSince == nil ? now.monotonic &+ ReplicatorSettings.stallThreshold : nil
     }
 
     /// Reports that the process ran without a stall from the last tick until `time`, so that a tick that is only late
     /// is not mistaken for a stall.
-    mutating func noteRunning(until time: Int64) { standstill.runningAt = standstill.runningAt.map { max($0, time) } }
+    mutating func noteRunning(until time: Int64) { stall.runningAt = stall.runningAt.map { max($0, time) } }
 
     mutating func detectStall() {
-        let gap = now.monotonic &- (standstill.runningAt ?? now.monotonic)
-        standstill.runningAt = now.monotonic
+        let gap = now.monotonic &- (stall.runningAt ?? now.monotonic)
+        stall.runningAt = now.monotonic
         guard gap > ReplicatorSettings.stallThreshold, phase == .ready, !peers.isEmpty else { return }
         counters.standstills += 1
-        standstill.staleSince = now.monotonic
+        stall.staleSince = now.monotonic
     }
 
     /// Pulls from peers after a stall. If none responds in time, the node assumes a network partition and serves its
     /// own data, as it would have without the stall.
     mutating func recoverFromStall() {
-        guard let since = standstill.staleSince else { return }
+        guard let since = stall.staleSince else { return }
         guard !peers.isEmpty, now.monotonic &- since < ReplicatorSettings.maxStallRecovery else {
-            standstill.staleSince = nil
+            stall.staleSince = nil
             return
         }
         for peer in peers { _ = pull(from: peer, for: .doubt) }

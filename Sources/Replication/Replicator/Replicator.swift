@@ -40,7 +40,7 @@ package struct Replicator: Sendable {
     /// True from leaving the cluster until a peer joins again.
     private var hasLeft = false
     var bootstrap = BootstrapState()
-    var standstill = StallState()
+    var stall = StallState()
     private var nextSecond: Int64
 
     /// Starts replicating a registry. The registry must already be restored, and nothing else may handle its lease
@@ -55,7 +55,7 @@ package struct Replicator: Sendable {
         phase = settings.expectsPeers || settings.minPeers > 0 ? .joining : .ready
         leaseManager = LeaseManager(LeaseManagerSettings(node: settings.node, preservation: settings.preservation))
         clocks = ClockSkewMonitor(allowsSkew: settings.allowsSkew)
-        queue = AnnouncementQueue(bytesMax: settings.maxQueuedBytes)
+        queue = AnnouncementQueue(maxBytes: settings.maxQueuedBytes)
         allowance = settings.announcedBytesPerSecond
         allowanceAt = now.monotonic
         seenRevision = registry.revision

@@ -40,7 +40,7 @@ package struct ReplicatorSettings: Sendable {
     static let hotFor: Int64 = 3_000
     static let coldAfter: Int64 = 60_000
     /// How long to wait for announcements in flight before requesting missing operations.
-    static let patience: Int64 = 150
+    static let repairDelay: Int64 = 150
     /// The minimum interval between long digests to one peer.
     static let longDigestInterval: Int64 = 500
     /// The maximum number of missing operations requested over UDP. More use a stream.

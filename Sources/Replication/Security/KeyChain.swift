@@ -77,13 +77,13 @@ package struct KeyChain: Hashable, Sendable {
 
     /// Makes an installed source the primary.
     package mutating func use(_ source: Source) throws(KeyRingError) {
-        guard let place = sources.firstIndex(of: source) else { throw .unknownKey }
-        sources.insert(sources.remove(at: place), at: 0)
+        guard let index = sources.firstIndex(of: source) else { throw .unknownKey }
+        sources.insert(sources.remove(at: index), at: 0)
     }
 
     package mutating func remove(_ source: Source) throws(KeyRingError) {
-        guard let place = sources.firstIndex(of: source) else { throw .unknownKey }
-        guard place > 0 else { throw .isPrimary }
-        sources.remove(at: place)
+        guard let index = sources.firstIndex(of: source) else { throw .unknownKey }
+        guard index > 0 else { throw .isPrimary }
+        sources.remove(at: index)
     }
 }

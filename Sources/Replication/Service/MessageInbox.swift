@@ -4,7 +4,7 @@ import Synchronization
 /// them.
 final class MessageInbox: Sendable {
     static let maxMessages = 4_096
-    static let bytesMax = 4 << 20
+    static let maxBytes = 4 << 20
 
     private struct State {
         var messages: [[UInt8]] = []
@@ -22,8 +22,8 @@ final class MessageInbox: Sendable {
     var dropped: Int { state.withLock { $0.dropped } }
 
     func add(_ message: [UInt8]) {
-        let isKept = state.withLock { state in
-            guard state.messages.count < Self.maxMessages, state.bytes + message.count <= Self.bytesMax else {
+        let isQueued = state.withLock { state in
+            guard state.messages.count < Self.maxMessages, state.bytes + message.count <= Self.maxBytes else {
                 state.dropped += 1
                 return false
             }
@@ -31,7 +31,7 @@ final class MessageInbox: Sendable {
             state.bytes += message.count
             return true
         }
-        if isKept { arrivalsContinuation.yield() }
+        if isQueued { arrivalsContinuation.yield() }
     }
 
     func takeAll() -> [[UInt8]] {

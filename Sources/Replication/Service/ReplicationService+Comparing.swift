@@ -44,12 +44,12 @@ extension ReplicationService {
             logger.info("failed to fetch a member's digest", metadata: ["member": "\(name)", "reason": "\(error)"])
             return PeerComparison(name: name, verdict: .silent, summary: nil)
         }
-        let theirs = ReplicaDigest(summary: digest.summary, origins: digest.origins ?? [])
+        let peerDigest = ReplicaDigest(summary: digest.summary, origins: digest.origins ?? [])
         let own = registry.digest()
         let verdict: PeerComparison.Verdict =
-            if own.summary == theirs.summary { .equal } else if registry.compare(with: theirs) == .diverged {
+            if own.summary == peerDigest.summary { .equal } else if registry.compare(with: peerDigest) == .diverged {
                 .diverged
             } else { .behind }
-        return PeerComparison(name: name, verdict: verdict, summary: theirs.summary)
+        return PeerComparison(name: name, verdict: verdict, summary: peerDigest.summary)
     }
 }

@@ -10,9 +10,9 @@ package struct NameClaim: Hashable, Sendable {
 }
 
 /// What was found at an address that claims this node's name.
-package enum Namesake: Hashable, Sendable {
+package enum NameProbeResult: Hashable, Sendable {
     /// No node with this name. Peers may be remembering this node's previous address.
-    case nobody
+    case unclaimed
     /// This process, which is reachable at several addresses.
     case itself
     /// Another process.
@@ -31,14 +31,16 @@ extension ReplicationService {
     /// detected by pinging it under this node's name.
     ///
     /// - Parameter timeout: The overall timeout in milliseconds.
-    package func namesake(at address: GossipAddress, on node: GossipNode, timeout: Milliseconds) async -> Namesake {
+    package func probeOwnName(at address: GossipAddress, on node: GossipNode, timeout: Milliseconds) async
+        -> NameProbeResult
+    {
         async let isAcked = node.answers(to: node.name, at: address, timeout: timeout)
         do throws(SyncStreamError) {
             let hello = try await sync.greet(address, timeout: timeout)
-            guard NodeName(hello.node) == node.name else { return .nobody }
+            guard NodeName(hello.node) == node.name else { return .unclaimed }
             return hello.origin == registry.origin ? .itself : .other
         } catch {
-            return await isAcked ? .other : .nobody
+            return await isAcked ? .other : .unclaimed
         }
     }
 }

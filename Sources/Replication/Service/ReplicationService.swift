@@ -29,7 +29,7 @@ package final class ReplicationService: GossipApplication {
         /// The peers that advertise being ready, in member order.
         var readyPeers: [String] = []
         /// Whether the node has left the cluster. It then has no peers, even if it still knows members.
-        var isAway = false
+        var hasLeft = false
         var hasLoggedFence = false
         var loggedRejoin: Rejoin?
     }
@@ -123,7 +123,7 @@ package final class ReplicationService: GossipApplication {
         guard let members = try? await node.members() else { return }
         var addresses: [String: GossipAddress] = [:]
         var ready: [String] = []
-        for member in members where !member.state.isGone && member.name != node.name {
+        for member in members where !member.state.isDeadOrLeft && member.name != node.name {
             guard ReplicationTags.isPeer(member), let name = String(validating: member.name.bytes, as: UTF8.self)
             else { continue }
             addresses[name] = member.address
@@ -136,7 +136,7 @@ package final class ReplicationService: GossipApplication {
     /// inconsistent.
     private func setPeers(_ addresses: [String: GossipAddress], ready: [String], _ node: GossipNode) {
         let effects: [ReplicatorEffect] = state.withLock { state in
-            let (addresses, ready) = state.isAway ? ([:], []) : (addresses, ready)
+            let (addresses, ready) = state.hasLeft ? ([:], []) : (addresses, ready)
             let isKnown = state.addresses.keys == addresses.keys && state.readyPeers == ready
             (state.addresses, state.readyPeers) = (addresses, ready)
             guard !isKnown else { return [] }
@@ -241,7 +241,7 @@ package final class ReplicationService: GossipApplication {
         } catch {
             switch error {
             case .busy(let milliseconds): return .busy(retryAfter: milliseconds)
-            case .busyHere: return .busy(retryAfter: 100)
+            case .locallyBusy: return .busy(retryAfter: 100)
             default: return .failed(reason: "\(error)")
             }
         }
@@ -271,13 +271,13 @@ package final class ReplicationService: GossipApplication {
 
     /// Reports that the gossip node has left. The service has no peers until `returned` is called.
     package func left(_ node: GossipNode) {
-        state.withLock { $0.isAway = true }
+        state.withLock { $0.hasLeft = true }
         setPeers([:], ready: [], node)
     }
 
     /// Reports that the gossip node is a member again. On return, the replicator has all currently known peers.
     package func returned(_ node: GossipNode) async {
-        state.withLock { $0.isAway = false }
+        state.withLock { $0.hasLeft = false }
         await refreshPeers(node)
     }
 

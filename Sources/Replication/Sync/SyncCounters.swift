@@ -29,7 +29,7 @@ package struct SyncCounters: Hashable, Sendable {
     /// The sessions that peers requested. `completed` and `void` describe what was sent, and `refused` is always zero.
     package var served = Side()
     /// Pulls rejected by this node's own limit. They are also counted in `pulled.busy`.
-    package var busyHere = 0
+    package var locallyBusy = 0
     /// Record bytes received and sent.
     package var bytesIn = 0
     package var bytesOut = 0
@@ -63,7 +63,7 @@ package struct SyncCounters: Hashable, Sendable {
         case .stalled: stalled += 1
         case .overTime: overTime += 1
         case .unreachable, .closed: closed += 1
-        case .stopped, .cancelled, .busyHere, .busy, .bye, .unsealable: break
+        case .stopped, .cancelled, .locallyBusy, .busy, .bye, .unsealable: break
         }
     }
 }

@@ -47,19 +47,19 @@ struct SyncHandshake: Sendable {
     func agree(
         with other: [UInt8], isDialler: Bool, label: [UInt8]
     ) throws(SyncStreamError) -> (sends: SyncCipher, receives: SyncCipher) {
-        let theirs = try Self.read(other)
+        let peerHello = try Self.read(other)
         let (sends, receives): (SyncCipher.Direction, SyncCipher.Direction) =
             isDialler ? (.fromDialler, .fromAnswerer) : (.fromAnswerer, .fromDialler)
         guard let privateKey else {
-            guard theirs.publicKey.isEmpty else { throw .badKey }
+            guard peerHello.publicKey.isEmpty else { throw .badKey }
             return (SyncCipher(checking: sends), SyncCipher(checking: receives))
         }
-        guard !theirs.publicKey.isEmpty else { throw .plainRefused }
+        guard !peerHello.publicKey.isEmpty else { throw .plainRefused }
         do {
-            let shared = try privateKey.sharedSecret(with: theirs.publicKey)
+            let shared = try privateKey.sharedSecret(with: peerHello.publicKey)
             let (nonces, hellos) =
                 isDialler
-                ? (hello.nonce + theirs.nonce, [bytes, other]) : (theirs.nonce + hello.nonce, [other, bytes])
+                ? (hello.nonce + peerHello.nonce, [bytes, other]) : (peerHello.nonce + hello.nonce, [other, bytes])
             var info = Array("regdns/sync/1".utf8) + [UInt8(truncatingIfNeeded: label.count)] + label
             for hello in hellos { info += HashFunction.sha256.digest(hello) }
             func cipher(_ direction: SyncCipher.Direction) throws(CryptographyError) -> SyncCipher {

@@ -7,7 +7,7 @@ package struct SyncSettings: Hashable, Sendable {
     package var maxServedSessions = 4
     /// The maximum number of inbound streams, including those without a session yet. Further streams are closed.
     package var maxStreams = 16
-    /// The maximum number of concurrent pulls. Further pulls throw `busyHere`.
+    /// The maximum number of concurrent pulls. Further pulls throw `locallyBusy`.
     package var maxPulls = 2
     /// The retry delay sent to a peer when this node is busy.
     package var retryMilliseconds: Int64 = 1_000

@@ -6,7 +6,7 @@ package enum SyncStreamError: Error, Hashable, Sendable {
     case stopped
     case cancelled
     /// This node is at its limit of concurrent pulls.
-    case busyHere
+    case locallyBusy
     /// The peer is at its limit of concurrent sessions.
     case busy(retryMilliseconds: Int64)
     /// The peer sent a `bye` frame for another reason.
@@ -48,7 +48,7 @@ extension SyncStreamError: CustomStringConvertible {
         switch self {
         case .stopped: "sync streams are shut down"
         case .cancelled: "the sync was cancelled"
-        case .busyHere: "this node is running too many syncs"
+        case .locallyBusy: "this node is running too many syncs"
         case .busy(let milliseconds): "the peer is busy; retry in \(milliseconds) ms"
         case .bye(let reason): "the peer aborted the sync (reason \(reason.rawValue))"
         case .unreachable(let reason): "failed to open a sync stream: \(reason)"

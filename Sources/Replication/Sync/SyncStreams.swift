@@ -91,9 +91,9 @@ package final class SyncStreams: Sendable {
         try state.withLock { state throws(SyncStreamError) in
             guard let node = state.node, !state.isStopped else { throw .stopped }
             guard state.pulled < settings.maxPulls else {
-                state.counters.busyHere += 1
+                state.counters.locallyBusy += 1
                 state.counters.pulled.busy += 1
-                throw .busyHere
+                throw .locallyBusy
             }
             state.pulled += 1
             state.counters.pulled.started += 1
@@ -258,7 +258,7 @@ extension SyncStreamError {
         switch error {
         case let failure as SyncStreamError: self = failure
         case GossipNodeError.stopped: self = .stopped
-        case GossipNodeError.busy: self = .busyHere
+        case GossipNodeError.busy: self = .locallyBusy
         case let error as GossipNodeError: self = .unreachable("\(error)")
         case is CancellationError: self = .cancelled
         case let error as StreamFrameDecoder.TooLong: self = .messageTooLong(limit: error.limit)

@@ -32,8 +32,8 @@ extension GossipLoop {
     /// Returns whether another stream can be accepted, evicting an idle one if necessary.
     private func makeRoom() -> Bool {
         guard incoming.count >= settings.limits.streams else { return true }
-        let silent = incoming.min { $0.stream.heard < $1.stream.heard }
-        guard let silent, clock() - silent.stream.heard > settings.limits.silenceMilliseconds else { return false }
+        let silent = incoming.min { $0.stream.lastReadAt < $1.stream.lastReadAt }
+        guard let silent, clock() - silent.stream.lastReadAt > settings.limits.silenceMilliseconds else { return false }
         counters.silentStreamsEvicted += 1
         silent.stream.close()
         return incoming.count < settings.limits.streams

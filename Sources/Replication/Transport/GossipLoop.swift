@@ -82,11 +82,11 @@ final class GossipLoop {
         guard !isStepping else { return }
         isStepping = true
         defer { isStepping = false }
-        var place = 0
-        while place < waiting.count {
-            let effects = core.step(waiting[place], now: clock(), random: &random)
+        var index = 0
+        while index < waiting.count {
+            let effects = core.step(waiting[index], now: clock(), random: &random)
             for effect in effects where !isStopped { perform(effect) }
-            place += 1
+            index += 1
         }
         waiting.removeAll(keepingCapacity: true)
         datagrams?.flush()

@@ -41,7 +41,7 @@ final class MessageStream: ChannelInboundHandler {
     private var isInputClosed = false
     private var isOutputClosed = false
     /// When the peer last sent something.
-    private(set) var heard: Milliseconds
+    private(set) var lastReadAt: Milliseconds
 
     /// - Parameter outcome: Called once, on the event loop.
     init(
@@ -51,7 +51,7 @@ final class MessageStream: ChannelInboundHandler {
         self.peer = peer
         self.isIncoming = isIncoming
         self.outcome = outcome
-        heard = loop.clock()
+        lastReadAt = loop.clock()
         decoder = StreamDecoder(side: isIncoming ? .dialler : .answerer, security: loop.security)
     }
 
@@ -84,7 +84,7 @@ final class MessageStream: ChannelInboundHandler {
     }
 
     private func read(_ buffer: ByteBuffer) {
-        heard = loop.clock()
+        lastReadAt = loop.clock()
         loop.counters.streamBytesIn += buffer.readableBytes
         guard hold(buffer.readableBytes) else {
             loop.counters.streamBytesBeyondLimit += 1

@@ -31,16 +31,16 @@ struct RoundTrips {
     /// Matches acks to pings. An ack from another address was relayed by an indirect ping and is ignored.
     mutating func receive(_ messages: [Message], from sender: GossipAddress, now: NIODeadline) {
         for case .ack(let ack) in messages {
-            guard let place = sent.firstIndex(where: { $0.sequence == ack.sequence && $0.address == sender }) else {
+            guard let index = sent.firstIndex(where: { $0.sequence == ack.sequence && $0.address == sender }) else {
                 continue
             }
-            let ping = sent.remove(at: place)
+            let ping = sent.remove(at: index)
             last[ping.node] = now - ping.at
         }
     }
 
     /// Drops the measurements of former members.
-    mutating func keep(_ members: [Member]) {
+    mutating func prune(keeping members: [Member]) {
         guard last.count > members.count else { return }
         let names = Set(members.map(\.name))
         last = last.filter { names.contains($0.key) }

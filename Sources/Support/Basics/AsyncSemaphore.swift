@@ -23,8 +23,8 @@ package final class AsyncSemaphore: Sendable {
     package nonisolated(nonsending) func take<Result, Failure: Error>(
         _ work: () async throws(Failure) -> Result
     ) async throws(Failure) -> Result {
-        let hasTurn = await enter()
-        defer { if hasTurn { leave() } }
+        let isAcquired = await enter()
+        defer { if isAcquired { leave() } }
         return try await work()
     }
 

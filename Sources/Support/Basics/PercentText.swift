@@ -27,11 +27,11 @@ package enum PercentText {
         }
     }
 
-    /// Returns the byte encoded by the escape sequence at index `place`, or nil if no valid one starts there.
+    /// Returns the byte encoded by the escape sequence at `index`, or nil if no valid one starts there.
     @inlinable
-    package static func escaped(in text: ArraySlice<UInt8>, at place: Int) -> UInt8? {
-        guard text.endIndex - place > 2, text[place] == 0x25, let high = HexText.value(text[place + 1]),
-            let low = HexText.value(text[place + 2])
+    package static func escaped(in text: ArraySlice<UInt8>, at index: Int) -> UInt8? {
+        guard text.endIndex - index > 2, text[index] == 0x25, let high = HexText.value(text[index + 1]),
+            let low = HexText.value(text[index + 2])
         else { return nil }
         return high << 4 | low
     }
@@ -48,17 +48,17 @@ package enum PercentText {
     ) throws(Failure) -> [UInt8] {
         var bytes: [UInt8] = []
         bytes.reserveCapacity(text.count)
-        var place = text.startIndex
-        while place < text.endIndex {
-            let byte = text[place]
-            if byte == 0x25, let escaped = escaped(in: text, at: place) {
+        var index = text.startIndex
+        while index < text.endIndex {
+            let byte = text[index]
+            if byte == 0x25, let escaped = escaped(in: text, at: index) {
                 bytes.append(escaped)
-                place += 3
+                index += 3
                 continue
             }
-            if byte == 0x25 { try malformed(place) }
+            if byte == 0x25 { try malformed(index) }
             bytes.append(plusIsSpace && byte == 0x2b ? 0x20 : byte)
-            place += 1
+            index += 1
         }
         return bytes
     }

@@ -25,11 +25,11 @@ import Glibc
     /// Syncs the file's data, including writes through other descriptors. Returns false and sets `errno` on failure.
     package func sync() -> Bool { fdatasync(descriptor) == 0 }
 
-    /// Returns up to `size` bytes from the start of the file, or an empty array if it cannot be read.
+    /// Returns up to `count` bytes from the start of the file, or an empty array if it cannot be read.
     package func readPrefix(count: Int) -> [UInt8] {
         var bytes = [UInt8](repeating: 0, count: count)
-        let count = unsafe bytes.withUnsafeMutableBytes { unsafe pread(descriptor, $0.baseAddress, $0.count, 0) }
-        return Array(bytes.prefix(max(0, count)))
+        let bytesRead = unsafe bytes.withUnsafeMutableBytes { unsafe pread(descriptor, $0.baseAddress, $0.count, 0) }
+        return Array(bytes.prefix(max(0, bytesRead)))
     }
 
     /// The first 256 bytes of the file as text. Empty if the file cannot be read.

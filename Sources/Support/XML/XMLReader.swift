@@ -72,13 +72,13 @@ package struct XMLReader {
     private mutating func take(after start: StaticString, until end: StaticString) throws(XMLError) -> [UInt8] {
         let first = offset + start.utf8CodeUnitCount
         let mark = Array(end.description.utf8)
-        var place = first
-        while place + mark.count <= bytes.count {
-            if bytes[place] == mark[0], bytes[place..<(place + mark.count)].elementsEqual(mark) {
-                offset = place + mark.count
-                return Array(bytes[first..<place])
+        var position = first
+        while position + mark.count <= bytes.count {
+            if bytes[position] == mark[0], bytes[position..<(position + mark.count)].elementsEqual(mark) {
+                offset = position + mark.count
+                return Array(bytes[first..<position])
             }
-            place += 1
+            position += 1
         }
         throw fail("\(start) without \(end)")
     }

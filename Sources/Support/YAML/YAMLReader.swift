@@ -89,22 +89,22 @@ package struct YAMLReader {
 
     private mutating func list(from location: YAMLLocation, depth: Int) throws(YAMLError) -> Part {
         var values: [YAMLValue] = []
-        var whole = Part(value: YAMLValue(content: .list([]), location: location), depth: 1)
+        var result = Part(value: YAMLValue(content: .list([]), location: location), depth: 1)
         while true {
             let event = try events.next()
             if event.kind == .close { break }
             let part = try part(event, depth: depth)
             values.append(part.value)
-            whole.take(part)
+            result.take(part)
         }
-        whole.value = YAMLValue(content: .list(values), location: location)
-        return whole
+        result.value = YAMLValue(content: .list(values), location: location)
+        return result
     }
 
     private mutating func map(from location: YAMLLocation, depth: Int) throws(YAMLError) -> Part {
         var members: [YAMLValue.Member] = []
         var mergeIndex: Int?
-        var whole = Part(value: YAMLValue(content: .list([]), location: location), depth: 1)
+        var result = Part(value: YAMLValue(content: .list([]), location: location), depth: 1)
         while true {
             let event = try events.next()
             if event.kind == .close { break }
@@ -115,15 +115,15 @@ package struct YAMLReader {
             members.append(
                 YAMLValue.Member(
                     key: key, location: event.location, value: part.value, definesAnchor: anchorCount > anchorsBefore))
-            whole.take(part)
+            result.take(part)
         }
         try Self.checkKeys(members)
         if let mergeIndex {
             let merge = members.remove(at: mergeIndex)
             members = try Self.merged(merge, overriddenBy: members) + members
         }
-        whole.value = YAMLValue(content: .map(members), location: location)
-        return whole
+        result.value = YAMLValue(content: .map(members), location: location)
+        return result
     }
 
     /// The members that a merge key adds to a map (yaml.org/type/merge.html). The map's own keys take precedence,

@@ -310,7 +310,8 @@ package final class ClusterWorld {
 
     private func lookAtMembers(of node: ClusterNode, _ process: ClusterProcess) {
         var names: [String] = []
-        for member in process.member.core.members where !member.state.isGone && member.name != NodeName(node.name) {
+        for member in process.member.core.members where !member.state.isDeadOrLeft && member.name != NodeName(node.name)
+        {
             names.append(member.name.description)
         }
         guard names != process.peers else { return }

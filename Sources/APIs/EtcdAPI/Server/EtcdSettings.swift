@@ -9,7 +9,7 @@ package enum EtcdSettings {
         "etcd-advertise", "URL", .clientURL, note: "the address that the client connected to", list: true,
         help: "Client URL that this node advertises in the etcd member list, as http://HOST:PORT.")
     package static let compare = Setting(
-        "etcd-compare", "safe|local", .choice("safe", "local"), default: "safe",
+        "etcd-compare", "safe|local", .oneOf("safe", "local"), default: "safe",
         help: "With --gossip: safe rejects conditional etcd writes that could succeed on two nodes concurrently; "
             + "local evaluates them on this node.")
 

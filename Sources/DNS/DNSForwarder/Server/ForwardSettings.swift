@@ -9,7 +9,7 @@ package enum ForwardSettings {
         help: "Upstream DNS servers for external names, the absolute path of a resolv.conf file, or off to "
             + "respond with REFUSED.")
     package static let policy = Setting(
-        "forward-policy", "random|rotate|sequential", .choice("random", "rotate", "sequential"),
+        "forward-policy", "random|rotate|sequential", .oneOf("random", "rotate", "sequential"),
         note: "random, or sequential for a resolv.conf file", reloadable: true,
         help: "Order in which upstream servers are tried.")
     package static let allowRecursion = Setting(

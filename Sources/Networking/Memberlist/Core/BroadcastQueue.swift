@@ -36,7 +36,7 @@ struct BroadcastQueue: Sendable {
 
     /// Queues a message, replacing any queued message about the same node.
     mutating func insert(_ message: [UInt8], about name: NodeName?) {
-        if let name, let key = keys[name] { remove(at: place(of: key)) }
+        if let name, let key = keys[name] { remove(at: index(of: key)) }
         guard message.count <= maxBytes else {
             dropped += 1
             return
@@ -58,16 +58,16 @@ struct BroadcastQueue: Sendable {
     ///   - count: The maximum number of messages.
     mutating func take(room: inout Int, overhead: Int, limit: Int, count: Int) -> [[UInt8]] {
         // The shortest message is a type byte and an empty map.
-        let least = overhead + 2
-        var taken: [Int] = []
-        for (place, item) in items.enumerated() {
-            guard room >= least, taken.count < count else { break }
+        let minSize = overhead + 2
+        var selected: [Int] = []
+        for (index, item) in items.enumerated() {
+            guard room >= minSize, selected.count < count else { break }
             guard item.message.count + overhead <= room else { continue }
             room -= item.message.count + overhead
-            taken.append(place)
+            selected.append(index)
         }
-        let sent = taken.map { items[$0] }
-        for place in taken.reversed() { remove(at: place) }
+        let sent = selected.map { items[$0] }
+        for index in selected.reversed() { remove(at: index) }
         for var item in sent {
             item.key.transmits += 1
             if item.key.transmits < limit { add(item) }
@@ -82,20 +82,20 @@ struct BroadcastQueue: Sendable {
     }
 
     private mutating func add(_ item: Item) {
-        items.insert(item, at: place(of: item.key))
+        items.insert(item, at: index(of: item.key))
         bytes += item.message.count
         if let name = item.name { keys[name] = item.key }
     }
 
-    private mutating func remove(at place: Int) {
-        guard items.indices.contains(place) else { return }
-        let item = items.remove(at: place)
+    private mutating func remove(at index: Int) {
+        guard items.indices.contains(index) else { return }
+        let item = items.remove(at: index)
         bytes -= item.message.count
         if let name = item.name { keys[name] = nil }
     }
 
     /// Returns the index of the first item whose key is not less than `key`.
-    private func place(of key: Key) -> Int {
+    private func index(of key: Key) -> Int {
         var low = 0
         var high = items.count
         while low < high {

@@ -5,11 +5,11 @@ struct CandidateList: Sendable {
         let name: NodeName
         var address: GossipAddress
         /// When the peer last joined or failed.
-        var heard: Milliseconds
+        var lastSeenAt: Milliseconds
     }
 
     /// How long an unresponsive peer remains a candidate.
-    static let keep: Milliseconds = 24 * 3_600_000
+    static let retention: Milliseconds = 24 * 3_600_000
 
     private let limits: CoreLimits
     private(set) var seeds: [GossipAddress] = []
@@ -31,18 +31,18 @@ struct CandidateList: Sendable {
     /// Records a peer that joined or failed.
     mutating func note(_ name: NodeName, at address: GossipAddress, now: Milliseconds) {
         peers.removeAll { $0.name == name }
-        peers.append(Peer(name: name, address: address, heard: now))
+        peers.append(Peer(name: name, address: address, lastSeenAt: now))
         if peers.count > limits.candidates { peers.removeFirst(peers.count - limits.candidates) }
     }
 
     /// Removes a peer that left gracefully.
     mutating func forget(_ name: NodeName) { peers.removeAll { $0.name == name } }
 
-    mutating func forgetOld(now: Milliseconds) { peers.removeAll { now - $0.heard > Self.keep } }
+    mutating func forgetOld(now: Milliseconds) { peers.removeAll { now - $0.lastSeenAt > Self.retention } }
 
     /// Returns the distinct candidate addresses that no live member has.
     func missing(in table: MemberTable, own: GossipAddress) -> [GossipAddress] {
-        let present = Set(table.members.filter { !$0.state.isGone }.map(\.address))
+        let present = Set(table.members.filter { !$0.state.isDeadOrLeft }.map(\.address))
         var addresses: [GossipAddress] = []
         for address in seeds where !present.contains(address) && address != own { addresses.append(address) }
         for peer in peers where !present.contains(peer.address) && peer.address != own {
@@ -70,7 +70,7 @@ struct PeerPeak: Sendable {
 
     /// Lowers the peak by one, because a peer that left gracefully is not expected back.
     mutating func leave() {
-        for place in peaks.indices where peaks[place].count > 0 { peaks[place].count -= 1 }
+        for index in peaks.indices where peaks[index].count > 0 { peaks[index].count -= 1 }
     }
 
     var count: Int { peaks.map(\.count).max() ?? 0 }

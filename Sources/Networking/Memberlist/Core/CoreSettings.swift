@@ -96,10 +96,10 @@ package struct AddressBlock: Hashable, Sendable {
 
     package func contains(_ address: GossipAddress) -> Bool {
         guard address.ip.count == ip.count else { return false }
-        return ip.indices.allSatisfy { place in
-            let significant = min(max(bits - place * 8, 0), 8)
+        return ip.indices.allSatisfy { index in
+            let significant = min(max(bits - index * 8, 0), 8)
             let mask = UInt8(truncatingIfNeeded: 0xff00 >> significant)
-            return ip[place] & mask == address.ip[place] & mask
+            return ip[index] & mask == address.ip[index] & mask
         }
     }
 }

@@ -9,8 +9,8 @@ struct MemberTable: Sendable {
 
     /// Modifies a member, if it exists.
     mutating func update(_ name: NodeName, _ change: (inout Member) -> Void) {
-        guard let place = indexByName[name] else { return }
-        change(&members[place])
+        guard let index = indexByName[name] else { return }
+        change(&members[index])
     }
 
     /// Inserts a new member at a random index.
@@ -35,7 +35,7 @@ struct MemberTable: Sendable {
         if !dropped.isEmpty { members.removeAll(where: isForgotten) }
         members.shuffle(using: &random)
         indexByName.removeAll(keepingCapacity: true)
-        for (place, member) in members.enumerated() { indexByName[member.name] = place }
+        for (index, member) in members.enumerated() { indexByName[member.name] = index }
         return dropped
     }
 
@@ -44,8 +44,8 @@ struct MemberTable: Sendable {
         _ count: Int, _ random: inout some RandomNumberGenerator, where isWanted: (Member) -> Bool
     ) -> [Member] {
         var eligible = members.filter(isWanted)
-        for place in 0..<min(count, eligible.count) {
-            eligible.swapAt(place, Int.random(in: place..<eligible.count, using: &random))
+        for index in 0..<min(count, eligible.count) {
+            eligible.swapAt(index, Int.random(in: index..<eligible.count, using: &random))
         }
         return Array(eligible.prefix(count))
     }

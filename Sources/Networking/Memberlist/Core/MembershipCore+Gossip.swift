@@ -141,7 +141,7 @@ extension MembershipCore {
     /// Marks a dead member as left. Only serf has a message to propagate this; repeating the call reaches nodes that
     /// missed it.
     mutating func forceLeave(_ name: NodeName) {
-        guard !isOwn(name), table[name]?.state.isGone == true else { return }
+        guard !isOwn(name), table[name]?.state.isDeadOrLeft == true else { return }
         giveUp(name)
         if settings.dialect == .serf { broadcastLeaveIntent(of: name) }
     }

@@ -63,7 +63,7 @@ extension MembershipCore {
             member.meta = alive.meta ?? []
             member.versions = versions
             member.suspicion = nil
-            if member.state.isGone { member.leaveTime = nil }
+            if member.state.isDeadOrLeft { member.leaveTime = nil }
             if member.state != .alive {
                 member.state = .alive
                 member.since = now
@@ -73,7 +73,7 @@ extension MembershipCore {
         gossip(.alive(alive), about: alive.node)
         guard let member = table[alive.node] else { return }
         recordAlive(member)
-        if known.state.isGone {
+        if known.state.isDeadOrLeft {
             notify(.joined(member))
         } else if known.meta != member.meta || moves {
             notify(.updated(member))
@@ -143,7 +143,7 @@ extension MembershipCore {
 
     mutating func markDead(_ accusation: Accusation) {
         guard let known = table[accusation.node], accusation.incarnation >= known.incarnation,
-            !known.state.isGone
+            !known.state.isDeadOrLeft
         else { return }
         if isOwn(known.name), !hasBegunToLeave {
             refute(accusation.incarnation)

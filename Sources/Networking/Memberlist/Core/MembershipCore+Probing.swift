@@ -60,16 +60,16 @@ extension MembershipCore {
         guard let unixOffset = settings.unixOffset else { return nextInList() }
         // The timer already points to the next round. It keeps its phase however late it fires, so derive the round
         // from it.
-        let turn = max(timers.probe &- timing.probeInterval &+ unixOffset, 0) / max(timing.probeInterval, 1)
-        defer { lastProbeRound = turn }
+        let round = max(timers.probe &- timing.probeInterval &+ unixOffset, 0) / max(timing.probeInterval, 1)
+        defer { lastProbeRound = round }
         // A failed probe spans several rounds. Use the list after skipped rounds, or this node could miss the same
         // targets in every cycle.
-        if let last = lastProbeRound, turn != last + 1 { return nextInList() }
-        if turn % Milliseconds(table.count) == 0 {
+        if let last = lastProbeRound, round != last + 1 { return nextInList() }
+        if round % Milliseconds(table.count) == 0 {
             probeIndex = 0
             forgetDead()
         }
-        return next(inRound: turn)
+        return next(inRound: round)
     }
 
     /// Returns the next target in list order. As in memberlist, each pass ends by forgetting long-dead members and
@@ -83,7 +83,7 @@ extension MembershipCore {
             guard probeIndex < table.count else { return nil }
             let member = table.members[probeIndex]
             probeIndex += 1
-            if !member.state.isGone, !isOwn(member.name) { return member }
+            if !member.state.isDeadOrLeft, !isOwn(member.name) { return member }
         }
         return nil
     }
@@ -94,20 +94,22 @@ extension MembershipCore {
     /// is probed once per round, and by every peer once per cycle. Random order leaves a member unprobed in a round
     /// with probability 1/e, and occasionally for five rounds. If member lists or clocks differ, some members are
     /// probed twice in a round and others not at all, as with random order.
-    private func next(inRound turn: Milliseconds) -> Member? {
+    private func next(inRound round: Milliseconds) -> Member? {
         // Order by hash, because nodes with similar names often fail together.
         var ring: [(hash: UInt64, member: Member)] = []
-        for member in table.members where !member.state.isGone { ring.append((member.name.bytes.mixedHash, member)) }
+        for member in table.members where !member.state.isDeadOrLeft {
+            ring.append((member.name.bytes.mixedHash, member))
+        }
         ring.sort { $0.hash == $1.hash ? $0.member.name < $1.member.name : $0.hash < $1.hash }
         guard ring.count > 1, let own = ring.firstIndex(where: { isOwn($0.member.name) }) else { return nil }
-        let step = Int(turn % Milliseconds(ring.count - 1))
+        let step = Int(round % Milliseconds(ring.count - 1))
         return ring[(own + 1 + step) % ring.count].member
     }
 
     private mutating func forgetDead() {
         let (own, now, gossipToDead) = (name, now, timing.gossipToDead)
         _ = table.renew(&generator) { member in
-            member.state.isGone && now - member.since > gossipToDead && member.name != own
+            member.state.isDeadOrLeft && now - member.since > gossipToDead && member.name != own
         }
     }
 
@@ -141,17 +143,17 @@ extension MembershipCore {
 
     /// Evaluates a probe whose deadline has passed.
     mutating func endProbe() {
-        guard let ended = probe else { return }
+        guard let finished = probe else { return }
         probe = nil
-        if ended.isAckedByStream {
+        if finished.isAckedByStream {
             changeHealth(by: -1)
-            notify(.reachableByStreamOnly(ended.node))
+            notify(.reachableByStreamOnly(finished.node))
             return
         }
         counters.failedProbes += 1
         // Missing nacks suggest that the problem is this node's own connectivity.
-        changeHealth(by: ended.expectedNacks > 0 ? max(0, ended.expectedNacks - ended.nacks) : 1)
-        guard let member = table[ended.node] else { return }
+        changeHealth(by: finished.expectedNacks > 0 ? max(0, finished.expectedNacks - finished.nacks) : 1)
+        guard let member = table[finished.node] else { return }
         suspect(Accusation(incarnation: member.incarnation, node: member.name, from: name))
     }
 
@@ -163,8 +165,8 @@ extension MembershipCore {
             changeHealth(by: -1)
             let payload = takeDigest(of: ack.payload ?? [], from: running.node)
             if !payload.isEmpty { notify(.ackPayload(payload, from: running.node)) }
-        } else if let place = relays.firstIndex(where: { $0.sequence == ack.sequence }) {
-            let relay = relays.remove(at: place)
+        } else if let index = relays.firstIndex(where: { $0.sequence == ack.sequence }) {
+            let relay = relays.remove(at: index)
             send(.ack(Ack(sequence: relay.requesterSequence)), to: relay.requester)
         }
     }
@@ -215,9 +217,9 @@ extension MembershipCore {
     /// timers is when the requester's probe ends. Every nack is then late, so the requester lowers its own health and
     /// probes slowly just when a node has died.
     mutating func expireRelays() {
-        for place in relays.indices where relays[place].owesNack && relays[place].nackAt <= now {
-            relays[place].owesNack = false
-            send(.nack(Nack(sequence: relays[place].requesterSequence)), to: relays[place].requester)
+        for index in relays.indices where relays[index].owesNack && relays[index].nackAt <= now {
+            relays[index].owesNack = false
+            send(.nack(Nack(sequence: relays[index].requesterSequence)), to: relays[index].requester)
         }
         relays.removeAll { $0.deadline <= now }
     }

@@ -21,7 +21,7 @@ struct Dial: Sendable {
 /// takes 30 s to come.
 struct QuickPulls: Sendable {
     /// The number of members contacted immediately after a join.
-    static let atOnce = 2
+    static let fanout = 2
     static let interval: Milliseconds = 2_000
     /// The burst ends after this many consecutive push/pulls without new information.
     static let maxQuietRounds = 2
@@ -122,7 +122,7 @@ extension MembershipCore {
     private mutating func startQuickPulls(besides address: GossipAddress?) {
         quickPulls.quiet = 0
         quickPulls.next = now + QuickPulls.interval
-        for peer in randomPeers(QuickPulls.atOnce, besides: address) {
+        for peer in randomPeers(QuickPulls.fanout, besides: address) {
             pushPull(with: peer.address, .quickPull, isJoin: false)
         }
     }

@@ -79,8 +79,8 @@ extension MembershipCore {
         case .created, .running, .left: break
         }
         times += [nextSuspicionEnd, nextRelayTime, nextDialEnd].compactMap { $0 }
-        guard let least = times.min() else { return }
-        let wake = max(least, now + 1)
+        guard let earliest = times.min() else { return }
+        let wake = max(earliest, now + 1)
         guard wake != plannedWake else { return }
         plannedWake = wake
         effects.append(.wake(at: wake))

@@ -35,7 +35,7 @@ extension MembershipCore {
     mutating func viewDigest() -> UInt64 {
         if let digest = viewRepair.digest { return digest }
         let digest = table.members.reduce(0 as UInt64) { sum, member in
-            guard !member.state.isGone else { return sum }
+            guard !member.state.isDeadOrLeft else { return sum }
             // Mix each hash, so that similar names do not cancel out in the sum.
             return sum &+ (member.name.bytes + [0] + member.incarnation.bigEndianBytes).mixedHash
         }

@@ -77,7 +77,7 @@ package struct MembershipCore: Sendable {
     package func member(_ name: NodeName) -> Member? { table[name] }
 
     /// The number of peers that are alive or suspect.
-    package var peerCount: Int { table.members.count { !$0.state.isGone && $0.name != name } }
+    package var peerCount: Int { table.members.count { !$0.state.isDeadOrLeft && $0.name != name } }
 
     /// The addresses of known peers, most recently seen last, to persist for the next start.
     package var candidateAddresses: [GossipAddress] { candidates.peers.map(\.address) }

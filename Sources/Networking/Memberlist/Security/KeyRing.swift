@@ -54,13 +54,13 @@ package struct KeyRing: Hashable, Sendable {
 
     /// Makes an installed key the primary.
     package mutating func use(_ key: GossipKey) throws(KeyRingError) {
-        guard let place = keys.firstIndex(of: key) else { throw .unknownKey }
-        keys.insert(keys.remove(at: place), at: 0)
+        guard let index = keys.firstIndex(of: key) else { throw .unknownKey }
+        keys.insert(keys.remove(at: index), at: 0)
     }
 
     package mutating func remove(_ key: GossipKey) throws(KeyRingError) {
-        guard let place = keys.firstIndex(of: key) else { throw .unknownKey }
-        guard place > 0 else { throw .isPrimary }
-        keys.remove(at: place)
+        guard let index = keys.firstIndex(of: key) else { throw .unknownKey }
+        guard index > 0 else { throw .isPrimary }
+        keys.remove(at: index)
     }
 }

@@ -28,8 +28,8 @@ package struct GossipAddress: Hashable, Comparable, Sendable, CustomStringConver
 
     package var description: String {
         if ip.count == 4 { return ip.map { "\($0)" }.joined(separator: ".") + ":\(port)" }
-        let groups = stride(from: 0, to: ip.count, by: 2).map { place in
-            String(UInt16(ip[place]) << 8 | UInt16(ip[place + 1]), radix: 16)
+        let groups = stride(from: 0, to: ip.count, by: 2).map { index in
+            String(UInt16(ip[index]) << 8 | UInt16(ip[index + 1]), radix: 16)
         }
         return "[" + groups.joined(separator: ":") + "]:\(port)"
     }

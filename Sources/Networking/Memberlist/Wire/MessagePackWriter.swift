@@ -6,7 +6,7 @@ struct MessagePackWriter {
     init(type: UInt8? = nil) { bytes = type.map { [$0] } ?? [] }
 
     private mutating func bigEndian(_ value: UInt64, byteCount: Int) {
-        for place in (0..<byteCount).reversed() { bytes.append(UInt8(truncatingIfNeeded: value >> UInt64(place * 8))) }
+        for index in (0..<byteCount).reversed() { bytes.append(UInt8(truncatingIfNeeded: value >> UInt64(index * 8))) }
     }
 
     private mutating func head(_ count: Int, short: UInt8, maxShortCount: Int, tag16: UInt8) {

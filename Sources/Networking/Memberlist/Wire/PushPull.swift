@@ -6,7 +6,7 @@ package enum NodeState: UInt8, Hashable, Sendable, CaseIterable {
     case left = 3
 
     /// Whether the node is dead or has left. Such nodes are not probed.
-    package var isGone: Bool { self == .dead || self == .left }
+    package var isDeadOrLeft: Bool { self == .dead || self == .left }
 }
 
 /// One member entry in a push/pull.

@@ -73,7 +73,7 @@ package struct StreamDecoder: Sendable {
         case .first:
             return try first()
         case .message:
-            return try plainMessage(input, whole: false)
+            return try plainMessage(input, isComplete: false)
         case .done:
             return nil
         }
@@ -83,7 +83,7 @@ package struct StreamDecoder: Sendable {
         switch input.first {
         case MessageType.encrypt.rawValue:
             guard !security.keys.isEmpty else { throw .sealedWithoutKeys }
-            return try wholeMessage(try unseal())
+            return try completeMessage(try unseal())
         case nil:
             throw .truncated(needed: 1)
         default:
@@ -106,27 +106,27 @@ package struct StreamDecoder: Sendable {
         return try Sealing.open(sealed, keys: security.keys, data: head + security.label).plain
     }
 
-    private mutating func wholeMessage(_ plain: [UInt8]) throws(GossipWireError) -> StreamMessage {
+    private mutating func completeMessage(_ plain: [UInt8]) throws(GossipWireError) -> StreamMessage {
         guard !plain.isEmpty else { throw .empty }
         do {
             collector = nil
-            return try plainMessage(plain, whole: true)
+            return try plainMessage(plain, isComplete: true)
         } catch .truncated {
             // Decrypted or decompressed data is final, so more input cannot complete it.
             throw .cutShort
         }
     }
 
-    /// - Parameter whole: Whether `bytes` is final because it came from decryption or decompression.
-    private mutating func plainMessage(_ bytes: [UInt8], whole: Bool) throws(GossipWireError) -> StreamMessage {
+    /// - Parameter isComplete: Whether `bytes` is final because it came from decryption or decompression.
+    private mutating func plainMessage(_ bytes: [UInt8], isComplete: Bool) throws(GossipWireError) -> StreamMessage {
         guard let type = bytes.first else { throw .truncated(needed: 1) }
         var reader = MessagePackReader(bytes, at: 1)
         switch MessageType(rawValue: type) {
         case .compress:
             let plain = try Compression.decode(&reader, limit: limits.plainBytes)
             guard plain.first != MessageType.compress.rawValue else { throw .unknownType(type) }
-            if !whole { end = reader.offset }
-            return try wholeMessage(plain)
+            if !isComplete { end = reader.offset }
+            return try completeMessage(plain)
         case .ping: return .ping(try Ping(reading: &reader))
         case .ack: return .ack(try Ack(reading: &reader))
         case .error: return .error(try errorText(&reader))
@@ -135,12 +135,12 @@ package struct StreamDecoder: Sendable {
             var state = collector ?? PushPullCollector()
             // Keep the collector uniquely referenced, or each append would copy all nodes parsed so far.
             collector = nil
-            defer { collector = whole ? nil : state }
+            defer { collector = isComplete ? nil : state }
             return .pushPull(try state.collect(bytes, limits))
         default:
             guard limits.customTypes.contains(type) else { throw .unknownType(type) }
             let body = try customBody(bytes)
-            if !whole { end = 5 + body.count }
+            if !isComplete { end = 5 + body.count }
             return .own(type: type, body: body)
         }
     }

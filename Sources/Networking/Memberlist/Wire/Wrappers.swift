@@ -39,8 +39,8 @@ package enum Compound {
         var rest = bytes.dropFirst(1 + count * 2)
         var parts: [ArraySlice<UInt8>] = []
         for part in 0..<count {
-            let place = lengths.startIndex + part * 2
-            let length = Int(lengths[place]) << 8 | Int(lengths[place + 1])
+            let index = lengths.startIndex + part * 2
+            let length = Int(lengths[index]) << 8 | Int(lengths[index + 1])
             guard length <= rest.count else { return (parts, count - part) }
             parts.append(rest.prefix(length))
             rest = rest.dropFirst(length)
