@@ -62,7 +62,8 @@ final class ClientConnection: HTTP2Connection {
 
     override func transportFailed(_ error: any Error) {
         let reason =
-            isHandshakeComplete ? "connection failed: \(error)" : ClientStatus.isReset(error) ? earlyCloseMessage : "\(error)"
+            isHandshakeComplete
+            ? "connection failed: \(error)" : ClientStatus.isReset(error) ? earlyCloseMessage : "\(error)"
         fail(GRPCStatus(.unavailable, reason))
     }
 
@@ -260,7 +261,8 @@ final class ClientConnection: HTTP2Connection {
         guard isLast else { return }
         let status = ClientStatus.of(trailers: fields)
         let isTruncated = status == .ok && call.reader.bufferedBytes > 0
-        conclude(call, isTruncated ? GRPCStatus(.internalError, "the response ended in the middle of a message") : status)
+        conclude(
+            call, isTruncated ? GRPCStatus(.internalError, "the response ended in the middle of a message") : status)
     }
 
     override func received(_ data: ByteBuffer, isLast: Bool, on stream: ConnectionStream) {
