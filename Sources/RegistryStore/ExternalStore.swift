@@ -11,7 +11,7 @@ package protocol ExternalStore: RegistryWriter {
     var status: ExternalStoreStatus { get }
 
     /// Additional store-specific metrics. Always the same metrics in the same order.
-    var figures: [ExternalStoreMetric] { get }
+    var extraMetrics: [ExternalStoreMetric] { get }
 
     /// Whether the store holds more than the mirror's limits allow, so that the mirror is incomplete.
     var isOverLimit: Bool { get }
@@ -22,7 +22,7 @@ package protocol ExternalStore: RegistryWriter {
 
 extension ExternalStore {
     package var hasContent: Bool { status.hasContent }
-    package var figures: [ExternalStoreMetric] { [] }
+    package var extraMetrics: [ExternalStoreMetric] { [] }
     package var isOverLimit: Bool { false }
 }
 
@@ -60,14 +60,14 @@ package struct ExternalStoreMetric: Sendable {
     package let name: String
     package let value: Int
     /// Whether it is a counter, which never decreases, as opposed to a gauge.
-    package let isTotal: Bool
+    package let isCounter: Bool
     /// A one-sentence description of the metric.
     package let help: String
 
-    package init(_ name: String, _ value: Int, isTotal: Bool, help: String) {
+    package init(_ name: String, _ value: Int, isCounter: Bool, help: String) {
         self.name = name
         self.value = value
-        self.isTotal = isTotal
+        self.isCounter = isCounter
         self.help = help
     }
 }

@@ -9,7 +9,7 @@ package struct PauseMonitor: Sendable {
     /// Returns the milliseconds since the previous call if they amount to a pause, and otherwise nil.
     ///
     /// Call this several times a second with the registry's monotonic time, before expiring leases at that same time.
-    package mutating func look(now: Int64) -> Int64? {
+    package mutating func check(now: Int64) -> Int64? {
         defer { last = now }
         guard let last, now &- last > minPause else { return nil }
         return now &- last

@@ -16,7 +16,7 @@ extension Registry {
             due = due[part.endIndex...]
             return Array(part)
         }
-        let receipt = expire(ids, countedBy: node)
+        let receipt = expire(ids, ownedBy: node)
         forgetOld()
         return receipt.changes.isEmpty ? nil : receipt
     }
@@ -30,7 +30,7 @@ extension Registry {
     /// removals touch the same parts of the indexes and the DNS view, which is faster.
     private func takeDueInKeyOrder(at now: Moment?) -> [LeaseID] {
         let due = takeDue(limit: Self.maxDueLeases, perLockHold: limits.expiriesPerCall, at: now) { state, slot in
-            (key: state.core.leases.owner(slot).first?.key ?? [], id: state.core.leases.id(slot))
+            (key: state.core.leases.attached(slot).first?.key ?? [], id: state.core.leases.id(slot))
         }
         return due.sorted { ByteOrder.compare($0.key, $1.key) < 0 }.map(\.id)
     }

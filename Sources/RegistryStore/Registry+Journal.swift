@@ -21,11 +21,11 @@ extension Registry {
     ///
     /// - Parameters:
     ///   - maxCount: The maximum number of records. After an overflow, the next group is a full snapshot.
-    ///   - isWhole: Whether the first group is a full snapshot.
-    package func startJournal(maxCount: Int, isWhole: Bool) {
+    ///   - isFullSnapshot: Whether the first group is a full snapshot.
+    package func startJournal(maxCount: Int, isFullSnapshot: Bool) {
         state.withLock { state in
             var journal = StoreJournal(position: position, maxCount: maxCount)
-            if isWhole { journal.overflow() }
+            if isFullSnapshot { journal.overflow() }
             state.journal = journal
             _ = state.core.feed.takeUnpersistedPuts(persistedThrough: state.core.revision)
             state.core.tombstones.pendingUpdates = TombstoneUpdates()
@@ -60,7 +60,7 @@ extension Registry {
             for entry in unpersisted where state.core.entry(entry.namespace, key: entry.key) === entry {
                 group.notes.append(.put(entry, ownLease: state.core.leases.ownLease(of: entry)))
             }
-            group.tombstones = pendingUpdates.made
+            group.tombstones = pendingUpdates.inserted
             group.forgotten = pendingUpdates.forgotten
             group.repeatedWrites = repeatedWrites
             for id in touched.sorted() {

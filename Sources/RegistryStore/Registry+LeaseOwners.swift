@@ -37,9 +37,9 @@ extension Registry {
     }
 
     /// Returns the leases that a node owns, sorted by ID. Used by its successor and for handover. O(leases).
-    package func leases(countedBy ownerNode: String) -> [LeaseInfo] {
+    package func leases(ownedBy ownerNode: String) -> [LeaseInfo] {
         lockedLeases { state, slots in
-            state.core.leases(countedBy: ownerNode, in: slots, now: clock.monotonicMilliseconds())
+            state.core.leases(ownedBy: ownerNode, in: slots, now: clock.monotonicMilliseconds())
         }.sorted { $0.id < $1.id }
     }
 
@@ -57,15 +57,15 @@ extension Registry {
     /// Skips leases that have since changed owner or that are still running here. Each expiry is tied to the version
     /// that it removes.
     @discardableResult
-    package func expire(_ ids: [LeaseID], countedBy ownerNode: String) -> Receipt {
+    package func expire(_ ids: [LeaseID], ownedBy ownerNode: String) -> Receipt {
         var changes: [Change] = []
         var revision: Int64?
         var done = 0
         while done < ids.count {
             let rest = ids[done...].prefix(Self.expiriesPerHold)
             let (notifications, count) = locked { state in
-                let ended = state.core.expire(rest, countedBy: ownerNode, maxKeys: Self.expiriesPerHold, now: clock.now)
-                return (state.publish(ended.outcomes), ended.count)
+                let expired = state.core.expire(rest, ownedBy: ownerNode, maxKeys: Self.expiriesPerHold, now: clock.now)
+                return (state.publish(expired.outcomes), expired.count)
             }
             finish(notifications)
             for outcome in notifications.outcomes { changes += outcome.receipt.changes }
@@ -93,14 +93,14 @@ extension Registry {
         limit: Int, perLockHold: Int = .max, at now: Moment?, _ body: (borrowing State, UInt32) -> Value
     ) -> [Value] {
         var due: [Value] = []
-        var isAll = false
-        while !isAll, due.count < limit {
-            let found = locked { state -> (values: [Value], isAll: Bool) in
+        var isComplete = false
+        while !isComplete, due.count < limit {
+            let found = locked { state -> (values: [Value], isComplete: Bool) in
                 let found = state.core.takeDue(now: now ?? clock.now, limit: min(limit - due.count, perLockHold))
-                return (found.slots.map { body(state, $0) }, found.isAll)
+                return (found.slots.map { body(state, $0) }, found.isComplete)
             }
             due += found.values
-            isAll = found.isAll
+            isComplete = found.isComplete
             state.yieldToWaiters()
         }
         return due
@@ -116,18 +116,18 @@ extension Registry {
     /// Until such a lease is renewed, removed or changes owner, answers that depend on it have a TTL of at most 5 s and
     /// can be recognized with `LeaseDeadlines.isPreserved`. Skips leases that have since changed owner or that are
     /// still running here.
-    package func preserve(_ ids: [LeaseID], countedBy ownerNode: String) {
-        locked { $0.core.preserve(ids, countedBy: ownerNode, now: clock.now) }
+    package func preserve(_ ids: [LeaseID], ownedBy ownerNode: String) {
+        locked { $0.core.preserve(ids, ownedBy: ownerNode, now: clock.now) }
     }
 
     /// Clears the preserved mark from another node's leases, because that node is back or has a different successor.
-    package func endPreserving(countedBy ownerNode: String) {
-        locked { $0.core.leases.endPreserving(countedBy: ownerNode) }
+    package func endPreserving(ownedBy ownerNode: String) {
+        locked { $0.core.leases.endPreserving(ownedBy: ownerNode) }
     }
 
     /// Like `dueLeases`, for leases that another node owns. Leases that it no longer owns are omitted.
-    package func describe(_ ids: [LeaseID], countedBy ownerNode: String) -> [DueLease] {
-        locked { $0.core.describe(ids, countedBy: ownerNode) }
+    package func describe(_ ids: [LeaseID], ownedBy ownerNode: String) -> [DueLease] {
+        locked { $0.core.describe(ids, ownedBy: ownerNode) }
     }
 
     /// Restarts all of this node's leases with their full duration if the process was paused for more than half of the
@@ -147,11 +147,11 @@ extension Registry {
     /// Discards old tombstones and idle origins. `expireDue` does this itself; callers of `dueLeases` must call it.
     package func forgetOld() {
         for _ in 0..<Self.maxCleanupHolds {
-            let isAll = locked { state in
+            let isComplete = locked { state in
                 defer { state.enforceJournalLimit() }
                 return state.core.forgetOld(now: clock.now, limit: limits.stepsPerHold)
             }
-            if isAll { return }
+            if isComplete { return }
             state.yieldToWaiters()
         }
     }

@@ -46,7 +46,7 @@ extension Registry {
 
     /// Like `lease(_:)`, but returns nil for another tenant's lease.
     package func lease(_ id: LeaseID, in namespace: Namespace) -> LeaseInfo? {
-        lease(id).flatMap { $0.namespace.isOfSameTenant(as: namespace) ? $0 : nil }
+        lease(id).flatMap { $0.namespace.hasSameTenant(as: namespace) ? $0 : nil }
     }
 
     /// Returns the IDs of granted leases in ascending order. Single-entry leases are included only if `includingOwn`.
@@ -61,13 +61,13 @@ extension Registry {
 
     /// Returns the number of entries attached to a lease, or 0 if it does not exist. O(1).
     package func keyCount(of id: LeaseID) -> Int {
-        locked { state in state.core.leases.slot(of: id).map { state.core.leases.owner($0).count } ?? 0 }
+        locked { state in state.core.leases.slot(of: id).map { state.core.leases.attached($0).count } ?? 0 }
     }
 
     /// Returns the entries attached to a lease, sorted by namespace and key.
     package func keys(of id: LeaseID) -> [Entry] {
-        let owner = locked { state in state.core.leases.slot(of: id).map { state.core.leases.owner($0) } }
-        return owner?.entries ?? []
+        let attached = locked { state in state.core.leases.slot(of: id).map { state.core.leases.attached($0) } }
+        return attached?.entries ?? []
     }
 
     /// Returns the current state of an entry's lease, or nil if it has none or the lease has ended.

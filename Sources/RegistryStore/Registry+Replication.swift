@@ -44,7 +44,7 @@ extension Registry {
     }
 
     /// Returns the causal context: the remote operations that this node has applied, plus its own.
-    package func context() -> CausalContext { locked { $0.core.wholeContext } }
+    package func context() -> CausalContext { locked { $0.core.fullContext } }
 
     // MARK: Digests
 
@@ -104,7 +104,7 @@ extension Registry {
     ///     caller that abandons such a session must call `applyBuffered`.
     package func beginSession(isRepair: Bool = false, mayBuffer: Bool = false) -> SyncSession {
         locked { state in
-            var session = SyncSession(context: state.core.wholeContext, isRepair: isRepair, limits: limits)
+            var session = SyncSession(context: state.core.fullContext, isRepair: isRepair, limits: limits)
             session.isRejoining = state.core.isRejoining
             if mayBuffer, !isRepair, state.core.isBlank { session.filling = BulkLoadBuffer(state.core) }
             return session
@@ -117,23 +117,23 @@ extension Registry {
     /// but no longer has. Finally the sender's context is merged into this node's.
     @discardableResult
     package func receive(_ page: SyncPage, in session: inout SyncSession) throws(SyncError) -> SyncProgress {
-        guard try session.admit(page) else { return SyncProgress(receipt: .nothing(revision: revision), state: .open) }
+        guard try session.admit(page) else { return SyncProgress(receipt: .empty(revision: revision), state: .open) }
         var progress: SyncProgress
         if session.filling != nil {
             session.filling?.add(page.operations, now: clock.now)
-            progress = SyncProgress(receipt: .nothing(revision: revision), state: .open)
-            if session.isWhole || session.filling?.isFull == true {
+            progress = SyncProgress(receipt: .empty(revision: revision), state: .open)
+            if session.hasAllPages || session.filling?.isFull == true {
                 (progress.receipt, progress.filled) = applyBuffered(of: &session)
             }
         } else {
-            guard let receipt = take(page, in: session) else {
+            guard let receipt = mergePage(page, in: session) else {
                 session.close()
-                return SyncProgress(receipt: .nothing(revision: revision), state: .void)
+                return SyncProgress(receipt: .empty(revision: revision), state: .void)
             }
             progress = SyncProgress(receipt: receipt, state: .open)
         }
         session.refused += progress.receipt.refused
-        guard session.isWhole, let end = session.end else { return progress }
+        guard session.hasAllPages, let end = session.end else { return progress }
         defer { session.close() }
         guard case .complete(let rows) = end, let joined = session.endContext else {
             progress.state = .void
@@ -155,14 +155,16 @@ extension Registry {
 
     /// Merges a page. Returns nil if a repair's sender has missed removals whose tombstones this node has discarded,
     /// because merging would resurrect those entries.
-    private func take(_ page: SyncPage, in session: SyncSession) -> MergeReceipt? {
-        guard session.isRepairing, !session.isRejoining, let heard = session.resetContext else {
+    private func mergePage(_ page: SyncPage, in session: SyncSession) -> MergeReceipt? {
+        guard session.isRepairing, !session.isRejoining, let peerContext = session.resetContext else {
             return merge(page.operations)
         }
         let notifications = locked { state -> PendingNotifications? in
-            guard page.opening == nil || state.core.remembersAll(heard) else { return nil }
+            guard page.opening == nil || state.core.remembersAll(peerContext) else { return nil }
             let last = state.core.clock.sequence
-            let notifications = state.publish([state.core.repair(page.operations, heard: heard, now: clock.now)])
+            let notifications = state.publish([
+                state.core.repair(page.operations, peerContext: peerContext, now: clock.now)
+            ])
             // Persist a newly issued sequence number, even if no entry carries it.
             if state.core.clock.sequence != last { state.journal?.noteOther() }
             return notifications
@@ -193,8 +195,8 @@ extension StoreCore.Outcome {
 }
 
 extension MergeReceipt {
-    static func nothing(revision: Int64) -> MergeReceipt {
-        MergeReceipt(receipt: .nothing(at: revision), fresh: [], refused: 0)
+    static func empty(revision: Int64) -> MergeReceipt {
+        MergeReceipt(receipt: .empty(at: revision), fresh: [], refused: 0)
     }
 
     /// Appends the changes of a later step.

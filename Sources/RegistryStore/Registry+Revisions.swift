@@ -39,9 +39,9 @@ extension Registry {
         move { core, clock in
             let now = clock.unixMilliseconds()
             let isAllowed =
-                tenant.isOfSameTenant(as: .default)
+                tenant.hasSameTenant(as: .default)
                 ? foreign <= ClusterRevisions.highestPlausible(unixMilliseconds: now)
-                : core.row.followsClock && foreign <= ClusterRevisions.greatestForTenants(unixMilliseconds: now)
+                : core.row.followsClock && foreign <= ClusterRevisions.maxTenantRevision(unixMilliseconds: now)
             guard foreign >= core.revision, isAllowed else { return core.revision }
             return core.row.leapForClient(above: foreign, last: core.revision)
         }
@@ -89,8 +89,8 @@ extension Registry {
         state.withLock { state in
             guard let history else {
                 // A damaged file may have lost its revision reservation but not its entries.
-                let greatest = content.entries.lazy.compactMap { $0.revisions?.modified }.max() ?? 0
-                return state.core.startNewStretch(above: max(reserved ?? 0, greatest), clock)
+                let maxRevision = content.entries.lazy.compactMap { $0.revisions?.modified }.max() ?? 0
+                return state.core.startNewStretch(above: max(reserved ?? 0, maxRevision), clock)
             }
             state.core.row.restore(history.stretches, unixMilliseconds: clock.unixMilliseconds)
             state.core.setRevision(history.revision)
@@ -123,10 +123,10 @@ extension Registry {
             let reached = batches.last?.revision ?? last
             let count = batches.reduce(0) { $0 + $1.changes.count }
             state.core.steps.add(count)
-            let isAll = reached >= last || count < limit
+            let isComplete = reached >= last || count < limit
             batches.removeAll { $0.revision > last }
             return HistoryPage(
-                after: start, through: isAll ? last : reached, batches: batches, compacted: known,
+                after: start, through: isComplete ? last : reached, batches: batches, compacted: known,
                 stretches: state.core.row.stretches)
         }
     }
@@ -136,9 +136,9 @@ extension Registry {
     package func notes(of entries: [(namespace: Namespace, key: [UInt8], modified: Int64)]) -> [JournalRecord] {
         locked { state -> [JournalRecord] in
             state.core.steps.add(entries.count)
-            return entries.compactMap { place in
-                guard let entry = state.core.entry(place.namespace, key: place.key),
-                    entry.modRevision == place.modified
+            return entries.compactMap { location in
+                guard let entry = state.core.entry(location.namespace, key: location.key),
+                    entry.modRevision == location.modified
                 else { return nil }
                 return .put(entry, ownLease: state.core.leases.ownLease(of: entry))
             }

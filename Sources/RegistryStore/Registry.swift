@@ -263,5 +263,5 @@ extension Registry.State {
 }
 
 extension Receipt {
-    static func nothing(at revision: Int64) -> Receipt { Receipt(revision: revision, changes: []) }
+    static func empty(at revision: Int64) -> Receipt { Receipt(revision: revision, changes: []) }
 }

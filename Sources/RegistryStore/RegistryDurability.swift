@@ -25,7 +25,7 @@ package protocol RegistryDurability: Sendable {
 
     /// Persists an API-specific note about a key that the registry has no field for, replacing any earlier note. Nil
     /// deletes it. A note stored before a call to `whenSettled` is durable when that calls back.
-    func keep(note: [UInt8]?, of key: [UInt8])
+    func persist(note: [UInt8]?, of key: [UInt8])
 
     /// The notes that were persisted before the last restart.
     var persistedNotes: [[UInt8]: [UInt8]] { get }
@@ -40,7 +40,7 @@ extension RegistryDurability {
         if let error { throw error }
     }
 
-    package func keep(note: [UInt8]?, of key: [UInt8]) {}
+    package func persist(note: [UInt8]?, of key: [UInt8]) {}
     package var persistedNotes: [[UInt8]: [UInt8]] { [:] }
 }
 

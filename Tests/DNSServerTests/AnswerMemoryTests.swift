@@ -57,7 +57,7 @@ import Testing
         if isOver {
             server.time.advance(40_000)
             server.registry.preserve(
-                server.registry.dueLeases(limit: 100).map(\.id), countedBy: server.registry.node)
+                server.registry.dueLeases(limit: 100).map(\.id), ownedBy: server.registry.node)
         } else {
             server.time.advance(7_000)
         }

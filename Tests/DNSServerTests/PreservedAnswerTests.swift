@@ -15,7 +15,7 @@ struct PreservedAnswerTests {
         }
         server.time.advance(20_000)
         let due = server.registry.dueLeases(limit: 100)
-        server.registry.preserve(due.map(\.id), countedBy: server.registry.node)
+        server.registry.preserve(due.map(\.id), ownedBy: server.registry.node)
         #expect(due.count == preserved.count)
         return server
     }
@@ -62,7 +62,7 @@ struct PreservedAnswerTests {
         try server.put("/skydns/local/skydns/web/a", #"{"host":"10.0.0.1","ttl":2}"#, leaseSeconds: 10)
         server.time.advance(20_000)
         let due = server.registry.dueLeases(limit: 100)
-        server.registry.preserve(due.map(\.id), countedBy: server.registry.node)
+        server.registry.preserve(due.map(\.id), ownedBy: server.registry.node)
         let answer = try server.ask("web.skydns.local", .a, edns: 1232)
         #expect(answer.answers.map(\.ttl) == [2])
         #expect(answer.options == Self.staleAnswer)

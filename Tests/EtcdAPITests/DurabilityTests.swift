@@ -67,7 +67,7 @@ struct DurabilityTests {
     init() throws {
         let layout = KeyLayout(prefix: "skydns", domain: try OwnerName("skydns.local"))
         registry = Registry(layout: layout, node: "test", origin: 7)
-        registry.startJournal(maxCount: 100, isWhole: false)
+        registry.startJournal(maxCount: 100, isFullSnapshot: false)
         disk = Disk(registry)
         handler = EtcdHTTPHandler(keyspace: Keyspace(registry: registry, durability: disk))
     }

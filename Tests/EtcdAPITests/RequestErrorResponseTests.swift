@@ -14,13 +14,13 @@ struct RequestErrorResponseTests {
             (.bodyTooLong(bound: 1), 413, "\"errorCode\":602"), (.noMemory(bytes: 1), 503, "\"errorCode\":"),
         ] as [(RequestRejection, Int, String)])
     func words(fault: RequestRejection, status: Int, text: String) throws {
-        let answer = try #require(try EtcdFixture().handler.answer(to: fault, of: nil))
+        let answer = try #require(try EtcdFixture().handler.errorResponse(to: fault, of: nil))
         #expect(answer.status.code == status)
         #expect(String(decoding: answer.bytes, as: UTF8.self).contains(text))
         if case .noMemory = fault { #expect(answer.headers[.retryAfter] == "1") }
     }
 
     @Test func slowClientsGetNoResponse() throws {
-        #expect(try EtcdFixture().handler.answer(to: .bodyTooSlow, of: nil) == nil)
+        #expect(try EtcdFixture().handler.errorResponse(to: .bodyTooSlow, of: nil) == nil)
     }
 }

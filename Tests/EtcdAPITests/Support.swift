@@ -95,7 +95,7 @@ extension EtcdHTTPHandler {
     /// Handles a request as the etcd port's listener would, including authentication.
     func respond(to call: HTTPCall) async -> HTTPResponse {
         switch plan(call) {
-        case .answer(let answer): answer
+        case .respond(let answer): answer
         case .read(let answer):
             switch answer(call) {
             case .now(let answer): answer

@@ -129,7 +129,7 @@ struct TenantTests {
 
         func waitForRoom() async throws(RegistryError) {}
         func whenSettled(_ done: @escaping @Sendable (RegistryError?) -> Void) { done(nil) }
-        func keep(note: [UInt8]?, of key: [UInt8]) { notes.withLock { $0[key] = note } }
+        func persist(note: [UInt8]?, of key: [UInt8]) { notes.withLock { $0[key] = note } }
         var persistedNotes: [[UInt8]: [UInt8]] { notes.withLock { $0 } }
     }
 

@@ -95,7 +95,7 @@ struct PartsTests {
     }
 
     @Test func memoryIsReservedInChunksAndReleased() {
-        let shared = MemoryBudget(bound: 100_000)
+        let shared = MemoryBudget(limit: 100_000)
         let guaranteed = ConnectionMemoryBudget.guaranteedBytes
         var one = ConnectionMemoryBudget(shared: shared, limit: guaranteed + 80_000)
         var two = ConnectionMemoryBudget(shared: shared, limit: guaranteed + 80_000)

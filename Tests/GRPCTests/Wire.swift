@@ -29,7 +29,7 @@ final class Wire {
     ) throws {
         var configuration = GRPCServerConfiguration()
         change(&configuration)
-        held = MemoryBudget(bound: heldBytes)
+        held = MemoryBudget(limit: heldBytes)
         grpc = GRPCServer(routes: routes, configuration: configuration, held: held)
         server = EmbeddedChannel(loop: loop)
         client = EmbeddedChannel(loop: loop)

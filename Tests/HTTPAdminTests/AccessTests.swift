@@ -162,7 +162,7 @@ struct AccessTests {
     @Test("A full quota table evicts idle tenants, and otherwise uses a shared overflow bucket")
     func quotaTable() {
         let clock = VirtualClock()
-        let quota = RequestQuota(perSecond: 2, bound: 3, now: clock.registryClock.monotonicMilliseconds)
+        let quota = RequestQuota(perSecond: 2, maxBuckets: 3, now: clock.registryClock.monotonicMilliseconds)
         for name in ["a", "b", "c", "d", "e"] { #expect(quota.admits(Namespace(name))) }
         #expect(quota.counts.tenants == 3 && quota.counts.shared == 2)
         #expect(!quota.admits(Namespace("f")))

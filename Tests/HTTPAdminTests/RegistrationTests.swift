@@ -110,7 +110,7 @@ struct RegistrationTests {
         let policy = LeasePolicy(defaultMilliseconds: 2_000, minMilliseconds: 10_000, maxMilliseconds: 20_000)
         #expect(policy.milliseconds(requestedSeconds: 0) == 2_000)
         #expect(policy.milliseconds(requestedSeconds: 1) == 10_000)
-        #expect(LeasePolicy.shownSeconds(500) == 1)
+        #expect(LeasePolicy.displaySeconds(500) == 1)
     }
 
     @Test func everyFieldComesBack() async throws {

@@ -112,7 +112,7 @@ struct RealServerTests {
             }
         }
 
-        func answer(to fault: RequestRejection, of call: HTTPCall?) -> HTTPResponse? { nil }
+        func errorResponse(to fault: RequestRejection, of call: HTTPCall?) -> HTTPResponse? { nil }
     }
 
     @Test("The client exchanges buffered and streamed bodies with the regdns HTTP server")

@@ -14,7 +14,7 @@ struct BrowserGuardTests {
             .read { _ in .now(HTTPResponse(status: .accepted, headers: headers)) }
         }
 
-        func answer(to fault: RequestRejection, of call: HTTPCall?) -> HTTPResponse? {
+        func errorResponse(to fault: RequestRejection, of call: HTTPCall?) -> HTTPResponse? {
             HTTPResponse(status: TestDialect.status(of: fault), headers: headers)
         }
     }
@@ -30,8 +30,8 @@ struct BrowserGuardTests {
                 return .later { password == "good" }
             })
         setup = ConnectionSetup(
-            responder: Responder(), limits: HTTPLimits(), counters: HTTPCounters(), held: MemoryBudget(bound: 1),
-            hangReport: HangReport(), connections: ConnectionSet(bound: 1), tls: nil, http2: nil,
+            responder: Responder(), limits: HTTPLimits(), counters: HTTPCounters(), budget: MemoryBudget(limit: 1),
+            hangReport: HangReport(), connections: ConnectionSet(limit: 1), tls: nil, http2: nil,
             browserGuard: browserGuard, submit: { _ in })
     }
 
@@ -55,8 +55,8 @@ struct BrowserGuardTests {
     private func response(to head: RequestHead, peer: String) async throws -> HTTPResponse {
         switch setup.plan(head, from: HTTPCall.Origin(peer: peer)) {
         case .refused(let fault, let call): return try #require(setup.response(to: fault, of: call))
-        case .taken(_, .answer(let response)): return response
-        case .taken(let call, .read(let handle)):
+        case .accepted(_, .respond(let response)): return response
+        case .accepted(let call, .read(let handle)):
             switch handle(call) {
             case .now(let response): return response
             case .later(let wait), .longPoll(let wait), .cancelOnDisconnect(let wait): return await wait()

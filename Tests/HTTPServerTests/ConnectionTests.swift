@@ -14,7 +14,7 @@ struct ConnectionTests {
         let loop = EmbeddedEventLoop()
         let channel: EmbeddedChannel
         private let counters = HTTPCounters()
-        let held: MemoryBudget
+        let budget: MemoryBudget
         private let jobs = JobList()
         /// A fake HTTP/2 handler.
         let http2 = FakeHTTP2()
@@ -27,12 +27,13 @@ struct ConnectionTests {
             limits.bodyBytes = 1_572_864
             (limits.headTimeout, limits.bodyTimeout, limits.idleTimeout) = (.seconds(30), .seconds(30), .seconds(120))
             change(&limits)
-            held = MemoryBudget(bound: limits.heldBytes)
+            budget = MemoryBudget(limit: limits.heldBytes)
             channel = EmbeddedChannel(loop: loop)
             let (jobs, http2) = (jobs, http2)
             let setup = ConnectionSetup(
-                responder: PlainResponder(), limits: limits, counters: counters, held: held, hangReport: HangReport(),
-                connections: ConnectionSet(bound: limits.connections), tls: nil,
+                responder: PlainResponder(), limits: limits, counters: counters, budget: budget,
+                hangReport: HangReport(),
+                connections: ConnectionSet(limit: limits.connections), tls: nil,
                 http2: { channel, _, farewell in try http2.begin(channel, farewell: farewell) },
                 submit: { job in if let submit { submit(job) } else { jobs.add(job) } })
             try setup.configure(channel)
@@ -67,7 +68,7 @@ struct ConnectionTests {
     struct PlainResponder: HTTPResponder {
         func plan(_ head: HTTPCall) -> HTTPPlan { .read { _ in .now(HTTPResponse(status: .ok)) } }
 
-        func answer(to fault: RequestRejection, of call: HTTPCall?) -> HTTPResponse? {
+        func errorResponse(to fault: RequestRejection, of call: HTTPCall?) -> HTTPResponse? {
             if case .bodyTooSlow = fault { return nil }
             return HTTPResponse(status: TestDialect.status(of: fault), body: .bytes(Array("\(fault)".utf8)))
         }
@@ -125,7 +126,7 @@ struct ConnectionTests {
         #expect(answer.hasPrefix("HTTP/1.1 200 OK\r\n"))
         #expect(answer.hasSuffix("Content-Length: 4\r\n\r\ndone") || answer.hasSuffix("GMT\r\n\r\ndone"))
         #expect(connection.isOpen)
-        #expect(connection.held.count == 0)
+        #expect(connection.budget.count == 0)
     }
 
     @Test func pipelinedRequestsAreAnsweredInTurn() throws {
@@ -213,7 +214,7 @@ struct ConnectionTests {
             try connection.send("\r\n")
         }
         #expect(try connection.output().hasPrefix("HTTP/1.1 413 "))
-        #expect(connection.held.count == 0)
+        #expect(connection.budget.count == 0)
         connection.loop.advanceTime(by: .seconds(2))
         #expect(!connection.isOpen)
     }
@@ -233,7 +234,7 @@ struct ConnectionTests {
         try connection.send("PUT /v2/keys/a HTTP/1.1\r\nHost: x\r\nContent-Length: 1572864\r\n\r\n")
         for _ in 0..<24 { try connection.send(repeatElement(0x61, count: 65_536)) }
         #expect(connection.takeJobs().first?.call.body.count == 1_572_864)
-        #expect(connection.held.count == 1_572_864)
+        #expect(connection.budget.count == 1_572_864)
     }
 
     @Test func memoryInFlightIsBounded() throws {
@@ -241,7 +242,7 @@ struct ConnectionTests {
         try connection.send("PUT /v2/keys/a HTTP/1.1\r\nHost: x\r\nContent-Length: 1001\r\n\r\n")
         try connection.send(repeatElement(0x61, count: 1001))
         #expect(try connection.output().hasPrefix("HTTP/1.1 503 "))
-        #expect(connection.held.count == 0)
+        #expect(connection.budget.count == 0)
         let other = try Connection { $0.heldBytes = 1000 }
         try other.send(Self.get)
         other.reply(try #require(other.takeJobs().first), String(repeating: "x", count: 1001))
@@ -351,7 +352,7 @@ struct ConnectionTests {
         connection.channel.close(promise: nil)
         connection.loop.run()
         connection.reply(job, "nobody reads this")
-        #expect(connection.held.count == 0)
+        #expect(connection.budget.count == 0)
     }
 
     /// No input may crash the server or leak memory. Seeded, so that failures are reproducible.
@@ -373,6 +374,6 @@ struct ConnectionTests {
         // Longer than every timeout, including that of idle HTTP/2 connections.
         connection.loop.advanceTime(by: .minutes(10))
         #expect(!connection.isOpen)
-        #expect(connection.held.count == 0)
+        #expect(connection.budget.count == 0)
     }
 }

@@ -32,10 +32,10 @@ struct HTTP2ExchangeTests {
     struct Reader: HTTPResponder {
         func plan(_ head: HTTPCall) -> HTTPPlan {
             head.target == "/refused"
-                ? .answer(HTTPResponse(status: .notFound)) : .read { _ in .now(HTTPResponse(status: .ok)) }
+                ? .respond(HTTPResponse(status: .notFound)) : .read { _ in .now(HTTPResponse(status: .ok)) }
         }
 
-        func answer(to fault: RequestRejection, of call: HTTPCall?) -> HTTPResponse? {
+        func errorResponse(to fault: RequestRejection, of call: HTTPCall?) -> HTTPResponse? {
             switch fault {
             case .bodyTooLong: HTTPResponse(status: .contentTooLarge)
             case .bodyTooSlow: HTTPResponse(status: .requestTimeout)
@@ -49,21 +49,21 @@ struct HTTP2ExchangeTests {
     final class ExchangeFixture {
         let loop = EmbeddedEventLoop()
         let stream = Stream()
-        let held: MemoryBudget
+        let budget: MemoryBudget
         let counters = HTTPCounters()
         let connection: HTTP2Exchanges
         let request: any HTTP2Request
         private let jobs = ConnectionTests.JobList()
 
         init(heldBytes: Int = 1000) throws {
-            held = MemoryBudget(bound: heldBytes)
+            budget = MemoryBudget(limit: heldBytes)
             var limits = HTTPLimits()
             limits.bodyBytes = 100
             limits.connectionBodyBytes = 150
             limits.connectionResponseBytes = 100_000
             let setup = ConnectionSetup(
-                responder: Reader(), limits: limits, counters: counters, held: held, hangReport: HangReport(),
-                connections: ConnectionSet(bound: 1), tls: nil, http2: nil, submit: { [jobs] in jobs.add($0) })
+                responder: Reader(), limits: limits, counters: counters, budget: budget, hangReport: HangReport(),
+                connections: ConnectionSet(limit: 1), tls: nil, http2: nil, submit: { [jobs] in jobs.add($0) })
             connection = HTTP2Exchanges(setup, EmbeddedChannel(loop: loop))
             request = connection.request(on: stream)
         }
@@ -91,18 +91,18 @@ struct HTTP2ExchangeTests {
         #expect(fixture.stream.sent == ["100"])
         fixture.request.received([1, 2])
         fixture.request.received([3, 4, 5])
-        #expect(fixture.held.count == 5)
+        #expect(fixture.budget.count == 5)
         fixture.request.ended()
         let job = try fixture.job()
         #expect(job.call.body == [1, 2, 3, 4, 5])
         #expect(job.call.headers[.host] == "h")
         job.reply(HTTPResponse(status: .ok, headers: [HeaderName("X"): "a\r\nb"], body: .bytes([1, 2, 3])))
         #expect(fixture.stream.sent == ["100", "200", "x=a??b", "content-length=3", "3 octets end"])
-        #expect(fixture.held.count == 3)
+        #expect(fixture.budget.count == 3)
         fixture.stream.onWritten.first?(true)
-        #expect(fixture.held.count == 0)
+        #expect(fixture.budget.count == 0)
         fixture.request.closed(isUnread: false)
-        #expect(fixture.held.count == 0)
+        #expect(fixture.budget.count == 0)
     }
 
     @Test func headAsksForTheLength() throws {
@@ -126,7 +126,7 @@ struct HTTP2ExchangeTests {
             #expect(fixture.stream.sent.first == answer, "\(path) \(fields)")
             fixture.request.received([1])
             fixture.request.ended()
-            #expect(fixture.held.count == 0)
+            #expect(fixture.budget.count == 0)
         }
     }
 
@@ -139,7 +139,7 @@ struct HTTP2ExchangeTests {
         fixture.loop.advanceTime(by: .seconds(1))
         #expect(fixture.stream.sent.first == "408 end")
         #expect(fixture.counters.total(.bodyTimeout) == 1)
-        #expect(fixture.held.count == 0)
+        #expect(fixture.budget.count == 0)
     }
 
     @Test func memoryIsBounded() throws {
@@ -148,7 +148,7 @@ struct HTTP2ExchangeTests {
         try fixture.reply(51)
         #expect(fixture.stream.sent == ["503", "content-length=1", "1 octets end"])
         #expect(fixture.counters.total(.answerRefused) == 1)
-        #expect(fixture.held.count == 0)
+        #expect(fixture.budget.count == 0)
     }
 
     @Test("The request bodies of one connection are limited to a share of the memory budget")
@@ -160,11 +160,11 @@ struct HTTP2ExchangeTests {
         let second = fixture.connection.request(on: stream)
         second.begin(HTTP2Head(method: "PUT", scheme: "http", authority: "h", path: "/a", isWhole: false))
         second.received([UInt8](repeating: 0, count: 50))
-        #expect(stream.sent.isEmpty && fixture.held.count == 150)
+        #expect(stream.sent.isEmpty && fixture.budget.count == 150)
         second.received([0])
         #expect(stream.sent.first == "503")
         stream.onWritten.first?(true)
-        #expect(fixture.held.count == 100)
+        #expect(fixture.budget.count == 100)
         // Responses do not count against this limit.
         let third = fixture.connection.request(on: other)
         third.begin(HTTP2Head(method: "GET", scheme: "http", authority: "h", path: "/a"))
@@ -226,10 +226,10 @@ struct HTTP2ExchangeTests {
         sink.stream(.head(HTTPResponse(status: .ok, body: .stream { _ in }))) { done.append($0) }
         sink.stream(.piece([1, 2, 3])) { done.append($0) }
         #expect(done == [true])
-        #expect(fixture.held.count == 3)
+        #expect(fixture.budget.count == 3)
         fixture.stream.onWritten.last?(true)
         #expect(done == [true, true])
-        #expect(fixture.held.count == 0)
+        #expect(fixture.budget.count == 0)
         sink.stream(.piece([UInt8](repeating: 0, count: 11))) { done.append($0) }
         #expect(done == [true, true, false])
         #expect(fixture.stream.sent == ["200", "3 octets", "broken off"])

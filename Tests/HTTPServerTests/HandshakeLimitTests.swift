@@ -43,8 +43,8 @@ struct HandshakeLimitTests {
             let failures = failures
             setup = ConnectionSetup(
                 responder: ConnectionTests.PlainResponder(), limits: limits, counters: counters,
-                held: MemoryBudget(bound: 1000),
-                hangReport: HangReport(), connections: ConnectionSet(bound: 100),
+                budget: MemoryBudget(limit: 1000),
+                hangReport: HangReport(), connections: ConnectionSet(limit: 100),
                 tls: TLSHooks(
                     secure: { try $0.pipeline.syncOperations.addHandler(FakeTLS(), position: .first) },
                     isHandshakeComplete: { $0 is Agreement },

@@ -70,7 +70,7 @@ struct PipeliningTests {
         try connection.send(requests(0..<50))
         #expect(valve.flushes == 1)
         #expect(paths(try connection.output()) == Array(0..<50))
-        #expect(connection.held.count == 0)
+        #expect(connection.budget.count == 0)
         try connection.send(requests(50..<52))
         #expect(valve.flushes == 2)
         #expect(paths(try connection.output()) == [50, 51])
@@ -82,7 +82,7 @@ struct PipeliningTests {
         let (connection, _) = try echoing { "<\($0)>" + String(repeating: "x", count: size) }
         try connection.send(requests(0..<count))
         #expect(paths(try connection.output()) == Array(0..<count))
-        #expect(connection.held.count == 0)
+        #expect(connection.budget.count == 0)
         connection.loop.advanceTime(by: .seconds(121))
         #expect(connection.count(.idleTimeout) == 1)
     }
@@ -91,16 +91,16 @@ struct PipeliningTests {
         let (connection, valve) = try echoing { "<\($0)>" }
         valve.shut()
         try connection.send(requests(0..<3))
-        #expect(connection.held.count == 12)
+        #expect(connection.budget.count == 12)
         // Further requests are buffered, and handled only after the first three responses are written.
         connection.loop.advanceTime(by: .seconds(20))
         try connection.send(requests(3..<6))
-        #expect(connection.held.count == 12)
+        #expect(connection.budget.count == 12)
         connection.loop.advanceTime(by: .seconds(9))
         #expect(connection.isOpen)
         try valve.open(connection.channel)
         #expect(paths(try connection.output()) == Array(0..<6))
-        #expect(connection.held.count == 0)
+        #expect(connection.budget.count == 0)
         valve.shut()
         try connection.send(requests(6..<7))
         connection.loop.advanceTime(by: .seconds(29))
@@ -108,7 +108,7 @@ struct PipeliningTests {
         connection.loop.advanceTime(by: .seconds(1))
         #expect(!connection.isOpen)
         #expect(connection.count(.writeTimeout) == 1)
-        #expect(connection.held.count == 0)
+        #expect(connection.budget.count == 0)
     }
 
     /// Bodiless responses do not wait for each write, up to a limit, and none is lost on close.
@@ -173,10 +173,10 @@ struct PipeliningTests {
         valve.shut()
         try connection.send(requests(0..<1))
         try connection.send(requests(1..<20_000))
-        #expect(connection.held.count == 4)
+        #expect(connection.budget.count == 4)
         try valve.open(connection.channel)
         #expect(paths(try connection.output()) == Array(0..<20_000))
-        #expect(connection.held.count == 0)
+        #expect(connection.budget.count == 0)
     }
 
     /// How much of a fourth request has arrived when the server shuts down or the client half-closes.
@@ -200,7 +200,7 @@ struct PipeliningTests {
         let output = try connection.output()
         #expect(paths(output) == Array(0..<(fourth == .nothing ? 3 : 4)))
         #expect(!connection.isOpen)
-        #expect(connection.held.count == 0)
+        #expect(connection.budget.count == 0)
     }
 
     @Test(arguments: Fourth.allCases) func halfClosedClientGetsBatchedResponses(_ fourth: Fourth) throws {
@@ -216,6 +216,6 @@ struct PipeliningTests {
         #expect(output.contains("HTTP/1.1 400 ") == (fourth == .half))
         connection.loop.advanceTime(by: .seconds(2))
         #expect(!connection.isOpen)
-        #expect(connection.held.count == 0)
+        #expect(connection.budget.count == 0)
     }
 }

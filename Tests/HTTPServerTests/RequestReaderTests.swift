@@ -17,8 +17,8 @@ struct RequestReaderTests {
                 while true {
                     if under == nil { under = try reader.nextHead().map { ($0, []) } }
                     guard let head = under?.head else { break }
-                    while let octets = try reader.nextOfBody() { under?.body += octets.readableBytesView }
-                    guard reader.isWhole else { break }
+                    while let octets = try reader.nextBodyChunk() { under?.body += octets.readableBytesView }
+                    guard reader.isBodyComplete else { break }
                     let body = String(decoding: under?.body ?? [], as: UTF8.self)
                     found.append("\(head.method) \(head.target) [\(body)]")
                     under = nil

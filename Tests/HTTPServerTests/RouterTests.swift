@@ -30,7 +30,7 @@ struct RouterTests {
     @Test func refusedRequestsDoNotWantTheirBody() async throws {
         let router = TestRouter.make()
         let refused = router.plan(echo([.authorization: "Bearer x"]))
-        guard case .answer = refused else {
+        guard case .respond = refused else {
             Issue.record("the body was wanted")
             return
         }

@@ -88,7 +88,7 @@ struct RegistryPersisterTests {
         let directory = try TemporaryDirectory()
         let kept = try PersistedRegistry(directory)
         try await kept.writer.apply([put("a")])
-        kept.persister.keep(note: [7], of: [1])
+        kept.persister.persist(note: [7], of: [1])
         try await kept.persister.settle()
         for name in try directory.names("registry.db") {
             try FileManager.default.removeItem(atPath: directory.path + "/" + name)

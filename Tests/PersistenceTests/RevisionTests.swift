@@ -207,10 +207,10 @@ struct RevisionTests {
     func notes() async throws {
         let directory = try TemporaryDirectory()
         let kept = try PersistedRegistry(directory)
-        for number in 0..<3 as Range<UInt8> { kept.persister.keep(note: [number], of: [number, 0]) }
+        for number in 0..<3 as Range<UInt8> { kept.persister.persist(note: [number], of: [number, 0]) }
         try await kept.persister.settle()
-        kept.persister.keep(note: nil, of: [1, 0])
-        kept.persister.keep(note: [9], of: [2, 0])
+        kept.persister.persist(note: nil, of: [1, 0])
+        kept.persister.persist(note: [9], of: [2, 0])
         try await kept.persister.settle()
         #expect(try PersistedRegistry(try directory.copy()).persister.persistedNotes == [[0, 0]: [0], [2, 0]: [9]])
     }

@@ -17,7 +17,7 @@ import Testing
         }
         try await redis.probe().call("CLIENT KILL TYPE normal")
         try await fixture.until("a new connection") {
-            fixture.store.figures.first { $0.name == "connects" }?.value == 2
+            fixture.store.extraMetrics.first { $0.name == "connects" }?.value == 2
         }
         try await fixture.untilLive()
         try await fixture.store.apply([fixture.registration("s", "a")])

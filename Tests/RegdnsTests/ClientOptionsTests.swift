@@ -33,11 +33,11 @@ struct ClientOptionsTests {
     private struct OldServer: HTTPResponder {
         func plan(_ head: HTTPCall) -> HTTPPlan {
             let body = Array(#"{"instances":[]}"#.utf8)
-            return .answer(
+            return .respond(
                 HTTPResponse(status: .ok, headers: [.contentType: HTTPResponse.jsonType], body: .bytes(body)))
         }
 
-        func answer(to fault: RequestRejection, of call: HTTPCall?) -> HTTPResponse? { nil }
+        func errorResponse(to fault: RequestRejection, of call: HTTPCall?) -> HTTPResponse? { nil }
     }
 
     @Test("A server that ignores the namespace header is an error")

@@ -3,8 +3,11 @@ import DNSWire
 import HTTPAdmin
 import HTTPServer
 import Logging
+import Metrics
 import RegdnsTestKit
+import RegistryService
 import RegistryStore
+import ServerRuntime
 import Testing
 
 @testable import regdns
@@ -12,8 +15,8 @@ import Testing
 @Suite("External store service")
 struct ExternalStoreTests {
     private static let statistics = [
-        ExternalStoreMetric("questions", 2, isTotal: false, help: "Questions that wait."),
-        ExternalStoreMetric("lists", 3, isTotal: true, help: "Lists read."),
+        ExternalStoreMetric("questions", 2, isCounter: false, help: "Questions that wait."),
+        ExternalStoreMetric("lists", 3, isCounter: true, help: "Lists read."),
     ]
 
     private func service(_ status: ExternalStoreStatus) throws -> (ExternalStoreService, FakeExternalStore) {

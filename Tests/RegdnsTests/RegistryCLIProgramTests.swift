@@ -242,13 +242,13 @@ struct RegistryCLIProgramTests {
         }
 
         private static func respond(_ status: HTTPStatus, _ body: String) -> HTTPPlan {
-            .answer(
+            .respond(
                 HTTPResponse(
                     status: status, headers: [.contentType: HTTPResponse.jsonType], body: .bytes(Array(body.utf8)))
             )
         }
 
-        func answer(to fault: RequestRejection, of call: HTTPCall?) -> HTTPResponse? { nil }
+        func errorResponse(to fault: RequestRejection, of call: HTTPCall?) -> HTTPResponse? { nil }
     }
 
     @Test("With -content-id, an image is pulled only if it is missing, with or without the Docker CLI")

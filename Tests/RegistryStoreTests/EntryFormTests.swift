@@ -131,7 +131,7 @@ struct EntryFormTests {
         let first = try Fixture()
         for number in 0..<20 { try first.register("web", "i\(number)", lease: .own(milliseconds: 1000)) }
         for number in [0, 3, 4, 19] { try first.delete(first.layout.primaryKey(service: "web", id: "i\(number)")) }
-        first.registry.startJournal(maxCount: 100, isWhole: true)
+        first.registry.startJournal(maxCount: 100, isFullSnapshot: true)
         let group = try #require(first.registry.takeGroup())
         var content = DurableContent()
         content.entries = group.notes.compactMap { note in

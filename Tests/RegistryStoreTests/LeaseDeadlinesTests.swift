@@ -53,7 +53,7 @@ struct LeaseDeadlinesTests {
         deadlines.set(0, LeaseDeadlines.remoteValue(lengthMilliseconds: length))
         #expect(!deadlines.isPreserved(0))
         #expect(deadlines.answerMilliseconds(0, now: 7) == length / 2)
-        deadlines.set(1, LeaseDeadlines.overAndPreserved)
+        deadlines.set(1, LeaseDeadlines.expiredAndPreserved)
         #expect(deadlines.isPreserved(1))
         #expect(!deadlines.isPreserved(LeaseDeadlines.none))
     }

@@ -79,9 +79,9 @@ struct LockStepsTests {
             #expect(fixture.registry.counts().feedEvents == 0)
         },
         Case("the journal of everything") { fixture in
-            fixture.registry.startJournal(maxCount: 10, isWhole: true)
+            fixture.registry.startJournal(maxCount: 10, isFullSnapshot: true)
             let group = try #require(fixture.registry.takeGroup())
-            #expect(group.isWhole && group.notes.count == keys)
+            #expect(group.isFullSnapshot && group.notes.count == keys)
         },
         Case("a session with a peer that has nothing") { fixture in
             fixture.registry.startReplicating()
@@ -126,7 +126,7 @@ struct LockStepsTests {
         }
         try await test.run(fixture)
         let steps = fixture.registry.counts().lockSteps
-        #expect(steps.greatest <= Self.bound)
+        #expect(steps.maxSteps <= Self.bound)
         #expect(steps.total > 0 && steps.holds.reduce(0, +) > 0)
         #expect(fixture.inconsistency == nil)
     }

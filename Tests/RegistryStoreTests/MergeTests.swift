@@ -371,7 +371,7 @@ struct MergeTests {
             value: nil)
         // The lease is running here, so the entry is rewritten with the same millisecond timestamp.
         let again = core.merge([operation], now: later).receipt.changes[0].version
-        #expect(again.kind == .write && again > operation.version && again.isOfSameWrite(as: first))
+        #expect(again.kind == .write && again > operation.version && again.isSameClientWrite(as: first))
         // Another node wrote the key before that rewrite and then expired it. This node never saw that write.
         operation.version = Version(
             hlc: UInt64(later.unix - 1000) << 16, kind: .expiry, origin: 1, sequence: 2)

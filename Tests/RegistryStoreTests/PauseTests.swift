@@ -8,7 +8,7 @@ struct PauseTests {
     @Test("A pause is reported once, and only above the threshold")
     func watch() {
         var watch = PauseMonitor(minPause: 1_000)
-        let looks = [0, 50, 1_050, 1_051, 3_000, 3_050].map { watch.look(now: $0) }
+        let looks = [0, 50, 1_050, 1_051, 3_000, 3_050].map { watch.check(now: $0) }
         #expect(looks == [nil, nil, nil, nil, 1_949, nil])
     }
 

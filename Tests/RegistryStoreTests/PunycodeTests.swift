@@ -24,9 +24,9 @@ struct PunycodeTests {
         ])
     func samples(text: String, code: String) {
         let scalars = Array(text.unicodeScalars)
-        let encoded = Punycode.encode(scalars, octetsMax: code.utf8.count)
+        let encoded = Punycode.encode(scalars, maxBytes: code.utf8.count)
         #expect(encoded.map { String(decoding: $0, as: UTF8.self) } == code)
-        #expect(Punycode.encode(scalars, octetsMax: code.utf8.count - 1) == nil)
+        #expect(Punycode.encode(scalars, maxBytes: code.utf8.count - 1) == nil)
     }
 
     @Test(

@@ -8,10 +8,10 @@ struct FakeLeaseReader: LeaseReader {
 
     func ownerNodes() -> [String] { Set(all.map(\.ownerNode)).sorted() }
 
-    func leases(countedBy ownerNode: String) -> [LeaseInfo] { all.filter { $0.ownerNode == ownerNode } }
+    func leases(ownedBy ownerNode: String) -> [LeaseInfo] { all.filter { $0.ownerNode == ownerNode } }
 
-    func describe(_ ids: [LeaseID], countedBy ownerNode: String) -> [DueLease] {
-        leases(countedBy: ownerNode).filter { ids.contains($0.id) }
+    func describe(_ ids: [LeaseID], ownedBy ownerNode: String) -> [DueLease] {
+        leases(ownedBy: ownerNode).filter { ids.contains($0.id) }
             .map { DueLease(id: $0.id, namespace: .default, service: nil, serviceCount: 0) }
     }
 

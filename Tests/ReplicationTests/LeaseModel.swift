@@ -330,9 +330,9 @@ final class LeaseModel {
             if let peer, let from = nodes.firstIndex(where: { $0.name == peer }) { try sync(from: from, to: index) }
             for id in ids where registry.lease(id) != nil { pass(try registry.adopt(id).changes, from: index) }
         case .expire(let ids, let ownerNode):
-            pass(registry.expire(ids, countedBy: ownerNode).changes, from: index)
-        case .preserve(let ids, let ownerNode): registry.preserve(ids, countedBy: ownerNode)
-        case .endPreserving(let ownerNode): registry.endPreserving(countedBy: ownerNode)
+            pass(registry.expire(ids, ownedBy: ownerNode).changes, from: index)
+        case .preserve(let ids, let ownerNode): registry.preserve(ids, ownedBy: ownerNode)
+        case .endPreserving(let ownerNode): registry.endPreserving(ownedBy: ownerNode)
         case .extendOwn(let pause): registry.extendLeases(afterPause: pause)
         }
     }

@@ -41,7 +41,7 @@ struct RejoinTests {
         let net = try ReplicatorCluster(count: 2)
         let lease = try net.registry(0).grantLease(id: nil, milliseconds: 30_000).id
         try net.put("a", at: 0, lease: .shared(lease))
-        try isolate(net, days: 2) { net.registry(1).expire([lease], countedBy: ReplicatorCluster.name(0)) }
+        try isolate(net, days: 2) { net.registry(1).expire([lease], ownedBy: ReplicatorCluster.name(0)) }
         #expect(net.shows("a", at: 0) && !net.shows("a", at: 1))
         try net.run(milliseconds: 2_000)
         #expect(!net.shows("a", at: 0) && net.registry(0).lease(lease) == nil)

@@ -13,16 +13,16 @@ package final class FakeExternalStore: ExternalStore {
     private let state: Mutex<ExternalStoreStatus>
     private let refusal: Refusal
     private let seeking: Seek
-    package let figures: [ExternalStoreMetric]
+    package let extraMetrics: [ExternalStoreMetric]
     package let takesSingleWrites: Bool
 
     package init(
-        _ registry: Registry, _ status: ExternalStoreStatus, figures: [ExternalStoreMetric] = [],
+        _ registry: Registry, _ status: ExternalStoreStatus, extraMetrics: [ExternalStoreMetric] = [],
         takesSingleWrites: Bool = false,
         refusal: @escaping Refusal = { _ in nil }, seek: @escaping Seek = { _, _, _ in }
     ) {
         self.registry = registry
-        self.figures = figures
+        self.extraMetrics = extraMetrics
         self.takesSingleWrites = takesSingleWrites
         self.refusal = refusal
         seeking = seek

@@ -105,8 +105,8 @@ final class UserDirectory: Sendable {
             queue.async {
                 do throws(CryptographyError) {
                     // Check a dummy hash for unknown users, so that timing does not reveal which users exist.
-                    let isGood = try (user?.password ?? Self.dummyHash)?.matches(password) ?? false
-                    continuation.resume(returning: isGood && user != nil ? .known(.user(name)) : .refused)
+                    let isValid = try (user?.password ?? Self.dummyHash)?.matches(password) ?? false
+                    continuation.resume(returning: isValid && user != nil ? .known(.user(name)) : .refused)
                 } catch {
                     // scrypt ran out of memory.
                     continuation.resume(returning: .busy)

@@ -22,7 +22,7 @@ extension DashboardAPI {
             pageRequest: pageRequest, prefix: prefix, keys: keys, list: list,
             namespaces: namespaceSuggestions(pageRequest),
             problem: error.map { "Keys outside the SkyDNS prefix are not listed. \($0.message): \($0.detail)" } ?? "")
-        return await page(pageRequest, "Keys", .keys, isLive: false).answer { content.write(into: &$0) }
+        return await page(pageRequest, "Keys", .keys, isLive: false).render { content.write(into: &$0) }
     }
 
     func key(_ pageRequest: PageRequest) async throws(APIError) -> HTTPResponse {
@@ -32,13 +32,13 @@ extension DashboardAPI {
         if item == nil, let error { throw error }
         if let item, pageRequest["download"] == "1" {
             // Always an attachment, so that a browser never renders a value as a page of this origin.
-            var answer = HTTPResponse(
+            var response = HTTPResponse(
                 status: .ok, headers: [.contentType: "application/octet-stream"], body: .bytes(item.value))
-            answer.headers[HeaderName("Content-Disposition")] = #"attachment; filename="value""#
-            return answer
+            response.headers[HeaderName("Content-Disposition")] = #"attachment; filename="value""#
+            return response
         }
         let content = KeyPage(pageRequest: pageRequest, key: key, item: item)
         return await page(pageRequest, KeyText.escape(key[...]), .keys, isLive: false)
-            .answer(item == nil ? .notFound : .ok) { content.write(into: &$0) }
+            .render(item == nil ? .notFound : .ok) { content.write(into: &$0) }
     }
 }

@@ -14,8 +14,8 @@ extension DashboardAPI {
 
     func instance(_ pageRequest: PageRequest) async throws(APIError) -> HTTPResponse {
         let id = pageRequest.exact("id")
-        let instance = try await ShownInstance(id, in: pageRequest.namespace, dashboard: self)
-        return await page(pageRequest, id, .services).answer { html in
+        let instance = try await InstanceViewModel(id, in: pageRequest.namespace, dashboard: self)
+        return await page(pageRequest, id, .services).render { html in
             if let instance {
                 InstancePage(pageRequest: pageRequest, instance: instance).write(into: &html)
             } else {
@@ -35,7 +35,7 @@ extension DashboardAPI {
         let text = problem.map { $0.detail.isEmpty ? $0.message : "\($0.message): \($0.detail)" } ?? ""
         let content = RegisterPage(pageRequest: pageRequest, value: value, problem: text)
         return await page(pageRequest, "Register an instance", .services, isLive: false)
-            .answer(problem?.status ?? .ok) { content.write(into: &$0) }
+            .render(problem?.status ?? .ok) { content.write(into: &$0) }
     }
 
     func register(_ pageRequest: PageRequest) async throws(APIError) -> HTTPResponse {
@@ -43,8 +43,8 @@ extension DashboardAPI {
         let form = try PostedForm(pageRequest.call)
         do throws(APIError) {
             let body = try RegisterPage.body(of: form)
-            let answer = try await api.send(.post, "/api/v1/instances", in: pageRequest.namespace, body: body)
-            let id = (try? JSONValue.parse(answer.bytes))?.text("id")
+            let response = try await api.send(.post, "/api/v1/instances", in: pageRequest.namespace, body: body)
+            let id = (try? JSONValue.parse(response.bytes))?.text("id")
             return .redirect(to: Link(.instance, ["id": id, "done": "registered"]).text)
         } catch {
             return await registration(pageRequest, problem: error) { form[$0] }
@@ -52,9 +52,9 @@ extension DashboardAPI {
     }
 
     /// Returns the instance to change. Throws if it does not exist or the user may not write.
-    private func changed(_ id: String, _ pageRequest: PageRequest) async throws(APIError) -> ShownInstance {
+    private func changed(_ id: String, _ pageRequest: PageRequest) async throws(APIError) -> InstanceViewModel {
         try checkWriting(pageRequest)
-        guard let instance = try await ShownInstance(id, in: pageRequest.namespace, dashboard: self) else {
+        guard let instance = try await InstanceViewModel(id, in: pageRequest.namespace, dashboard: self) else {
             throw APIError(.gone, "Instance not found", detail: "It may have expired or been deregistered.")
         }
         return instance
@@ -71,14 +71,14 @@ extension DashboardAPI {
         let instance = try await changed(pageRequest.exact("id"), pageRequest)
         let content = try checked(
             ChangePage(pageRequest: pageRequest, instance: instance, requestedChange: pageRequest["to"]))
-        return await page(pageRequest, content.title, .services, isLive: false).answer { content.write(into: &$0) }
+        return await page(pageRequest, content.title, .services, isLive: false).render { content.write(into: &$0) }
     }
 
     func change(_ pageRequest: PageRequest) async throws(APIError) -> HTTPResponse {
         let form = try PostedForm(pageRequest.call)
         let instance = try await changed(form.exact("id"), pageRequest)
         let page = try checked(ChangePage(pageRequest: pageRequest, instance: instance, requestedChange: form["to"]))
-        if page.requestedChange == ChangePage.gone {
+        if page.requestedChange == ChangePage.deregistration {
             try await instance.deregister(api)
             return .redirect(to: Link(.service, ["name": instance.service]).text)
         }

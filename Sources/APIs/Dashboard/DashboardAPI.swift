@@ -49,11 +49,11 @@ package struct DashboardAPI: Sendable {
     package func addRoutes(to routes: inout RouteTable<Operation>) {
         func open(
             _ method: RequestMethod, _ pattern: String, _ name: String,
-            _ answer: @escaping @Sendable (Invocation) throws(APIError) -> HTTPResponse
+            _ handler: @escaping @Sendable (Invocation) throws(APIError) -> HTTPResponse
         ) {
             let operation = Operation(name, access: .open, dialect: dialect) { invocation in
                 do throws(APIError) {
-                    return .now(.success(try answer(invocation)))
+                    return .now(.success(try handler(invocation)))
                 } catch {
                     return .now(.failure(error))
                 }
@@ -65,10 +65,10 @@ package struct DashboardAPI: Sendable {
             guard let asset = Asset.named(invocation.parameters[0]) else {
                 throw APIError(.notFound, "File not found", detail: "It may belong to another version of regdns.")
             }
-            return asset.answer(to: invocation.call)
+            return asset.response(to: invocation.call)
         }
         open(.post, Link.Destination.signIn.rawValue, "SignIn") { invocation throws(APIError) in
-            try SignIn.answer(to: invocation.call)
+            try SignIn.response(to: invocation.call)
         }
         open(.post, Link.Destination.signOut.rawValue, "SignOut") { invocation throws(APIError) in
             _ = try PostedForm(invocation.call)
@@ -76,7 +76,7 @@ package struct DashboardAPI: Sendable {
         }
 
         func add(
-            _ method: RequestMethod, _ place: Link.Destination,
+            _ method: RequestMethod, _ destination: Link.Destination,
             _ handle: @escaping @Sendable (PageRequest) async throws(APIError) -> HTTPResponse
         ) {
             let requiresTokens = dialect.requiresTokens
@@ -84,8 +84,9 @@ package struct DashboardAPI: Sendable {
                 try await handle(PageRequest(invocation, requiresTokens: requiresTokens))
             }
             // These two pages show why the node is not ready.
-            let isOperational = place == .cluster || place == .sources
-            routes.add(method, place.rawValue, (isOperational ? operation.operational : operation).alsoForOperators)
+            let isOperational = destination == .cluster || destination == .sources
+            routes.add(
+                method, destination.rawValue, (isOperational ? operation.operational : operation).alsoForOperators)
         }
         add(.get, .services) { pageRequest throws(APIError) in try await services(pageRequest) }
         add(.get, .service) { pageRequest throws(APIError) in try await service(pageRequest) }
@@ -106,14 +107,15 @@ package struct DashboardAPI: Sendable {
     // MARK: Lists
 
     func page(
-        _ pageRequest: PageRequest, _ title: String, _ place: Link.Destination, isLive: Bool = true,
+        _ pageRequest: PageRequest, _ title: String, _ destination: Link.Destination, isLive: Bool = true,
         service: String? = nil
     ) async -> Page {
         let status = pageRequest.canSeeServerData ? try? await api.document("/api/v1/status") : nil
         // An event stream covers one namespace, so operator pages poll instead.
         let events = isLive && pageRequest.visibility != .all ? Link(.events, ["service_name": service]) : nil
         return Page(
-            pageRequest: pageRequest, server: .init(node: registry.node, status: status), title: title, place: place,
+            pageRequest: pageRequest, server: .init(node: registry.node, status: status), title: title,
+            destination: destination,
             events: events, isLive: isLive)
     }
 
@@ -138,13 +140,13 @@ package struct DashboardAPI: Sendable {
             pageRequest: pageRequest, filter: filter,
             order: ListOrder(pageRequest, default: .health, or: [.name, .instances, .source, .namespace]), list: list,
             namespaces: namespaceSuggestions(pageRequest),
-            changes: ShownChange.latest(registry, times, all ? nil : pageRequest.namespace, Self.recentChangeRows),
+            changes: ChangeViewModel.latest(registry, times, all ? nil : pageRequest.namespace, Self.recentChangeRows),
             traffic: pageRequest.canSeeServerData ? traffic() : [],
             members: pageRequest.canSeeServerData
                 ? try? await api.document("/api/v1/cluster/members").elements("members") : nil,
             sources: pageRequest.canSeeServerData ? try? await api.document("/api/v1/sources").elements("sources") : nil
         )
-        return await page(pageRequest, "Services", .services).answer { content.write(into: &$0) }
+        return await page(pageRequest, "Services", .services).render { content.write(into: &$0) }
     }
 
     private func service(_ pageRequest: PageRequest) async throws(APIError) -> HTTPResponse {
@@ -153,9 +155,9 @@ package struct DashboardAPI: Sendable {
         let order = ListOrder(pageRequest, default: .id, or: [.endpoint, .status, .source])
         let list = await InstanceList(registry, pageRequest.namespace, service: name, filter)
         let part = ListPart(list.matching.count, page: pageRequest.page)
-        var instances: [ShownInstance] = []
+        var instances: [InstanceViewModel] = []
         for id in list.ids(part, order) {
-            if let instance = try await ShownInstance(id, in: pageRequest.namespace, dashboard: self) {
+            if let instance = try await InstanceViewModel(id, in: pageRequest.namespace, dashboard: self) {
                 instances.append(instance)
             }
         }
@@ -163,15 +165,15 @@ package struct DashboardAPI: Sendable {
             pageRequest: pageRequest, service: name, filter: filter, order: order,
             names: serviceNames(name, pageRequest.namespace),
             list: list, part: part, instances: instances)
-        return await page(pageRequest, name, .services, service: name).answer { content.write(into: &$0) }
+        return await page(pageRequest, name, .services, service: name).render { content.write(into: &$0) }
     }
 
     private func changes(_ pageRequest: PageRequest) async -> HTTPResponse {
         let all = pageRequest.visibility == .all && pageRequest.exact("ns").isEmpty
         let content = ChangesPage(
             pageRequest: pageRequest,
-            changes: ShownChange.latest(registry, times, all ? nil : pageRequest.namespace, ChangesPage.rows))
-        return await page(pageRequest, "Changes", .changes).answer { content.write(into: &$0) }
+            changes: ChangeViewModel.latest(registry, times, all ? nil : pageRequest.namespace, ChangesPage.rows))
+        return await page(pageRequest, "Changes", .changes).render { content.write(into: &$0) }
     }
 
     /// Serves the API's event stream, authenticated by the dashboard's cookie.
@@ -202,32 +204,33 @@ package struct DashboardAPI: Sendable {
         }
         let page = await page(pageRequest, "Cluster", .cluster)
         let content = ClusterPage(members: members, problem: problem, status: page.server.status)
-        return page.answer { content.write(into: &$0) }
+        return page.render { content.write(into: &$0) }
     }
 
     private func sources(_ pageRequest: PageRequest) async throws(APIError) -> HTTPResponse {
         try requireServerAccess(pageRequest)
         let content = SourcesPage(sources: try await api.document("/api/v1/sources").elements("sources"))
-        return await page(pageRequest, "Sources", .sources).answer { content.write(into: &$0) }
+        return await page(pageRequest, "Sources", .sources).render { content.write(into: &$0) }
     }
 
     private func resolve(_ pageRequest: PageRequest) async -> HTTPResponse {
         let name = pageRequest["name"]
         let type = pageRequest["type"]
-        var answer: JSONValue?
+        var response: JSONValue?
         var problem = ""
         if !name.isEmpty {
             let query = Link(.resolve, ["name": name, "type": type]).query
             do throws(APIError) {
-                answer = try await api.document(
+                response = try await api.document(
                     "/api/v1/lookup" + query, in: pageRequest.namespace, from: pageRequest.call.origin)
             } catch {
                 problem = "\(error.message): \(error.detail)"
             }
         }
-        let content = ResolvePage(pageRequest: pageRequest, name: name, type: type, answer: answer, problem: problem)
+        let content = ResolvePage(
+            pageRequest: pageRequest, name: name, type: type, response: response, problem: problem)
         let title = name.isEmpty ? "Resolve" : type.isEmpty ? name : "\(name) \(type)"
         // Do not refresh: each lookup counts as a query and returns its records in a different order.
-        return await page(pageRequest, title, .resolve, isLive: false).answer { content.write(into: &$0) }
+        return await page(pageRequest, title, .resolve, isLive: false).render { content.write(into: &$0) }
     }
 }

@@ -26,10 +26,10 @@ package struct DashboardDialect: APIDialect {
         } else {
             ErrorPage(error: error).write(into: &html)
         }
-        var answer = HTTPResponse(status: error.status, headers: [.contentType: Self.type], body: .bytes(html.bytes))
-        if let seconds = error.retryAfterSeconds { answer.headers[.retryAfter] = "\(seconds)" }
-        if let allowed = error.allowed { answer.headers[.allow] = allowed }
-        return answer
+        var response = HTTPResponse(status: error.status, headers: [.contentType: Self.type], body: .bytes(html.bytes))
+        if let seconds = error.retryAfterSeconds { response.headers[.retryAfter] = "\(seconds)" }
+        if let allowed = error.allowed { response.headers[.allow] = allowed }
+        return response
     }
 
     static let type = "text/html; charset=utf-8"
@@ -39,18 +39,18 @@ package struct DashboardDialect: APIDialect {
         "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src 'self'; "
         + "form-action 'self'; frame-ancestors 'none'; base-uri 'none'"
 
-    package func complete(_ answer: inout HTTPResponse, to call: HTTPCall) {
-        answer.headers[.contentSecurityPolicy] = Self.policy
-        answer.headers[.xContentTypeOptions] = "nosniff"
+    package func complete(_ response: inout HTTPResponse, to call: HTTPCall) {
+        response.headers[.contentSecurityPolicy] = Self.policy
+        response.headers[.xContentTypeOptions] = "nosniff"
         // Names in URLs must not leak to other sites, but sign-in needs the referrer to redirect back.
-        answer.headers[.referrerPolicy] = "same-origin"
-        if answer.headers[.cacheControl] == nil { answer.headers[.cacheControl] = "no-store" }
-        answer.headers.append(.vary, "Accept-Encoding")
-        if case .bytes(let bytes) = answer.body, !bytes.isEmpty, answer.headers[.contentEncoding] == nil,
+        response.headers[.referrerPolicy] = "same-origin"
+        if response.headers[.cacheControl] == nil { response.headers[.cacheControl] = "no-store" }
+        response.headers.append(.vary, "Accept-Encoding")
+        if case .bytes(let bytes) = response.body, !bytes.isEmpty, response.headers[.contentEncoding] == nil,
             HeaderText.acceptsGzip(call.headers[.acceptEncoding])
         {
-            answer.body = .bytes(Gzip.compress(bytes))
-            answer.headers[.contentEncoding] = "gzip"
+            response.body = .bytes(Gzip.compress(bytes))
+            response.headers[.contentEncoding] = "gzip"
         }
     }
 

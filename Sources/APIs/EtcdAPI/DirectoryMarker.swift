@@ -161,5 +161,5 @@ struct DirectoryOperation: Sendable, Hashable {
 
 extension Namespace {
     /// Whether this namespace holds the directory markers of `namespace`.
-    func isDirectories(of namespace: Namespace) -> Bool { kind == .directories && isOfSameTenant(as: namespace) }
+    func isDirectories(of namespace: Namespace) -> Bool { kind == .directories && hasSameTenant(as: namespace) }
 }

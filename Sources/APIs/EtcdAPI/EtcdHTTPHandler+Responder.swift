@@ -7,12 +7,12 @@ import RegistryStore
 extension EtcdHTTPHandler: HTTPResponder {
     package func plan(_ head: HTTPCall) -> HTTPPlan {
         guard head.headers[NamespaceHeader.name] == nil else {
-            return .answer(
+            return .respond(
                 Self.rejection(NamespaceHeader.unsupported("use /v2/keys on the HTTP port")).reply.httpResponse)
         }
         switch pages?.decision(on: head) {
         case nil: return .read { call in begin(call).map(\.httpResponse) }
-        case .now(.refused(let refusal))?: return .answer(refusal.reply.httpResponse)
+        case .now(.refused(let refusal))?: return .respond(refusal.reply.httpResponse)
         case .now(.admitted(let namespace))?: return .read { call in respond(to: call, of: namespace) }
         case .later(let wait)?, .longPoll(let wait)?, .cancelOnDisconnect(let wait)?:
             return .read { call in
@@ -31,7 +31,7 @@ extension EtcdHTTPHandler: HTTPResponder {
     }
 
     private func respond(to call: HTTPCall, of namespace: Namespace) -> Deferred<HTTPResponse> {
-        guard !namespace.isOfSameTenant(as: .default) else { return begin(call).map(\.httpResponse) }
+        guard !namespace.hasSameTenant(as: .default) else { return begin(call).map(\.httpResponse) }
         // Never fall back to the default tenant's keys when a tenant's handler is unavailable.
         guard let tenants = tenantHandlers?.tenants else { return .now(HTTPAuthorizer.unauthorized.reply.httpResponse) }
         return .longPoll { await tenants.respond(to: call, of: namespace) }
@@ -39,7 +39,7 @@ extension EtcdHTTPHandler: HTTPResponder {
 
     /// Returns the response that Go's HTTP server would send for a bad request, or an etcd error where the request
     /// would have reached etcd.
-    package func answer(to rejection: RequestRejection, of call: HTTPCall?) -> HTTPResponse? {
+    package func errorResponse(to rejection: RequestRejection, of call: HTTPCall?) -> HTTPResponse? {
         let response: EtcdResponse
         switch rejection {
         case .hosts(0): response = .refusal(400, "400 Bad Request: missing required Host header")

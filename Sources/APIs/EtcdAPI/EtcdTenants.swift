@@ -77,7 +77,7 @@ package final class EtcdTenants: Sendable {
 
     /// Handles a request with the tenant's handler.
     package func respond(to call: HTTPCall, of namespace: Namespace) async -> HTTPResponse {
-        guard !namespace.isOfSameTenant(as: .default) else { return await defaultHandler.reply(to: call).httpResponse }
+        guard !namespace.hasSameTenant(as: .default) else { return await defaultHandler.reply(to: call).httpResponse }
         let use: Use
         do throws(V2Error) {
             use = try enter(namespace.with(.registrations))

@@ -148,13 +148,13 @@ package final class Keyspace: Sendable {
             let gone = current.map { table.prune(to: $0) } ?? []
             return (gone, table.insert(note, of: key))
         }
-        for key in gone { durability?.keep(note: nil, of: storageKey(ofNote: key)) }
-        if isStored { durability?.keep(note: note.bytes, of: storageKey(ofNote: key)) }
+        for key in gone { durability?.persist(note: nil, of: storageKey(ofNote: key)) }
+        if isStored { durability?.persist(note: note.bytes, of: storageKey(ofNote: key)) }
     }
 
     func dropCreation(of key: [UInt8]) {
         let isKnown = creations.table.withLock { $0.drop(key) }
-        if isKnown { durability?.keep(note: nil, of: storageKey(ofNote: key)) }
+        if isKnown { durability?.persist(note: nil, of: storageKey(ofNote: key)) }
     }
 
     /// Returns the persistence key of a note. All tenants share one table: the default tenant uses the key itself,
@@ -183,7 +183,7 @@ package final class Keyspace: Sendable {
             let isStored = note.map { note in
                 owner != namespace || creations.table.withLock { $0.insert(note, of: key) }
             }
-            if isStored != true { durability?.keep(note: nil, of: storageKey) }
+            if isStored != true { durability?.persist(note: nil, of: storageKey) }
         }
     }
 

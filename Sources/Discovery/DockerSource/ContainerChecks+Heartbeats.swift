@@ -12,7 +12,7 @@ extension ContainerChecks {
         guard pattern.hasPrefix(Self.checkPathPrefix), let word = pattern.split(separator: "/").dropFirst(3).first,
             ["pass", "warn", "fail", "update"].contains(word)
         else { return operation }
-        return operation.unless { invocation in
+        return operation.intercepted { invocation in
             guard invocation.namespace == .default else { return nil }
             let isHealthy = word == "update" ? Self.isHealthy(invocation.call.body) : word != "fail"
             guard let isHealthy else { return nil }

@@ -55,7 +55,7 @@ package struct Amalgam8API: Sendable {
         routes.add(.put, "/api/v1/instances/{id}/heartbeat", renewal)
         let heartbeats = BatchHeartbeatHandler(writer: writer)
         add(.post, "/api/v1/heartbeats", "RenewMany") { invocation throws(APIError) in
-            try await heartbeats.answer(invocation)
+            try await heartbeats.handle(invocation)
         }
         addList("/api/v1/services", "ListServices") { invocation throws(APIError) in
             try await listServices(invocation)
@@ -63,7 +63,7 @@ package struct Amalgam8API: Sendable {
         addList("/api/v1/services/{name}", "ListServiceInstances") { invocation throws(APIError) in
             try await listService(invocation)
         }
-        add(.get, "/api/v1/events", "Events") { invocation throws(APIError) in try feed.answer(invocation) }
+        add(.get, "/api/v1/events", "Events") { invocation throws(APIError) in try feed.handle(invocation) }
         add(.get, "/api/v1/skipped", "ListSkipped") { invocation in listSkipped(invocation.namespace) }
     }
 
@@ -76,9 +76,9 @@ package struct Amalgam8API: Sendable {
         let intent = put(body, id: id, lease: lease, in: invocation.namespace, preconditions: [])
         try await apply([intent], failing: RegistrationBody.failed.message)
         let links = links(to: id, for: invocation)
-        var answer = granted(id: id, lease: lease, links: links, status: .created)
-        answer.headers[.location] = links.this
-        return answer
+        var response = granted(id: id, lease: lease, links: links, status: .created)
+        response.headers[.location] = links.this
+        return response
     }
 
     /// Replaces an existing instance. Instances written through the etcd API are rejected, because etcd clients would
@@ -322,7 +322,7 @@ package struct Amalgam8API: Sendable {
     private func granted(id: String, lease: Int64?, links: Links, status: HTTPStatus) -> HTTPResponse {
         .json(status) { json in
             json.member("id", id)
-            if let lease { json.member("ttl", LeasePolicy.shownSeconds(lease)) }
+            if let lease { json.member("ttl", LeasePolicy.displaySeconds(lease)) }
             json.name("links")
             json.beginObject()
             json.member("self", links.this)

@@ -17,27 +17,27 @@ package struct Amalgam8Dialect: APIDialect {
     package func accepts(contentType: String?) -> Bool { HeaderText.isJSON(contentType: contentType) }
 
     package func response(for error: APIError) -> HTTPResponse {
-        var answer = HTTPResponse.json(error.status) { json in
+        var response = HTTPResponse.json(error.status) { json in
             json.member("Error", error.message)
             json.member("detail", error.detail)
         }
-        answer.headers[.errorDetail] = HeaderText.fieldValue(error.detail)
-        if let seconds = error.retryAfterSeconds { answer.headers[.retryAfter] = "\(seconds)" }
-        if let allowed = error.allowed { answer.headers[.allow] = allowed }
-        return answer
+        response.headers[.errorDetail] = HeaderText.fieldValue(error.detail)
+        if let seconds = error.retryAfterSeconds { response.headers[.retryAfter] = "\(seconds)" }
+        if let allowed = error.allowed { response.headers[.allow] = allowed }
+        return response
     }
 
-    package func complete(_ answer: inout HTTPResponse, to call: HTTPCall) {
+    package func complete(_ response: inout HTTPResponse, to call: HTTPCall) {
         let id = requestIDs.next()
-        if answer.headers[.contentType] == nil { answer.headers.append(.contentType, HTTPResponse.jsonType) }
-        answer.headers.append(.vary, "Accept-Encoding")
-        answer.headers.append(.requestID, id)
-        answer.headers.append(.legacyRequestID, id)
-        if case .bytes(let bytes) = answer.body, !bytes.isEmpty, answer.headers[.contentEncoding] == nil,
+        if response.headers[.contentType] == nil { response.headers.append(.contentType, HTTPResponse.jsonType) }
+        response.headers.append(.vary, "Accept-Encoding")
+        response.headers.append(.requestID, id)
+        response.headers.append(.legacyRequestID, id)
+        if case .bytes(let bytes) = response.body, !bytes.isEmpty, response.headers[.contentEncoding] == nil,
             HeaderText.acceptsGzip(call.headers[.acceptEncoding])
         {
-            answer.body = .bytes(Gzip.compress(bytes))
-            answer.headers.append(.contentEncoding, "gzip")
+            response.body = .bytes(Gzip.compress(bytes))
+            response.headers.append(.contentEncoding, "gzip")
         }
     }
 
@@ -54,13 +54,13 @@ package struct Amalgam8Dialect: APIDialect {
         case .foreignHost(let host): APIError.foreignHost(host)
         case .notReady: APIError.notReady
         case .namespaceRejected(let error): error
-        case .headTooLong(let bound):
+        case .headTooLong(let limit):
             APIError(
-                .requestHeaderFieldsTooLarge, "Request header fields exceed \(bound) bytes",
+                .requestHeaderFieldsTooLarge, "Request header fields exceed \(limit) bytes",
                 detail: "headers: the request line and headers are too large")
-        case .bodyTooLong(let bound):
+        case .bodyTooLong(let limit):
             APIError(
-                .contentTooLarge, "Request body exceeds \(bound) bytes", detail: "body: the request body is too large")
+                .contentTooLarge, "Request body exceeds \(limit) bytes", detail: "body: the request body is too large")
         case .bodyTooSlow:
             APIError(
                 .requestTimeout, "Request body did not arrive in time",

@@ -19,64 +19,64 @@ struct BatchHeartbeatHandler: Sendable {
 
     /// Renews the known IDs and reports the unknown ones. The request fails only if the store rejects renewals, and can
     /// then be retried as a whole.
-    func answer(_ invocation: Invocation) async throws(APIError) -> HTTPResponse {
+    func handle(_ invocation: Invocation) async throws(APIError) -> HTTPResponse {
         guard let ids = try JSONMembers(parsing: invocation.call.body, failure: Self.failed).strings("ids") else {
             throw Self.failed
         }
         guard ids.count <= Self.maxIDs else {
             throw Self.failed.with(detail: "ids: expected at most \(Self.maxIDs), got \(ids.count)")
         }
-        let gone: [String]
+        let unknown: [String]
         do throws(RegistryError) {
-            gone = try await renew(ids, in: invocation.namespace)
+            unknown = try await renew(ids, in: invocation.namespace)
         } catch {
             throw APIError(error, failing: Self.failed.message)
         }
         return .json(.ok) { json in
-            json.member("renewed", Int64(ids.count - gone.count))
-            json.member("gone", gone)
+            json.member("renewed", Int64(ids.count - unknown.count))
+            json.member("gone", unknown)
         }
     }
 
     /// - Returns: The IDs that belong to no instance.
     private func renew(_ ids: [String], in namespace: Namespace) async throws(RegistryError) -> [String] {
-        var gone: [Int] = []
+        var unknown: [Int] = []
         var waiting: [Int] = []
-        for place in ids.indices {
-            if place % Self.idsPerYield == Self.idsPerYield - 1 { await Task.yield() }
+        for position in ids.indices {
+            if position % Self.idsPerYield == Self.idsPerYield - 1 { await Task.yield() }
             do throws(RegistryError) {
-                if try !writer.tryRenew(namespace: namespace, id: ids[place]) { waiting.append(place) }
+                if try !writer.tryRenew(namespace: namespace, id: ids[position]) { waiting.append(position) }
             } catch .notFound {
-                gone.append(place)
+                unknown.append(position)
             }
         }
-        gone += try await wait(for: waiting, of: ids, in: namespace)
-        return gone.sorted().map { ids[$0] }
+        unknown += try await wait(for: waiting, of: ids, in: namespace)
+        return unknown.sorted().map { ids[$0] }
     }
 
     /// Concurrently renews the IDs that missed the fast path, and returns the indices of the unknown ones.
     private func wait(
-        for places: [Int], of ids: [String], in namespace: Namespace
+        for positions: [Int], of ids: [String], in namespace: Namespace
     ) async throws(RegistryError) -> [Int] {
-        let outcomes = await withTaskGroup(of: (gone: [Int], failure: RegistryError?).self) { group in
-            for lane in 0..<min(Self.maxConcurrentRenewals, places.count) {
+        let outcomes = await withTaskGroup(of: (unknown: [Int], failure: RegistryError?).self) { group in
+            for lane in 0..<min(Self.maxConcurrentRenewals, positions.count) {
                 group.addTask { [writer] in
-                    var gone: [Int] = []
-                    for index in stride(from: lane, to: places.count, by: Self.maxConcurrentRenewals) {
+                    var unknown: [Int] = []
+                    for index in stride(from: lane, to: positions.count, by: Self.maxConcurrentRenewals) {
                         do throws(RegistryError) {
-                            try await writer.renew(namespace: namespace, id: ids[places[index]])
+                            try await writer.renew(namespace: namespace, id: ids[positions[index]])
                         } catch .notFound {
-                            gone.append(places[index])
+                            unknown.append(positions[index])
                         } catch {
-                            return (gone, error)
+                            return (unknown, error)
                         }
                     }
-                    return (gone, nil)
+                    return (unknown, nil)
                 }
             }
             return await group.reduce(into: []) { $0.append($1) }
         }
         if let failure = outcomes.lazy.compactMap(\.failure).first { throw failure }
-        return outcomes.flatMap(\.gone)
+        return outcomes.flatMap(\.unknown)
     }
 }

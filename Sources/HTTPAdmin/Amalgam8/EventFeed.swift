@@ -38,7 +38,7 @@ package struct EventFeed: Sendable {
         share = TenantShare(registry.limits)
     }
 
-    func answer(_ invocation: Invocation) throws(APIError) -> HTTPResponse {
+    func handle(_ invocation: Invocation) throws(APIError) -> HTTPResponse {
         let service = try Self.service(invocation.call.query)
         var revision = registry.revision
         var isResumed = false
@@ -58,7 +58,7 @@ package struct EventFeed: Sendable {
                 .serviceUnavailable, "Too many event streams",
                 detail: "this namespace has used its share of the node's \(settings.streams) streams; close one first")
         }
-        let streamSlot = try StreamSlot(counters, bound: settings.streams)
+        let streamSlot = try StreamSlot(counters, limit: settings.streams)
         let (start, resumed) = (revision, isResumed)
         return HTTPResponse(
             status: .ok,

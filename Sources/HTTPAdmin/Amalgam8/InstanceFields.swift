@@ -99,8 +99,8 @@ struct InstanceFilter {
         if let tags, !tags.allSatisfy({ tag in instance.tags.contains { $0.isExactly(tag) } }) { return false }
         guard let status else {
             // An unfiltered list is used for discovery, so it omits instances that are not ready for traffic.
-            let isBare = id == nil && service == nil && tags == nil
-            return !isBare || !["STARTING", "OUT_OF_SERVICE"].contains(instance.status)
+            let isUnfiltered = id == nil && service == nil && tags == nil
+            return !isUnfiltered || !["STARTING", "OUT_OF_SERVICE"].contains(instance.status)
         }
         let known = status.uppercased()
         switch known {

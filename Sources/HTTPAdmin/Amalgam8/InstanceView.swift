@@ -38,7 +38,7 @@ struct InstanceView {
     }
 
     /// Whether the entry was last written through an etcd API. If so, only that API may update it.
-    var isForeign: Bool { entry.storedValue != nil }
+    var isWrittenByEtcd: Bool { entry.storedValue != nil }
 
     /// Appends the instance as a JSON object with the chosen fields.
     func write(_ fields: InstanceFields, into json: inout JSONWriter) {
@@ -51,7 +51,7 @@ struct InstanceView {
         json.member("value", endpoint)
         json.endObject()
         if fields.wants(.ttl), let lease {
-            json.member("ttl", externalLeaseSeconds ?? LeasePolicy.shownSeconds(lease.lengthMilliseconds))
+            json.member("ttl", externalLeaseSeconds ?? LeasePolicy.displaySeconds(lease.lengthMilliseconds))
         }
         if fields.wants(.status), !status.isEmpty { json.member("status", status) }
         if fields.wants(.metadata), let metadata = registration.instance?.metadata {
@@ -69,45 +69,48 @@ struct InstanceView {
         if fields.wants(.weight), registration.weight != 0 { json.member("weight", Int64(registration.weight)) }
         if fields.wants(.text), !registration.text.isEmpty { json.member("text", registration.text) }
         if fields.wants(.ttlAnswer), registration.ttl != 0 { json.member("ttl_answer", Int64(registration.ttl)) }
-        let includesKey = fields.selected?.contains(.key) ?? isForeign
+        let includesKey = fields.selected?.contains(.key) ?? isWrittenByEtcd
         if includesKey { json.member("key", String(decoding: entry.key, as: UTF8.self)) }
         if fields.wants(.source) { json.member("source", source) }
         writeDNS(fields, into: &json)
     }
 
     private var source: String {
-        isForeign ? SkyDNSMessage.etcdOrigin : registration.instance?.origin ?? SkyDNSMessage.etcdOrigin
+        isWrittenByEtcd ? SkyDNSMessage.etcdOrigin : registration.instance?.origin ?? SkyDNSMessage.etcdOrigin
     }
 
     /// Appends the `dns`, `dns_reason` and `dns_names` fields.
     private func writeDNS(_ fields: InstanceFields, into json: inout JSONWriter) {
         guard fields.wants(.dns) || fields.wants(.dnsReason) || fields.wants(.dnsNames) else { return }
-        if fields.selected == nil, isAsExpected { return }
+        if fields.selected == nil, omitsDNSFields { return }
         let hasDomain = names?.hasDomain(entry.namespace) ?? true
         let resolvingNames = hasDomain ? names?.ofEntry(entry) : nil
-        var silence = registration.silence
-        if silence == nil, !hasDomain {
-            silence = "the namespace has no DNS domain; assign one with --namespace-domain"
-        } else if silence == nil, resolvingNames?.isEmpty == true {
-            silence = "the instance has no DNS name: its key or names are too long, or outside the served domains"
+        var unresolvedReason = registration.unresolvedReason
+        if unresolvedReason == nil, !hasDomain {
+            unresolvedReason = "the namespace has no DNS domain; assign one with --namespace-domain"
+        } else if unresolvedReason == nil, resolvingNames?.isEmpty == true {
+            unresolvedReason =
+                "the instance has no DNS name: its key or names are too long, or outside the served domains"
         }
         if fields.wants(.dns) {
             json.name("dns")
-            json.bool(silence == nil)
+            json.bool(unresolvedReason == nil)
         }
-        if fields.wants(.dns) || fields.wants(.dnsReason), let silence { json.member("dns_reason", silence) }
+        if fields.wants(.dns) || fields.wants(.dnsReason), let unresolvedReason {
+            json.member("dns_reason", unresolvedReason)
+        }
         if fields.wants(.dnsNames), let resolvingNames { json.member("dns_names", resolvingNames) }
     }
 
     /// Appends the DNS fields to a registration response, unless the instance resolves as expected.
     func writeUnexpectedDNS(into json: inout JSONWriter) {
-        guard !isAsExpected else { return }
+        guard !omitsDNSFields else { return }
         writeDNS(InstanceFields(selected: [.dns, .dnsNames]), into: &json)
     }
 
     /// Whether the instance resolves under its service name, or does not resolve only because of its status. In those
     /// cases responses match Amalgam8's, without DNS fields.
-    private var isAsExpected: Bool {
+    private var omitsDNSFields: Bool {
         guard let names else { return true }
         guard names.hasDomain(entry.namespace) else { return false }
         if let instance = registration.instance, !instance.isAnswering { return true }

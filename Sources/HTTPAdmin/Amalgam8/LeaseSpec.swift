@@ -32,8 +32,8 @@ enum LeaseSpec: Hashable, Sendable {
 
 extension LeasePolicy {
     /// Returns the lease to grant, or nil for a permanent instance.
-    func milliseconds(for wish: LeaseSpec) -> Int64? {
-        switch wish {
+    func milliseconds(for spec: LeaseSpec) -> Int64? {
+        switch spec {
         case .seconds(let seconds): milliseconds(requestedSeconds: seconds)
         case .never: nil
         }

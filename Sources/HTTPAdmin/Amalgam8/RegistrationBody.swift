@@ -72,11 +72,11 @@ struct RegistrationBody: Sendable {
                 detail: "status: \"\(status)\" is not a valid status")
         }
         if rules == .registration {
-            try APIError.check("service name", service.utf8.count, bound: 64)
-            try APIError.check("endpoint value", endpointValue.utf8.count, bound: 128)
-            try APIError.check("metadata", rawMetadata?.count ?? 0, bound: 1024)
-            try APIError.check("instance id", instanceID?.utf8.count ?? 0, bound: 255)
-            try APIError.check("text", text.utf8.count, bound: 1024)
+            try APIError.check("service name", service.utf8.count, limit: 64)
+            try APIError.check("endpoint value", endpointValue.utf8.count, limit: 128)
+            try APIError.check("metadata", rawMetadata?.count ?? 0, limit: 1024)
+            try APIError.check("instance id", instanceID?.utf8.count ?? 0, limit: 255)
+            try APIError.check("text", text.utf8.count, limit: 1024)
         }
 
         self.service = service

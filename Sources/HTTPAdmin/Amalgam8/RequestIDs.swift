@@ -16,17 +16,17 @@ package final class RequestIDs: Sendable {
     package func next() -> String {
         let number = counter.wrappingAdd(1, ordering: .relaxed).newValue
         // This runs for every request, so build the ID backwards on the stack and create one string.
-        var octets = InlineArray<64, UInt8>(repeating: UInt8(ascii: "0"))
-        var start = octets.count
-        Self.write(number, before: &start, in: &octets)
+        var bytes = InlineArray<64, UInt8>(repeating: UInt8(ascii: "0"))
+        var start = bytes.count
+        Self.write(number, before: &start, in: &bytes)
         start -= 1
-        octets[start] = UInt8(ascii: "_")
+        bytes[start] = UInt8(ascii: "_")
         start -= 6
-        Self.write(UInt64(clamping: clock.unixMilliseconds()), before: &start, in: &octets)
+        Self.write(UInt64(clamping: clock.unixMilliseconds()), before: &start, in: &bytes)
         start -= prefix.count
-        for place in prefix.indices { octets[start + place] = prefix[place] }
+        for index in prefix.indices { bytes[start + index] = prefix[index] }
         do {
-            return String(copying: try UTF8Span(validating: octets.span.extracting(start..<octets.count)))
+            return String(copying: try UTF8Span(validating: bytes.span.extracting(start..<bytes.count)))
         } catch {
             // Unreachable: the ID is ASCII.
             return String(number)
@@ -34,11 +34,11 @@ package final class RequestIDs: Sendable {
     }
 
     /// Writes up to 20 decimal digits backwards from `start`.
-    private static func write(_ number: UInt64, before start: inout Int, in octets: inout InlineArray<64, UInt8>) {
+    private static func write(_ number: UInt64, before start: inout Int, in bytes: inout InlineArray<64, UInt8>) {
         var rest = number
         repeat {
             start -= 1
-            octets[start] = UInt8(ascii: "0") + UInt8(truncatingIfNeeded: rest % 10)
+            bytes[start] = UInt8(ascii: "0") + UInt8(truncatingIfNeeded: rest % 10)
             rest /= 10
         } while rest > 0
     }

@@ -116,7 +116,7 @@ package struct ClusterAPI: Sendable {
     }
 
     private func events() async throws(APIError) -> HTTPResponse {
-        let streamSlot = try StreamSlot(counters, bound: settings.feed.streams)
+        let streamSlot = try StreamSlot(counters, limit: settings.feed.streams)
         let events = try await callCluster { control throws(ClusterError) in try await control.events() }
         let heartbeat = settings.feed.heartbeat
         return HTTPResponse(

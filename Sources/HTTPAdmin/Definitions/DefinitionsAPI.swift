@@ -42,7 +42,7 @@ package struct DefinitionsAPI: Sendable {
     }
 
     /// Returns the namespace and key of a service's definition.
-    private static func place(
+    private static func storageKey(
         of service: String, for invocation: Invocation
     ) -> (namespace: Namespace, key: [UInt8]) {
         (invocation.namespace.with(.definitions), KeyLayout.definitionKey(of: service))
@@ -55,7 +55,7 @@ package struct DefinitionsAPI: Sendable {
         let body = invocation.call.body
         try DefinitionBody.check(service: service)
         try DefinitionBody.check(body)
-        let (namespace, key) = Self.place(of: service, for: invocation)
+        let (namespace, key) = Self.storageKey(of: service, for: invocation)
         let put = Intent.put(namespace: namespace, key: key, value: .bytes(body), lease: .permanent)
         var isReplaced = registry.entry(namespace: namespace, key: key) != nil
         do throws(RegistryError) {
@@ -70,19 +70,21 @@ package struct DefinitionsAPI: Sendable {
     private func undefine(_ invocation: Invocation) async throws(APIError) -> HTTPResponse {
         let service = invocation.parameters[0]
         let failure = "Failed to delete the definition"
-        guard try await find(service, for: invocation, failing: failure) != nil else { throw Self.nothing(of: service) }
-        let (namespace, key) = Self.place(of: service, for: invocation)
+        guard try await find(service, for: invocation, failing: failure) != nil else {
+            throw Self.notFound(of: service)
+        }
+        let (namespace, key) = Self.storageKey(of: service, for: invocation)
         do throws(RegistryError) {
             try await writer.apply([.delete(namespace: namespace, key: key, preconditions: [.exists])])
         } catch .preconditionFailed {
-            throw Self.nothing(of: service)
+            throw Self.notFound(of: service)
         } catch {
             throw APIError(error, failing: failure)
         }
         return HTTPResponse(status: .ok)
     }
 
-    private static func nothing(of service: String) -> APIError {
+    private static func notFound(of service: String) -> APIError {
         APIError(.notFound, unknown, detail: "service \"\(service)\" has no definition")
     }
 
@@ -92,7 +94,7 @@ package struct DefinitionsAPI: Sendable {
     private func find(
         _ service: String, for invocation: Invocation, failing message: String
     ) async throws(APIError) -> Entry? {
-        let (namespace, key) = Self.place(of: service, for: invocation)
+        let (namespace, key) = Self.storageKey(of: service, for: invocation)
         if let entry = registry.entry(namespace: namespace, key: key) { return entry }
         guard !key.isEmpty else { return nil }
         try await writer.seek([String(decoding: key, as: UTF8.self)], in: namespace, failing: message)
@@ -102,7 +104,7 @@ package struct DefinitionsAPI: Sendable {
     private func get(_ invocation: Invocation) async throws(APIError) -> HTTPResponse {
         let service = invocation.parameters[0]
         guard let entry = try await find(service, for: invocation, failing: Self.unknown) else {
-            throw Self.nothing(of: service)
+            throw Self.notFound(of: service)
         }
         return HTTPResponse(
             status: .ok, headers: [.contentType: HTTPResponse.jsonType], body: .bytes(registry.value(of: entry)))
@@ -113,22 +115,22 @@ package struct DefinitionsAPI: Sendable {
     private func list(_ invocation: Invocation) throws(APIError) -> HTTPResponse {
         let after = try Self.after(invocation.call.query)
         try writer.checkContent(failing: "Failed to list definitions")
-        let (namespace, key) = Self.place(of: after ?? "", for: invocation)
+        let (namespace, key) = Self.storageKey(of: after ?? "", for: invocation)
         let found = registry.range(
             namespace: namespace, lower: after == nil ? [] : key + [0], upper: nil, limit: Self.maxListCount)
         var json = JSONWriter()
         json.beginObject()
         json.name("definitions")
         json.beginObject()
-        var (listed, octets, last) = (0, 0, "")
-        for entry in found.entries where octets < Self.maxListBytes {
+        var (listed, byteCount, last) = (0, 0, "")
+        for entry in found.entries where byteCount < Self.maxListBytes {
             last = KeyLayout.decode(entry.key)
             listed += 1
             // A value written directly to an external store may be invalid.
             guard let text = DefinitionBody.object(in: registry.value(of: entry)) else { continue }
             json.name(last)
             json.raw(text)
-            octets += text.count
+            byteCount += text.count
         }
         json.endObject()
         if listed < found.totalCount { json.member("next", last) }

@@ -12,20 +12,20 @@ package struct OpenAPIHandler: Sendable {
 
     package func addRoutes(to routes: inout RouteTable<Operation>) {
         let operation = Operation("Description", access: .open) { invocation in
-            .now(.success(Self.answer(to: invocation.call)))
+            .now(.success(Self.response(to: invocation.call)))
         }
         for method in [RequestMethod.get, .head] { routes.add(method, "/openapi.json", operation) }
     }
 
-    private static func answer(to call: HTTPCall) -> HTTPResponse {
+    private static func response(to call: HTTPCall) -> HTTPResponse {
         let headers: HTTPFields = [.eTag: tag, .cacheControl: "no-cache"]
         let known = call.headers[.ifNoneMatch] ?? ""
         // The tag matches regardless of the content encoding.
         let isKnown = known == "*" || known.split(separator: ",").contains { HeaderText.trimmed($0) == tag }
         if isKnown { return HTTPResponse(status: .notModified, headers: headers) }
-        var answer = HTTPResponse(status: .ok, headers: headers, body: .bytes(text))
-        answer.headers[.contentType] = HTTPResponse.jsonType
-        return answer
+        var response = HTTPResponse(status: .ok, headers: headers, body: .bytes(text))
+        response.headers[.contentType] = HTTPResponse.jsonType
+        return response
     }
 }
 

@@ -7,54 +7,55 @@ extension OperationsAPI {
     /// The status of a discovery source.
     package struct Catalog: Sendable {
         let source: String
-        let place: String
+        let location: String
         let state: String
         let problem: String
         let isWriter: Bool
         let listedAt: Int64?
-        let things: Int
+        let objectCount: Int
         let registrations: Int
         let entries: Int
-        let complaints: [String]
+        let warnings: [String]
         let counters: [(name: String, value: Int)]
 
         /// - Parameters:
         ///   - state: `connecting`, `connected` or `lost`.
         ///   - isWriter: Whether this node is the one that writes the source's instances.
         ///   - listedAt: The time of the last listing in Unix milliseconds, or nil before the first.
-        ///   - things: The number of items that the source lists, such as files or containers.
+        ///   - objectCount: The number of items that the source lists, such as files or containers.
         ///   - registrations: The number of registrations derived from those items.
         ///   - entries: The number of registry entries that this node sees in the source.
         package init(
-            source: String, place: String, state: String, problem: String, isWriter: Bool, listedAt: Int64?,
-            things: Int, registrations: Int, entries: Int, complaints: [String], counters: [(name: String, value: Int)]
+            source: String, location: String, state: String, problem: String, isWriter: Bool, listedAt: Int64?,
+            objectCount: Int, registrations: Int, entries: Int, warnings: [String],
+            counters: [(name: String, value: Int)]
         ) {
             self.source = source
-            self.place = place
+            self.location = location
             self.state = state
             self.problem = problem
             self.isWriter = isWriter
             self.listedAt = listedAt
-            self.things = things
+            self.objectCount = objectCount
             self.registrations = registrations
             self.entries = entries
-            self.complaints = complaints
+            self.warnings = warnings
             self.counters = counters
         }
 
         fileprivate func write(into json: inout JSONWriter) {
             json.beginObject()
             json.member("source", source)
-            json.member("place", place)
+            json.member("place", location)
             json.member("state", state)
             if !problem.isEmpty { json.member("problem", problem) }
             json.name("writer")
             json.bool(isWriter)
             if let listedAt { json.member("last_list", CivilTime(unixMilliseconds: listedAt).rfc3339) }
-            json.member("things", Int64(things))
+            json.member("things", Int64(objectCount))
             json.member("registrations", Int64(registrations))
             json.member("entries", Int64(entries))
-            json.member("complaints", complaints)
+            json.member("complaints", warnings)
             json.name("counts")
             json.beginObject()
             for counter in counters { json.member(counter.name, Int64(counter.value)) }

@@ -61,9 +61,9 @@ package struct OperationsAPI: Sendable {
     package func addRoutes(to routes: inout RouteTable<Operation>) {
         func add(
             _ pattern: String, _ name: String, head: Bool, forOperators: Bool = false,
-            _ answer: @escaping @Sendable () -> HTTPResponse
+            _ handler: @escaping @Sendable () -> HTTPResponse
         ) {
-            var operation = Operation(name, access: .open) { _ in answer() }
+            var operation = Operation(name, access: .open) { _ in handler() }
             if forOperators { operation = operation.forOperators }
             routes.add(.get, pattern, operation)
             // Load balancers probe with HEAD. As in Amalgam8, `/` and `/uptime` reject it.
@@ -113,7 +113,7 @@ package struct OperationsAPI: Sendable {
 
     /// Returns 200 with informational facts while all components are alive, and 503 otherwise.
     private func health() -> HTTPResponse {
-        if let answer = hangResponse() { return answer }
+        if let response = hangResponse() { return response }
         return .json(.ok) { json in
             json.member("status", "alive")
             json.member("node", registry.node)
@@ -181,9 +181,9 @@ package struct OperationsAPI: Sendable {
             json.endObject()
             json.name("figures")
             json.beginObject()
-            for figure in providers.statistics() {
-                json.name(figure.name)
-                json.number(figure.value)
+            for statistic in providers.statistics() {
+                json.name(statistic.name)
+                json.number(statistic.value)
             }
             json.endObject()
             json.name("degraded")

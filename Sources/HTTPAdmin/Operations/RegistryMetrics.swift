@@ -122,7 +122,7 @@ package enum RegistryMetrics {
             MetricFamily(
                 "regdns_registry_lock_steps_max", .gauge,
                 help: "Most items processed in one acquisition of the store lock. Only bulk deletes exceed 10000.",
-                value: steps.greatest),
+                value: steps.maxSteps),
         ]
     }
 }

@@ -19,13 +19,13 @@ package final class HTTPPart: Service, ServerPart {
     /// Nil if the port does not use TLS.
     private let tls: ListenerTLS?
     private let limits: HTTPLimits
-    private let held: MemoryBudget
+    private let budget: MemoryBudget
     private let http2: GRPCServer
     private let connectionLimiter: ConnectionLimiter
     private let logger: Logger
     /// Called with the bound addresses, including the actual port numbers.
     private let whenListening: @Sendable ([String]) -> Void
-    private let bound = Mutex<[String]>([])
+    private let boundAddresses = Mutex<[String]>([])
 
     /// - Parameter bodyBytesByPath: The paths whose request bodies may exceed the default limit, with their own limits.
     package init(
@@ -44,8 +44,8 @@ package final class HTTPPart: Service, ServerPart {
         // A client that connects and sends nothing gets the same timeout as for its first request head.
         limits.undecidedTimeout = limits.headTimeout
         self.limits = limits
-        held = MemoryBudget(bound: limits.heldBytes)
-        http2 = GRPCServer.withoutCalls(limits, held: held)
+        budget = MemoryBudget(limit: limits.heldBytes)
+        http2 = GRPCServer.httpOnly(limits, budget: budget)
         connectionLimiter = context.connectionLimiter
         logger = context.logs.loggerForEventLoops("http")
         self.whenListening = whenListening
@@ -55,18 +55,19 @@ package final class HTTPPart: Service, ServerPart {
         // With no addresses the port is disabled, but startup must still be reported as complete.
         let listener = addresses.isEmpty ? nil : try await listen()
         connectionLimiter.finishStartup()
-        let real = zip(addresses, listener?.addresses ?? []).map {
+        let actual = zip(addresses, listener?.addresses ?? []).map {
             tls.shown(ListenAddress(host: $0.host, port: $1.port))
         }
-        bound.withLock { $0 = real }
-        whenListening(real)
+        boundAddresses.withLock { $0 = actual }
+        whenListening(actual)
         if let listener { try await listener.run() } else { try? await gracefulShutdown() }
     }
 
     private func listen() async throws(UserError) -> HTTPListener {
         do throws(ListenError) {
             let listener = try await HTTPListener.bind(
-                addresses, responder: router, limits: limits, counters: counters, held: held, hangReport: hangReport,
+                addresses, responder: router, limits: limits, counters: counters, budget: budget,
+                hangReport: hangReport,
                 tls: tls?.hooks(flag: "--http", logger: logger),
                 http2: { [http2] in try http2.configure($0, requests: $1, farewell: $2) },
                 browserGuard: browserGuard, eventLoopGroup: ServerContext.operatorLoops)
@@ -77,9 +78,11 @@ package final class HTTPPart: Service, ServerPart {
         }
     }
 
-    package var statusFields: [StatusField] { [(name: "http", value: StartupLine.shown(bound.withLock { $0 }))] }
+    package var statusFields: [StatusField] {
+        [(name: "http", value: StartupLine.shown(boundAddresses.withLock { $0 }))]
+    }
     package func metrics() -> [MetricFamily] { counters.families() + http2Metrics(http2.metrics.snapshot) }
-    package func add(to line: inout StartupLine) { line.http = bound.withLock { $0 } }
+    package func add(to line: inout StartupLine) { line.http = boundAddresses.withLock { $0 } }
 
     /// Returns the HTTP/2 metrics of the HTTP port, which serves no gRPC calls.
     private func http2Metrics(_ counters: GRPCCounters) -> [MetricFamily] {

@@ -89,21 +89,21 @@ package enum EndpointAddress: Equatable, Sendable {
         return nil
     }
 
-    private static func isHostByte(_ octet: UInt8) -> Bool {
-        switch octet {
+    private static func isHostByte(_ byte: UInt8) -> Bool {
+        switch byte {
         case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"), UInt8(ascii: "-"),
             UInt8(ascii: "_"):
             true
-        default: isDigit(octet)
+        default: isDigit(byte)
         }
     }
 
-    private static func isDigit(_ octet: UInt8) -> Bool { (UInt8(ascii: "0")...UInt8(ascii: "9")).contains(octet) }
+    private static func isDigit(_ byte: UInt8) -> Bool { (UInt8(ascii: "0")...UInt8(ascii: "9")).contains(byte) }
 
     private static func isScheme(_ text: Substring) -> Bool {
         guard let first = text.utf8.first, isHostByte(first), !isDigit(first) else { return false }
-        return text.utf8.allSatisfy { octet in
-            octet == UInt8(ascii: "+") || octet == UInt8(ascii: ".") || octet != UInt8(ascii: "_") && isHostByte(octet)
+        return text.utf8.allSatisfy { byte in
+            byte == UInt8(ascii: "+") || byte == UInt8(ascii: ".") || byte != UInt8(ascii: "_") && isHostByte(byte)
         }
     }
 

@@ -78,7 +78,7 @@ extension KeyLayout {
         // Truncation may leave only ASCII, which needs no encoding.
         if scalars.allSatisfy(\.isASCII) { return scalars.map { UInt8(truncatingIfNeeded: $0.value) } }
         let prefix = Array("xn--".utf8)
-        return Punycode.encode(scalars, octetsMax: maxLabelBytes - prefix.count).map { prefix + $0 }
+        return Punycode.encode(scalars, maxBytes: maxLabelBytes - prefix.count).map { prefix + $0 }
     }
 
     /// Returns whether the scalar is a letter, a digit or a combining mark.

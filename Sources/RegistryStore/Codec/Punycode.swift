@@ -6,11 +6,11 @@ enum Punycode {
     private static let initialBias = 72
     private static let initialN: UInt32 = 128
 
-    /// Returns the encoded text without a prefix, or nil if it needs more than `octetsMax` bytes. ASCII letters keep
-    /// their case. The work is at most quadratic in `octetsMax`.
-    static func encode(_ text: some Collection<Unicode.Scalar>, octetsMax: Int) -> [UInt8]? {
+    /// Returns the encoded text without a prefix, or nil if it needs more than `maxBytes` bytes. ASCII letters keep
+    /// their case. The work is at most quadratic in `maxBytes`.
+    static func encode(_ text: some Collection<Unicode.Scalar>, maxBytes: Int) -> [UInt8]? {
         // Each scalar needs at least one byte. Limiting the input length also keeps the sums below from overflowing.
-        guard octetsMax <= 255, text.prefix(octetsMax + 1).count <= octetsMax else { return nil }
+        guard maxBytes <= 255, text.prefix(maxBytes + 1).count <= maxBytes else { return nil }
         let points = text.map(\.value)
         var output = points.filter { $0 < initialN }.map { UInt8(truncatingIfNeeded: $0) }
         let basic = output.count
@@ -19,7 +19,7 @@ enum Punycode {
         var n = initialN
         var delta = 0
         var bias = initialBias
-        while handled < points.count, output.count <= octetsMax {
+        while handled < points.count, output.count <= maxBytes {
             guard let next = points.filter({ $0 >= n }).min() else { return nil }
             delta += Int(next - n) * (handled + 1)
             n = next
@@ -34,7 +34,7 @@ enum Punycode {
             delta += 1
             n += 1
         }
-        return output.count <= octetsMax ? output : nil
+        return output.count <= maxBytes ? output : nil
     }
 
     /// Appends a generalized variable-length integer, least significant digit first (section 3.3).

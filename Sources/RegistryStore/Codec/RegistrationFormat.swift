@@ -146,8 +146,8 @@ extension ByteReader {
             case .state: (status, endpointType, endpoint) = (try text(), try text(), try text())
             case .origin: origin = try text()
             case .documents:
-                metadata = try document(isThere: flags.contains(.metadata), form)
-                extra = try document(isThere: flags.contains(.extra), form)
+                metadata = try document(isPresent: flags.contains(.metadata), form)
+                extra = try document(isPresent: flags.contains(.extra), form)
             }
         }
         registration.mail = flags.contains(.mail)
@@ -212,8 +212,8 @@ extension ByteReader {
         return flags
     }
 
-    private mutating func document(isThere: Bool, _ form: RegistrationFormat) throws(ByteError) -> [UInt8]? {
-        guard form == .row else { return isThere ? try string() : nil }
+    private mutating func document(isPresent: Bool, _ form: RegistrationFormat) throws(ByteError) -> [UInt8]? {
+        guard form == .row else { return isPresent ? try string() : nil }
         switch try byte() {
         case 0: return nil
         case 1: return try string()

@@ -116,20 +116,20 @@ struct SkyDNSValue {
         if isNull { return }
         switch field {
         case .host: registration.host = ServiceHost(text: try Self.expect(value.stringValue, "a string", field, start))
-        case .port: registration.port = try Self.whole(value, field, start)
-        case .priority: registration.priority = try Self.whole(value, field, start)
-        case .weight: registration.weight = try Self.whole(value, field, start)
+        case .port: registration.port = try Self.integer(value, field, start)
+        case .priority: registration.priority = try Self.integer(value, field, start)
+        case .weight: registration.weight = try Self.integer(value, field, start)
         case .text: registration.text = try Self.expect(value.stringValue, "a string", field, start)
         case .mail: registration.mail = try Self.expect(value.boolValue, "true or false", field, start)
         case .ttl:
             registration.ttl = try Self.expect(
                 value.unquotingInteger.uint32Value, "an unsigned 32-bit integer", field, start)
-        case .targetstrip: registration.targetStrip = try Self.whole(value, field, start)
+        case .targetstrip: registration.targetStrip = try Self.integer(value, field, start)
         case .group: registration.group = try Self.expect(value.stringValue, "a string", field, start)
         }
     }
 
-    private static func whole(_ value: JSONValue, _ field: Field, _ offset: Int) throws(JSONError) -> Int {
+    private static func integer(_ value: JSONValue, _ field: Field, _ offset: Int) throws(JSONError) -> Int {
         Int(try expect(value.unquotingInteger.int64Value, "an integer", field, offset))
     }
 

@@ -162,15 +162,15 @@ extension CausalContext.Origin {
     /// Returns the union of two states: a sequence number is missing only if both lack it.
     fileprivate func union(_ other: Self) -> Self {
         let greater = max(head, other.head)
-        let mine = missing(below: greater)
-        let theirs = other.missing(below: greater)
+        let localGaps = missing(below: greater)
+        let otherGaps = other.missing(below: greater)
         var gaps: [ClosedRange<UInt64>] = []
         var (i, j) = (0, 0)
-        while i < mine.count, j < theirs.count {
-            let lower = max(mine[i].lowerBound, theirs[j].lowerBound)
-            let upper = min(mine[i].upperBound, theirs[j].upperBound)
+        while i < localGaps.count, j < otherGaps.count {
+            let lower = max(localGaps[i].lowerBound, otherGaps[j].lowerBound)
+            let upper = min(localGaps[i].upperBound, otherGaps[j].upperBound)
             if lower <= upper { gaps.append(lower...upper) }
-            if mine[i].upperBound < theirs[j].upperBound { i += 1 } else { j += 1 }
+            if localGaps[i].upperBound < otherGaps[j].upperBound { i += 1 } else { j += 1 }
         }
         return Self(head: greater, gaps: gaps)
     }

@@ -31,7 +31,7 @@ struct ChangeFeed {
 
     private var events = Deque<Event>()
     /// Collects the events evicted while appending a long batch, so that they can be freed outside the lock.
-    private var gone: [Event]?
+    private var evicted: [Event]?
     private(set) var bytes = 0
     /// The feed holds every change after this revision.
     private(set) var compactedRevision: Int64 = 0
@@ -63,9 +63,9 @@ struct ChangeFeed {
     ///   caller should do it after releasing the lock.
     @discardableResult
     mutating func append(_ batch: ChangeBatch) -> (any Sendable)? {
-        gone = batch.isLong ? [] : nil
-        gone?.reserveCapacity(batch.changes.count)
-        defer { gone = nil }
+        evicted = batch.isLong ? [] : nil
+        evicted?.reserveCapacity(batch.changes.count)
+        defer { evicted = nil }
         let changes = batch.changes.span
         for index in changes.indices {
             let removal = changes[index].current == nil ? Removal(changes[index].version) : nil
@@ -82,7 +82,7 @@ struct ChangeFeed {
         // A batch larger than the feed has evicted its own start. Drop the incomplete remainder.
         if let first = events.first, first.revision <= compactedRevision { compact(through: first.revision) }
         drop(until: maxEvents, maxBytes)
-        return gone
+        return evicted
     }
 
     private mutating func drop(until count: Int, _ size: Int) {
@@ -116,7 +116,7 @@ struct ChangeFeed {
             if first.revision > persistedThrough, !first.contentChanged, let entry = first.current {
                 recordUnpersisted(entry)
             }
-            gone?.append(first)
+            evicted?.append(first)
         }
         return true
     }

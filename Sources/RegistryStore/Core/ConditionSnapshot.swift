@@ -48,7 +48,7 @@ struct ConditionSnapshot: Sendable {
         repeat {
             let page = keys.range(lower, condition.upper, limit: Self.pageEntries, revision: revision)
             reads += page.entries.count
-            try Validation.bound("transaction_reads", reads, maxReads)
+            try Validation.checkLimit("transaction_reads", reads, maxReads)
             if !condition.holds(page.entries) {
                 let witness = page.entries.first { !condition.holds([$0]) }
                 return ConditionResult(revision: revision, holds: false, witness: witness?.key)

@@ -49,7 +49,7 @@ struct HybridClock: Sendable {
     ///
     /// Used to rewrite an entry unchanged. The result beats the old version and its expiry, but not a client's
     /// concurrent write or delete.
-    mutating func least(_ kind: OperationKind, over known: UInt64) -> Version {
+    mutating func successor(_ kind: OperationKind, over known: UInt64) -> Version {
         stamp(kind, hlc: known == .max ? known : known + 1)
     }
 

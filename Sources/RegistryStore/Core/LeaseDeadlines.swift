@@ -70,7 +70,7 @@ package final class LeaseDeadlines: @unchecked Sendable {
     static func remoteValue(lengthMilliseconds: Int64) -> Int64 { -(max(0, lengthMilliseconds) & ~1) - 1 }
 
     /// The slot value for an expired, preserved lease. It limits the TTL to 5 s, as the replication contract specifies.
-    static let overAndPreserved: Int64 = -(2 * 5_000) - 2
+    static let expiredAndPreserved: Int64 = -(2 * 5_000) - 2
 
     /// The maximum number of slots.
     package var capacity: Int { chunkCount * Self.chunkSize }

@@ -1,6 +1,6 @@
 /// The entries attached to a lease.
 enum LeaseEntries: Sendable {
-    case nobody
+    case empty
     case one(Entry)
     /// Two or more keys, which only a granted (etcd v3) lease can have. The tree is copy-on-write.
     case many(OrderedTree<LeaseKeyOrder>)
@@ -9,7 +9,7 @@ enum LeaseEntries: Sendable {
 
     var count: Int {
         switch self {
-        case .nobody: 0
+        case .empty: 0
         case .one: 1
         case .many(let keys): keys.count
         }
@@ -18,7 +18,7 @@ enum LeaseEntries: Sendable {
     /// The entry with the smallest key.
     var first: Entry? {
         switch self {
-        case .nobody: nil
+        case .empty: nil
         case .one(let entry): entry
         case .many(let keys): keys.first(atOrAfter: [])
         }
@@ -27,7 +27,7 @@ enum LeaseEntries: Sendable {
     /// The entries in key order. O(entries).
     var entries: [Entry] {
         switch self {
-        case .nobody: []
+        case .empty: []
         case .one(let entry): [entry]
         case .many(let keys): keys.elements
         }
@@ -38,7 +38,7 @@ enum LeaseEntries: Sendable {
         switch self {
         case .many(var keys):
             // Make `keys` uniquely referenced, to avoid a copy on write.
-            self = .nobody
+            self = .empty
             keys.insert(entry)
             self = .many(keys)
         case .one(let other) where isShared && !Self.haveSameKey(other, entry):
@@ -46,7 +46,7 @@ enum LeaseEntries: Sendable {
             keys.insert(other)
             keys.insert(entry)
             self = .many(keys)
-        case .one, .nobody: self = .one(entry)
+        case .one, .empty: self = .one(entry)
         }
     }
 
@@ -54,11 +54,11 @@ enum LeaseEntries: Sendable {
     mutating func detach(_ entry: Entry) {
         switch self {
         case .many(var keys):
-            self = .nobody
+            self = .empty
             keys.remove(LeaseKeyOrder.sortBytes(of: entry).joined)
             self = .many(keys)
-        case .one(let owner) where Self.haveSameKey(owner, entry): self = .nobody
-        case .one, .nobody: break
+        case .one(let attached) where Self.haveSameKey(attached, entry): self = .empty
+        case .one, .empty: break
         }
     }
 
@@ -68,7 +68,7 @@ enum LeaseEntries: Sendable {
             for entry in entries { detach(entry) }
             return
         }
-        self = .nobody
+        self = .empty
         keys.remove(all: Array(entries))
         self = .many(keys)
     }

@@ -12,7 +12,7 @@ struct LeaseTable {
     var ids = Column<Int64>()
     private var lengths = Column<Int64>()
     private var renewals = Column<Int64>()
-    private var owners = Column<LeaseEntries>()
+    private var attachedEntries = Column<LeaseEntries>()
     /// The interned name of the owner node. The top bit marks a granted lease, and the next bit a suspended one.
     private var ownerNodes = Column<UInt16>()
     /// For each granted lease, the version of the write that set its owner; writes to different keys can disagree.
@@ -34,8 +34,8 @@ struct LeaseTable {
     /// The number of leases that this node owns, including suspended ones.
     private(set) var ownCount = 0
     /// The slots of expired, preserved leases: those that this node owns, and those whose owner has failed.
-    private var ownPreserved: Set<UInt32> = []
-    private var othersPreserved: Set<UInt32> = []
+    private var preservedLocalSlots: Set<UInt32> = []
+    private var preservedRemoteSlots: Set<UInt32> = []
     /// The IDs of granted leases that have changed and need to be persisted. Nil if persistence is off.
     var touched: Set<Int64>?
 
@@ -73,12 +73,12 @@ struct LeaseTable {
 
     /// Returns the slot of a live lease, or nil if it belongs to another tenant. The kind of `namespace` is ignored.
     func slot(of id: LeaseID, in namespace: Namespace) -> UInt32? {
-        slot(of: id).flatMap { self.namespace($0).isOfSameTenant(as: namespace) ? $0 : nil }
+        slot(of: id).flatMap { self.namespace($0).hasSameTenant(as: namespace) ? $0 : nil }
     }
 
     /// Returns a namespace of the tenant that the lease belongs to.
     func namespace(_ slot: UInt32) -> Namespace {
-        guard isShared(slot) else { return owner(slot).first?.namespace ?? .default }
+        guard isShared(slot) else { return attached(slot).first?.namespace ?? .default }
         return tenants.tenant(of: id(slot))
     }
 
@@ -86,7 +86,7 @@ struct LeaseTable {
     var node: String { ownerNodeNames.names[0] }
 
     func id(_ slot: UInt32) -> LeaseID { LeaseID(ids[Int(slot)]) }
-    func owner(_ slot: UInt32) -> LeaseEntries { owners[Int(slot)] }
+    func attached(_ slot: UInt32) -> LeaseEntries { attachedEntries[Int(slot)] }
     func length(_ slot: UInt32) -> Int64 { lengths[Int(slot)] }
     /// Returns whether the lease is suspended (does not count down), whichever node owns it.
     func isSuspended(_ slot: UInt32) -> Bool { ownerNodes[Int(slot)] & Self.suspendedMark != 0 }
@@ -126,7 +126,7 @@ struct LeaseTable {
     func ids(in slots: Range<Int>, sharedOnly: Bool, of namespace: Namespace? = nil) -> [LeaseID] {
         slots.filter { slot in
             ids[slot] != 0 && (!sharedOnly || isShared(UInt32(slot)))
-                && (namespace.map { self.namespace(UInt32(slot)).isOfSameTenant(as: $0) } ?? true)
+                && (namespace.map { self.namespace(UInt32(slot)).hasSameTenant(as: $0) } ?? true)
         }.map { LeaseID(ids[$0]) }
     }
 
@@ -182,7 +182,7 @@ struct LeaseTable {
         lengths[index] = length
         ownerNodes[index] = ownerNode | (shared ? Self.sharedMark : 0)
         if ownerNode == 0 { ownCount += 1 }
-        owners[index] = .nobody
+        attachedEntries[index] = .empty
         if shared || id != nil && !isOldSlotFree { granted[chosen] = slot }
         if shared { touched?.insert(chosen) }
         if shared { tenants.insert(LeaseID(chosen), of: namespace) }
@@ -193,7 +193,7 @@ struct LeaseTable {
         ids.append(0)
         lengths.append(0)
         renewals.append(0)
-        owners.append(.nobody)
+        attachedEntries.append(.empty)
         ownerNodes.append(0)
         wheel.grow()
     }
@@ -217,7 +217,7 @@ struct LeaseTable {
         }
         if granted[ids[index]] == slot { granted[ids[index]] = nil }
         ids[index] = 0
-        owners[index] = .nobody
+        attachedEntries[index] = .empty
         ownerVersions[slot] = nil
         heartbeats[slot] = nil
         free.append(slot)
@@ -292,9 +292,9 @@ struct LeaseTable {
 
     private mutating func setDeadline(_ slot: UInt32, _ value: Int64) {
         if deadlines.preservedCount > 0 {
-            ownPreserved.remove(slot)
-            othersPreserved.remove(slot)
-            deadlines.preservedCount = ownPreserved.count + othersPreserved.count
+            preservedLocalSlots.remove(slot)
+            preservedRemoteSlots.remove(slot)
+            deadlines.preservedCount = preservedLocalSlots.count + preservedRemoteSlots.count
         }
         deadlines.set(slot, value)
     }
@@ -306,8 +306,8 @@ struct LeaseTable {
         if used.count(where: { isShared($0) }) != tenants.total { return "the number of granted leases is wrong" }
         let preserved = used.filter { deadlines.isPreserved($0) }
         let isSame =
-            Set(preserved.filter { isOwnedLocally($0) }) == ownPreserved
-            && Set(preserved.filter { !isOwnedLocally($0) }) == othersPreserved
+            Set(preserved.filter { isOwnedLocally($0) }) == preservedLocalSlots
+            && Set(preserved.filter { !isOwnedLocally($0) }) == preservedRemoteSlots
             && preserved.count == deadlines.preservedCount
         return isSame ? nil : "the preserved leases are not those that are marked"
     }
@@ -315,20 +315,20 @@ struct LeaseTable {
     // MARK: Preserved leases
 
     /// The number of preserved leases that this node owns.
-    var ownPreservedCount: Int { ownPreserved.count }
+    var ownPreservedCount: Int { preservedLocalSlots.count }
 
     /// Marks an expired lease as preserved until it is restarted, released or changes owner. The caller must schedule
     /// the next check.
     mutating func preserve(_ slot: UInt32) {
-        setDeadline(slot, LeaseDeadlines.overAndPreserved)
-        if isOwnedLocally(slot) { ownPreserved.insert(slot) } else { othersPreserved.insert(slot) }
-        deadlines.preservedCount = ownPreserved.count + othersPreserved.count
+        setDeadline(slot, LeaseDeadlines.expiredAndPreserved)
+        if isOwnedLocally(slot) { preservedLocalSlots.insert(slot) } else { preservedRemoteSlots.insert(slot) }
+        deadlines.preservedCount = preservedLocalSlots.count + preservedRemoteSlots.count
     }
 
     /// Clears the preserved mark from another node's leases, because this node no longer knows whether they have
     /// expired.
-    mutating func endPreserving(countedBy ownerNode: String) {
-        for slot in othersPreserved where ByteOrder.same(ownerNodeName(slot), ownerNode) { rest(slot) }
+    mutating func endPreserving(ownedBy ownerNode: String) {
+        for slot in preservedRemoteSlots where ByteOrder.same(ownerNodeName(slot), ownerNode) { markRemote(slot) }
     }
 
     /// Returns the names of the nodes that own the leases in a range of slots.
@@ -346,7 +346,7 @@ struct LeaseTable {
     }
 
     /// Returns the slots in the range whose leases the named node owns.
-    func slots(countedBy name: String, in slots: Range<Int>) -> [UInt32] {
+    func slots(ownedBy name: String, in slots: Range<Int>) -> [UInt32] {
         guard let number = ownerNodeNames.number(of: name) else { return [] }
         return slots.filter { ids[$0] != 0 && ownerNode(UInt32($0)) == number }.map { UInt32($0) }
     }
@@ -354,11 +354,11 @@ struct LeaseTable {
     /// A read-only copy without the structures for finding and expiring leases. It is cheap to create and to retain.
     var readOnlyCopy: LeaseTable {
         var copy = self
-        copy.owners = Column()
+        copy.attachedEntries = Column()
         copy.wheel = LeaseWheel()
         copy.free = Deque()
         (copy.granted, copy.ownerVersions, copy.heartbeats) = ([:], [:], [:])
-        (copy.ownPreserved, copy.othersPreserved) = ([], [])
+        (copy.preservedLocalSlots, copy.preservedRemoteSlots) = ([], [])
         return copy
     }
 
@@ -410,7 +410,7 @@ struct LeaseTable {
     }
 
     /// Marks a lease as tracked elsewhere, with an unknown remaining time, and removes it from the timer wheel.
-    mutating func rest(_ slot: UInt32) {
+    mutating func markRemote(_ slot: UInt32) {
         setDeadline(slot, LeaseDeadlines.remoteValue(lengthMilliseconds: lengths[Int(slot)]))
         wheel.cancel(slot)
     }
@@ -446,7 +446,7 @@ struct LeaseTable {
         mark(record.slot, suspended: record.isSuspended)
         ownerVersions[record.slot] = record.ownerVersion
         setDeadline(record.slot, record.deadline)
-        if record.deadline == LeaseDeadlines.overAndPreserved {
+        if record.deadline == LeaseDeadlines.expiredAndPreserved {
             preserve(record.slot)
             if isOwnedLocally(record.slot) { wheel.schedule(record.slot, deadline: now, now: now) }
         } else if record.deadline == .max || record.deadline < 0 {
@@ -463,7 +463,7 @@ struct LeaseTable {
 
     /// Detaches an entry from its lease, if it is still attached.
     mutating func detach(_ entry: Entry) {
-        if entry.lease != nil { change(entry.deadlineSlot) { owner, _ in owner.detach(entry) } }
+        if entry.lease != nil { change(entry.deadlineSlot) { attached, _ in attached.detach(entry) } }
     }
 
     /// Detaches entries from their leases. The entries must be sorted by namespace and key.
@@ -471,17 +471,17 @@ struct LeaseTable {
         var rest = entries[...]
         while let first = rest.first {
             let part = rest.prefix { $0.deadlineSlot == first.deadlineSlot }
-            if first.lease != nil { change(first.deadlineSlot) { owner, _ in owner.detach(all: part) } }
+            if first.lease != nil { change(first.deadlineSlot) { attached, _ in attached.detach(all: part) } }
             rest = rest[part.endIndex...]
         }
     }
 
     private mutating func change(_ slot: UInt32, _ body: (inout LeaseEntries, _ isShared: Bool) -> Void) {
-        var owner = owners[Int(slot)]
+        var attached = attachedEntries[Int(slot)]
         // Make the tree uniquely referenced, to avoid a copy on write.
-        if case .many = owner { owners[Int(slot)] = .nobody }
-        body(&owner, isShared(slot))
-        owners[Int(slot)] = owner
+        if case .many = attached { attachedEntries[Int(slot)] = .empty }
+        body(&attached, isShared(slot))
+        attachedEntries[Int(slot)] = attached
     }
 
     /// Returns up to `limit` slots whose deadline has passed, in deadline order, and whether those are all. The caller

@@ -11,13 +11,13 @@ struct LeaseTenants {
     }
 
     func count(of tenant: Namespace) -> Int {
-        tenant.isOfSameTenant(as: .default) ? total - leases.count : counts[tenant.with(.registrations), default: 0]
+        tenant.hasSameTenant(as: .default) ? total - leases.count : counts[tenant.with(.registrations), default: 0]
     }
 
     /// Adds a lease that is not recorded yet.
     mutating func insert(_ id: LeaseID, of namespace: Namespace) {
         total += 1
-        guard !namespace.isOfSameTenant(as: .default) else { return }
+        guard !namespace.hasSameTenant(as: .default) else { return }
         let tenant = namespace.with(.registrations)
         leases.insert(TenantLease(id: id, namespace: tenant))
         counts[tenant, default: 0] += 1

@@ -22,13 +22,13 @@ package struct LockSteps: Hashable, Sendable {
     package private(set) var holds = [Int](repeating: 0, count: LockSteps.bounds.count + 1)
     package private(set) var total = 0
     /// The largest number of steps in one hold.
-    package private(set) var greatest = 0
+    package private(set) var maxSteps = 0
 
     package init() {}
 
     mutating func note(_ steps: Int) {
         total &+= steps
-        greatest = max(greatest, steps)
+        maxSteps = max(maxSteps, steps)
         holds[Self.bounds.firstIndex { steps <= $0 } ?? Self.bounds.count] &+= 1
     }
 }

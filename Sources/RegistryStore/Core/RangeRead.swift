@@ -66,8 +66,8 @@ struct RangeRead: Sendable {
     /// Reads a single key, in time proportional to its own history.
     private func one(_ past: OrderedTree<HistoryOrder>, after revision: Int64) -> RangeResult {
         let next = past.first(atOrAfter: HistoryOrder.probe(namespace, lower, after: revision))
-        let isOfKey = next.map { $0.key == lower && $0.namespace == namespace } ?? false
-        let entries = [isOfKey ? next?.entry : keys.find(lower)].compactMap { $0 }
+        let isSameKey = next.map { $0.key == lower && $0.namespace == namespace } ?? false
+        let entries = [isSameKey ? next?.entry : keys.find(lower)].compactMap { $0 }
         return RangeResult(
             entries: Array(entries.prefix(max(limit, 0))), totalCount: entries.count, more: entries.count > limit,
             revision: self.revision)

@@ -207,7 +207,7 @@ enum ClusterRevisions {
 
     /// The greatest revision that a tenant other than the default one can advance the counter past: one hour ahead of
     /// the clock, which covers clock skew and write bursts on other nodes.
-    static func greatestForTenants(unixMilliseconds: Int64) -> Int64 {
+    static func maxTenantRevision(unixMilliseconds: Int64) -> Int64 {
         start(of: min(seconds(at: unixMilliseconds) + 3_600, maxSeconds), .max)
     }
 

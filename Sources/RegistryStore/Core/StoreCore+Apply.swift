@@ -3,7 +3,7 @@ extension StoreCore {
     mutating func apply(_ intents: [Intent], now: Moment) throws(RegistryError) -> Outcome {
         var batch = beginBatch()
         do throws(RegistryError) {
-            try Validation.bound("intents", intents.count, limits.maxIntentsPerBatch)
+            try Validation.checkLimit("intents", intents.count, limits.maxIntentsPerBatch)
             // Use a span, because copying an intent would retain every reference in it.
             let intents = intents.span
             for index in intents.indices { try perform(intents[index], at: index, &batch, now: now) }
@@ -21,18 +21,18 @@ extension StoreCore {
     }
 
     mutating func perform(
-        _ intent: Intent, at place: Int, _ batch: inout Batch, now: Moment
+        _ intent: Intent, at intentIndex: Int, _ batch: inout Batch, now: Moment
     ) throws(RegistryError) {
         switch intent {
         case .put(let namespace, let key, let value, let lease, let preconditions):
-            try put(namespace, key, value, lease, preconditions, at: place, &batch, now: now)
+            try put(namespace, key, value, lease, preconditions, at: intentIndex, &batch, now: now)
         case .renew(let namespace, let key):
             guard let entry = namespaces[namespace]?.byKey.find(key) else { throw .notFound(key: key) }
             try renew(entry, &batch, now: now)
         case .reassert(let namespace, let key): batch.reasserted.append(EntryKey(namespace, key))
         case .delete(let namespace, let key, let preconditions):
             let entry = namespaces[namespace]?.byKey.find(key)
-            try check(preconditions, entry, at: place)
+            try check(preconditions, entry, at: intentIndex)
             if let entry {
                 delete(entry, &batch, now: now)
             } else if preconditions.isEmpty {
@@ -51,7 +51,7 @@ extension StoreCore {
     }
 
     private func check(
-        _ preconditions: [Precondition], _ current: Entry?, at place: Int
+        _ preconditions: [Precondition], _ current: Entry?, at intentIndex: Int
     ) throws(RegistryError) {
         for precondition in preconditions {
             let holds: Bool
@@ -61,7 +61,7 @@ extension StoreCore {
             case .value(let bytes): holds = current.map { Self.value(of: $0) == bytes } ?? false
             case .modRevision(let revision): holds = current?.modRevision == revision
             }
-            if !holds { throw .preconditionFailed(index: place, precondition: precondition, current: current) }
+            if !holds { throw .preconditionFailed(index: intentIndex, precondition: precondition, current: current) }
         }
     }
 
@@ -92,7 +92,7 @@ extension StoreCore {
     mutating func adopt(_ slot: UInt32, age: Int64 = 0, over hlc: UInt64 = 0, _ batch: inout Batch, now: Moment) {
         leases.setOwnerNode(slot, 0)
         leases.start(slot, length: leases.length(slot), suspended: false, age: age, now: now)
-        for entry in leases.owner(slot).entries {
+        for entry in leases.attached(slot).entries {
             rewrite(entry, over: hlc, &batch)
             if let version = batch.changes.last?.version { _ = leases.claimOwnership(slot, of: version) }
         }
@@ -101,7 +101,7 @@ extension StoreCore {
     /// Rewrites an entry unchanged with the smallest version that wins. No client requested this write, so it must not
     /// beat a client's write on another node.
     mutating func rewrite(_ entry: Entry, over hlc: UInt64, _ batch: inout Batch) {
-        rewrite(entry, as: clock.least(.write, over: max(hlc, entry.version.hlc)), &batch)
+        rewrite(entry, as: clock.successor(.write, over: max(hlc, entry.version.hlc)), &batch)
     }
 
     /// Writes an entry again with the given version.
@@ -126,14 +126,14 @@ extension StoreCore {
 
     private mutating func put(
         _ namespace: Namespace, _ key: [UInt8], _ value: PutValue?, _ request: LeaseRequest,
-        _ preconditions: [Precondition], at place: Int, _ batch: inout Batch, now: Moment
+        _ preconditions: [Precondition], at intentIndex: Int, _ batch: inout Batch, now: Moment
     ) throws(RegistryError) {
         try Validation.check(namespace: namespace, key: key, limits: limits)
         try Validation.check(lease: request, limits: limits)
         let index = space(namespace)
         var neighbor = index.byKey.nearest(to: key)
         let previous = neighbor?.key == key ? neighbor : nil
-        try check(preconditions, previous, at: place)
+        try check(preconditions, previous, at: intentIndex)
         var draft: Draft
         if let value {
             draft = try self.draft(value, key: key, over: previous, in: index)
@@ -146,13 +146,13 @@ extension StoreCore {
             delete(loser, &batch, now: now)
             if loser === neighbor { neighbor = nil }
         }
-        let lease = try take(request, in: namespace, of: previous, isSameValue: draft.isSame, &batch, now: now)
+        let lease = try acquireLease(request, in: namespace, of: previous, isSameValue: draft.isSame, &batch, now: now)
         let isEqual = draft.isSame && lease.isSame && previous != nil
         let version: Version
         if let previous, isEqual, keepsVersion(previous, isRenewal: value == nil, &batch, now: now) {
             version = previous.version
         } else {
-            var known = known(previous, namespace, key, batch)
+            var known = timestampToExceed(previous, namespace, key, batch)
             // A registration must win its ID even against claimants whose timestamps are ahead of this clock.
             if case .registration(let registration)? = value, let id = registration.claimedID,
                 let other = index.firstWaiting(for: id)
@@ -186,7 +186,7 @@ extension StoreCore {
         batch.changes.append(
             Change(
                 kind: .write, previous: previous, current: current, contentChanged: isChanged, version: version,
-                isRenewal: value == nil && request.isOfOneEntry && previous?.lease == lease.id))
+                isRenewal: value == nil && request.isSingleEntry && previous?.lease == lease.id))
     }
 
     /// Returns whether an equal put leaves the entry's version unchanged. A put without a value only renews the lease.
@@ -200,7 +200,9 @@ extension StoreCore {
     }
 
     /// Returns the hybrid timestamp that a write to this key must exceed.
-    private func known(_ previous: Entry?, _ namespace: Namespace, _ key: [UInt8], _ batch: Batch) -> UInt64? {
+    private func timestampToExceed(_ previous: Entry?, _ namespace: Namespace, _ key: [UInt8], _ batch: Batch)
+        -> UInt64?
+    {
         if let previous { return previous.version.hlc }
         let deletedAt = tombstones.find(namespace, key)?.version.hlc
         return batch.hasRemovals ? max(clock.last, deletedAt ?? 0) : deletedAt
@@ -210,14 +212,14 @@ extension StoreCore {
         for current: Entry, over previous: Entry?, in index: NamespaceIndex
     ) throws(RegistryError) {
         let growth = current.cost - (previous?.cost ?? 0)
-        if growth > 0 { try Validation.bound("memory_bytes", entryBytes + growth, limits.maxMemoryBytes) }
-        if previous == nil { try Validation.bound("entries", entryCount + 1, limits.maxEntries) }
+        if growth > 0 { try Validation.checkLimit("memory_bytes", entryBytes + growth, limits.maxMemoryBytes) }
+        if previous == nil { try Validation.checkLimit("entries", entryCount + 1, limits.maxEntries) }
         try checkQuotas(for: current, over: previous, in: index)
     }
 
     // MARK: Leases of puts
 
-    private mutating func take(
+    private mutating func acquireLease(
         _ request: LeaseRequest, in namespace: Namespace, of previous: Entry?, isSameValue: Bool,
         _ batch: inout Batch, now: Moment
     ) throws(RegistryError) -> (id: LeaseID?, slot: UInt32, isSame: Bool) {
@@ -225,13 +227,13 @@ extension StoreCore {
         case .keep:
             return (previous?.lease, previous?.deadlineSlot ?? LeaseDeadlines.none, true)
         case .permanent:
-            leave(previous, &batch)
+            releaseLease(previous, &batch)
             return (nil, LeaseDeadlines.none, previous?.lease == nil)
         case .shared(let id):
             if let previous, previous.lease == id { return (id, previous.deadlineSlot, true) }
             if batch.isDryRun, leases.slot(of: id) == nil { try allocateTemporaryLease(id, of: namespace, &batch) }
             guard let slot = leases.slot(of: id, in: namespace), leases.isShared(slot) else { throw .unknownLease(id) }
-            leave(previous, &batch)
+            releaseLease(previous, &batch)
             return (id, slot, false)
         case .own(let milliseconds):
             if isSameValue, let same = forwardedOwnLease(milliseconds, of: previous, &batch) { return same }
@@ -275,9 +277,9 @@ extension StoreCore {
     }
 
     /// Schedules the entry's single-entry lease to be released when the batch commits.
-    private mutating func leave(_ previous: Entry?, _ batch: inout Batch) {
+    private mutating func releaseLease(_ previous: Entry?, _ batch: inout Batch) {
         guard let previous, previous.lease != nil, !leases.isShared(previous.deadlineSlot) else { return }
-        batch.ended.append(previous.deadlineSlot)
+        batch.slotsToRelease.append(previous.deadlineSlot)
     }
 }
 

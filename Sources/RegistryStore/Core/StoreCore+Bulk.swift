@@ -18,10 +18,10 @@ extension StoreCore {
         batch.changes.reserveCapacity(start + entries.count)
         // Assume that no ID is contested, which is the common case. Conflicts are fixed up below.
         let new = entries.span
-        for place in new.indices {
-            leases.attach(new[place])
-            count(nil, for: new[place])
-            batch.changes.append(Change(added: new[place]))
+        for position in new.indices {
+            leases.attach(new[position])
+            count(nil, for: new[position])
+            batch.changes.append(Change(added: new[position]))
         }
         let addition = ahead.take()
         serviceCount -= index.serviceCount

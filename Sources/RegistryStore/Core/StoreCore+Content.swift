@@ -25,7 +25,7 @@ extension StoreCore {
     ) throws(RegistryError) -> Draft {
         switch value {
         case .bytes(let bytes):
-            try Validation.bound("value_bytes", bytes.count, limits.maxValueBytes)
+            try Validation.checkLimit("value_bytes", bytes.count, limits.maxValueBytes)
             if let previous, Self.value(of: previous) == bytes { return Self.same(previous) }
             return draft(bytes, key: key, in: index.namespace)
         case .registration(let registration):

@@ -119,7 +119,7 @@ extension StoreCore {
 
     /// Gives each ID that the batch freed to the next entry waiting for it.
     mutating func assignFreedIDs(_ batch: inout Batch) {
-        while let (namespace, id) = batch.freed.popLast() {
+        while let (namespace, id) = batch.freedIDs.popLast() {
             guard let index = namespaces[namespace], let next = index.firstWaiting(for: id) else { continue }
             let order = index.claimOrder(key: next.key, version: next.version, modRevision: next.modRevision)
             if index.mayTake(id, isClaim: next.claims(id), order, key: next.key) {

@@ -26,12 +26,12 @@ extension StoreCore {
         if sums.instances != instanceCount || sums.services != serviceCount { return "the sums of services are wrong" }
         if let problem = leases.checkInvariants() { return problem }
         for id in leases.allIDs(sharedOnly: true) {
-            if let slot = leases.slot(of: id), leases.isMirrored(slot), leases.owner(slot).isEmpty {
+            if let slot = leases.slot(of: id), leases.isMirrored(slot), leases.attached(slot).isEmpty {
                 return "lease \(id.rawValue) is mirrored and has no key"
             }
         }
         let owned = leases.allIDs(sharedOnly: false).reduce(0) { sum, id in
-            sum + (leases.slot(of: id).map { leases.owner($0).entries.count } ?? 0)
+            sum + (leases.slot(of: id).map { leases.attached($0).entries.count } ?? 0)
         }
         return owned == sums.owned ? nil : "leases own \(owned) entries, \(sums.owned) entries have leases"
     }
@@ -108,7 +108,7 @@ extension StoreCore {
             return entry.deadlineSlot == LeaseDeadlines.none ? nil : "a slot without a lease"
         }
         guard leases.slot(of: lease) == entry.deadlineSlot else { return "a lease that is not in its slot" }
-        let owned = leases.owner(entry.deadlineSlot).entries.contains { $0 === entry }
+        let owned = leases.attached(entry.deadlineSlot).entries.contains { $0 === entry }
         return owned ? nil : "a lease that does not know its entry"
     }
 }

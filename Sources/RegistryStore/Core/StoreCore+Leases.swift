@@ -6,14 +6,14 @@ extension StoreCore {
     mutating func renew(
         _ namespace: Namespace, id: String, now: Moment
     ) throws(RegistryError) -> Outcome? {
-        let entry = try client(namespace, id: id)
+        let entry = try renewableEntry(namespace, id: id)
         guard entry.lease != nil else { return nil }
         return try renew(slot: entry.deadlineSlot, now: now)
     }
 
     /// Renews an instance's lease only if this node owns it. Returns false and does nothing if another node does.
     mutating func renewOwnedLease(_ namespace: Namespace, id: String, now: Moment) throws(RegistryError) -> Bool {
-        let entry = try client(namespace, id: id)
+        let entry = try renewableEntry(namespace, id: id)
         guard entry.lease != nil else { return true }
         guard leases.isOwnedLocally(entry.deadlineSlot) else { return false }
         counters.renewals += 1
@@ -23,7 +23,7 @@ extension StoreCore {
 
     /// Returns the entry that a client's heartbeat refers to. Entries from a source are reported as not found, so that
     /// a client that believes it registered one registers again.
-    private func client(_ namespace: Namespace, id: String) throws(RegistryError) -> Entry {
+    private func renewableEntry(_ namespace: Namespace, id: String) throws(RegistryError) -> Entry {
         guard let entry = namespaces[namespace]?.find(id: id), !entry.isFromCatalog else {
             throw .notFound(key: Array(id.utf8.prefix(limits.maxKeyBytes)))
         }
@@ -83,22 +83,22 @@ extension StoreCore {
         if let persistenceFailure { throw persistenceFailure }
         var batch = beginBatch()
         removeEntries(of: slot, &batch) { $0.next(.delete, over: $1.version.hlc, now: now) }
-        batch.ended.append(slot)
+        batch.slotsToRelease.append(slot)
         return commit(batch, now: now)
     }
 
     /// Returns up to `limit` expired leases that this node owns, in deadline order, and whether those are all. Each is
     /// checked again after a second unless it is released.
-    mutating func takeDue(now: Moment, limit: Int) -> (slots: [UInt32], isAll: Bool) {
-        let (slots, isAll) = leases.due(now: now.monotonic, limit: limit, steps)
+    mutating func takeDue(now: Moment, limit: Int) -> (slots: [UInt32], isComplete: Bool) {
+        let (slots, isComplete) = leases.due(now: now.monotonic, limit: limit, steps)
         for slot in slots {
             if leases.isMirrored(slot) {
-                leases.rest(slot)
+                leases.markRemote(slot)
             } else {
                 leases.scheduleRecheck(slot, at: now.monotonic &+ 1000, now: now.monotonic)
             }
         }
-        return (slots.filter { leases.isOwnedLocally($0) }, isAll)
+        return (slots.filter { leases.isOwnedLocally($0) }, isComplete)
     }
 
     /// Discards tombstones and origins whose retention time has passed.
@@ -106,9 +106,9 @@ extension StoreCore {
     /// - Parameter limit: The most tombstones of each kind to discard.
     /// - Returns: Whether no expired tombstones remain.
     mutating func forgetOld(now: Moment, limit: Int) -> Bool {
-        let isAll = tombstones.expire(now: now.monotonic, limit: limit, steps)
+        let isComplete = tombstones.expire(now: now.monotonic, limit: limit, steps)
         forgetIdleOrigins(now: now)
-        return isAll
+        return isComplete
     }
 
     /// Expires a lease and removes its entries, each with an expiry of its current version. Returns nil if the lease
@@ -116,15 +116,15 @@ extension StoreCore {
     mutating func expire(_ slot: UInt32, now: Moment) -> Outcome? {
         var batch = beginBatch()
         removeEntries(of: slot, &batch) { $0.expiry(of: $1.version, now: now) }
-        batch.ended.append(slot)
+        batch.slotsToRelease.append(slot)
         let outcome = commit(batch, now: now)
         return outcome.batch == nil ? nil : outcome
     }
 
     // MARK: Leases owned by other nodes
 
-    func leases(countedBy ownerNode: String, in slots: Range<Int>, now: Int64) -> [LeaseInfo] {
-        leases.slots(countedBy: ownerNode, in: slots).map { leases.info($0, now: now) }
+    func leases(ownedBy ownerNode: String, in slots: Range<Int>, now: Int64) -> [LeaseInfo] {
+        leases.slots(ownedBy: ownerNode, in: slots).map { leases.info($0, now: now) }
     }
 
     /// Expires leases on behalf of their owner. Leases that this node owns are skipped unless their deadline has
@@ -133,13 +133,13 @@ extension StoreCore {
     /// - Parameter maxKeys: Processing stops once this many keys have been removed.
     /// - Returns: The outcomes, and the number of leases examined.
     mutating func expire(
-        _ ids: ArraySlice<LeaseID>, countedBy ownerNode: String, maxKeys: Int, now: Moment
+        _ ids: ArraySlice<LeaseID>, ownedBy ownerNode: String, maxKeys: Int, now: Moment
     ) -> (outcomes: [Outcome], count: Int) {
         var outcomes: [Outcome] = []
         var (keys, count) = (0, 0)
         for id in ids where keys < maxKeys {
             count += 1
-            guard let slot = slot(of: id, countedBy: ownerNode) else { continue }
+            guard let slot = slot(of: id, ownedBy: ownerNode) else { continue }
             if leases.isOwnedLocally(slot), leases.deadlines.deadline(slot) > now.monotonic { continue }
             guard let outcome = expire(slot, now: now) else { continue }
             keys += outcome.receipt.changes.count
@@ -150,7 +150,7 @@ extension StoreCore {
     }
 
     /// Returns the slot of a lease if it is running and the named node owns it.
-    private func slot(of id: LeaseID, countedBy ownerNode: String) -> UInt32? {
+    private func slot(of id: LeaseID, ownedBy ownerNode: String) -> UInt32? {
         guard let slot = leases.slot(of: id), !leases.isSuspended(slot), !leases.isMirrored(slot),
             ByteOrder.same(leases.ownerNodeName(slot), ownerNode)
         else { return nil }
@@ -176,8 +176,8 @@ extension StoreCore {
 
     // MARK: Expiry candidates
 
-    func describe(_ ids: [LeaseID], countedBy ownerNode: String) -> [DueLease] {
-        ids.compactMap { slot(of: $0, countedBy: ownerNode) }.map { describe($0) }
+    func describe(_ ids: [LeaseID], ownedBy ownerNode: String) -> [DueLease] {
+        ids.compactMap { slot(of: $0, ownedBy: ownerNode) }.map { describe($0) }
     }
 
     /// The most keys of one lease that are checked for belonging to the service. If a lease has more, all are assumed
@@ -185,24 +185,24 @@ extension StoreCore {
     private static let maxDescribedKeys = 256
 
     func describe(_ slot: UInt32) -> DueLease {
-        let owner = leases.owner(slot)
+        let attached = leases.attached(slot)
         var due = DueLease(id: leases.id(slot), namespace: leases.namespace(slot), service: nil, serviceCount: 0)
         due.isPreserved = leases.deadlines.isPreserved(slot)
-        guard let entry = owner.first, let service = entry.indexedService, let index = namespaces[entry.namespace]
+        guard let entry = attached.first, let service = entry.indexedService, let index = namespaces[entry.namespace]
         else { return due }
         due.service = service
         due.serviceCount = index.instanceCount(of: service)
         due.instances =
-            owner.count > Self.maxDescribedKeys
-            ? owner.count : owner.entries.count { ByteOrder.same($0.indexedService ?? "", service) }
-        steps.add(min(owner.count, Self.maxDescribedKeys))
+            attached.count > Self.maxDescribedKeys
+            ? attached.count : attached.entries.count { ByteOrder.same($0.indexedService ?? "", service) }
+        steps.add(min(attached.count, Self.maxDescribedKeys))
         return due
     }
 
     /// Marks expired leases as preserved, skipping those that this node owns and that have since been renewed.
-    mutating func preserve(_ ids: [LeaseID], countedBy ownerNode: String, now: Moment) {
+    mutating func preserve(_ ids: [LeaseID], ownedBy ownerNode: String, now: Moment) {
         for id in ids {
-            guard let slot = slot(of: id, countedBy: ownerNode) else { continue }
+            guard let slot = slot(of: id, ownedBy: ownerNode) else { continue }
             if leases.isOwnedLocally(slot), leases.deadlines.deadline(slot) > now.monotonic { continue }
             leases.preserve(slot)
         }
@@ -220,6 +220,6 @@ extension StoreCore {
     }
 
     private func runningLeases(in slots: Range<Int>) -> [UInt32] {
-        leases.slots(countedBy: leases.node, in: slots).filter { !leases.isSuspended($0) }
+        leases.slots(ownedBy: leases.node, in: slots).filter { !leases.isSuspended($0) }
     }
 }

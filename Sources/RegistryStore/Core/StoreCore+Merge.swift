@@ -27,7 +27,7 @@ extension StoreCore {
                 continue
             }
             let index = space(operation.namespace)
-            if new.concern(operation, in: index) { put(&new, &batch) }
+            if new.mustFlush(before: operation, in: index) { put(&new, &batch) }
             let current = index.byKey.find(operation.key)
             let known = current?.version ?? tombstones.find(operation.namespace, operation.key)?.version
             let wins = MergeRule.wins(operation.version, over: known)
@@ -44,7 +44,7 @@ extension StoreCore {
             }
             if overrule(operation, over: current, &batch, now: now) { continue }
             fresh.append(operation)
-            if known == nil, new.hasRoom, gather(operation, in: index, &new, &batch, now: now) { continue }
+            if known == nil, new.hasRoom, bufferNewEntry(operation, in: index, &new, &batch, now: now) { continue }
             if let value = operation.value {
                 write(operation, value, over: current, in: index, &batch, now: now)
             } else if let current {
@@ -120,7 +120,7 @@ extension StoreCore {
     private mutating func end(
         _ entry: Entry, by operation: RemoteOperation, in index: NamespaceIndex, _ batch: inout Batch, now: Moment
     ) {
-        if operation.version.kind == .expiry, operation.version.isOfSameWrite(as: entry.version),
+        if operation.version.kind == .expiry, operation.version.isSameClientWrite(as: entry.version),
             clock.plantedFault != .noReassert
         {
             if isRenewedLocally(entry, now: now) { return rewrite(entry, over: operation.version.hlc, &batch) }
@@ -137,7 +137,9 @@ extension StoreCore {
     /// and the client writes its keys again.
     func endGrantedLeaseIfEmpty(of removed: Entry, _ batch: inout Batch) {
         let slot = removed.deadlineSlot
-        if removed.lease != nil, leases.isShared(slot), leases.owner(slot).isEmpty { batch.ended.append(slot) }
+        if removed.lease != nil, leases.isShared(slot), leases.attached(slot).isEmpty {
+            batch.slotsToRelease.append(slot)
+        }
     }
 
     private mutating func write(
@@ -145,12 +147,12 @@ extension StoreCore {
         _ batch: inout Batch, now: Moment
     ) {
         if let previous, isRestamp(operation, of: previous) {
-            _ = hold(operation, of: previous, &batch, now: now)
+            _ = acquireRemoteLease(operation, of: previous, &batch, now: now)
             return restamp(previous, as: operation.version, &batch)
         }
         var draft = draft(of: value, key: operation.key, in: index)
         draft.shareStrings(in: index)
-        let lease = hold(operation, of: previous, &batch, now: now)
+        let lease = acquireRemoteLease(operation, of: previous, &batch, now: now)
         let current = Entry(
             in: index.space, key: previous?.key ?? operation.key, content: draft.content,
             storedValue: draft.storedValue, lease: lease.id, deadlineSlot: lease.slot, version: operation.version,
@@ -198,7 +200,7 @@ extension StoreCore {
 
         /// Returns whether the buffer must be flushed before `operation`, because it has a buffered key or is in
         /// another namespace.
-        func concern(_ operation: RemoteOperation, in index: NamespaceIndex) -> Bool {
+        func mustFlush(before operation: RemoteOperation, in index: NamespaceIndex) -> Bool {
             !entries.isEmpty && (self.index !== index || keys.contains(operation.key))
         }
     }
@@ -215,7 +217,7 @@ extension StoreCore {
     private static let maxBufferedValueBytes = 65_536
 
     /// Creates the entry for a new key and buffers it. Returns false if it must be inserted individually.
-    private mutating func gather(
+    private mutating func bufferNewEntry(
         _ operation: RemoteOperation, in index: NamespaceIndex, _ new: inout NewEntries, _ batch: inout Batch,
         now: Moment
     ) -> Bool {
@@ -229,7 +231,7 @@ extension StoreCore {
         } else {
             draft.shareStrings(in: index)
         }
-        let lease = hold(operation, of: nil, &batch, now: now)
+        let lease = acquireRemoteLease(operation, of: nil, &batch, now: now)
         let entry = Entry(
             in: index.space, key: operation.key, content: draft.content, storedValue: draft.storedValue,
             lease: lease.id, deadlineSlot: lease.slot, version: operation.version, createRevision: batch.revision,
@@ -248,12 +250,12 @@ extension StoreCore {
     }
 
     /// Creates or updates the lease that a remote operation names, and returns its ID and slot.
-    private mutating func hold(
+    private mutating func acquireRemoteLease(
         _ operation: RemoteOperation, of previous: Entry?, _ batch: inout Batch, now: Moment
     ) -> (id: LeaseID?, slot: UInt32) {
         let (lease, version) = (operation.lease, operation.version)
         if let previous, let old = previous.lease, old != lease?.id, !leases.isShared(previous.deadlineSlot) {
-            batch.ended.append(previous.deadlineSlot)
+            batch.slotsToRelease.append(previous.deadlineSlot)
         }
         guard let lease else { return (nil, LeaseDeadlines.none) }
         let ownerNode = leases.ownerNodeNumber(lease.ownerNode)
@@ -263,10 +265,10 @@ extension StoreCore {
             // tenants may have been granted the same ID on different nodes; their keys never share the lease.
             let isFree =
                 lease.isShared
-                ? leases.namespace(slot).isOfSameTenant(as: operation.namespace)
-                : previous?.lease == lease.id || leases.owner(slot).isEmpty
+                ? leases.namespace(slot).hasSameTenant(as: operation.namespace)
+                : previous?.lease == lease.id || leases.attached(slot).isEmpty
             guard isFree else { return (nil, LeaseDeadlines.none) }
-            batch.ended.removeAll { $0 == slot }
+            batch.slotsToRelease.removeAll { $0 == slot }
             guard leases.claimOwnership(slot, of: version) else { return (lease.id, slot) }
             leases.setOwnerNode(slot, ownerNode)
             leases.start(slot, length: lease.milliseconds, suspended: lease.isSuspended, now: now)

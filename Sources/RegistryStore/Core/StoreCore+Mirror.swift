@@ -10,18 +10,18 @@ extension StoreCore {
         let wanted = max(0, wanted)
         // Two batches never share a revision, even if one repairs something that an earlier one missed.
         var batch = beginBatch(revision: restarts ? wanted : max(wanted, nextRevision))
-        var mirror = MirrorBatch(ended: endedLeases(by: spaces, now: now))
+        var mirror = MirrorBatch(expired: endedLeases(by: spaces, now: now))
         for space in spaces {
             let index = self.space(space.namespace)
             for change in space.changes {
                 switch change {
                 case .put(let value): put(value, in: index, &mirror, &batch, now: now)
                 case .delete(let key):
-                    if let entry = index.byKey.find(key) { take(entry, &mirror, &batch, now: now) }
+                    if let entry = index.byKey.find(key) { removeMirrored(entry, &mirror, &batch, now: now) }
                 }
             }
         }
-        for slot in mirror.touched where leases.owner(slot).isEmpty { batch.ended.append(slot) }
+        for slot in mirror.touched where leases.attached(slot).isEmpty { batch.slotsToRelease.append(slot) }
         for space in spaces { dropEmpty(space.namespace) }
         var outcome = commit(batch, now: now)
         if restarts || outcome.batch == nil {
@@ -42,7 +42,7 @@ extension StoreCore {
         /// The slots of leases that lost a key.
         var touched: Set<UInt32> = []
         /// The slots of leases that expired in this batch, with the milliseconds since their deadline.
-        let ended: [UInt32: Int64]
+        let expired: [UInt32: Int64]
     }
 
     private mutating func put(
@@ -54,7 +54,7 @@ extension StoreCore {
         else { return refuse(previous, &mirror, &batch, now: now) }
         var draft = mirroredDraft(value, over: previous, in: index.namespace)
         if !draft.isSame { draft.shareStrings(in: index) }
-        guard let lease = hold(value.lease, in: index, &mirror, of: previous) else {
+        guard let lease = acquireMirroredLease(value.lease, in: index, &mirror, of: previous) else {
             return refuse(previous, &mirror, &batch, now: now)
         }
         let isEqual = draft.isSame && previous?.lease == lease.id && previous != nil
@@ -107,7 +107,7 @@ extension StoreCore {
 
     /// Returns the slot of an external lease, allocating it if the lease is new. Returns nil if the lease table is
     /// full.
-    private mutating func hold(
+    private mutating func acquireMirroredLease(
         _ lease: LeaseID?, in index: NamespaceIndex, _ mirror: inout MirrorBatch, of previous: Entry?
     ) -> (id: LeaseID?, slot: UInt32)? {
         if let previous, previous.lease != nil, previous.lease != lease { mirror.touched.insert(previous.deadlineSlot) }
@@ -129,7 +129,7 @@ extension StoreCore {
         _ previous: Entry?, _ mirror: inout MirrorBatch, _ batch: inout Batch, now: Moment
     ) {
         mirror.refused += 1
-        if let previous { take(previous, &mirror, &batch, now: now) }
+        if let previous { removeMirrored(previous, &mirror, &batch, now: now) }
     }
 
     /// How close to its lease's known deadline, in milliseconds, a key's deletion must be to count as an expiry.
@@ -143,7 +143,7 @@ extension StoreCore {
     /// expiry, and the expiry of a lease that was renewed elsewhere without this node's knowledge looks like a delete.
     private func endedLeases(by spaces: [MirroredSpace], now: Moment) -> [UInt32: Int64] {
         var overdue: [UInt32: Int64] = [:]
-        var gone: [UInt32: Int] = [:]
+        var removedCounts: [UInt32: Int] = [:]
         for space in spaces {
             guard let index = namespaces[space.namespace] else { continue }
             for change in space.changes {
@@ -152,16 +152,17 @@ extension StoreCore {
                     Self.expiryWindow.contains(late)
                 else { continue }
                 overdue[entry.deadlineSlot] = late
-                gone[entry.deadlineSlot, default: 0] += 1
+                removedCounts[entry.deadlineSlot, default: 0] += 1
             }
         }
-        return overdue.filter { slot, _ in gone[slot] == leases.owner(slot).entries.count }
+        return overdue.filter { slot, _ in removedCounts[slot] == leases.attached(slot).entries.count }
     }
 
     /// Removes an entry that the external store no longer has.
-    private mutating func take(_ entry: Entry, _ mirror: inout MirrorBatch, _ batch: inout Batch, now: Moment) {
+    private mutating func removeMirrored(_ entry: Entry, _ mirror: inout MirrorBatch, _ batch: inout Batch, now: Moment)
+    {
         let version: Version
-        if entry.lease != nil, let overdue = mirror.ended[entry.deadlineSlot] {
+        if entry.lease != nil, let overdue = mirror.expired[entry.deadlineSlot] {
             version = clock.expiry(of: entry.version, now: now)
             leases.endMirrored(entry.deadlineSlot, overdue: overdue, now: now)
         } else {
@@ -199,9 +200,9 @@ extension StoreCore {
         var plan: [PlannedWrite] = []
         var refusal: RegistryError?
         do throws(RegistryError) {
-            try Validation.bound("intents", intents.count, limits.maxIntentsPerBatch)
-            for (place, intent) in intents.enumerated() {
-                plan += try dryRun(intent, at: place, &batch, now: now)
+            try Validation.checkLimit("intents", intents.count, limits.maxIntentsPerBatch)
+            for (intentIndex, intent) in intents.enumerated() {
+                plan += try dryRun(intent, at: intentIndex, &batch, now: now)
             }
         } catch {
             refusal = error
@@ -217,7 +218,7 @@ extension StoreCore {
     }
 
     private mutating func dryRun(
-        _ intent: Intent, at place: Int, _ batch: inout Batch, now: Moment
+        _ intent: Intent, at intentIndex: Int, _ batch: inout Batch, now: Moment
     ) throws(RegistryError) -> [PlannedWrite] {
         switch intent {
         case .renew(let namespace, let key):
@@ -226,15 +227,15 @@ extension StoreCore {
         case .reassert: return []
         case .deleteRange(let namespace, let lower, let upper, _):
             let entries = range(namespace, lower: lower, upper: upper, limit: .max).entries
-            try perform(intent, at: place, &batch, now: now)
+            try perform(intent, at: intentIndex, &batch, now: now)
             return [.deleteRange(namespace, lower: lower, upper: upper, entries)]
         case .delete(let namespace, let key, let preconditions):
             let entry = namespaces[namespace]?.byKey.find(key)
-            try perform(intent, at: place, &batch, now: now)
+            try perform(intent, at: intentIndex, &batch, now: now)
             return entry.map { [.delete($0, isGuarded: !preconditions.isEmpty)] } ?? []
         case .put(_, let key, let value, let lease, let preconditions):
             let before = batch.changes.count
-            try perform(intent, at: place, &batch, now: now)
+            try perform(intent, at: intentIndex, &batch, now: now)
             return Self.requestedChanges(Array(batch.changes[before...])).compactMap { change in
                 guard let current = change.current else {
                     // This deletes the ID's previous holder. Guard it, because another writer may have replaced that

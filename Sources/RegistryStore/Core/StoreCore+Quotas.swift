@@ -8,7 +8,7 @@ extension StoreCore {
         // Sources are configured by the operator, so their entries are exempt.
         guard !current.isFromCatalog else { return }
         if limits.namespaceCapacity >= 0, let count = capacityUsed(by: current, over: previous, in: index) {
-            try Validation.bound("namespace_capacity", count + 1, limits.namespaceCapacity)
+            try Validation.checkLimit("namespace_capacity", count + 1, limits.namespaceCapacity)
         }
         // Deleting a v2 directory writes a marker, and deletes must always work. Directories have their own limit.
         guard limits.hasTenants, index.namespace.kind != .directories, index.namespace.kind != .settings else { return }
@@ -47,7 +47,7 @@ extension StoreCore {
     ///   - held: what the writing tenant holds after the write; only computed when the store is nearly full.
     private func checkShare(_ name: String, total: Int, limit: Int, held: () -> Int) throws(RegistryError) {
         let share = min(max(limit - total, 0), .max / Self.shareFactor) * Self.shareFactor
-        if total > share { try Validation.bound(name, held(), share) }
+        if total > share { try Validation.checkLimit(name, held(), share) }
     }
 
     private func sum(of tenant: Namespace, _ value: (NamespaceIndex) -> Int) -> Int {

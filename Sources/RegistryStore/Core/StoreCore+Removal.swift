@@ -19,7 +19,7 @@ extension StoreCore {
             return
         }
         // Retain the old trees, so that their nodes are freed after the lock is released.
-        if entries.count > ChangeBatch.longCount { batch.gone.append(index.orders) }
+        if entries.count > ChangeBatch.longCount { batch.garbage.append(index.orders) }
         drop(entries, from: index)
         let start = batch.changes.count
         batch.changes.reserveCapacity(start + entries.count)
@@ -34,7 +34,7 @@ extension StoreCore {
     mutating func removeEntries(
         of slot: UInt32, _ batch: inout Batch, version: (inout HybridClock, Entry) -> Version
     ) {
-        var rest = leases.owner(slot).entries[...]
+        var rest = leases.attached(slot).entries[...]
         while let namespace = rest.first?.namespace {
             let part = rest.prefix { $0.namespace == namespace }
             remove(all: Array(part), in: space(namespace), &batch, version: version)
@@ -44,7 +44,7 @@ extension StoreCore {
     }
 
     private func note(removalOf entry: Entry, _ version: Version, _ batch: inout Batch) {
-        if entry.lease != nil, !leases.isShared(entry.deadlineSlot) { batch.ended.append(entry.deadlineSlot) }
+        if entry.lease != nil, !leases.isShared(entry.deadlineSlot) { batch.slotsToRelease.append(entry.deadlineSlot) }
         batch.changes.append(
             Change(kind: version.kind, previous: entry, current: nil, contentChanged: true, version: version))
         batch.hasRemovals = true
@@ -54,13 +54,13 @@ extension StoreCore {
     /// another entry is waiting for.
     func recordFollowUps(by previous: Entry, for current: Entry?, in index: NamespaceIndex, _ batch: inout Batch) {
         let slot = previous.deadlineSlot
-        if let lease = previous.lease, lease != current?.lease, leases.isShared(slot), leases.owner(slot).isEmpty,
-            batch.left.last != slot
+        if let lease = previous.lease, lease != current?.lease, leases.isShared(slot), leases.attached(slot).isEmpty,
+            batch.emptiedSlots.last != slot
         {
-            batch.left.append(slot)
+            batch.emptiedSlots.append(slot)
         }
         if index.hasWaiting, let id = previous.indexedID, index.firstWaiting(for: id) != nil {
-            batch.freed.append((index.namespace, id))
+            batch.freedIDs.append((index.namespace, id))
         }
     }
 
@@ -68,16 +68,16 @@ extension StoreCore {
     ///
     /// - Parameter run: See `Batch.run`.
     mutating func updateTombstones(_ changes: ArraySlice<Change>, run: Range<Int> = 0..<0, now: Moment) {
-        var place = changes.startIndex
-        while place < changes.endIndex {
-            let end = changes[place...].indices.first { changes[$0].current != nil } ?? changes.endIndex
-            if end > place {
-                tombstones.insert(changes[place..<end], isInOrder: run == place..<end, at: now.monotonic)
+        var position = changes.startIndex
+        while position < changes.endIndex {
+            let end = changes[position...].indices.first { changes[$0].current != nil } ?? changes.endIndex
+            if end > position {
+                tombstones.insert(changes[position..<end], isInOrder: run == position..<end, at: now.monotonic)
             }
             if end < changes.endIndex, changes[end].previous == nil {
                 tombstones.supersede(changes[end].namespace, changes[end].key)
             }
-            place = end + 1
+            position = end + 1
         }
     }
 }

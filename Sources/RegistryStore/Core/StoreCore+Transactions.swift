@@ -37,8 +37,8 @@ extension StoreCore {
         var batch = beginBatch()
         let results: [StepReading]
         do throws(RegistryError) {
-            var place = 0
-            results = try run(plan, &place, &sums, &batch, now: now)
+            var intentIndex = 0
+            results = try run(plan, &intentIndex, &sums, &batch, now: now)
             if batch.changes.contains(where: \.contentChanged) { try checkFence() }
             try checkPersistence(batch)
         } catch {
@@ -75,7 +75,7 @@ extension StoreCore {
         /// Whether planning stopped because the history index had not caught up.
         var isHistoryIndexBehind = false
 
-        mutating func take(_ entries: Int) { shortReads = max(0, shortReads - entries) }
+        mutating func countShortRead(_ entries: Int) { shortReads = max(0, shortReads - entries) }
     }
 
     /// Evaluates conditions and selects branches. Returns nil if conditions must first be evaluated outside the lock,
@@ -87,7 +87,7 @@ extension StoreCore {
             switch step {
             case .intent(let intent):
                 sums.writes += 1
-                try Validation.bound("transaction_writes", sums.writes, limits.maxWritesPerTransaction)
+                try Validation.checkLimit("transaction_writes", sums.writes, limits.maxWritesPerTransaction)
                 planned.append(.intent(intent))
             case .range(let namespace, let lower, let upper, let limit, nil):
                 try count(namespace, lower, upper, limit: limit, &sums)
@@ -100,12 +100,12 @@ extension StoreCore {
                     sums.isHistoryIndexBehind = true
                     return nil
                 }
-                if case .read(let result) = reading { sums.take(result.entries.count) }
+                if case .read(let result) = reading { sums.countShortRead(result.entries.count) }
                 try count(namespace, lower, upper, limit: limit, &sums)
                 if case .open(let read) = reading { sums.reads += read.pastCount / Self.changesPerRead }
                 planned.append(.past(reading))
             case .branch(let conditions, let then, let otherwise):
-                guard let holds = try hold(conditions, &sums),
+                guard let holds = try conditionsHold(conditions, &sums),
                     let inner = try plan(holds ? then : otherwise, &sums)
                 else { return nil }
                 planned.append(.branch(holds, inner))
@@ -117,10 +117,12 @@ extension StoreCore {
     private func countStep(_ sums: inout TransactionSums) throws(RegistryError) {
         sums.steps += 1
         steps.add()
-        try Validation.bound("transaction_steps", sums.steps, limits.maxStepsPerTransaction)
+        try Validation.checkLimit("transaction_steps", sums.steps, limits.maxStepsPerTransaction)
     }
 
-    private func hold(_ conditions: [StepCondition], _ sums: inout TransactionSums) throws(RegistryError) -> Bool? {
+    private func conditionsHold(_ conditions: [StepCondition], _ sums: inout TransactionSums) throws(RegistryError)
+        -> Bool?
+    {
         for condition in conditions {
             try countStep(&sums)
             let (namespace, lower, upper) = (condition.namespace, condition.lower, condition.upper)
@@ -158,7 +160,7 @@ extension StoreCore {
     ) throws(RegistryError) -> Int {
         let count = min(namespaces[namespace]?.byKey.count(from: lower, to: upper) ?? 0, max(limit, 0))
         sums.reads += count
-        try Validation.bound("transaction_reads", sums.reads, limits.maxReadsPerTransaction)
+        try Validation.checkLimit("transaction_reads", sums.reads, limits.maxReadsPerTransaction)
         return count
     }
 
@@ -173,25 +175,25 @@ extension StoreCore {
     }
 
     private mutating func run(
-        _ plan: [Planned], _ place: inout Int, _ sums: inout TransactionSums, _ batch: inout Batch, now: Moment
+        _ plan: [Planned], _ intentIndex: inout Int, _ sums: inout TransactionSums, _ batch: inout Batch, now: Moment
     ) throws(RegistryError) -> [StepReading] {
         var results: [StepReading] = []
         for step in plan {
             switch step {
             case .intent(let intent):
                 let before = batch.changes.count
-                try perform(intent, at: place, &batch, now: now)
-                place += 1
+                try perform(intent, at: intentIndex, &batch, now: now)
+                intentIndex += 1
                 results.append(.changes(Self.requestedChanges(Array(batch.changes[before...]))))
             case .range(let namespace, let lower, let upper, let limit):
                 let reading = read(
                     namespace, lower: lower, upper: upper, limit: limit,
                     maxImmediateCount: min(Self.shortRead, sums.shortReads))
-                if case .read(let result) = reading { sums.take(result.entries.count) }
+                if case .read(let result) = reading { sums.countShortRead(result.entries.count) }
                 results.append(.range(reading))
             case .past(let reading): results.append(.range(reading))
             case .branch(let holds, let steps):
-                results.append(.branch(holds, try run(steps, &place, &sums, &batch, now: now)))
+                results.append(.branch(holds, try run(steps, &intentIndex, &sums, &batch, now: now)))
             }
         }
         return results

@@ -114,12 +114,12 @@ struct StoreCore: ~Copyable {
         /// The leases that the batch allocated, modified, and will release on commit.
         var allocated: [UInt32] = []
         var changed: [LeaseRecord] = []
-        var ended: [UInt32] = []
+        var slotsToRelease: [UInt32] = []
         var renewals = 0
         /// The granted leases that lost their last entry.
-        var left: [UInt32] = []
+        var emptiedSlots: [UInt32] = []
         /// Freed instance IDs that other entries are waiting for.
-        var freed: [(namespace: Namespace, id: String)] = []
+        var freedIDs: [(namespace: Namespace, id: String)] = []
         /// The slots of other nodes' leases whose heartbeats will be forwarded on commit.
         var forwarded: [UInt32] = []
         /// Keys of `Intent.reassert`, which takes effect on commit.
@@ -137,7 +137,7 @@ struct StoreCore: ~Copyable {
         /// The index range of removals in `changes` that are in one namespace and sorted by key.
         var run = 0..<0
         /// Objects to free with the outcome, after the lock is released.
-        var gone: [any Sendable] = []
+        var garbage: [any Sendable] = []
         /// Whether this is a dry run, which is always rolled back.
         var isDryRun = false
     }
@@ -153,7 +153,7 @@ struct StoreCore: ~Copyable {
         /// The number of remote operations that this node rejected.
         var refused = 0
         /// Objects that the batch discarded. They are freed with the outcome, after the lock is released.
-        var gone: [any Sendable] = []
+        var garbage: [any Sendable] = []
         /// Entries that got a new version and nothing else.
         var restamps: [Change] = []
         /// Whether there are new tombstones that no change accounts for.
@@ -174,8 +174,8 @@ struct StoreCore: ~Copyable {
     mutating func commit(_ batch: consuming Batch, now: Moment) -> Outcome {
         for key in batch.reasserted { reassert(key, &batch, now: now) }
         assignFreedIDs(&batch)
-        for slot in batch.ended { leases.release(slot) }
-        releaseEmptyRemoteLeases(batch.left)
+        for slot in batch.slotsToRelease { leases.release(slot) }
+        releaseEmptyRemoteLeases(batch.emptiedSlots)
         counters.renewals += batch.renewals
         for slot in batch.forwarded { _ = forward(slot, now: now) }
         if !batch.hasTombstones { updateTombstones(batch.changes[...], run: batch.run, now: now) }
@@ -193,10 +193,10 @@ struct StoreCore: ~Copyable {
         let isOneRun = batch.changes.count == 1 || batch.run == batch.changes.indices
         let result = ChangeBatch(
             revision: revision, changes: batch.changes, namespace: isOneRun ? batch.changes.first?.namespace : nil)
-        if let gone = append(result) { batch.gone.append(gone) }
+        if let garbage = append(result) { batch.garbage.append(garbage) }
         return Outcome(
             receipt: Receipt(revision: revision, changes: Self.requestedChanges(batch.changes)), batch: result,
-            skipped: notices, gone: batch.gone, restamps: restamps, hasUnseenDeletes: hasUnseenDeletes)
+            skipped: notices, garbage: batch.garbage, restamps: restamps, hasUnseenDeletes: hasUnseenDeletes)
     }
 
     /// Records the batch's skipped values, and clears those that it replaced.
@@ -216,18 +216,19 @@ struct StoreCore: ~Copyable {
     /// Appends a batch to the change feed. Returns evicted events for the caller to free later.
     private mutating func append(_ batch: ChangeBatch) -> (any Sendable)? {
         let before = feed.dropped
-        let gone = feed.append(batch)
+        let garbage = feed.append(batch)
         // Evicting one change per new change is amortized. Count only the excess, which a large change can cause.
         steps.add(max(0, feed.dropped - before - batch.changes.count))
         // Remove more than were added, so that the index drains when historical reads stop.
         past.forget(feed, max: min(2 * batch.changes.count, limits.stepsPerHold), steps)
-        return gone
+        return garbage
     }
 
     /// Releases other nodes' granted leases that no longer have a key here. Leases are replicated only through their
     /// keys, so this node would never learn that they ended.
     private mutating func releaseEmptyRemoteLeases(_ slots: [UInt32]) {
-        for slot in slots where leases.owner(slot).isEmpty && !leases.isOwnedLocally(slot) && !leases.isMirrored(slot) {
+        for slot in slots
+        where leases.attached(slot).isEmpty && !leases.isOwnedLocally(slot) && !leases.isMirrored(slot) {
             leases.release(slot)
         }
     }

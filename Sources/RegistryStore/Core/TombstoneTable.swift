@@ -184,12 +184,12 @@ struct TombstoneTable: ~Copyable {
     ///
     /// - Parameter isInOrder: Whether the removals are in one namespace and sorted by key.
     mutating func insert(_ removals: ArraySlice<Change>, isInOrder: Bool, at now: Int64) {
-        let made = removals.compactMap { change in
+        let created = removals.compactMap { change in
             change.previous.map {
                 make($0.namespace, $0.key, change.version, at: now, wasLeased: $0.lease != nil)
             }
         }
-        for older in tree.insert(all: isInOrder ? made : TombstoneOrder.sorted(made)) { release(older) }
+        for older in tree.insert(all: isInOrder ? created : TombstoneOrder.sorted(created)) { release(older) }
         enforceMemoryLimit()
     }
 
@@ -204,7 +204,7 @@ struct TombstoneTable: ~Copyable {
             isUnseen: isUnseen, slot: slot)
         if isUnseen { track(unseen: tombstone) }
         slots[Int(slot)] = tombstone
-        pendingUpdates?.made.append(tombstone)
+        pendingUpdates?.inserted.append(tombstone)
         dots?.insert(tombstone)
         bytes += tombstone.cost
         if wasLeased { links.append(slot, to: &leased) } else { links.append(slot, to: &permanent) }

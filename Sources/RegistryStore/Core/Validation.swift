@@ -4,7 +4,7 @@ enum Validation {
         namespace: Namespace, key: [UInt8], limits: RegistryLimits
     ) throws(RegistryError) {
         guard !key.isEmpty else { throw .invalid(field: "key", value: "", expected: "at least one byte") }
-        try bound("key_bytes", key.count, limits.maxKeyBytes)
+        try checkLimit("key_bytes", key.count, limits.maxKeyBytes)
         try namespace.checkName(maxBytes: limits.maxNamespaceBytes)
     }
 
@@ -20,8 +20,8 @@ enum Validation {
             )
         }
         try checkNoZero("service", instance.service)
-        try bound("tags", instance.tags.count, limits.maxTags)
-        try bound("registration_bytes", registration.textBytes, limits.maxRegistrationBytes)
+        try checkLimit("tags", instance.tags.count, limits.maxTags)
+        try checkLimit("registration_bytes", registration.textBytes, limits.maxRegistrationBytes)
     }
 
     static func check(lease request: LeaseRequest, limits: RegistryLimits) throws(RegistryError) {
@@ -36,7 +36,7 @@ enum Validation {
         guard leaseMilliseconds >= 0 else {
             throw .invalid(field: "lease", value: "\(leaseMilliseconds)", expected: "0 milliseconds or more")
         }
-        try bound("lease_milliseconds", Int(leaseMilliseconds), Int(limits.maxLeaseMilliseconds))
+        try checkLimit("lease_milliseconds", Int(leaseMilliseconds), Int(limits.maxLeaseMilliseconds))
     }
 
     /// Index keys use a zero byte as a separator, so names must not contain one.
@@ -46,8 +46,8 @@ enum Validation {
         }
     }
 
-    static func bound(_ limit: String, _ value: Int, _ bound: Int) throws(RegistryError) {
-        if value > bound { throw .limitExceeded(limit: limit, value: value, bound: bound) }
+    static func checkLimit(_ limit: String, _ value: Int, _ maximum: Int) throws(RegistryError) {
+        if value > maximum { throw .limitExceeded(limit: limit, value: value, bound: maximum) }
     }
 }
 

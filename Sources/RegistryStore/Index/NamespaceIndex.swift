@@ -124,12 +124,12 @@ final class NamespaceIndex {
         byKey.remove(all: entries)
         // Key order groups entries by service, and usually matches service order as well.
         var services: [String] = []
-        var shownCount = 0
+        var visibleCount = 0
         var isInOrder = true
         for entry in entries {
             entryBytes -= entry.cost
             guard let service = entry.indexedService else { continue }
-            shownCount += 1
+            visibleCount += 1
             if let last = services.last {
                 let order = ByteOrder.compare(last, service)
                 if order == 0 { continue }
@@ -137,7 +137,7 @@ final class NamespaceIndex {
             }
             services.append(service)
         }
-        let shown = shownCount == entries.count ? entries : entries.filter(\.isVisibleInstance)
+        let shown = visibleCount == entries.count ? entries : entries.filter(\.isVisibleInstance)
         byID.remove(scattered: shown)
         byService.remove(all: isInOrder ? shown : ServiceOrder.sorted(shown))
         if !isInOrder { services = services.sorted { ByteOrder.compare($0, $1) < 0 } }

@@ -50,7 +50,7 @@ struct OrderedTree<Order: TreeOrder>: Sendable {
     /// Like `insert(_:)`, for a caller that already has the element's joined sort bytes.
     @discardableResult
     mutating func insert(_ element: Element, probe: [UInt8]) -> Element? {
-        own()
+        makeUnique()
         let (replaced, split) = root.insert(element, probe)
         if let split {
             let children = [root, split]
@@ -62,13 +62,13 @@ struct OrderedTree<Order: TreeOrder>: Sendable {
     /// Removes and returns the element equal to the probe.
     @discardableResult
     mutating func remove(_ probe: [UInt8]) -> Element? {
-        own()
+        makeUnique()
         let removed = root.remove(probe)
         while root.content.children.count == 1 { root = root.content.children[0] }
         return removed
     }
 
-    private mutating func own() {
+    private mutating func makeUnique() {
         if !isKnownUniquelyReferenced(&root) { root = root.copy() }
     }
 

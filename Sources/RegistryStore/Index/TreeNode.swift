@@ -81,7 +81,7 @@ struct NodeContent<Order: TreeOrder>: ~Copyable {
     var isLeaf: Bool { children.isEmpty }
 
     /// Makes a child uniquely referenced, so that it can be mutated.
-    private mutating func own(_ position: Int) {
+    private mutating func makeUnique(_ position: Int) {
         if !isKnownUniquelyReferenced(&children[position]) { children[position] = children[position].copy() }
     }
 
@@ -210,7 +210,7 @@ struct NodeContent<Order: TreeOrder>: ~Copyable {
             return (nil, splitWhenFull(insertedAt: found.index))
         }
         let position = found.child ?? 0
-        own(position)
+        makeUnique(position)
         let (replaced, split) = children[position].insert(element, probe)
         if found.isFound { elements[position] = element }
         if replaced != nil { return (replaced, nil) }
@@ -255,11 +255,11 @@ struct NodeContent<Order: TreeOrder>: ~Copyable {
 
     // MARK: Removal
 
-    /// Returns a leaf with the elements for which `stays` is true, reusing their digests.
-    func filter(_ stays: (Order.Element) -> Bool) -> NodeContent {
+    /// Returns a leaf with the elements for which `isIncluded` is true, reusing their digests.
+    func filter(_ isIncluded: (Order.Element) -> Bool) -> NodeContent {
         var rest = NodeContent()
         rest.prefix = prefix
-        for (position, element) in elements.enumerated() where stays(element) {
+        for (position, element) in elements.enumerated() where isIncluded(element) {
             rest.elements.append(element)
             rest.digests.append(digests[position])
         }
@@ -276,7 +276,7 @@ struct NodeContent<Order: TreeOrder>: ~Copyable {
             return elements.remove(at: found.index)
         }
         guard let position = found.child else { return nil }
-        own(position)
+        makeUnique(position)
         guard let removed = children[position].remove(probe) else { return nil }
         total -= 1
         // The child held at least `minCount` elements, so it is not empty now.
@@ -289,7 +289,7 @@ struct NodeContent<Order: TreeOrder>: ~Copyable {
     /// the root, has at least two children.
     private mutating func refill(_ position: Int) {
         let at = position > 0 ? position - 1 : 0
-        own(at)
+        makeUnique(at)
         if let rest = children[at].content.join(children[at + 1].content) {
             children[at + 1] = rest
             refreshSmallest(at + 1)

@@ -52,8 +52,9 @@ extension TreeOrder {
         let shared = sharedCount(elements)
         let rows = elements.map { (digest: digest(of: $0, at: shared), element: $0) }
             .sorted { $0.digest != $1.digest ? $0.digest < $1.digest : isBefore($0.element, $1.element) }
-        let hasEqual = rows.indices.dropFirst().contains { place in
-            rows[place - 1].digest == rows[place].digest && !isBefore(rows[place - 1].element, rows[place].element)
+        let hasEqual = rows.indices.dropFirst().contains { position in
+            rows[position - 1].digest == rows[position].digest
+                && !isBefore(rows[position - 1].element, rows[position].element)
         }
         return (rows.map(\.element), hasEqual)
     }

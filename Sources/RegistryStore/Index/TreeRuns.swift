@@ -29,8 +29,8 @@ extension OrderedTree {
             for element in elements { remove(Order.sortBytes(of: element).joined) }
             return
         }
-        let gone = Set(elements.map { ObjectIdentifier($0) })
-        self = OrderedTree(over: root.row(of: { !gone.contains(ObjectIdentifier($0)) }))
+        let removed = Set(elements.map { ObjectIdentifier($0) })
+        self = OrderedTree(over: root.row(of: { !removed.contains(ObjectIdentifier($0)) }))
     }
 
     /// Inserts sorted, distinct elements and returns the elements that they replaced.
@@ -105,14 +105,14 @@ extension TreeNode {
         return Self.row(over: children)
     }
 
-    /// Returns the nodes that replace this one when only the elements matching `stays` are retained.
-    fileprivate func row(of stays: (Order.Element) -> Bool) -> [TreeNode] {
+    /// Returns the nodes that replace this one when only the elements matching `isIncluded` are retained.
+    fileprivate func row(of isIncluded: (Order.Element) -> Bool) -> [TreeNode] {
         guard !content.isLeaf else {
-            let rest = content.filter(stays)
+            let rest = content.filter(isIncluded)
             return rest.elements.isEmpty ? [] : [TreeNode(rest)]
         }
         var children: [TreeNode] = []
-        for child in content.children { for node in child.row(of: stays) { node.join(&children) } }
+        for child in content.children { for node in child.row(of: isIncluded) { node.join(&children) } }
         return Self.row(over: children)
     }
 

@@ -171,7 +171,9 @@ package struct DurableEntry: Hashable, Sendable {
     }
 
     /// Returns whether both entries are in the same namespace.
-    func isBeside(_ other: DurableEntry) -> Bool { entry.space === other.entry.space || namespace == other.namespace }
+    func hasSameNamespace(_ other: DurableEntry) -> Bool {
+        entry.space === other.entry.space || namespace == other.namespace
+    }
 
     package func precedes(_ other: DurableEntry) -> Bool {
         isOrderedBefore(namespace, key, precedes: other.namespace, other.key)
@@ -275,11 +277,11 @@ package enum JournalRecord: Sendable {
     /// The entry was written. Includes its single-entry lease, if any.
     case put(Entry, ownLease: DurableLease?)
     /// The entry was removed. If the removal left a tombstone, that is recorded separately.
-    case gone(Entry)
+    case removed(Entry)
 
     package var entry: Entry {
         switch self {
-        case .put(let entry, _), .gone(let entry): entry
+        case .put(let entry, _), .removed(let entry): entry
         }
     }
 }
@@ -287,7 +289,7 @@ package enum JournalRecord: Sendable {
 /// The changes to a store since the previous group, which must be persisted atomically.
 package struct DurableGroup: Sendable {
     /// Whether the group is a full snapshot that replaces everything persisted so far.
-    package var isWhole = false
+    package var isFullSnapshot = false
     /// The entry changes in write order. The last one for a key wins.
     package var notes: [JournalRecord] = []
     /// New tombstones. Each is newer than the entry that it removed.

@@ -37,7 +37,7 @@ struct StoreContent: Sendable {
 
     /// Turns a group from `emptyGroup` into a full snapshot.
     func fill(_ group: inout DurableGroup) {
-        group.isWhole = true
+        group.isFullSnapshot = true
         for (_, entries) in spaces.sorted(by: { $0.namespace < $1.namespace }) {
             entries.forEach { entry in
                 group.notes.append(.put(entry, ownLease: leases.ownLease(of: entry)))

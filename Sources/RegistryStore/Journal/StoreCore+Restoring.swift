@@ -18,12 +18,12 @@ extension StoreCore {
         tombstones.restore(content, now: now)
         leasesExtendedAt = now.monotonic
         leases.beginRestoring(content)
-        for lease in content.leases { _ = hold(lease, now: now) }
+        for lease in content.leases { _ = restoreLease(lease, now: now) }
         var batch = beginBatch()
-        var (retained, place) = (0, 0)
+        var (retained, position) = (0, 0)
         batch.changes.reserveCapacity(content.entries.count)
-        while place < content.entries.count {
-            retained += restoreNamespace(content.entries, from: &place, isRenamed: isRenamed, &batch, now: now)
+        while position < content.entries.count {
+            retained += restoreNamespace(content.entries, from: &position, isRenamed: isRenamed, &batch, now: now)
         }
         leases.endRestoring()
         assignFreedIDs(&batch)
@@ -32,7 +32,8 @@ extension StoreCore {
         }
         // Other nodes' leases are never persisted without keys, but a damaged file may have lost the keys.
         for lease in content.leases where lease.ownerNode != nil {
-            guard let slot = leases.slot(of: lease.id), leases.owner(slot).isEmpty, !leases.isOwnedLocally(slot) else {
+            guard let slot = leases.slot(of: lease.id), leases.attached(slot).isEmpty, !leases.isOwnedLocally(slot)
+            else {
                 continue
             }
             leases.release(slot)
@@ -51,15 +52,15 @@ extension StoreCore {
             skipped: Array(batch.skipped.values))
     }
 
-    /// Restores the consecutive entries of one namespace starting at index `place`, advances `place` past them, and
+    /// Restores the consecutive entries of one namespace starting at index `position`, advances `position` past them, and
     /// returns the number restored. Entries from a file are sorted by key.
     ///
     /// Each entry is accessed once and in place, because there may be more than fit in the CPU caches.
     private mutating func restoreNamespace(
-        _ all: [DurableEntry], from place: inout Int, isRenamed: Bool, _ batch: inout Batch, now: Moment
+        _ all: [DurableEntry], from position: inout Int, isRenamed: Bool, _ batch: inout Batch, now: Moment
     ) -> Int {
         let retained = all.span
-        let namespace = retained[place].namespace
+        let namespace = retained[position].namespace
         let index = space(namespace)
         defer { dropEmpty(namespace) }
         let hadEntries = !index.isEmpty
@@ -67,19 +68,21 @@ extension StoreCore {
         var seen: Set<[UInt8]>?
         var entries: [Entry] = []
         // Usually one namespace has most or all of the entries.
-        if retained[retained.count - 1].isBeside(retained[place]) { entries.reserveCapacity(retained.count - place) }
-        let start = place
-        while place < retained.count {
-            if place > start {
-                guard retained[place].isBeside(retained[place - 1]) else { break }
-                if seen == nil, ByteOrder.compare(retained[place - 1].key, retained[place].key) >= 0 {
-                    seen = Set((start..<place).map { retained[$0].key })
+        if retained[retained.count - 1].hasSameNamespace(retained[position]) {
+            entries.reserveCapacity(retained.count - position)
+        }
+        let start = position
+        while position < retained.count {
+            if position > start {
+                guard retained[position].hasSameNamespace(retained[position - 1]) else { break }
+                if seen == nil, ByteOrder.compare(retained[position - 1].key, retained[position].key) >= 0 {
+                    seen = Set((start..<position).map { retained[$0].key })
                 }
             }
-            place += 1
-            guard seen?.insert(retained[place - 1].key).inserted ?? true,
-                !hadEntries || index.byKey.find(retained[place - 1].key) == nil,
-                let restored = self.entry(of: retained[place - 1], isRenamed: isRenamed, &batch, now: now)
+            position += 1
+            guard seen?.insert(retained[position - 1].key).inserted ?? true,
+                !hadEntries || index.byKey.find(retained[position - 1].key) == nil,
+                let restored = self.entry(of: retained[position - 1], isRenamed: isRenamed, &batch, now: now)
             else { continue }
             entries.append(restored)
         }
@@ -99,12 +102,12 @@ extension StoreCore {
         var slot = LeaseDeadlines.none
         var version = entry.version
         if let lease = entry.lease {
-            guard let found = retained.ownLease.map({ hold($0, now: now) }) ?? leases.slot(of: lease) else {
+            guard let found = retained.ownLease.map({ restoreLease($0, now: now) }) ?? leases.slot(of: lease) else {
                 return nil
             }
             slot = found
             // A granted lease's first key also determines its tenant.
-            if leases.isShared(slot), leases.owner(slot).isEmpty { leases.reassign(slot, to: entry.namespace) }
+            if leases.isShared(slot), leases.attached(slot).isEmpty { leases.reassign(slot, to: entry.namespace) }
             _ = leases.claimOwnership(slot, of: version)
             if isRenamed, leases.isOwnedLocally(slot) { version = clock.next(.write, over: version.hlc, now: now) }
         }
@@ -119,7 +122,7 @@ extension StoreCore {
 
     /// Creates and starts a persisted lease. Returns nil if the lease is invalid, its ID is in use or the table is
     /// full.
-    private mutating func hold(_ lease: DurableLease, now: Moment) -> UInt32? {
+    private mutating func restoreLease(_ lease: DurableLease, now: Moment) -> UInt32? {
         guard lease.id.rawValue != 0, lease.milliseconds >= 0, leases.slot(of: lease.id) == nil else { return nil }
         let ownerNode = lease.ownerNode.map { leases.ownerNodeNumber($0) } ?? 0
         guard

@@ -30,7 +30,7 @@ struct StoreJournal {
             if let entry = change.current {
                 notes.append(.put(entry, ownLease: leases.ownLease(of: entry)))
             } else if let previous = change.previous {
-                notes.append(.gone(previous))
+                notes.append(.removed(previous))
             }
         }
         if isChanged { position.count.add(1, ordering: .relaxed) }
@@ -60,10 +60,10 @@ struct StoreJournal {
 
 /// The tombstones created and discarded since the persister last collected them.
 struct TombstoneUpdates {
-    var made: [Tombstone] = []
+    var inserted: [Tombstone] = []
     var forgotten: [Tombstone] = []
 
-    var count: Int { made.count + forgotten.count }
+    var count: Int { inserted.count + forgotten.count }
 }
 
 extension LeaseTable {

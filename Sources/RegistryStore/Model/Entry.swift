@@ -74,7 +74,7 @@ package final class Entry: InstanceRecord, @unchecked Sendable {
         (time, marks) = Self.pack(registeredAt, putCount)
         var instance: InstanceRecord?
         var address = PackedAddress.absent
-        var further: PlainRegistration?
+        var overflow: PlainRegistration?
         if case .service(let registration) = content {
             instance = registration.instance?.record
             marks |= instance == nil ? Mark.service : Mark.service | Mark.instance
@@ -87,13 +87,13 @@ package final class Entry: InstanceRecord, @unchecked Sendable {
             } else {
                 address = plain ?? .absent
             }
-            if plain != address { further = PlainRegistration(registration) }
+            if plain != address { overflow = PlainRegistration(registration) }
         }
         self.marks = marks
         super.init(
             common: instance?.common ?? .empty, id: instance?.instanceID ?? "", address: address,
             rare: .of(
-                instance?.rare, storedValue: storedValue, derivedIdentity: derivedIdentity, registration: further))
+                instance?.rare, storedValue: storedValue, derivedIdentity: derivedIdentity, registration: overflow))
     }
 
     /// Packs the registration time and put count into `time` and the upper bits of `marks`.

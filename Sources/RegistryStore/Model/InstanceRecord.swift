@@ -102,14 +102,14 @@ final class RareFields: Sendable {
     ) -> RareFields? {
         let isPlain = storedValue == nil && derivedIdentity == nil && registration == nil
         // The instance's box may hold another entry's fields. Reuse it only if it does not.
-        if isPlain, instance.map({ !$0.isOfEntry }) ?? true { return instance }
+        if isPlain, instance.map({ !$0.hasEntryFields }) ?? true { return instance }
         if isPlain, instance?.endpoint == nil, instance?.metadata == nil, instance?.extra == nil { return nil }
         return RareFields(
             endpoint: instance?.endpoint, metadata: instance?.metadata, extra: instance?.extra,
             storedValue: storedValue, derivedIdentity: derivedIdentity, registration: registration)
     }
 
-    private var isOfEntry: Bool { storedValue != nil || derivedIdentity != nil || registration != nil }
+    private var hasEntryFields: Bool { storedValue != nil || derivedIdentity != nil || registration != nil }
 
     /// The size of the instance's strings, in bytes.
     var textBytes: Int { (endpoint?.utf8.count ?? 0) + (metadata?.count ?? 0) + (extra?.count ?? 0) }

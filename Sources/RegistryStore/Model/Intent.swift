@@ -12,7 +12,7 @@ package enum LeaseRequest: Hashable, Sendable {
     case keep
 
     /// Whether this requests a single-entry lease.
-    var isOfOneEntry: Bool {
+    var isSingleEntry: Bool {
         switch self {
         case .own, .suspended: true
         case .permanent, .shared, .keep: false

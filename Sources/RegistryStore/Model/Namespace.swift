@@ -72,7 +72,7 @@ package struct Namespace: Hashable, Comparable, Sendable, CustomStringConvertibl
     /// Returns the same tenant's namespace of another kind.
     package func with(_ kind: Kind) -> Namespace { Namespace(tenant, kind) }
 
-    package func isOfSameTenant(as other: Namespace) -> Bool { self == other || ByteOrder.same(tenant, other.tenant) }
+    package func hasSameTenant(as other: Namespace) -> Bool { self == other || ByteOrder.same(tenant, other.tenant) }
 
     package var description: String { kind == .registrations ? tenant : "\(tenant) (\(kind.map { "\($0)" } ?? "?"))" }
 
@@ -91,7 +91,7 @@ extension Namespace {
     package func checkName(maxBytes: Int = RegistryLimits().maxNamespaceBytes) throws(RegistryError) {
         // Fast path: most requests use the default namespace.
         if self == .default { return }
-        try Validation.bound("namespace_bytes", text.utf8.count, maxBytes)
+        try Validation.checkLimit("namespace_bytes", text.utf8.count, maxBytes)
         let tenant = tenant
         func refuse(_ expected: String) -> RegistryError {
             .invalid(field: "namespace", value: String(tenant.prefix(64)), expected: expected)

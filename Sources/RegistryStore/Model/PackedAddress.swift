@@ -30,12 +30,12 @@ struct PackedAddress: Hashable, Sendable {
         }
         // The longest IPv4 address with a port has 21 bytes.
         guard text.utf8.count <= 21, let first = text.utf8.first, Self.isDigit(first) else { return nil }
-        let octets = Array(text.utf8)
-        let colon = octets.lastIndex(of: UInt8(ascii: ":"))
-        guard let address = IPAddressText.ipv4(octets[..<(colon ?? octets.count)]) else { return nil }
+        let bytes = Array(text.utf8)
+        let colon = bytes.lastIndex(of: UInt8(ascii: ":"))
+        guard let address = IPAddressText.ipv4(bytes[..<(colon ?? bytes.count)]) else { return nil }
         var port = 0
         if let colon {
-            let digits = octets[(colon + 1)...]
+            let digits = bytes[(colon + 1)...]
             guard (1...5).contains(digits.count), digits.first != UInt8(ascii: "0"),
                 digits.allSatisfy(Self.isDigit)
             else { return nil }
@@ -53,11 +53,11 @@ struct PackedAddress: Hashable, Sendable {
     /// The length of `text`, computed without building the string.
     var textBytes: Int {
         guard bits != 0 else { return 0 }
-        let octets = stride(from: 0, to: 32, by: 8).reduce(3) { $0 + Self.digits(Int(bits >> UInt64($1) & 0xff)) }
-        return port == 0 ? octets : octets + 1 + Self.digits(port)
+        let hostLength = stride(from: 0, to: 32, by: 8).reduce(3) { $0 + Self.digits(Int(bits >> UInt64($1) & 0xff)) }
+        return port == 0 ? hostLength : hostLength + 1 + Self.digits(port)
     }
 
-    private static func isDigit(_ octet: UInt8) -> Bool { (UInt8(ascii: "0")...UInt8(ascii: "9")).contains(octet) }
+    private static func isDigit(_ byte: UInt8) -> Bool { (UInt8(ascii: "0")...UInt8(ascii: "9")).contains(byte) }
 
     private static func digits(_ number: Int) -> Int {
         number < 10 ? 1 : number < 100 ? 2 : number < 1000 ? 3 : number < 10_000 ? 4 : 5

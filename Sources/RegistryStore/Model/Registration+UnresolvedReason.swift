@@ -1,6 +1,6 @@
 extension Registration {
     /// Why the registration does not resolve in DNS, or nil if it does.
-    package var silence: String? {
+    package var unresolvedReason: String? {
         if let instance, !instance.isAnswering { return "status is \(instance.status), and only UP instances resolve" }
         guard host == .none, text.isEmpty else { return nil }
         let endpoint = instance?.endpoint ?? ""

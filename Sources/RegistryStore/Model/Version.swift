@@ -26,7 +26,7 @@ package struct Version: Hashable, Comparable, Sendable {
 
     /// Returns whether both versions stem from the same client write. An internal rewrite changes the counter but not
     /// the milliseconds.
-    package func isOfSameWrite(as other: Version) -> Bool { hlc >> 16 == other.hlc >> 16 }
+    package func isSameClientWrite(as other: Version) -> Bool { hlc >> 16 == other.hlc >> 16 }
 
     package static func < (a: Version, b: Version) -> Bool {
         (a.hlc, a.kind.rawValue, a.origin, a.sequence) < (b.hlc, b.kind.rawValue, b.origin, b.sequence)

@@ -31,7 +31,7 @@ struct BulkLoadBuffer: Sendable {
     /// Removals and invalid operations, which go through a normal merge afterwards.
     private var others: [RemoteOperation] = []
     private var context: CausalContext
-    private var greatestTime: UInt64 = 0
+    private var latestTime: UInt64 = 0
     private var count = 0
     /// The size of the entries in bytes: an upper bound known in advance, and the actual total once they are built.
     private var estimatedEntryBytes = 0
@@ -82,14 +82,14 @@ struct BulkLoadBuffer: Sendable {
                 continue
             }
             findPart(of: operations[index].namespace)
-            let slot = operations[index].lease.map { hold($0, of: operations[index]) }
+            let slot = operations[index].lease.map { leaseSlot($0, of: operations[index]) }
             drafts.append(
                 EntryBuilder.Draft(
                     operation: index, partIndex: partIndex, space: parts[partIndex].space,
                     slot: slot ?? LeaseDeadlines.none))
             estimatedEntryBytes += Entry.cost(of: operations[index].value ?? .bytes([]), key: operations[index].key)
             let version = operations[index].version
-            greatestTime = max(greatestTime, version.hlc)
+            latestTime = max(latestTime, version.hlc)
             context.insert(origin: version.origin, sequence: version.sequence)
         }
         count += drafts.count
@@ -111,14 +111,14 @@ struct BulkLoadBuffer: Sendable {
         parts.append(Part(space: EntrySpace(namespace)))
     }
 
-    private mutating func hold(_ lease: RemoteOperation.RemoteLease, of operation: RemoteOperation) -> UInt32 {
+    private mutating func leaseSlot(_ lease: RemoteOperation.RemoteLease, of operation: RemoteOperation) -> UInt32 {
         guard let slot = slots[lease.id] else {
             slots[lease.id] = UInt32(leases.count)
             leases.append(Lease(lease: lease, version: operation.version, namespace: operation.namespace))
             return UInt32(leases.count - 1)
         }
         if leases[Int(slot)].lease.isShared != lease.isShared { isInconsistent = true }
-        if !leases[Int(slot)].namespace.isOfSameTenant(as: operation.namespace) { isInconsistent = true }
+        if !leases[Int(slot)].namespace.hasSameTenant(as: operation.namespace) { isInconsistent = true }
         if leases[Int(slot)].version < operation.version {
             leases[Int(slot)].lease = lease
             leases[Int(slot)].version = operation.version
@@ -159,7 +159,7 @@ struct BulkLoadBuffer: Sendable {
         guard !isInconsistent, count > 0 else { return nil }
         var bulkContent = BulkLoadContent(
             revision: revision, revisionBefore: revisionBefore, origin: origin, leases: leases, context: context,
-            greatestTime: greatestTime, bytes: bytes, rest: others)
+            latestTime: latestTime, bytes: bytes, rest: others)
         bulkContent.changes.reserveCapacity(count)
         var hasKey = [Bool](repeating: false, count: leases.count)
         // Build the replica index in the background while the other indexes are built here.
@@ -296,7 +296,7 @@ struct BulkLoadContent {
     /// The leases, indexed by slot.
     let leases: [BulkLoadBuffer.Lease]
     let context: CausalContext
-    let greatestTime: UInt64
+    let latestTime: UInt64
     /// The estimated size of all entries.
     let bytes: Int
     /// Removals and invalid operations, to be merged after the load.
@@ -349,7 +349,7 @@ extension StoreCore {
         }
         replica = bulkContent.replica
         context.join(bulkContent.context)
-        clock.observe(bulkContent.greatestTime, unix: now.unix)
+        clock.observe(bulkContent.latestTime, unix: now.unix)
         var batch = beginBatch(revision: bulkContent.revision)
         // A blank store has no tombstones to update.
         batch.hasTombstones = true
@@ -357,7 +357,7 @@ extension StoreCore {
         batch.skipped = bulkContent.skipped
         for entry in bulkContent.contested { add(entry, to: space(entry.namespace), &batch) }
         // Release leases that only a superseded version of an entry used.
-        for slot in 0..<UInt32(bulkContent.leases.count) where leases.owner(slot).isEmpty { leases.release(slot) }
+        for slot in 0..<UInt32(bulkContent.leases.count) where leases.attached(slot).isEmpty { leases.release(slot) }
         return commit(batch, now: now)
     }
 }
@@ -373,7 +373,7 @@ extension Registry {
     ///   `fresh` operations.
     @discardableResult
     package func applyBuffered(of session: inout SyncSession) -> (receipt: MergeReceipt, filled: Int) {
-        guard var filling = session.filling else { return (.nothing(revision: revision), 0) }
+        guard var filling = session.filling else { return (.empty(revision: revision), 0) }
         session.filling = nil
         filling.settle()
         guard let bulkContent = filling.buildContent() else { return (merge(inParts: filling.operations), 0) }

@@ -60,27 +60,27 @@ package enum DigestVerdict: Hashable, Sendable {
 
 extension StoreCore {
     /// The causal context plus this process's own operations, which never have gaps.
-    var wholeContext: CausalContext {
-        var whole = context
-        whole.setAll(origin: clock.origin, through: clock.sequence)
-        return whole
+    var fullContext: CausalContext {
+        var complete = context
+        complete.setAll(origin: clock.origin, through: clock.sequence)
+        return complete
     }
 
     func digest() -> ReplicaDigest {
-        let whole = wholeContext
-        let origins = whole.sorted.map { origin, known in
+        let complete = fullContext
+        let origins = complete.sorted.map { origin, known in
             ReplicaDigest.Origin(
                 origin: origin, head: known.head, floor: tombstones.floors[origin] ?? 0, missing: known.missing,
                 hash: replica?.sums[origin]?.hash ?? 0)
         }
-        return ReplicaDigest(summary: summary(of: whole), origins: origins)
+        return ReplicaDigest(summary: summary(of: complete), origins: origins)
     }
 
-    func summary() -> ReplicaSummary { summary(of: wholeContext) }
+    func summary() -> ReplicaSummary { summary(of: fullContext) }
 
-    private func summary(of whole: CausalContext) -> ReplicaSummary {
+    private func summary(of complete: CausalContext) -> ReplicaSummary {
         var hash = KeyedHash(.shared)
-        for (origin, known) in whole.sorted where replica?.sums[origin] != nil {
+        for (origin, known) in complete.sorted where replica?.sums[origin] != nil {
             hash.append(origin)
             hash.append(known.head)
             hash.append(UInt64(known.gaps.count))
@@ -93,20 +93,20 @@ extension StoreCore {
     }
 
     func compare(with digest: ReplicaDigest) -> DigestVerdict {
-        let whole = wholeContext
+        let complete = fullContext
         for row in digest.origins {
-            guard let known = whole.origins[row.origin] else { return .lacking }
+            guard let known = complete.origins[row.origin] else { return .lacking }
             // The digest has only the number of missing operations. The exact gaps are sent in the sync request.
             let mayLack = known.head < row.head || known.missing > row.missing
             if known.completeHead < row.head, mayLack || known.head > row.head { return .lacking }
         }
-        let own = summary(of: whole)
+        let own = summary(of: complete)
         guard digest.summary != own else { return .covered }
-        let theirs = Dictionary(digest.origins.map { ($0.origin, $0) }) { first, _ in first }
+        let remoteOrigins = Dictionary(digest.origins.map { ($0.origin, $0) }) { first, _ in first }
         // If the peer is behind on any origin, that explains the difference.
         var isMissingSome = false
-        for (origin, known) in whole.origins {
-            guard let row = theirs[origin], row.head == known.head, row.missing == known.missing else {
+        for (origin, known) in complete.origins {
+            guard let row = remoteOrigins[origin], row.head == known.head, row.missing == known.missing else {
                 return .covered
             }
             isMissingSome = isMissingSome || row.missing > 0

@@ -78,7 +78,7 @@ extension StoreCore {
         guard operation.version.kind == .expiry, entry.lease != nil else { return true }
         // The expiry of this very write is decided by the lease (`end`). The expiry of another write loses only while
         // this entry's client is still there.
-        guard !operation.version.isOfSameWrite(as: entry.version) else { return false }
+        guard !operation.version.isSameClientWrite(as: entry.version) else { return false }
         let isRecent = now.unix &- HybridClock.milliseconds(of: time) < leases.length(entry.deadlineSlot)
         return isRecent || isRenewedLocally(entry, now: now)
     }

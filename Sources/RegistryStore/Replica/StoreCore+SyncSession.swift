@@ -59,7 +59,7 @@ extension StoreCore {
     mutating func join(_ rows: [SyncOrigin], _ joined: CausalContext, isReset: Bool, now: Moment) {
         if isReset { resetsJoined += 1 }
         for row in rows where row.origin != clock.origin && joined.origins[row.origin] != nil {
-            if let idle = row.idleMilliseconds, !hasAnything(of: row.origin) {
+            if let idle = row.idleMilliseconds, !hasOperations(of: row.origin) {
                 let since = now.monotonic &- min(max(idle, 0), originRetention)
                 idleOrigins[row.origin] = min(idleOrigins[row.origin] ?? since, since)
             }
@@ -78,7 +78,7 @@ extension StoreCore {
 
     private static let sweepInterval: Int64 = 60_000
 
-    func hasAnything(of origin: UInt64) -> Bool {
+    func hasOperations(of origin: UInt64) -> Bool {
         if replica?.sums[origin] != nil { return true }
         var found = false
         tombstones.forEach(from: Dot(origin: origin, sequence: 0)) { tombstone in
@@ -94,7 +94,7 @@ extension StoreCore {
         guard replica != nil, now.monotonic >= lastSweep &+ Self.sweepInterval else { return }
         lastSweep = now.monotonic
         for (origin, _) in context.sorted {
-            guard !hasAnything(of: origin) else {
+            guard !hasOperations(of: origin) else {
                 idleOrigins[origin] = nil
                 continue
             }

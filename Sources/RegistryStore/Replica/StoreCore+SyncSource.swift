@@ -61,7 +61,7 @@ extension StoreCore {
         let isReset = isRepair || !(delta ?? remembersAll(peer))
         return SyncSource(
             peer: peer, isReset: isReset, isRepair: isRepair, resetsJoined: resetsJoined,
-            covered: isRepair ? CausalContext(limits: limits) : peer, atStart: wholeContext,
+            covered: isRepair ? CausalContext(limits: limits) : peer, atStart: fullContext,
             stage: isReset ? .live(.first) : .entries(.first))
     }
 
@@ -100,7 +100,7 @@ extension StoreCore {
                 } else {
                     source.rounds += 1
                     source.covered.join(source.atStart)
-                    source.atStart = wholeContext
+                    source.atStart = fullContext
                     source.stage = .entries(.first)
                     isFirstPage = true
                     // This round can end the session only if it fits in this page. Allow enough steps for two visits
@@ -124,7 +124,7 @@ extension StoreCore {
         source.stage = .finished
         // A reset's live list is stale if this node was itself reset during the session.
         let isValid = source.isReset ? source.resetsJoined == resetsJoined : remembersAll(source.peer)
-        page.end = isValid ? .complete(rows(of: wholeContext)) : .void
+        page.end = isValid ? .complete(rows(of: fullContext)) : .void
         return page
     }
 

@@ -29,7 +29,7 @@ package struct SyncSession: Sendable {
     private(set) var endContext: CausalContext?
     /// The number of operations that this node rejected.
     var refused = 0
-    private(set) var isOver = false
+    private(set) var isClosed = false
     /// The buffer for bulk-loading a blank store, until it is applied.
     var filling: BulkLoadBuffer?
 
@@ -46,7 +46,7 @@ package struct SyncSession: Sendable {
 
     /// Validates and records a page. Returns false for a duplicate. If it throws, the session is unchanged.
     mutating func admit(_ page: SyncPage) throws(SyncError) -> Bool {
-        guard !isOver else { throw .sessionIsOver }
+        guard !isClosed else { throw .sessionIsOver }
         guard page.number >= 0, (page.number == 0) == (page.opening != nil) else { throw .malformed }
         if let lastNumber, page.number > lastNumber || (page.end != nil && page.number != lastNumber) {
             throw .malformed
@@ -80,10 +80,10 @@ package struct SyncSession: Sendable {
     }
 
     /// Whether all pages have arrived.
-    var isWhole: Bool { lastNumber.map { nextNumber == $0 + 1 } ?? false }
+    var hasAllPages: Bool { lastNumber.map { nextNumber == $0 + 1 } ?? false }
 
     mutating func close() {
-        isOver = true
+        isClosed = true
         live = []
     }
 }

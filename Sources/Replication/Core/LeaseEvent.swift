@@ -43,9 +43,9 @@ package enum LeaseEffect: Hashable, Sendable {
 package protocol LeaseReader {
     /// Returns the names of the nodes that own leases.
     func ownerNodes() -> [String]
-    func leases(countedBy ownerNode: String) -> [LeaseInfo]
+    func leases(ownedBy ownerNode: String) -> [LeaseInfo]
     /// Describes those of `ids` that the given node still owns.
-    func describe(_ ids: [LeaseID], countedBy ownerNode: String) -> [DueLease]
+    func describe(_ ids: [LeaseID], ownedBy ownerNode: String) -> [DueLease]
     func lease(_ id: LeaseID) -> LeaseInfo?
 }
 

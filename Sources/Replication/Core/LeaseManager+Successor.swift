@@ -13,7 +13,7 @@ extension LeaseManager {
         return absent.indices.flatMap { index in
             let name = absent[index].name
             guard sameName(counter(of: name), settings.node) else { return [LeaseEffect]() }
-            return trackLeases(ofOwnerAt: index, for: book.leases(countedBy: name), now: now)
+            return trackLeases(ofOwnerAt: index, for: book.leases(ownedBy: name), now: now)
         }
     }
 
@@ -39,7 +39,7 @@ extension LeaseManager {
     mutating func expireOverdue(now: Int64, _ book: some LeaseReader) -> [LeaseEffect] {
         let due = absent.compactMap { ownerNode -> DueLeasesOfOwner? in
             let over = ownerNode.deadlines.filter { $0.value <= now }.keys.sorted().prefix(settings.maxExpiriesPerTick)
-            return over.isEmpty ? nil : (ownerNode.name, book.describe(Array(over), countedBy: ownerNode.name))
+            return over.isEmpty ? nil : (ownerNode.name, book.describe(Array(over), ownedBy: ownerNode.name))
         }
         return due.isEmpty ? [] : end(due, own: nil, now: now)
     }

@@ -84,13 +84,13 @@ package struct LeaseManager: Sendable {
         case .due(let leases, let ownCount, let preservedCount):
             return end([(settings.node, leases)], own: (ownCount, preservedCount), now: now.monotonic)
         case .handover(let leases, let ownerNode): return take(leases, from: ownerNode, now: now.monotonic)
-        case .leaving: return leave(book.leases(countedBy: settings.node))
+        case .leaving: return leave(book.leases(ownedBy: settings.node))
         }
     }
 
     private mutating func tick(_ now: Moment, _ book: some LeaseReader) -> [LeaseEffect] {
         var effects: [LeaseEffect] = []
-        if let pause = watch.look(now: now.monotonic) {
+        if let pause = watch.check(now: now.monotonic) {
             effects.append(.extendOwn(afterPause: pause))
             // Heartbeats for leases of absent owners could not reach this node during the stall either, so restart
             // their deadlines.

@@ -33,9 +33,9 @@ extension Replicator {
         case .send(let frame, let name): send(frame.body, to: name)
         case .adopt(let ids, let peer):
             if let peer, isPeer(peer) { adopt(ids, after: peer) } else { adopt(ids) }
-        case .expire(let ids, let ownerNode): registry.expire(ids, countedBy: ownerNode)
-        case .preserve(let ids, let ownerNode): registry.preserve(ids, countedBy: ownerNode)
-        case .endPreserving(let ownerNode): registry.endPreserving(countedBy: ownerNode)
+        case .expire(let ids, let ownerNode): registry.expire(ids, ownedBy: ownerNode)
+        case .preserve(let ids, let ownerNode): registry.preserve(ids, ownedBy: ownerNode)
+        case .endPreserving(let ownerNode): registry.endPreserving(ownedBy: ownerNode)
         case .extendOwn(let pause): registry.extendLeases(afterPause: pause)
         }
     }

@@ -93,12 +93,12 @@ package final class EtcdStore: Sendable {
             revision: status.position)
     }
 
-    package var figures: [ExternalStoreMetric] {
+    package var extraMetrics: [ExternalStoreMetric] {
         let waiting = ExternalStoreMetric(
-            "lease_questions_waiting", leases.waiting, isTotal: false,
+            "lease_questions_waiting", leases.waiting, isCounter: false,
             help: "Leases in the etcd cluster whose duration this node has not read yet.")
         return [waiting]
-            + counters.values.map { ExternalStoreMetric($0.name, $0.value, isTotal: true, help: $0.help) }
+            + counters.values.map { ExternalStoreMetric($0.name, $0.value, isCounter: true, help: $0.help) }
     }
 
     package func waitForRevision(_ revision: Int64, milliseconds: Int64) async -> Bool {

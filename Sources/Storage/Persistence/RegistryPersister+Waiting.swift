@@ -39,7 +39,7 @@ extension RegistryPersister: RegistryDurability {
 
     package var persistedNotes: [[UInt8]: [UInt8]] { state.withLock { $0.allNotes } }
 
-    package func keep(note: [UInt8]?, of key: [UInt8]) {
+    package func persist(note: [UInt8]?, of key: [UInt8]) {
         state.withLock { state in
             state.notes[key] = .some(note)
             state.allNotes[key] = note

@@ -135,7 +135,8 @@ package final class RegistryPersister: Sendable {
         let refused = registry.restore(
             reading.content, history: isSound ? reading.history : nil, isRenamed: isRenamed,
             above: directory.wasSealed && isSound ? nil : reading.metadata.reserved)
-        registry.startJournal(maxCount: settings.maxJournalEntries, isWhole: isRenamed || reading.content.hasUnnumbered)
+        registry.startJournal(
+            maxCount: settings.maxJournalEntries, isFullSnapshot: isRenamed || reading.content.hasUnnumbered)
         var metadata = reading.metadata
         (metadata.node, metadata.layout) = (registry.node, layout)
         // Without a trace, `reopen` salvages the file and writes the whole registry.

@@ -45,11 +45,12 @@ package final class RedisStore: Sendable {
             revision: registry.revision)
     }
 
-    package var figures: [ExternalStoreMetric] {
+    package var extraMetrics: [ExternalStoreMetric] {
         let refused = ExternalStoreMetric(
-            "refused_keys", table.refused, isTotal: true,
+            "refused_keys", table.refused, isCounter: true,
             help: "Instances in Redis skipped because they exceed this node's limits.")
-        return [refused] + counters.values.map { ExternalStoreMetric($0.name, $0.value, isTotal: true, help: $0.help) }
+        return [refused]
+            + counters.values.map { ExternalStoreMetric($0.name, $0.value, isCounter: true, help: $0.help) }
     }
 
     /// Never waits. Redis has no revisions, so they are local, and every reported revision is already in the mirror.

@@ -48,7 +48,7 @@ package struct ExpiryLoop: Service, ServerPart {
     /// - Returns: Whether everything that was due has been expired.
     package func step(_ monitor: inout PauseMonitor) -> Bool {
         let now = clock.now
-        if let pause = monitor.look(now: now.monotonic) {
+        if let pause = monitor.check(now: now.monotonic) {
             registry?.extendLeases(afterPause: pause)
             directories.extendDirectories(afterPause: pause)
         }

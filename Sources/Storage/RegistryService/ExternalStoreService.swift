@@ -97,11 +97,11 @@ package struct ExternalStoreService: Service, ServerPart {
                 help: "Latest revision of \(noun) that this node has applied.",
                 value: Int(clamping: status.revision)),
         ]
-            + store.figures.map { figure in
+            + store.extraMetrics.map { metric in
                 MetricFamily(
-                    "regdns_store_\(figure.name)" + (figure.isTotal ? "_total" : ""),
-                    figure.isTotal ? .counter : .gauge,
-                    help: figure.help, value: figure.value)
+                    "regdns_store_\(metric.name)" + (metric.isCounter ? "_total" : ""),
+                    metric.isCounter ? .counter : .gauge,
+                    help: metric.help, value: metric.value)
             }
     }
 }

@@ -3,15 +3,15 @@ import Synchronization
 /// A memory budget shared by the requests and responses of all connections.
 package final class MemoryBudget: Sendable {
     private let held = Atomic<Int>(0)
-    private let bound: Int
+    private let limit: Int
 
-    package init(bound: Int) { self.bound = bound }
+    package init(limit: Int) { self.limit = limit }
 
     package var count: Int { held.load(ordering: .relaxed) }
 
     /// Reserves `bytes`. Returns false and reserves nothing if that would exceed the limit.
     package func reserve(_ bytes: Int) -> Bool {
-        if held.add(bytes, ordering: .relaxed).newValue <= bound { return true }
+        if held.add(bytes, ordering: .relaxed).newValue <= limit { return true }
         release(bytes)
         return false
     }

@@ -91,9 +91,9 @@ final class ActiveSettings: ServerPart {
         _ changed: [SettingSpec], _ old: ServeSettings, _ new: ServeSettings
     ) -> (ready: [SettingSpec], waiting: [SettingSpec]) {
         // Adding or removing a namespace's client restriction changes which names exist, so it requires a restart.
-        let isOfSameShape = old.dns.tenants.hasClientRestrictions == new.dns.tenants.hasClientRestrictions
+        let hasSameNames = old.dns.tenants.hasClientRestrictions == new.dns.tenants.hasClientRestrictions
         func isReady(_ spec: SettingSpec) -> Bool {
-            spec.isReloadable && (isOfSameShape || spec.name != DNSSettings.namespaceClients.spec.name)
+            spec.isReloadable && (hasSameNames || spec.name != DNSSettings.namespaceClients.spec.name)
         }
         return (changed.filter(isReady), changed.filter { !isReady($0) })
     }

@@ -96,7 +96,9 @@ extension Composition {
             serviceNames: { served.of(service: $0, in: $1) }, times: revisions.times,
             traffic: {
                 rate.history.map {
-                    TrafficSample(questions: $0.queriesPerSecond, median: $0.medianLatency, slowest: $0.p99Latency)
+                    TrafficSample(
+                        queriesPerSecond: $0.queriesPerSecond, medianLatency: $0.medianLatency,
+                        p99Latency: $0.p99Latency)
                 }
             },
             externalKeys: { () async throws(APIError) -> Registry? in try await fullKeyspace?.store().registry })

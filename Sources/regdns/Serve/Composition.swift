@@ -114,7 +114,7 @@ struct Composition: Sendable {
                 server: context, registry: registry, writer: writer, clock: clock, names: dns.view, cluster: gossip,
                 hasExternalStore: settings.store.kind.isExternal))
         let consul = makeConsul(registry, writer, gossip)
-        let rate = QueryRate(dns.server, historyPoints: TrafficSample.shown)
+        let rate = QueryRate(dns.server, historyPoints: TrafficSample.maxCount)
         let revisions = RevisionSampler(registry: registry)
         let http = makeHTTP(
             registry, writer: writer, dns.server, etcd.tenants, gossip, access, consul, discovery, rate, revisions,

@@ -7,7 +7,7 @@ import Settings
 /// type generates both from the table, so each setting is declared only once.
 struct SettingFlags<Section: SettingSection>: ParsableArguments, CustomReflectable {
     /// The values given on the command line, by setting name.
-    private(set) var given: [String: [String]] = [:]
+    private(set) var providedValues: [String: [String]] = [:]
 
     init() {}
 
@@ -16,10 +16,12 @@ struct SettingFlags<Section: SettingSection>: ParsableArguments, CustomReflectab
         for spec in Section.settings {
             let key = FlagKey(stringValue: spec.name)
             if spec.placeholder == nil {
-                if try container.decode(Flag<Bool>.self, forKey: key).wrappedValue { given[spec.name] = ["true"] }
+                if try container.decode(Flag<Bool>.self, forKey: key).wrappedValue {
+                    providedValues[spec.name] = ["true"]
+                }
             } else {
                 let texts = try container.decode(Option<[String]>.self, forKey: key).wrappedValue
-                if !texts.isEmpty { given[spec.name] = texts }
+                if !texts.isEmpty { providedValues[spec.name] = texts }
             }
         }
     }
@@ -68,10 +70,11 @@ struct SettingOptions: ParsableArguments {
     @OptionGroup(title: DiscoverySources.title) var discovery: SettingFlags<DiscoverySources>
 
     /// The values of all flags that were given, by setting name.
-    var given: [String: [String]] {
+    var providedValues: [String: [String]] {
         [
-            listeners.given, dns.given, forwarding.given, registrations.given, access.given, store.given,
-            operation.given, cluster.given, discovery.given,
+            listeners.providedValues, dns.providedValues, forwarding.providedValues, registrations.providedValues,
+            access.providedValues, store.providedValues,
+            operation.providedValues, cluster.providedValues, discovery.providedValues,
         ].reduce(into: [:]) { $0.merge($1) { first, _ in first } }
     }
 
@@ -83,6 +86,6 @@ struct SettingOptions: ParsableArguments {
     /// Merges the flags, the environment and the configuration file by precedence.
     func resolve(environment: [String: String]) throws(UserError) -> SettingValues {
         let file = try file.map { path throws(UserError) in try SettingsFile(path: path, table: .server) }
-        return try SettingValues(.server, flags: given, environment: environment, file: file)
+        return try SettingValues(.server, flags: providedValues, environment: environment, file: file)
     }
 }

@@ -161,12 +161,12 @@ struct LeaseOwnershipTests {
     func successor() throws {
         let (pair, lease) = try Self.pair()
         #expect(pair.b.registry.ownerNodes() == ["a"])
-        #expect(pair.b.registry.leases(countedBy: "a").map(\.id) == [lease])
-        let due = pair.b.registry.describe([lease, LeaseID(9)], countedBy: "a")
+        #expect(pair.b.registry.leases(ownedBy: "a").map(\.id) == [lease])
+        let due = pair.b.registry.describe([lease, LeaseID(9)], ownedBy: "a")
         #expect(due == [DueLease(id: lease, namespace: .default, service: "s", serviceCount: 1)])
-        #expect(pair.b.registry.expire([lease], countedBy: "c").changes.isEmpty)
+        #expect(pair.b.registry.expire([lease], ownedBy: "c").changes.isEmpty)
         let version = try #require(pair.b.entry(id: "i")?.version)
-        let change = try #require(pair.b.registry.expire([lease], countedBy: "a").changes.first)
+        let change = try #require(pair.b.registry.expire([lease], ownedBy: "a").changes.first)
         #expect(change.kind == .expiry)
         #expect(change.version.hlc == version.hlc)
         // The lease is still running at its owner, which overrides the expiry with a write.
@@ -175,8 +175,8 @@ struct LeaseOwnershipTests {
         try SyncPair.sync(pair.a.registry, to: pair.b.registry)
         try pair.b.registry.adopt(lease)
         #expect(pair.b.registry.ownerNodes() == ["b"])
-        #expect(pair.b.registry.expire([lease], countedBy: "a").changes.isEmpty)
-        #expect(pair.b.registry.expire([lease], countedBy: "b").changes.isEmpty, "it runs")
+        #expect(pair.b.registry.expire([lease], ownedBy: "a").changes.isEmpty)
+        #expect(pair.b.registry.expire([lease], ownedBy: "b").changes.isEmpty, "it runs")
         #expect(throws: RegistryError.unknownLease(LeaseID(9))) { try pair.b.registry.adopt(LeaseID(9)) }
     }
 
@@ -191,7 +191,7 @@ struct LeaseOwnershipTests {
         #expect(fixture.registry.dueLeases(limit: 10).isEmpty)
         #expect(fixture.keys().count == 3)
         try fixture.registry.renew(namespace: .default, id: "i1")
-        fixture.registry.expire([due[0].id], countedBy: fixture.registry.node)
+        fixture.registry.expire([due[0].id], ownedBy: fixture.registry.node)
         fixture.clock.advance(milliseconds: 1100)
         #expect(Set(fixture.registry.dueLeases(limit: 10).map(\.id)) == Set([due[1].id, due[2].id]))
         #expect(fixture.inconsistency == nil)

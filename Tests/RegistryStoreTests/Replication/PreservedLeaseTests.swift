@@ -15,7 +15,7 @@ struct PreservedLeaseTests {
         for index in 0..<3 { try fixture.register("s", "i\(index)", lease: .own(milliseconds: 1000)) }
         fixture.clock.advance(milliseconds: 1100)
         let due = fixture.registry.dueLeases(limit: 10).map(\.id)
-        fixture.registry.preserve([due[0], due[2], LeaseID(9)], countedBy: fixture.registry.node)
+        fixture.registry.preserve([due[0], due[2], LeaseID(9)], ownedBy: fixture.registry.node)
         return (fixture, due)
     }
 
@@ -44,10 +44,10 @@ struct PreservedLeaseTests {
         let fixture = try Fixture()
         try fixture.register("s", "i", lease: .own(milliseconds: 1000))
         let lease = try #require(fixture.entry(id: "i")?.lease)
-        fixture.registry.preserve([lease], countedBy: fixture.registry.node)
+        fixture.registry.preserve([lease], ownedBy: fixture.registry.node)
         #expect(fixture.registry.deadlines.preservedCount == 0)
         fixture.clock.advance(milliseconds: 2000)
-        fixture.registry.preserve([lease], countedBy: "another")
+        fixture.registry.preserve([lease], ownedBy: "another")
         #expect(fixture.registry.deadlines.preservedCount == 0)
     }
 
@@ -67,7 +67,7 @@ struct PreservedLeaseTests {
         case .permanentPut: try fixture.register("s", "i0", lease: .permanent)
         case .forwarded: #expect(registry.renewForwarded([(id: due[0], age: 10)], sentUnix: unix).isEmpty)
         case .pause: #expect(registry.extendLeases(afterPause: 600))
-        case .expiry: #expect(registry.expire([due[0]], countedBy: registry.node).changes.count == 1)
+        case .expiry: #expect(registry.expire([due[0]], ownedBy: registry.node).changes.count == 1)
         case .delete: try registry.apply([.delete(namespace: .default, key: fixture.registryKey("i0"))])
         }
         #expect(!Self.preserved(fixture, "i0"))
@@ -108,18 +108,18 @@ struct PreservedLeaseTests {
         }
         // An odd duration must not be mistaken for the preserved mark.
         #expect(registry.deadlines.preservedCount == 0 && !Self.preserved(pair.b, "x"))
-        registry.preserve(leases, countedBy: "a")
+        registry.preserve(leases, ownedBy: "a")
         #expect(registry.deadlines.preservedCount == 3)
         #expect(registry.ownLeases().counted == 0)
         #expect(answered("x") == 5000)
-        #expect(registry.describe(leases, countedBy: "a").map(\.isPreserved) == [true, true, true])
+        #expect(registry.describe(leases, ownedBy: "a").map(\.isPreserved) == [true, true, true])
         try registry.adopt(leases[0])
         try pair.a.register("s", "y", lease: .own(milliseconds: 60_000))
         try SyncPair.sync(pair.a.registry, to: registry)
         #expect(["x", "y", "z"].map { Self.preserved(pair.b, $0) } == [false, false, true])
-        registry.endPreserving(countedBy: "c")
+        registry.endPreserving(ownedBy: "c")
         #expect(registry.deadlines.preservedCount == 1)
-        registry.endPreserving(countedBy: "a")
+        registry.endPreserving(ownedBy: "a")
         #expect(registry.deadlines.preservedCount == 0)
         #expect(answered("z") == 5000, "half of its length, as of any that another node counts")
         #expect(answered("y") == 30_000)

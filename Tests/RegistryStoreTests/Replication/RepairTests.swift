@@ -133,7 +133,7 @@ struct RepairTests {
         try pair.b.delete(pair.b.key("x"))
         try Self.claim(pair.b.registry, at: pair.a.registry)
         #expect(pair.b.registry.compare(with: pair.a.registry.digest()) == .diverged)
-        pair.b.registry.startJournal(maxCount: 10, isWhole: false)
+        pair.b.registry.startJournal(maxCount: 10, isFullSnapshot: false)
         let position = pair.b.registry.journalPosition
         #expect(try Self.repair(pair.b.registry, from: pair.a.registry).isComplete)
         #expect(pair.b.keys().isEmpty)

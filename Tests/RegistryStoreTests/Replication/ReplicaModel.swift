@@ -245,7 +245,7 @@ final class ReplicaModel {
         } else if let lease = entry.lease, let ownerNode = registry.lease(lease)?.ownerNode {
             // Stop renewing a local lease so that it expires. Expire another node's lease as its successor would.
             nodes[index].renewed.remove(key)
-            try after(registry.expire([lease], countedBy: ownerNode).changes, at: index)
+            try after(registry.expire([lease], ownedBy: ownerNode).changes, at: index)
         }
     }
 
@@ -340,7 +340,7 @@ final class ReplicaModel {
             }
             // Only the expiry of the same write must be overridden. The expiry of a later write removes the entry even
             // if its lease is running here.
-            if runs, isGone, !hasDelete, let entry, operation.version.isOfSameWrite(as: entry.version) {
+            if runs, isGone, !hasDelete, let entry, operation.version.isSameClientWrite(as: entry.version) {
                 throw ModelFailure("tick \(now): the lease of key \(key) ran at node \(index) and was given up")
             }
         }

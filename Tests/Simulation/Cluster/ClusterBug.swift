@@ -237,7 +237,7 @@ struct BugInjector {
     func left(_ names: Set<String>, _ process: ClusterProcess) {
         guard bug == .stewardAtOnce else { return }
         for name in names.sorted() {
-            process.registry.expire(process.registry.leases(countedBy: name).map(\.id), countedBy: name)
+            process.registry.expire(process.registry.leases(ownedBy: name).map(\.id), ownedBy: name)
         }
     }
 

@@ -163,7 +163,7 @@ struct ClusterDisk {
     }
 
     private mutating func fill(_ group: DurableGroup) {
-        if group.isWhole { (rows, leases, repeatedWrites) = ([:], [:], [:]) }
+        if group.isFullSnapshot { (rows, leases, repeatedWrites) = ([:], [:], [:]) }
         for (key, time) in group.repeatedWrites { repeatedWrites[key] = time == 0 ? nil : time }
         var notes: [EntryKey: JournalRecord] = [:]
         for note in group.notes { notes[EntryKey(note.entry.namespace, note.entry.key)] = note }

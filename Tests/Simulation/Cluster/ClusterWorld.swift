@@ -188,7 +188,7 @@ package final class ClusterWorld {
         hooks.made(registry, bug)
         let observer = ClusterObserver()
         if let content { planted.restore(content, registry, now: node.moment.unix) }
-        if scenario.hasDisk { registry.startJournal(maxCount: 100_000, isWhole: true) }
+        if scenario.hasDisk { registry.startJournal(maxCount: 100_000, isFullSnapshot: true) }
         var core = CoreSettings(
             name: NodeName(node.name), address: node.address, dialect: scenario.isSerf ? .serf : .plain,
             timing: scenario.timing.gossip)
@@ -237,7 +237,9 @@ package final class ClusterWorld {
     func flush(_ node: ClusterNode) {
         guard scenario.hasDisk, let process = node.running else { return }
         node.setClock(now)
-        if let group = process.registry.takeGroup(), group.isWhole || group.changeCount > 0 || now % 1_000_000 == 0 {
+        if let group = process.registry.takeGroup(),
+            group.isFullSnapshot || group.changeCount > 0 || now % 1_000_000 == 0
+        {
             node.disk.write(group, now: now)
         }
     }
@@ -368,7 +370,7 @@ package final class ClusterWorld {
                         checkExpiry(of: change.key, change.previous?.version, by: node, process)
                     } else {
                         checkGivenUp(change, by: node, process)
-                        if change.previous?.version.isOfSameWrite(as: change.version) == false {
+                        if change.previous?.version.isSameClientWrite(as: change.version) == false {
                             process.supersededAt[change.key] = now
                         }
                     }

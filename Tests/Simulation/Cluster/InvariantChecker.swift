@@ -173,7 +173,7 @@ extension ClusterWorld {
     /// Checks that an owner that recently acknowledged a heartbeat does not accept a remote expiry of the same write.
     func checkGivenUp(_ change: Change, by node: ClusterNode, _ process: ClusterProcess) {
         guard let previous = change.previous, previous.version.origin == process.origin,
-            previous.version.isOfSameWrite(as: change.version),
+            previous.version.isSameClientWrite(as: change.version),
             let client = clients.first(where: { $0.isOn && $0.kind != .granted && $0.keys.contains(change.key) }),
             let last = client.acks[node.number], now - last < lease - 100_000
         else { return }

@@ -27,7 +27,7 @@ struct PreservationModel {
     static let slack: Int64 = 100
 
     mutating func beforeTick(_ registry: Registry) {
-        let leases = registry.leases(countedBy: registry.node)
+        let leases = registry.leases(ownedBy: registry.node)
         own = Set(leases.map(\.id))
         over = Set(leases.filter { $0.remainingMilliseconds == 0 }.map(\.id))
         ended = []
@@ -94,7 +94,7 @@ extension ClusterWorld {
     func checkPreservation(of node: ClusterNode, _ process: ClusterProcess, _ rules: Preservation) {
         let registry = process.registry
         let time = node.moment.monotonic
-        let stillOver = registry.leases(countedBy: registry.node).filter { $0.remainingMilliseconds == 0 }.map(\.id)
+        let stillOver = registry.leases(ownedBy: registry.node).filter { $0.remainingMilliseconds == 0 }.map(\.id)
         let gone = process.keeping.over.filter { registry.lease($0) == nil }
         process.keeping.afterTick(stillOver: Set(stillOver), gone: gone, rules, now: time)
         for id in stillOver {

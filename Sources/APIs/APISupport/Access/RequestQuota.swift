@@ -30,18 +30,18 @@ package final class RequestQuota: Sendable {
 
     /// Requests per second, or 0 for unlimited.
     private let limit: Atomic<Int>
-    private let bound: Int
+    private let maxBuckets: Int
     private let now: @Sendable () -> Int64
     private let state: Mutex<State>
 
     /// - Parameters:
     ///   - perSecond: Requests per second, up to a million. 0 means unlimited.
-    ///   - bound: The maximum number of tenants with their own bucket.
+    ///   - maxBuckets: The maximum number of tenants with their own bucket.
     ///   - now: Returns monotonic milliseconds.
-    package init(perSecond: Int, bound: Int = 10_000, now: @escaping @Sendable () -> Int64) {
+    package init(perSecond: Int, maxBuckets: Int = 10_000, now: @escaping @Sendable () -> Int64) {
         let limit = Self.limit(perSecond)
         self.limit = Atomic(limit)
-        self.bound = bound
+        self.maxBuckets = maxBuckets
         self.now = now
         state = Mutex(State(overflow: Bucket(tokens: limit * 1_000, refilledAt: now())))
     }
@@ -91,12 +91,12 @@ package final class RequestQuota: Sendable {
 
     /// Returns a full bucket, or nil if the table has no room.
     private func newBucket(_ state: inout State, _ now: Int64) -> Bucket? {
-        if state.buckets.count >= bound, now >= state.nextSweep {
+        if state.buckets.count >= maxBuckets, now >= state.nextSweep {
             // Evicting a full bucket loses nothing, because a new one starts full.
             state.buckets = state.buckets.filter { filled($0.value, now) < perSecond * 1_000 }
             state.nextSweep = now + 250
         }
-        return state.buckets.count < bound ? Bucket(tokens: perSecond * 1_000, refilledAt: now) : nil
+        return state.buckets.count < maxBuckets ? Bucket(tokens: perSecond * 1_000, refilledAt: now) : nil
     }
 
     private func filled(_ bucket: Bucket, _ now: Int64) -> Int {

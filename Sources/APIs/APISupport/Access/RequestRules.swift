@@ -50,27 +50,27 @@ extension HTTPCall {
     /// Whether the connection uses TLS or a header claims that the client used HTTPS. The header is not verified, which
     /// is safe for links in the response: a client that lies affects only itself.
     package var claimsHTTPS: Bool {
-        origin.isTLS || headers[.forwardedProto] == "https" || headers[.secureMark] == "https"
+        origin.isTLS || headers[.forwardedProto] == "https" || headers[.secureHeader] == "https"
     }
 }
 
 /// Decides who is an operator: anyone with the operator token or, if none is configured, any local client.
 package struct Operators: Sendable {
-    private let owns: (@Sendable (String) -> Bool)?
+    private let isOperatorToken: (@Sendable (String) -> Bool)?
 
-    /// - Parameter owns: Returns whether a token is the operator token. Nil if none is configured.
-    package init(owns: (@Sendable (_ token: String) -> Bool)?) { self.owns = owns }
+    /// - Parameter isOperatorToken: Returns whether a token is the operator token. Nil if none is configured.
+    package init(isOperatorToken: (@Sendable (_ token: String) -> Bool)?) { self.isOperatorToken = isOperatorToken }
 
-    var hasToken: Bool { owns != nil }
+    var hasToken: Bool { isOperatorToken != nil }
 
     /// Returns why a request is rejected, or nil if it comes from an operator.
     func refusal(of credentials: Credentials, _ call: HTTPCall) -> RequestRejection? {
-        if let owns {
+        if let isOperatorToken {
             switch credentials {
             case .none: return .noCredentials
-            case .token(let token) where owns(token): return nil
+            case .token(let token) where isOperatorToken(token): return nil
             // etcd tools authenticate as the user `root`.
-            case .password("root", let token) where owns(token): return nil
+            case .password("root", let token) where isOperatorToken(token): return nil
             default: return .operatorsOnly(hasToken: true)
             }
         }
@@ -81,5 +81,5 @@ package struct Operators: Sendable {
 
 extension HeaderName {
     fileprivate static let forwardedProto = HeaderName("X-Forwarded-Proto")
-    fileprivate static let secureMark = HeaderName("$WSSC")
+    fileprivate static let secureHeader = HeaderName("$WSSC")
 }

@@ -26,9 +26,9 @@ extension APIError {
             self.init(.gone, message, detail: Self.unknownInstanceDetail)
         case .preconditionFailed:
             self.init(.conflict, message, detail: "the entry was modified concurrently; read it again and retry")
-        case .limitExceeded(let limit, let value, let bound):
+        case .limitExceeded(let limit, let value, let maximum):
             // An oversized request is 400. A full namespace is 403, and a full node is 503.
-            let detail = "\(limit): \(value) exceeds the limit of \(bound)"
+            let detail = "\(limit): \(value) exceeds the limit of \(maximum)"
             switch limit {
             case "key_bytes", "value_bytes", "registration_bytes", "tags", "namespace_bytes", "lease_milliseconds":
                 self.init(.badRequest, message, detail: detail)
@@ -47,11 +47,11 @@ extension APIError {
         }
     }
 
-    /// Throws Amalgam8's error if a registration field is longer than `bound` bytes.
-    package static func check(_ what: String, _ byteCount: Int, bound: Int) throws(APIError) {
-        guard byteCount > bound else { return }
+    /// Throws Amalgam8's error if a registration field is longer than `maximum` bytes.
+    package static func check(_ what: String, _ byteCount: Int, limit maximum: Int) throws(APIError) {
+        guard byteCount > maximum else { return }
         throw APIError(
-            .badRequest, "Failed to register the instance because \(what) exceeded \(bound) bytes",
-            detail: "\(what): \(byteCount) bytes, expected at most \(bound)")
+            .badRequest, "Failed to register the instance because \(what) exceeded \(maximum) bytes",
+            detail: "\(what): \(byteCount) bytes, expected at most \(maximum)")
     }
 }

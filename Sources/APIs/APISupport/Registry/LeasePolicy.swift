@@ -40,5 +40,5 @@ package final class LeasePolicy: Sendable {
     }
 
     /// Converts a lease to whole seconds for responses. Never returns 0, which would mean no lease.
-    package static func shownSeconds(_ milliseconds: Int64) -> Int64 { max(1, milliseconds / 1000) }
+    package static func displaySeconds(_ milliseconds: Int64) -> Int64 { max(1, milliseconds / 1000) }
 }

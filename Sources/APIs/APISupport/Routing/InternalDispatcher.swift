@@ -21,7 +21,7 @@ package struct InternalDispatcher: Sendable {
             throw APIError(.notFound, "Resource not found", detail: "\(method) \(call.path): no such route")
         }
         let invocation = Invocation(call: call, namespace: namespace, parameters: parameters)
-        switch operation.answer(invocation) {
+        switch operation.handler(invocation) {
         case .now(let outcome): return try outcome.get()
         case .later(let wait), .longPoll(let wait), .cancelOnDisconnect(let wait): return try await wait().get()
         }

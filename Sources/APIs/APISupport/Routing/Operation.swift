@@ -53,7 +53,7 @@ package final class Operation: Sendable {
     package var needsState: Bool { access == .tenant && !traits.isOperational }
     /// The API's dialect, or nil to use the router's.
     let dialect: (any APIDialect)?
-    let answer: @Sendable (Invocation) -> Deferred<Outcome>
+    let handler: @Sendable (Invocation) -> Deferred<Outcome>
     /// Whether the handler is cancelled when the client disconnects.
     var cancelsOnDisconnect: Bool { traits.cancelsOnDisconnect }
     private let traits: Traits
@@ -67,31 +67,31 @@ package final class Operation: Sendable {
         var isOperational = false
     }
 
-    /// - Parameter answer: The handler. It is called on the connection's event loop and must not block.
+    /// - Parameter handler: The handler. It is called on the connection's event loop and must not block.
     package convenience init(
         _ name: String, access: Access, dialect: (any APIDialect)? = nil,
-        answer: @escaping @Sendable (Invocation) -> Deferred<Outcome>
+        handler: @escaping @Sendable (Invocation) -> Deferred<Outcome>
     ) {
-        self.init(name, access, Traits(), dialect, answer)
+        self.init(name, access, Traits(), dialect, handler)
     }
 
     private init(
         _ name: String, _ access: Access, _ traits: Traits, _ dialect: (any APIDialect)?,
-        _ answer: @escaping @Sendable (Invocation) -> Deferred<Outcome>
+        _ handler: @escaping @Sendable (Invocation) -> Deferred<Outcome>
     ) {
         self.name = name
         self.access = access
         self.traits = traits
         self.dialect = dialect
-        self.answer = answer
+        self.handler = handler
     }
 
     private func with(
-        answer: (@Sendable (Invocation) -> Deferred<Outcome>)? = nil, _ change: (inout Traits) -> Void
+        handler: (@Sendable (Invocation) -> Deferred<Outcome>)? = nil, _ change: (inout Traits) -> Void
     ) -> Operation {
         var traits = traits
         change(&traits)
-        return Operation(name, access, traits, dialect, answer ?? self.answer)
+        return Operation(name, access, traits, dialect, handler ?? self.handler)
     }
 
     /// Whether only operators may make this request.
@@ -114,20 +114,20 @@ package final class Operation: Sendable {
 
     /// A copy of this operation that is cancelled when the client disconnects. Use it for slow, read-only operations.
     package var cancelOnDisconnect: Operation {
-        let cancellable: @Sendable (Invocation) -> Deferred<Outcome> = { [answer] invocation in
-            switch answer(invocation) {
+        let cancellable: @Sendable (Invocation) -> Deferred<Outcome> = { [handler] invocation in
+            switch handler(invocation) {
             case .later(let wait): .cancelOnDisconnect(wait)
             case let other: other
             }
         }
-        return with(answer: cancellable) { $0.cancelsOnDisconnect = true }
+        return with(handler: cancellable) { $0.cancelsOnDisconnect = true }
     }
 
     /// Returns a copy of this operation that first tries `other` and uses its response if there is one. `other` must
     /// not block.
-    package func unless(_ other: @escaping @Sendable (Invocation) -> HTTPResponse?) -> Operation {
-        Operation(name, access, traits, dialect) { [answer] invocation in
-            other(invocation).map { .now(.success($0)) } ?? answer(invocation)
+    package func intercepted(_ other: @escaping @Sendable (Invocation) -> HTTPResponse?) -> Operation {
+        Operation(name, access, traits, dialect) { [handler] invocation in
+            other(invocation).map { .now(.success($0)) } ?? handler(invocation)
         }
     }
 

@@ -7,12 +7,12 @@ struct RequestStart: Sendable {
     let trace: RequestTrace?
 
     /// Runs `body` with the trace as a task-local value, so that its log lines and waits are attributed to the trace.
-    func inside<Result>(_ body: () -> Result) -> Result {
+    func withTrace<Result>(_ body: () -> Result) -> Result {
         guard let trace else { return body() }
         return RequestTrace.$current.withValue(trace, operation: body)
     }
 
-    func inside<Result: Sendable>(_ body: @Sendable () async -> Result) async -> Result {
+    func withTrace<Result: Sendable>(_ body: @Sendable () async -> Result) async -> Result {
         guard let trace else { return await body() }
         return await RequestTrace.$current.withValue(trace) { await body() }
     }

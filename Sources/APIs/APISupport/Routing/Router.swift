@@ -51,11 +51,11 @@ package final class Router: HTTPResponder {
         case .methodNotAllowed(let allowed, let other):
             // Use the dialect of the API that owns the path.
             let rejection = RequestRejection.wrongMethod(allowed: allowed)
-            return .answer(refusal(rejection, of: head, "MethodNotAllowed", start, other.dialect))
+            return .respond(refusal(rejection, of: head, "MethodNotAllowed", start, other.dialect))
         case .malformed:
-            return .answer(refusal(.malformedPath, of: head, "MalformedPath", start))
+            return .respond(refusal(.malformedPath, of: head, "MalformedPath", start))
         case .notFound:
-            return .answer(refusal(.noRoute, of: head, "NotFound", start))
+            return .respond(refusal(.noRoute, of: head, "NotFound", start))
         }
     }
 
@@ -63,7 +63,7 @@ package final class Router: HTTPResponder {
         _ operation: Operation, _ parameters: PathParameters, _ head: HTTPCall, _ start: RequestStart
     ) -> HTTPPlan {
         if let redirection = rules.redirection(of: head, to: operation) {
-            return .answer(finish(.success(redirection), head, operation, start))
+            return .respond(finish(.success(redirection), head, operation, start))
         }
         let operators = operation.needsOperator(for: head) ? rules.operators : nil
         guard operation.access == .tenant || operators != nil else {
@@ -71,13 +71,13 @@ package final class Router: HTTPResponder {
         }
         let dialect = operation.dialect ?? dialect
         if case .known = head.bodyLength, !dialect.accepts(contentType: head.headers[.contentType]) {
-            return .answer(refusal(.contentType, of: head, operation, start))
+            return .respond(refusal(.contentType, of: head, operation, start))
         }
         let credentials = dialect.credentials(of: head, parameters)
-        if credentials == .malformed { return .answer(refusal(.malformedCredentials, of: head, operation, start)) }
+        if credentials == .malformed { return .respond(refusal(.malformedCredentials, of: head, operation, start)) }
         if let operators {
             if let rejection = operators.refusal(of: credentials, head) {
-                return .answer(refusal(rejection, of: head, operation, start))
+                return .respond(refusal(rejection, of: head, operation, start))
             }
             return plan(operation, for: .default, parameters, start)
         }
@@ -85,7 +85,7 @@ package final class Router: HTTPResponder {
         if visibility == .all {
             guard head.headers[NamespaceHeader.name] == nil else {
                 let error = NamespaceHeader.unsupported("use the ns query parameter")
-                return .answer(refusal(.namespaceRejected(error), of: head, operation, start))
+                return .respond(refusal(.namespaceRejected(error), of: head, operation, start))
             }
             return plan(operation, for: .default, parameters, start, visibility)
         }
@@ -93,7 +93,7 @@ package final class Router: HTTPResponder {
         case .now(let verdict):
             switch namespace(verdict, head) {
             case .success(let namespace): return plan(operation, for: namespace, parameters, start, visibility)
-            case .failure(let refusal): return .answer(self.refusal(refusal.rejection, of: head, operation, start))
+            case .failure(let refusal): return .respond(self.refusal(refusal.rejection, of: head, operation, start))
             }
         case .later(let wait), .longPoll(let wait), .cancelOnDisconnect(let wait):
             // Read the body in the meantime: it is small, and verification may be slow.
@@ -158,19 +158,19 @@ package final class Router: HTTPResponder {
             return .now(refusal(.notReady, of: invocation.call, operation, start))
         }
         let namespace = invocation.namespace
-        return switch start.inside({ operation.answer(invocation) }) {
+        return switch start.withTrace({ operation.handler(invocation) }) {
         case .now(let outcome): .now(finish(outcome, invocation.call, operation, start, namespace))
         case .later(let wait):
             .later { [self] in
-                finish(await start.inside(wait), invocation.call, operation, start, namespace)
+                finish(await start.withTrace(wait), invocation.call, operation, start, namespace)
             }
         case .longPoll(let wait):
             .longPoll { [self] in
-                finish(await start.inside(wait), invocation.call, operation, start, namespace)
+                finish(await start.withTrace(wait), invocation.call, operation, start, namespace)
             }
         case .cancelOnDisconnect(let wait):
             .cancelOnDisconnect { [self] in
-                finish(await start.inside(wait), invocation.call, operation, start, namespace)
+                finish(await start.withTrace(wait), invocation.call, operation, start, namespace)
             }
         }
     }
@@ -214,12 +214,12 @@ package final class Router: HTTPResponder {
         return response
     }
 
-    package func answer(to rejection: RequestRejection, of call: HTTPCall?) -> HTTPResponse? {
+    package func errorResponse(to rejection: RequestRejection, of call: HTTPCall?) -> HTTPResponse? {
         switch rejection {
         case .tooManyConnections:
             warnings.warn(logger, "connections", "HTTP connection rejected: connection limit reached")
-        case .bodyTooLong(let bound):
-            warnings.warn(logger, "body", "HTTP request rejected: body exceeds \(bound) bytes")
+        case .bodyTooLong(let limit):
+            warnings.warn(logger, "body", "HTTP request rejected: body exceeds \(limit) bytes")
         case .noMemory(let byteCount):
             warnings.warn(logger, "answers", "HTTP request rejected: no memory for a body of \(byteCount) bytes")
         case .foreignHost:
@@ -243,7 +243,7 @@ package final class Router: HTTPResponder {
         let elapsed = NIODeadline.now() - start.time
         counters.recordResponse(
             operation: operation, status: response.status.code, seconds: Double(elapsed.nanoseconds) * 1e-9)
-        start.inside {
+        start.withTrace {
             logger.debug(
                 "HTTP request",
                 metadata: [

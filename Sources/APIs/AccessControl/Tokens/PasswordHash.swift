@@ -20,8 +20,8 @@ package struct PasswordHash: Sendable, CustomStringConvertible {
         let parts = text.split(separator: "$", omittingEmptySubsequences: false)
         guard parts.count == 5, parts[0].isEmpty, parts[1] == "scrypt" else { return nil }
         let numbers = parts[2].split(separator: ",", omittingEmptySubsequences: false)
-        func number(_ place: Int, _ name: String) -> Int? {
-            numbers[place].hasPrefix(name) ? Int(numbers[place].dropFirst(name.count)) : nil
+        func number(_ index: Int, _ name: String) -> Int? {
+            numbers[index].hasPrefix(name) ? Int(numbers[index].dropFirst(name.count)) : nil
         }
         guard numbers.count == 3, let roundsLog = number(0, "ln="), let blockSize = number(1, "r="),
             let parallelism = number(2, "p="), (1...24).contains(roundsLog), (1...64).contains(blockSize),

@@ -9,10 +9,10 @@ final class Asset: Sendable {
     /// The gzip form, compressed once for all requests.
     private let compressed: [UInt8]
 
-    private init(_ stem: String, _ ending: String, type: String, _ text: String) {
+    private init(_ stem: String, _ fileExtension: String, type: String, _ text: String) {
         plain = Array(text.utf8)
         compressed = Gzip.compress(plain)
-        name = "\(stem)-\(String(FNV1a(plain).value, radix: 36)).\(ending)"
+        name = "\(stem)-\(String(FNV1a(plain).value, radix: 36)).\(fileExtension)"
         self.type = type
     }
 
@@ -22,12 +22,12 @@ final class Asset: Sendable {
 
     static func named(_ name: String) -> Asset? { [style, script, icon].first { $0.name == name } }
 
-    func answer(to call: HTTPCall) -> HTTPResponse {
+    func response(to call: HTTPCall) -> HTTPResponse {
         let isCompressed = HeaderText.acceptsGzip(call.headers[.acceptEncoding])
-        var answer = HTTPResponse(
+        var response = HTTPResponse(
             status: .ok, headers: [.contentType: type, .cacheControl: "public, max-age=31536000, immutable"],
             body: .bytes(isCompressed ? compressed : plain))
-        if isCompressed { answer.headers[.contentEncoding] = "gzip" }
-        return answer
+        if isCompressed { response.headers[.contentEncoding] = "gzip" }
+        return response
     }
 }

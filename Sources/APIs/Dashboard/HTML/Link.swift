@@ -23,15 +23,15 @@ struct Link: Sendable {
     let text: String
 
     /// - Parameter query: The parameters. Those with nil or empty values are omitted.
-    init(_ place: Destination, _ query: KeyValuePairs<String, String?> = [:]) {
-        self.init(place, query.map { ($0.key, $0.value) })
+    init(_ destination: Destination, _ query: KeyValuePairs<String, String?> = [:]) {
+        self.init(destination, query.map { ($0.key, $0.value) })
     }
 
-    init(_ place: Destination, _ query: [(name: String, value: String?)]) {
+    init(_ destination: Destination, _ query: [(name: String, value: String?)]) {
         let items = query.compactMap { item in
             item.value.flatMap { $0.isEmpty ? nil : "\(Self.encode(item.name))=\(Self.encode($0))" }
         }
-        text = place.rawValue + (items.isEmpty ? "" : "?" + items.joined(separator: "&"))
+        text = destination.rawValue + (items.isEmpty ? "" : "?" + items.joined(separator: "&"))
     }
 
     /// Links to a static file.

@@ -4,7 +4,7 @@ struct ChangesPage {
     static let rows = 200
 
     let pageRequest: PageRequest
-    let changes: [ShownChange]
+    let changes: [ChangeViewModel]
 
     func write(into html: inout HTMLWriter) {
         html.add(.h1, text: "Changes")
@@ -12,7 +12,7 @@ struct ChangesPage {
             html.add(.p, .class("empty"), text: "No recent changes on this node.")
             return
         }
-        html.table("Changes", ShownChange.columns) { html in
+        html.table("Changes", ChangeViewModel.columns) { html in
             for change in changes { change.row(pageRequest, &html) }
         }
         html.add(

@@ -32,12 +32,12 @@ struct ClusterPage {
         guard let status else { return }
         html.add(.h2, text: "This node")
         html.add(.dl, .class("facts")) { html in
-            html.fact("node") { $0.text(status.text("node")) }
-            html.fact("version") { $0.text(status.text("version")) }
-            html.fact("uptime") { $0.text(HTMLWriter.left(Int64((status.number("uptime_seconds") ?? 0) * 1_000))) }
-            if case .object(let facts)? = status.member("facts") {
-                for (name, value) in facts {
-                    html.fact(name.replacing("_", with: " ")) { $0.text(value.stringValue ?? "") }
+            html.property("node") { $0.text(status.text("node")) }
+            html.property("version") { $0.text(status.text("version")) }
+            html.property("uptime") { $0.text(HTMLWriter.left(Int64((status.number("uptime_seconds") ?? 0) * 1_000))) }
+            if case .object(let properties)? = status.member("facts") {
+                for (name, value) in properties {
+                    html.property(name.replacing("_", with: " ")) { $0.text(value.stringValue ?? "") }
                 }
             }
         }

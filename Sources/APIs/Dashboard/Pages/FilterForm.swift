@@ -15,14 +15,14 @@ struct FilterForm {
         let anyValue = [(value: "", title: "Any")]
         let unhealthy = [(value: ListFilter.notUp, title: "Unhealthy")]
         html.add(
-            .form, .class("filter"), .action(Link(address.place)), .flag(.dataFilter), .init(.role, "search")
+            .form, .class("filter"), .action(Link(address.destination)), .flag(.dataFilter), .init(.role, "search")
         ) { html in
             html.hiddenFields(of: address)
             html.searchField("q", label: "Search", value: filter.search, placeholder: "Name, ID, endpoint or tag")
-            html.choice(
+            html.select(
                 "status", label: "Status", anyValue + unhealthy + options(choices.statuses), chosen: filter.status)
             html.suggestingField("tag", label: "Tag", value: filter.tag, choices.tags.sortedIgnoringCase())
-            html.choice("source", label: "Source", anyValue + options(choices.sources), chosen: filter.source)
+            html.select("source", label: "Source", anyValue + options(choices.sources), chosen: filter.source)
             if let namespaces {
                 html.suggestingField("ns", label: "Namespace", value: pageRequest.exact("ns"), namespaces)
             }

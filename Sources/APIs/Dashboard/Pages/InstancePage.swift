@@ -6,7 +6,7 @@ import RegistryStore
 /// An instance's details and actions.
 struct InstancePage {
     let pageRequest: PageRequest
-    let instance: ShownInstance
+    let instance: InstanceViewModel
     /// Confirmation messages, by the value of the `done` query parameter.
     private static let done = [
         "registered": "Instance registered.", "changed": "Status updated.",
@@ -25,47 +25,47 @@ struct InstancePage {
         if let done = Self.done[pageRequest["done"]] {
             html.add(.p, .class("done"), .init(.role, "status"), text: done)
         }
-        html.add(.dl, .class("facts")) { html in facts(&html) }
+        html.add(.dl, .class("facts")) { html in properties(&html) }
         if pageRequest.mayWrite { actions(&html) }
     }
 
-    private func facts(_ html: inout HTMLWriter) {
-        html.fact("Endpoint") { html in
+    private func properties(_ html: inout HTMLWriter) {
+        html.property("Endpoint") { html in
             html.text(instance.endpoint)
             html.add(.span, .class("kind"), text: instance.endpointType)
         }
-        html.fact("DNS names") { html in
+        html.property("DNS names") { html in
             if instance.names.isEmpty {
-                html.add(.span, .class("why"), text: "Does not resolve: " + instance.silence)
+                html.add(.span, .class("why"), text: "Does not resolve: " + instance.unresolvedReason)
             }
             html.add(.ul) { html in
                 for name in instance.names { html.add(.li) { $0.name(name, pageRequest) } }
             }
         }
-        html.fact("Lease") { html in
+        html.property("Lease") { html in
             html.lease(instance.lease)
             if case .runs(_, let length) = instance.lease {
                 html.add(.span, .class("kind"), text: "of \(HTMLWriter.left(length))")
             }
         }
         if !instance.lastHeartbeat.isEmpty {
-            html.fact("Last heartbeat") { html in
+            html.property("Last heartbeat") { html in
                 let time = CivilTime.unixMilliseconds(rfc3339: instance.lastHeartbeat)
                 if let time { html.time(time) } else { html.text(instance.lastHeartbeat) }
             }
         }
-        html.fact("Registered") { $0.time(instance.entry.registeredAt) }
-        if !instance.tags.isEmpty { html.fact("Tags") { $0.tags(instance.tags) } }
-        html.fact("Source") { $0.text(instance.entry.sourceName) }
-        html.fact("Node") { $0.text(instance.nodes.isEmpty ? "all" : instance.nodes) }
+        html.property("Registered") { $0.time(instance.entry.registeredAt) }
+        if !instance.tags.isEmpty { html.property("Tags") { $0.tags(instance.tags) } }
+        html.property("Source") { $0.text(instance.entry.sourceName) }
+        html.property("Node") { $0.text(instance.nodes.isEmpty ? "all" : instance.nodes) }
         for (name, value) in instance.additions {
             let text = value.stringValue ?? String(decoding: value.serialized(), as: UTF8.self)
-            html.fact(Self.titles[name] ?? name) { $0.text(text) }
+            html.property(Self.titles[name] ?? name) { $0.text(text) }
         }
         if let metadata = instance.metadata {
-            html.fact("Metadata") { $0.add(.code, text: String(decoding: metadata.serialized(), as: UTF8.self)) }
+            html.property("Metadata") { $0.add(.code, text: String(decoding: metadata.serialized(), as: UTF8.self)) }
         }
-        html.fact("etcd key") { $0.add(.a, .href(.key(instance.entry.key, pageRequest)), text: instance.key) }
+        html.property("etcd key") { $0.add(.a, .href(.key(instance.entry.key, pageRequest)), text: instance.key) }
     }
 
     private static let titles = [
@@ -79,7 +79,7 @@ struct InstancePage {
                 html.add(.a, .class("button"), .href(link), text: "Set to \(status)…")
             }
             if instance.canBeDeregistered {
-                let link = Link(.change, ["id": instance.id, "to": ChangePage.gone])
+                let link = Link(.change, ["id": instance.id, "to": ChangePage.deregistration])
                 html.add(.a, .class("button danger"), .href(link), text: "Deregister…")
             }
         }
@@ -89,7 +89,7 @@ struct InstancePage {
 
 extension HTMLWriter {
     /// Adds a term and its description to a `<dl>`.
-    mutating func fact(_ title: String, _ content: (inout HTMLWriter) -> Void) {
+    mutating func property(_ title: String, _ content: (inout HTMLWriter) -> Void) {
         add(.div) { html in
             html.add(.dt, text: title)
             html.add(.dd, content: content)
@@ -100,13 +100,13 @@ extension HTMLWriter {
 /// Asks the user to confirm a change to an instance, and explains its effect.
 struct ChangePage {
     /// The value of the `to` parameter that requests deregistration.
-    static let gone = "gone"
+    static let deregistration = "gone"
 
     let pageRequest: PageRequest
-    let instance: ShownInstance
+    let instance: InstanceViewModel
     let requestedChange: String
 
-    private var isDeregistration: Bool { requestedChange == Self.gone }
+    private var isDeregistration: Bool { requestedChange == Self.deregistration }
 
     /// Whether the instance allows this change.
     var isPossible: Bool { isDeregistration ? instance.canBeDeregistered : instance.statuses.contains(requestedChange) }
@@ -124,10 +124,10 @@ struct ChangePage {
     func write(into html: inout HTMLWriter) {
         html.add(.h1, text: title)
         html.add(.dl, .class("facts")) { html in
-            html.fact("Service") { $0.text(instance.service) }
-            html.fact("Instance") { $0.text(instance.id) }
-            html.fact("Endpoint") { $0.text(instance.endpoint) }
-            html.fact("Status") { $0.status(instance.status) }
+            html.property("Service") { $0.text(instance.service) }
+            html.property("Instance") { $0.text(instance.id) }
+            html.property("Endpoint") { $0.text(instance.endpoint) }
+            html.property("Status") { $0.status(instance.status) }
         }
         html.add(.p, text: effect)
         html.form(Link(.change), pageRequest, .class("actions")) { html in

@@ -114,14 +114,14 @@ struct KeyPage {
         }
         let value = item.value
         html.add(.dl, .class("facts")) { html in
-            html.fact("Size") { $0.text(counted(value.count, "byte")) }
-            html.fact("Lease") { $0.lease(item.lease) }
-            html.fact("Version") { $0.text("\(item.entry.putCount)") }
-            html.fact("Create revision") { $0.text("\(item.entry.createRevision)") }
-            html.fact("Mod revision") { $0.text("\(item.entry.modRevision)") }
+            html.property("Size") { $0.text(counted(value.count, "byte")) }
+            html.property("Lease") { $0.lease(item.lease) }
+            html.property("Version") { $0.text("\(item.entry.putCount)") }
+            html.property("Create revision") { $0.text("\(item.entry.createRevision)") }
+            html.property("Mod revision") { $0.text("\(item.entry.modRevision)") }
             if let identity = item.entry.identity {
                 let link = Link(.instance, ["id": identity.id, "ns": pageRequest.shown(pageRequest.namespace)])
-                html.fact("Instance") { $0.add(.a, .href(link), text: "\(identity.id) (\(identity.service))") }
+                html.property("Instance") { $0.add(.a, .href(link), text: "\(identity.id) (\(identity.service))") }
             }
         }
         write(value: value, &html)

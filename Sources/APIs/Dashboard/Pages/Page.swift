@@ -12,7 +12,7 @@ struct Page: Sendable {
         let status: JSONValue?
     }
 
-    private static let views: [(place: Link.Destination, title: String, isOfServer: Bool)] = [
+    private static let views: [(destination: Link.Destination, title: String, needsServerAccess: Bool)] = [
         (.services, "Services", false), (.keys, "Keys", false), (.changes, "Changes", false),
         (.resolve, "Resolve", false), (.cluster, "Cluster", true), (.sources, "Sources", true),
     ]
@@ -21,13 +21,13 @@ struct Page: Sendable {
     let server: Server
     let title: String
     /// The navigation item to highlight.
-    let place: Link.Destination
+    let destination: Link.Destination
     /// The event stream that triggers a refresh; nil if the page polls.
     var events: Link?
     /// Whether the page refreshes while it is open.
     var isLive = true
 
-    func answer(_ status: HTTPStatus = .ok, _ main: (inout HTMLWriter) -> Void) -> HTTPResponse {
+    func render(_ status: HTTPStatus = .ok, _ main: (inout HTMLWriter) -> Void) -> HTTPResponse {
         var html = HTMLWriter(isDocument: true)
         html.add(.html, .init(.lang, "en"), pageRequest.theme.map { .init(.dataTheme, $0) }) { html in
             Self.head(title, &html)
@@ -39,10 +39,10 @@ struct Page: Sendable {
                 footer(&html)
             }
         }
-        var answer = HTTPResponse(
+        var response = HTTPResponse(
             status: status, headers: [.contentType: DashboardDialect.type], body: .bytes(html.bytes))
-        pageRequest.complete(&answer)
-        return answer
+        pageRequest.complete(&response)
+        return response
     }
 
     static func head(_ title: String, _ html: inout HTMLWriter) {
@@ -60,9 +60,10 @@ struct Page: Sendable {
         html.add(.header, .class("top")) { html in
             html.add(.a, .class("brand"), .href(Link(.services)), text: "regdns")
             html.add(.nav, .init(.ariaLabel, "Main")) { html in
-                for view in Self.views where !view.isOfServer || pageRequest.canSeeServerData {
+                for view in Self.views where !view.needsServerAccess || pageRequest.canSeeServerData {
                     html.add(
-                        .a, .href(Link(view.place)), view.place == place ? .init(.ariaCurrent, "page") : nil,
+                        .a, .href(Link(view.destination)),
+                        view.destination == destination ? .init(.ariaCurrent, "page") : nil,
                         text: view.title)
                 }
             }
@@ -119,7 +120,7 @@ extension HTMLWriter {
         _ action: Link, _ pageRequest: PageRequest, _ attributes: Attribute?..., content: (inout HTMLWriter) -> Void
     ) {
         add(.form, .init(.method, "post"), .action(action), attributes.first ?? nil) { html in
-            html.hidden(PostedForm.csrfField, pageRequest.mark)
+            html.hidden(PostedForm.csrfField, pageRequest.csrfToken)
             content(&html)
         }
     }
@@ -184,7 +185,7 @@ extension HTMLWriter {
     mutating func cell(_ column: Column, _ text: String) { cell(column) { $0.text(text) } }
 
     /// Adds a labelled `<select>`.
-    mutating func choice(
+    mutating func select(
         _ name: String, label: String, _ options: [(value: String, title: String)], chosen: String
     ) {
         add(.label) { html in

@@ -1,16 +1,16 @@
 /// The address of a list, to which links and forms add a sort order or a page number.
 struct ListAddress: Sendable {
-    let place: Link.Destination
+    let destination: Link.Destination
     let query: [(name: String, value: String?)]
 
-    init(_ place: Link.Destination, _ query: [(name: String, value: String?)]) {
-        self.place = place
+    init(_ destination: Link.Destination, _ query: [(name: String, value: String?)]) {
+        self.destination = destination
         self.query = query
     }
 
-    func adding(_ more: [(name: String, value: String?)]) -> ListAddress { ListAddress(place, query + more) }
+    func adding(_ more: [(name: String, value: String?)]) -> ListAddress { ListAddress(destination, query + more) }
 
-    var link: Link { Link(place, query) }
+    var link: Link { Link(destination, query) }
 }
 
 extension ListPart {
@@ -44,7 +44,7 @@ extension HTMLWriter {
                 if part.page < part.pages { html.add(.a, link(part.page + 1), .init(.rel, "next"), text: "Next") }
             }
             guard part.linkedPages.count < part.pages else { return }
-            html.add(.form, .action(Link(address.place))) { html in
+            html.add(.form, .action(Link(address.destination))) { html in
                 html.hiddenFields(of: address)
                 html.add(
                     .input, .init(.type, "number"), .init(.name, "page"), .init(.min, "1"),

@@ -15,11 +15,12 @@ struct RegisterPage {
         html.add(.h1, text: "Register an instance")
         if !problem.isEmpty { html.add(.p, .class("error"), .init(.role, "alert"), text: problem) }
         html.form(Link(.register), pageRequest, .class("fields")) { html in
-            field("service", "Service", &html, hint: "Determines the DNS name", isNeeded: true)
-            field("endpoint", "Endpoint", &html, hint: "For example, 10.0.0.7:8000 or http://host:8000", isNeeded: true)
-            html.choice("type", label: "Type", Self.types.map { ($0, $0) }, chosen: or("type", "tcp"))
+            field("service", "Service", &html, hint: "Determines the DNS name", isRequired: true)
+            field(
+                "endpoint", "Endpoint", &html, hint: "For example, 10.0.0.7:8000 or http://host:8000", isRequired: true)
+            html.select("type", label: "Type", Self.types.map { ($0, $0) }, chosen: or("type", "tcp"))
             field("tags", "Tags", &html, hint: "Separated by commas")
-            html.choice(
+            html.select(
                 "status", label: "Status", ["UP", "STARTING", "OUT_OF_SERVICE"].map { ($0, $0) },
                 chosen: or("status", "UP"))
             field(
@@ -40,15 +41,17 @@ struct RegisterPage {
         }
     }
 
-    private func or(_ name: String, _ usual: String) -> String { value(name).isEmpty ? usual : value(name) }
+    private func or(_ name: String, _ defaultValue: String) -> String {
+        value(name).isEmpty ? defaultValue : value(name)
+    }
 
     private func field(
-        _ name: String, _ title: String, _ html: inout HTMLWriter, hint: String, isNeeded: Bool = false
+        _ name: String, _ title: String, _ html: inout HTMLWriter, hint: String, isRequired: Bool = false
     ) {
         html.add(.label) { html in
             html.add(.span, text: title)
             html.add(
-                .input, .init(.name, name), .init(.value, value(name)), .flag(.required, isNeeded),
+                .input, .init(.name, name), .init(.value, value(name)), .flag(.required, isRequired),
                 .init(.autocomplete, "off"), .init(.spellcheck, "false"))
             html.add(.span, .class("hint"), text: hint)
         }

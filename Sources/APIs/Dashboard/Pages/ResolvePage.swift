@@ -11,7 +11,7 @@ struct ResolvePage {
     let name: String
     let type: String
     /// The response of `/api/v1/lookup`; nil before the first query.
-    let answer: JSONValue?
+    let response: JSONValue?
     /// The error message if the lookup failed.
     let problem: String
 
@@ -31,32 +31,32 @@ struct ResolvePage {
                     .init(.placeholder, "web.skydns.local"), .init(.autocomplete, "off"), .init(.spellcheck, "false"))
             }
             // The default type is PTR for an IP address and A otherwise.
-            html.choice("type", label: "Type", [("", "A or PTR")] + Self.types.map { ($0, $0) }, chosen: type)
+            html.select("type", label: "Type", [("", "A or PTR")] + Self.types.map { ($0, $0) }, chosen: type)
             html.add(.button, .class("main"), text: "Resolve")
         }
         if !problem.isEmpty { html.add(.p, .class("error"), .init(.role, "alert"), text: problem) }
-        if let answer { write(answer, &html) }
+        if let response { write(response, &html) }
     }
 
-    private func write(_ answer: JSONValue, _ html: inout HTMLWriter) {
+    private func write(_ response: JSONValue, _ html: inout HTMLWriter) {
         html.add(.p, .class("outcome"), .id("outcome")) { html in
-            let code = answer.text("rcode")
+            let code = response.text("rcode")
             html.add(.span, .class(code == "NOERROR" ? "status good" : "status bad"), text: code)
-            var facts: [String] = []
-            if answer.member("authoritative")?.boolValue == true { facts.append("authoritative") }
-            if answer.member("truncated")?.boolValue == true {
-                facts.append("truncated: the full response requires TCP")
+            var properties: [String] = []
+            if response.member("authoritative")?.boolValue == true { properties.append("authoritative") }
+            if response.member("truncated")?.boolValue == true {
+                properties.append("truncated: the full response requires TCP")
             }
-            if !answer.text("source").isEmpty { facts.append("source: \(answer.text("source"))") }
-            html.text(facts.joined(separator: " · "))
+            if !response.text("source").isEmpty { properties.append("source: \(response.text("source"))") }
+            html.text(properties.joined(separator: " · "))
         }
         for (title, member) in [("Answer", "answers"), ("Authority", "authority"), ("Additional", "additional")] {
-            records(title, answer.elements(member), &html)
+            records(title, response.elements(member), &html)
         }
-        if answer.elements("answers").isEmpty {
+        if response.elements("answers").isEmpty {
             html.add(.p, .class("empty"), text: "The answer section is empty.")
         }
-        let reasons = answer.elements("why")
+        let reasons = response.elements("why")
         guard !reasons.isEmpty else { return }
         html.add(.h2, text: "Explanation")
         html.add(.ul, .class("reasons"), .id("why")) { html in

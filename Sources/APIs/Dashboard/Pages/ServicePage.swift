@@ -12,7 +12,7 @@ struct ServicePage {
     let names: [String]
     let list: InstanceList
     let part: ListPart
-    let instances: [ShownInstance]
+    let instances: [InstanceViewModel]
 
     private static let id = Column("Instance", "id", sortedBy: .id)
     private static let endpoint = Column("Endpoint", "endpoint", sortedBy: .endpoint)
@@ -62,7 +62,7 @@ struct ServicePage {
         html.pages(part, filtered.adding(order.query))
     }
 
-    private func row(_ instance: ShownInstance, _ html: inout HTMLWriter) {
+    private func row(_ instance: InstanceViewModel, _ html: inout HTMLWriter) {
         html.row(instance.id) { html in
             html.cell(Self.id) { html in
                 let link = Link(.instance, ["id": instance.id, "ns": pageRequest.shown(pageRequest.namespace)])
@@ -85,7 +85,8 @@ struct ServicePage {
                     let others = instance.names.count - 1
                     if others > 0 { html.add(.span, .class("kind"), text: "and \(others) more") }
                 } else {
-                    html.add(.span, .class("why"), .init(.title, instance.silence), text: instance.silence)
+                    html.add(
+                        .span, .class("why"), .init(.title, instance.unresolvedReason), text: instance.unresolvedReason)
                 }
             }
             html.cell(Self.metadata) { html in
@@ -105,7 +106,7 @@ extension HTMLWriter {
     }
 
     /// Adds a lease's remaining time, which the script counts down.
-    mutating func lease(_ lease: ShownInstance.Lease) {
+    mutating func lease(_ lease: InstanceViewModel.Lease) {
         switch lease {
         case .none: add(.span, .class("hint"), text: "none")
         case .paused: add(.span, .class("hint"), text: "paused")

@@ -11,7 +11,7 @@ struct ServicesPage {
     let list: ServiceList
     /// The namespaces suggested to an operator.
     let namespaces: [String]
-    let changes: [ShownChange]
+    let changes: [ChangeViewModel]
     let traffic: [TrafficSample]
     /// The cluster members from the API; nil if the user may not see them. The same applies to `sources`.
     let members: [JSONValue]?

@@ -9,7 +9,7 @@ struct SourcesPage {
 
     private static let source = Column("Source", "name")
     private static let state = Column("State", "state")
-    private static let place = Column("Location", "endpoint")
+    private static let location = Column("Location", "endpoint")
     private static let listed = Column("Last sync", "time")
     private static let objects = Column("Objects", "count")
     private static let entries = Column("Instances", "count")
@@ -26,7 +26,7 @@ struct SourcesPage {
             return
         }
         let columns = [
-            Self.source, Self.state, Self.place, Self.listed, Self.objects, Self.entries, Self.writer, Self.problem,
+            Self.source, Self.state, Self.location, Self.listed, Self.objects, Self.entries, Self.writer, Self.problem,
         ]
         html.table("Sources", columns) { html in
             for source in sources { row(source, &html) }
@@ -39,7 +39,7 @@ struct SourcesPage {
                 html.add(.a, .href(Link(.services, ["source": source.text("source")])), text: source.text("source"))
             }
             html.cell(Self.state) { $0.status(source.text("state")) }
-            html.cell(Self.place, source.text("place"))
+            html.cell(Self.location, source.text("place"))
             html.cell(Self.listed) { html in
                 let time = CivilTime.unixMilliseconds(rfc3339: source.text("last_list"))
                 if let time { html.time(time) } else { html.text("never") }

@@ -1,18 +1,18 @@
 /// One sample of DNS traffic.
 package struct TrafficSample: Sendable {
     /// The number of samples that a chart shows.
-    package static let shown = 150
+    package static let maxCount = 150
 
     /// Queries per second.
-    package var questions: Double
-    /// The median latency in milliseconds; nil if there were no queries. `slowest` is the 99th percentile.
-    package var median: Double?
-    package var slowest: Double?
+    package var queriesPerSecond: Double
+    /// The median latency in milliseconds; nil if there were no queries. `p99Latency` is the 99th percentile.
+    package var medianLatency: Double?
+    package var p99Latency: Double?
 
-    package init(questions: Double, median: Double?, slowest: Double?) {
-        self.questions = questions
-        self.median = median
-        self.slowest = slowest
+    package init(queriesPerSecond: Double, medianLatency: Double?, p99Latency: Double?) {
+        self.queriesPerSecond = queriesPerSecond
+        self.medianLatency = medianLatency
+        self.p99Latency = p99Latency
     }
 }
 
@@ -24,20 +24,20 @@ struct TrafficCharts {
         let last = samples.last
         html.add(.div, .class("tile wide")) { html in
             html.add(.h2, text: "DNS queries/s")
-            html.add(.p, .class("figure"), text: Self.rate(last?.questions ?? 0))
-            chart("Recent DNS queries per second", [("first", samples.map(\.questions))], &html)
+            html.add(.p, .class("figure"), text: Self.rate(last?.queriesPerSecond ?? 0))
+            chart("Recent DNS queries per second", [("first", samples.map(\.queriesPerSecond))], &html)
         }
         html.add(.div, .class("tile wide")) { html in
             html.add(.h2, text: "DNS latency (median)")
             html.add(.p, .class("figure")) { html in
-                html.text(last?.median.map(HTMLWriter.time(milliseconds:)) ?? "–")
-                let slowest = last?.slowest.map(HTMLWriter.time(milliseconds:)) ?? "–"
+                html.text(last?.medianLatency.map(HTMLWriter.time(milliseconds:)) ?? "–")
+                let p99Latency = last?.p99Latency.map(HTMLWriter.time(milliseconds:)) ?? "–"
                 html.add(
-                    .span, .class("note"), .init(.title, "99th percentile"), text: "p99 \(slowest)")
+                    .span, .class("note"), .init(.title, "99th percentile"), text: "p99 \(p99Latency)")
             }
             chart(
                 "Recent DNS latency: median and 99th percentile",
-                [("second", samples.map(\.slowest)), ("first", samples.map(\.median))], &html)
+                [("second", samples.map(\.p99Latency)), ("first", samples.map(\.medianLatency))], &html)
         }
     }
 
@@ -57,7 +57,7 @@ struct TrafficCharts {
             .init(.role, "img"), .init(.ariaLabel, label)
         ) { html in
             for (kind, values) in lines {
-                html.add(.path, .class(kind), .init(.d, Self.path(values, top: top, room: TrafficSample.shown)))
+                html.add(.path, .class(kind), .init(.d, Self.path(values, top: top, room: TrafficSample.maxCount)))
             }
         }
     }

@@ -3,7 +3,7 @@ import HTTPServer
 import RegistryStore
 
 /// An instance change, prepared for display.
-struct ShownChange: Sendable {
+struct ChangeViewModel: Sendable {
     enum Kind: String {
         case registered, updated, deregistered, expired
 
@@ -45,9 +45,9 @@ struct ShownChange: Sendable {
     /// Returns the latest changes of a namespace, or of all namespaces if it is nil, newest first.
     static func latest(
         _ registry: Registry, _ times: RevisionTimes, _ namespace: Namespace?, _ limit: Int
-    ) -> [ShownChange] {
+    ) -> [ChangeViewModel] {
         registry.latestChanges(in: namespace, limit: limit).compactMap {
-            ShownChange(revision: $0.revision, $0.change, times)
+            ChangeViewModel(revision: $0.revision, $0.change, times)
         }
     }
 
@@ -68,7 +68,7 @@ struct ShownChange: Sendable {
             html.add(.span, .class("what")) { html in
                 html.add(.a, .href(serviceLink(pageRequest)), text: identity.service)
                 html.text(" ")
-                html.add(.span, text: entry.shownEndpoint)
+                html.add(.span, text: entry.displayEndpoint)
             }
         }
     }
@@ -82,9 +82,9 @@ struct ShownChange: Sendable {
             html.cell(Self.instance) { html in
                 html.add(.a, .href(Link(.instance, ["id": identity.id, "ns": space])), text: identity.id)
             }
-            html.cell(Self.endpoint, entry.shownEndpoint)
+            html.cell(Self.endpoint, entry.displayEndpoint)
             // A removed instance has no status.
-            html.cell(Self.status) { if kind == .registered || kind == .updated { $0.status(entry.shownStatus) } }
+            html.cell(Self.status) { if kind == .registered || kind == .updated { $0.status(entry.displayStatus) } }
         }
     }
 
@@ -96,8 +96,10 @@ struct ShownChange: Sendable {
 extension HTMLWriter {
     /// Adds a time of day, which the script converts to the browser's time zone.
     mutating func time(_ unixMilliseconds: Int64) {
-        let whole = CivilTime(unixMilliseconds: unixMilliseconds / 1_000 * 1_000).rfc3339
+        let timestamp = CivilTime(unixMilliseconds: unixMilliseconds / 1_000 * 1_000).rfc3339
         // `HH:MM:SS`, after the `T`.
-        add(.time, .init(.datetime, whole), .init(.title, whole), text: String(whole.dropFirst(11).prefix(8)))
+        add(
+            .time, .init(.datetime, timestamp), .init(.title, timestamp),
+            text: String(timestamp.dropFirst(11).prefix(8)))
     }
 }

@@ -11,7 +11,7 @@ struct FilterChoices: Sendable {
     private(set) var tags: Set<String> = []
 
     mutating func add(_ entry: Entry, _ identity: InstanceIdentity, from source: String, _ filter: ListFilter) {
-        if statuses.count < Self.limit { statuses.insert(entry.shownStatus) }
+        if statuses.count < Self.limit { statuses.insert(entry.displayStatus) }
         if sources.count < Self.limit { sources.insert(source) }
         for tag in identity.tags where tags.count < Self.limit && filter.suggests(tag: tag) { tags.insert(tag) }
     }

@@ -24,8 +24,8 @@ struct InstanceList: Sendable {
         func id(_ entry: Entry) -> String { entry.identity?.id ?? "" }
         func key(_ entry: Entry) -> ListOrder.Key {
             switch order.field {
-            case .endpoint: ListOrder.Key(text: ListOrder.paddingNumbers(in: entry.shownEndpoint))
-            case .status: ListOrder.Key(number: entry.isUp ? 1 : 0, text: entry.shownStatus)
+            case .endpoint: ListOrder.Key(text: ListOrder.paddingNumbers(in: entry.displayEndpoint))
+            case .status: ListOrder.Key(number: entry.isUp ? 1 : 0, text: entry.displayStatus)
             case .source: ListOrder.Key(text: entry.sourceName)
             default: ListOrder.Key(text: id(entry))
             }

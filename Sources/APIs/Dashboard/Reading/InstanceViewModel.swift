@@ -4,7 +4,7 @@ import JSON
 import RegistryStore
 
 /// An instance prepared for display: its API document and its remaining lease.
-struct ShownInstance: Sendable {
+struct InstanceViewModel: Sendable {
     enum Lease: Sendable {
         /// It stays until it is deleted, or as long as its source lists it.
         case none
@@ -62,7 +62,7 @@ struct ShownInstance: Sendable {
     /// The DNS names that resolve to this instance.
     var names: [String] { document.strings("dns_names") }
     /// Why the instance does not resolve.
-    var silence: String { text("dns_reason") }
+    var unresolvedReason: String { text("dns_reason") }
     var metadata: JSONValue? { document.member("metadata") }
     /// The optional DNS fields that are set, by their API names.
     var additions: [(name: String, value: JSONValue)] {
@@ -125,9 +125,9 @@ extension InternalDispatcher {
     func document(
         _ target: String, in namespace: Namespace = .default, from origin: HTTPCall.Origin = HTTPCall.Origin()
     ) async throws(APIError) -> JSONValue {
-        let answer = try await send(.get, target, in: namespace, from: origin)
+        let response = try await send(.get, target, in: namespace, from: origin)
         do throws(JSONError) {
-            return try JSONValue.parse(answer.bytes)
+            return try JSONValue.parse(response.bytes)
         } catch {
             throw APIError(.internalServerError, "Cannot parse the API response", detail: "\(target): \(error)")
         }

@@ -32,12 +32,12 @@ struct ListFilter: Sendable {
     func matches(_ entry: Entry, _ identity: InstanceIdentity) -> Bool {
         if !tag.isEmpty, !identity.tags.contains(where: { $0.isExactly(tag) }) { return false }
         if !status.isEmpty {
-            let matchesFilter = status == Self.notUp ? !entry.isUp : entry.shownStatus.isExactly(status)
+            let matchesFilter = status == Self.notUp ? !entry.isUp : entry.displayStatus.isExactly(status)
             if !matchesFilter { return false }
         }
         if !source.isEmpty, !entry.sourceName.isExactly(source) { return false }
         guard !needle.isEmpty else { return true }
-        return isIn(identity.service) || isIn(identity.id) || isIn(entry.shownEndpoint)
+        return isIn(identity.service) || isIn(identity.id) || isIn(entry.displayEndpoint)
             || identity.tags.contains(where: isIn)
     }
 
@@ -64,11 +64,11 @@ struct ListFilter: Sendable {
 /// Display values for an entry written through any API.
 extension Entry {
     /// The status. A plain SkyDNS value has none and always resolves, so it counts as `UP`.
-    var shownStatus: String { instance.map { $0.status.isEmpty ? "UP" : $0.status } ?? "UP" }
+    var displayStatus: String { instance.map { $0.status.isEmpty ? "UP" : $0.status } ?? "UP" }
 
     var isUp: Bool { instance?.isAnswering ?? true }
 
-    var shownEndpoint: String {
+    var displayEndpoint: String {
         if let endpoint = instance?.endpoint, !endpoint.isEmpty { return endpoint }
         return registration.map { SkyDNSMessage.defaultEndpoint($0.host, $0.port) } ?? ""
     }

@@ -11,8 +11,8 @@ struct TenantKeys: Sendable {
         let registry: Registry
 
         var value: [UInt8] { registry.value(of: entry) }
-        var lease: ShownInstance.Lease {
-            ShownInstance.Lease(entry.isFromCatalog ? nil : registry.leaseInfo(of: entry))
+        var lease: InstanceViewModel.Lease {
+            InstanceViewModel.Lease(entry.isFromCatalog ? nil : registry.leaseInfo(of: entry))
         }
     }
 

@@ -10,7 +10,7 @@ struct PageRequest: Sendable {
     private let ownNamespace: Namespace
     private let query: [(name: String, value: String)]
     /// The CSRF token for the page's forms.
-    let mark: String
+    let csrfToken: String
     private let isNew: Bool
     /// Whether the browser sent a token, so that the user can sign out.
     let isSignedIn: Bool
@@ -24,7 +24,7 @@ struct PageRequest: Sendable {
         }
         self.query = query
         let known = Cookies.value(Cookies.form, in: call)
-        mark = known ?? PostedForm.newCSRFToken()
+        csrfToken = known ?? PostedForm.newCSRFToken()
         isNew = known == nil
         isSignedIn = requiresTokens && Cookies.value(Cookies.token, in: call) != nil
     }
@@ -55,7 +55,7 @@ struct PageRequest: Sendable {
     var theme: String? { Cookies.value(Cookies.theme, in: call).flatMap { ["light", "dark"].contains($0) ? $0 : nil } }
 
     /// Sets the CSRF cookie if the browser does not have it yet.
-    func complete(_ answer: inout HTTPResponse) {
-        if isNew { answer.headers.append(.setCookie, Cookies.setting(Cookies.form, mark, for: call)) }
+    func complete(_ response: inout HTTPResponse) {
+        if isNew { response.headers.append(.setCookie, Cookies.setting(Cookies.form, csrfToken, for: call)) }
     }
 }

@@ -14,7 +14,7 @@ struct PostedForm: Sendable {
     init(_ call: HTTPCall) throws(APIError) {
         try Self.checkOrigin(of: call)
         fields = try Self.read(call)
-        guard let mark = Cookies.value(Cookies.form, in: call), self[Self.csrfField] == mark else {
+        guard let csrfToken = Cookies.value(Cookies.form, in: call), self[Self.csrfField] == csrfToken else {
             throw Self.foreign.with(
                 detail: "The form has expired or was opened in another browser. Reload it and try again.")
         }

@@ -20,7 +20,7 @@ final class TenantHandlers: Sendable {
     /// Returns a tenant's handler, which is not evicted while the result is retained. Returns nil for the default
     /// tenant.
     func api(of namespace: Namespace) throws(GRPCStatus) -> EtcdTenants.Use? {
-        guard !namespace.isOfSameTenant(as: .default) else { return nil }
+        guard !namespace.hasSameTenant(as: .default) else { return nil }
         guard let tenants else { throw .permissionDenied }
         return try tenants.use(of: namespace)
     }

@@ -31,12 +31,12 @@ package final class EtcdServer: Service {
         configuration: EtcdServerConfiguration, handler: EtcdHTTPHandler, routes: GRPCRoutes = GRPCRoutes(),
         eventLoopGroup: any EventLoopGroup = MultiThreadedEventLoopGroup.singleton
     ) async throws(ListenError) -> EtcdServer {
-        let held = MemoryBudget(bound: configuration.limits.heldBytes)
+        let held = MemoryBudget(limit: configuration.limits.heldBytes)
         let routes = StartupGate.gating(routes, until: handler.initialLoad)
         let grpc = GRPCServer(routes: routes, configuration: configuration.grpc, held: held)
         let listener = try await HTTPListener.bind(
             configuration.addresses, responder: handler, limits: configuration.limits, counters: HTTPCounters(),
-            held: held, tls: configuration.tls,
+            budget: held, tls: configuration.tls,
             http2: { try grpc.configure($0, requests: $1, farewell: $2) }, browserGuard: configuration.browserGuard,
             eventLoopGroup: eventLoopGroup)
         return EtcdServer(listener: listener, handler: handler, grpc: grpc, eventLoopGroup: eventLoopGroup)

@@ -99,10 +99,10 @@ struct EurekaInstance: Sendable {
     }
 
     private func checkLengths() throws(APIError) {
-        try APIError.check("service name", app.utf8.count, bound: 64)
-        try APIError.check("status", status.utf8.count, bound: 32)
-        try APIError.check("endpoint value", endpoint.value.utf8.count, bound: 128)
-        try APIError.check("metadata", metadata.map { JSONValue.object($0).serialized().count } ?? 0, bound: 1024)
+        try APIError.check("service name", app.utf8.count, limit: 64)
+        try APIError.check("status", status.utf8.count, limit: 32)
+        try APIError.check("endpoint value", endpoint.value.utf8.count, limit: 128)
+        try APIError.check("metadata", metadata.map { JSONValue.object($0).serialized().count } ?? 0, limit: 1024)
     }
 
     /// The endpoint to register: the secure port if it is enabled, otherwise the plain port.

@@ -117,7 +117,7 @@ struct EurekaView: Sendable {
     /// Returns `leaseInfo`. Timestamps are seconds for Amalgam8 and milliseconds for Netflix. Without a lease, the
     /// duration is 0.
     private func leaseMembers(_ lease: LeaseInfo?, _ fields: InstanceFields, in dialect: Dialect) -> JSONValue {
-        let counted = lease.map { LeasePolicy.shownSeconds($0.lengthMilliseconds) } ?? 0
+        let counted = lease.map { LeasePolicy.displaySeconds($0.lengthMilliseconds) } ?? 0
         let length = fields.number(.leaseDuration) ?? counted
         let registered = entry.registeredAt
         let renewed = lease?.renewedAt ?? registered

@@ -46,7 +46,7 @@ struct AbsentRegistrations {
         var found: [(entry: Entry, why: String)] = []
         for entry in candidates() where !entry.isAnswered {
             guard found.count < Self.maxShown else { break }
-            if let why = entry.registration?.silence, matchesQuery(names.possibleNames(of: entry)) {
+            if let why = entry.registration?.unresolvedReason, matchesQuery(names.possibleNames(of: entry)) {
                 found.append((entry, why))
             }
         }

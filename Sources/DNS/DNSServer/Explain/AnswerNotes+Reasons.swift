@@ -139,7 +139,7 @@ extension AnswerNotes {
         case (_, .none):
             var host = registration
             host.text = ""
-            return host.silence ?? "it has text but no host"
+            return host.unresolvedReason ?? "it has text but no host"
         case (.aaaa, .ipv4): return "it has an IPv4 address; query type A instead"
         case (.a, .ipv6): return "it has an IPv6 address; query type AAAA instead"
         case (.a, .name(let host)), (.aaaa, .name(let host)): return "its host \(host) has no address of this type"

@@ -68,10 +68,10 @@ package struct CatalogsPart: Service, ServerPart {
     package var sourceStatuses: [OperationsAPI.Catalog] {
         statuses.map { source, status in
             OperationsAPI.Catalog(
-                source: status.source, place: source.location, state: status.state, problem: status.problem,
-                isWriter: status.isWriter, listedAt: status.listedAt, things: status.sourceObjects,
+                source: status.source, location: source.location, state: status.state, problem: status.problem,
+                isWriter: status.isWriter, listedAt: status.listedAt, objectCount: status.sourceObjects,
                 registrations: status.registrations, entries: status.entries,
-                complaints: Self.shown(status.warnings),
+                warnings: Self.shown(status.warnings),
                 counters: status.counters.map { ($0.name, $0.value) })
         }
     }

@@ -32,7 +32,7 @@ package final class BrowserGuard: Sendable {
         case .allowed(let origin):
             // A preflight never carries the token that would exempt it from the Host check, and it reveals nothing.
             if let response = CORSPolicy.preflightResponse(to: call, origin: origin) {
-                return .success(.answer(response))
+                return .success(.respond(response))
             }
             return plan(call, checksHost: checksHost, responder).map { plan in
                 plan.map { CORSPolicy.restrict($0, to: origin) }
@@ -62,7 +62,8 @@ package final class BrowserGuard: Sendable {
                 .read { [self] call in
                     .longPoll { [self] in
                         if await wait() { return await responder.respond(to: call) }
-                        return responder.answer(to: reported(rejection), of: call) ?? HTTPResponse(status: .forbidden)
+                        return responder.errorResponse(to: reported(rejection), of: call)
+                            ?? HTTPResponse(status: .forbidden)
                     }
                 })
         }

@@ -25,7 +25,7 @@ struct BodyReader {
     init(_ length: HTTPCall.BodyLength) {
         switch length {
         case .none: part = .done
-        case .known(let octets): part = .data(octets)
+        case .known(let bytes): part = .data(bytes)
         case .chunked: part = .size
         }
         isChunked = length == .chunked
@@ -42,11 +42,11 @@ struct BodyReader {
             switch part {
             case .done: return nil
             case .data(let rest):
-                guard let octets = input.readSlice(length: min(rest, input.readableBytes)), octets.readableBytes > 0
+                guard let bytes = input.readSlice(length: min(rest, input.readableBytes)), bytes.readableBytes > 0
                 else { return nil }
-                let left = rest - octets.readableBytes
+                let left = rest - bytes.readableBytes
                 part = left > 0 ? .data(left) : isChunked ? .chunkEnd : .done
-                return octets
+                return bytes
             case .size:
                 guard let line = try line(&input, max: Self.maxLineBytes) else { return nil }
                 let size = try ChunkLine.size(line.readableBytesUInt8Span)
@@ -76,14 +76,14 @@ struct BodyReader {
         return line
     }
 
-    private static func lineLength(_ octets: Span<UInt8>, _ max: Int) throws(RequestError) -> Int? {
+    private static func lineLength(_ bytes: Span<UInt8>, _ max: Int) throws(RequestError) -> Int? {
         var length = 0
-        while length < octets.count, octets[length] != 0x0a {
+        while length < bytes.count, bytes[length] != 0x0a {
             guard length < max else { throw .malformed(expected: "shorter lines in a chunked body") }
             length += 1
         }
-        guard length < octets.count else { return nil }
-        guard length > 0, octets[length - 1] == 0x0d else {
+        guard length < bytes.count else { return nil }
+        guard length > 0, bytes[length - 1] == 0x0d else {
             throw .malformed(expected: "lines that end with CRLF")
         }
         return length - 1

@@ -22,7 +22,7 @@ final class ConnectionGuard: ChannelInboundHandler {
         /// Reading a request body.
         case body
         /// Waiting for the server's own handler. There is no timeout.
-        case answering
+        case handling
         /// Waiting for the client to read the next part of the response.
         case sending
         /// The last response has been written. Further input is discarded, up to a limit.
@@ -75,7 +75,7 @@ final class ConnectionGuard: ChannelInboundHandler {
 
     /// Reserves a TLS handshake slot. Returns false and counts the rejection if none is free.
     func beginHandshake() -> Bool {
-        isHandshaking = counters.beginHandshake(bound: limits.handshakes)
+        isHandshaking = counters.beginHandshake(limit: limits.handshakes)
         peer = context?.remoteAddress?.ipAddress
         if isHandshaking { enter(.handshake) }
         return isHandshaking
@@ -120,7 +120,7 @@ final class ConnectionGuard: ChannelInboundHandler {
         case .idle: idleTime
         case .head: headTime
         case .body: TimeAmount(limits.bodyTimeout)
-        case .answering: nil
+        case .handling: nil
         case .sending: TimeAmount(limits.writeTimeout)
         case .lingering: TimeAmount(limits.lingerTimeout)
         }
@@ -152,7 +152,7 @@ final class ConnectionGuard: ChannelInboundHandler {
         case .body:
             counters.count(.bodyTimeout)
             if onBodyTimeout?() ?? false { return }
-        case .answering, .lingering: break
+        case .handling, .lingering: break
         }
         context.close(promise: nil)
     }
@@ -179,7 +179,7 @@ final class ConnectionGuard: ChannelInboundHandler {
         case .idle:
             enter(.head)
             context.fireChannelRead(data)
-        case .handshake, .undecided, .head, .body, .answering, .sending:
+        case .handshake, .undecided, .head, .body, .handling, .sending:
             hasReceivedBytes = true
             context.fireChannelRead(data)
         }

@@ -18,16 +18,16 @@ final class ConnectionSet: Sendable {
     }
 
     private let state = Mutex(State())
-    private let bound: Int
+    private let limit: Int
 
-    init(bound: Int) { self.bound = bound }
+    init(limit: Int) { self.limit = limit }
 
     /// Tracks a connection until it closes. Connections over the limit are tracked too, because they get an error
     /// response. Nothing is tracked during shutdown.
     func admit(_ channel: any Channel) -> Admission {
         let admission = state.withLock { state -> Admission in
             if state.isDraining { return .closing }
-            let isFull = state.channels.count >= bound
+            let isFull = state.channels.count >= limit
             state.channels[ObjectIdentifier(channel)] = channel
             return isFull ? .full : .admitted
         }

@@ -6,7 +6,7 @@ struct ConnectionSetup: Sendable {
     let responder: any HTTPResponder
     let limits: HTTPLimits
     let counters: HTTPCounters
-    let held: MemoryBudget
+    let budget: MemoryBudget
     let hangReport: HangReport
     let connections: ConnectionSet
     /// Nil if the listener does not use TLS.
@@ -26,7 +26,7 @@ struct ConnectionSetup: Sendable {
         case .full:
             counters.count(.refused)
             // With TLS, just close: an error response would need a costly handshake.
-            refusal = tls == nil ? responder.answer(to: .tooManyConnections, of: nil) : nil
+            refusal = tls == nil ? responder.errorResponse(to: .tooManyConnections, of: nil) : nil
             if refusal == nil { return channel.close(promise: nil) }
         }
         counters.openConnection()
@@ -54,7 +54,7 @@ struct ConnectionSetup: Sendable {
             guard let http2 else { return try addHTTP1(channel, connectionGuard) }
             counters.count(.http2)
             // HTTP/2 enforces its own timeouts, so the guard only handles the lingering close.
-            connectionGuard.enter(.answering)
+            connectionGuard.enter(.handling)
             try http2(channel, HTTP2Exchanges(self, channel)) { _ in connectionGuard.linger() }
         case .http1: try addHTTP1(channel, connectionGuard)
         }
@@ -81,7 +81,7 @@ struct ConnectionSetup: Sendable {
 
     /// The decision made from a request head.
     enum HeadOutcome {
-        case taken(HTTPCall, HTTPPlan)
+        case accepted(HTTPCall, HTTPPlan)
         case refused(RequestRejection, HTTPCall?)
     }
 
@@ -94,16 +94,16 @@ struct ConnectionSetup: Sendable {
             return .refused(.bodyTooLong(bound: limits.bodyLimit(of: call)), call)
         }
         let checksHost = head.usesDomainName && origin.isLoopback
-        guard head.isFromBrowser || checksHost else { return .taken(call, responder.plan(call)) }
+        guard head.isFromBrowser || checksHost else { return .accepted(call, responder.plan(call)) }
         switch browserGuard.plan(call, checksOrigin: head.isFromBrowser, checksHost: checksHost, responder: responder) {
-        case .success(let plan): return .taken(call, plan)
+        case .success(let plan): return .accepted(call, plan)
         case .failure(let rejection): return .refused(rejection, call)
         }
     }
 
     /// The response to a request that the listener rejects, or nil to close the connection without one.
     func response(to rejection: RequestRejection, of call: HTTPCall?) -> HTTPResponse? {
-        guard let response = responder.answer(to: rejection, of: call) else { return nil }
+        guard let response = responder.errorResponse(to: rejection, of: call) else { return nil }
         return call.map { browserGuard.applyingCORS(to: response, for: $0) } ?? response
     }
 }

@@ -4,10 +4,10 @@ import NIOCore
 struct Exchange {
     var isHTTP10 = false
     var isHead = false
-    var keepsAlive = false
+    var keepAlive = false
 
     /// Returns the body bytes to send: none for HEAD or for a status that has no body.
-    func body(of answer: HTTPResponse) -> [UInt8] { isHead || !answer.status.mayHaveBody ? [] : answer.bytes }
+    func body(of response: HTTPResponse) -> [UInt8] { isHead || !response.status.mayHaveBody ? [] : response.bytes }
 }
 
 /// Serializes HTTP/1.1 responses (RFC 9112 section 4).
@@ -22,14 +22,14 @@ struct HTTP1ResponseWriter {
 
     /// Writes the response head, and the body unless it is streamed.
     ///
-    /// - Parameter keepsAlive: Whether the connection stays open after this response.
+    /// - Parameter keepAlive: Whether the connection stays open after this response.
     mutating func write(
-        _ answer: HTTPResponse, to exchange: Exchange, keepsAlive: Bool, withBody: Bool = true,
+        _ response: HTTPResponse, to exchange: Exchange, keepAlive: Bool, withBody: Bool = true,
         into output: inout ByteBuffer
     ) {
         let date = date.value
-        let reason = answer.status == .ok ? "" : "\(answer.status.code) \(answer.status.reason)\r\n"
-        let fields = answer.headers.written
+        let reason = response.status == .ok ? "" : "\(response.status.code) \(response.status.reason)\r\n"
+        let fields = response.headers.written
         var length = Self.frameBytes + reason.utf8.count
         for field in fields { length += field.name.utf8.count + field.value.utf8.count + 4 }
         // Write the head into one span: most responses are short, and serializing them costs more than computing them.
@@ -42,8 +42,8 @@ struct HTTP1ResponseWriter {
                 Self.write(value: field.value, into: &head)
                 Self.write("\r\n", into: &head)
             }
-            if answer.status.mayHaveBody {
-                switch answer.body {
+            if response.status.mayHaveBody {
+                switch response.body {
                 case .bytes(let bytes):
                     Self.write("Content-Length: ", into: &head)
                     Self.write(bytes.isEmpty ? "0" : String(bytes.count), into: &head)
@@ -54,7 +54,7 @@ struct HTTP1ResponseWriter {
             }
             Self.write("Date: ", into: &head)
             Self.write(date, into: &head)
-            if !keepsAlive {
+            if !keepAlive {
                 Self.write("\r\nConnection: close", into: &head)
             } else if exchange.isHTTP10 {
                 Self.write("\r\nConnection: keep-alive", into: &head)
@@ -62,25 +62,25 @@ struct HTTP1ResponseWriter {
             Self.write("\r\n\r\n", into: &head)
         }
         guard withBody else { return }
-        let body = exchange.body(of: answer)
+        let body = exchange.body(of: response)
         if !body.isEmpty { output.writeBytes(body) }
     }
 
     private static func write(_ text: String, into head: inout OutputRawSpan) {
-        let octets = text.utf8Span.span
-        for position in 0..<octets.count { head.append(octets[position]) }
+        let bytes = text.utf8Span.span
+        for position in 0..<bytes.count { head.append(bytes[position]) }
     }
 
     /// Writes a header value, replacing control characters to prevent header injection and response splitting.
     private static func write(value: String, into head: inout OutputRawSpan) {
-        let octets = value.utf8Span.span
-        for position in 0..<octets.count {
-            guard isSafe(octets[position]) else {
+        let bytes = value.utf8Span.span
+        for position in 0..<bytes.count {
+            guard isSafe(bytes[position]) else {
                 head.removeLast(position)
                 // The sanitized value has the same length, so it fits the reserved space.
                 return write(safe(value), into: &head)
             }
-            head.append(octets[position])
+            head.append(bytes[position])
         }
     }
 
@@ -92,10 +92,10 @@ struct HTTP1ResponseWriter {
     }
 
     /// Writes one chunk of a chunked body.
-    static func writeChunk(_ octets: [UInt8], into output: inout ByteBuffer) {
-        output.writeString(String(octets.count, radix: 16))
+    static func writeChunk(_ bytes: [UInt8], into output: inout ByteBuffer) {
+        output.writeString(String(bytes.count, radix: 16))
         output.writeString("\r\n")
-        output.writeBytes(octets)
+        output.writeBytes(bytes)
         output.writeString("\r\n")
     }
 

@@ -22,7 +22,7 @@ final class HTTP2Exchanges: HTTP2RequestHandlerFactory {
 
     /// Reserves memory for part of a body. Returns false if the shared budget or the connection's share is exhausted.
     func reserve(ofBody octets: Int) -> Bool {
-        guard bodies + octets <= setup.limits.connectionBodyBytes, setup.held.reserve(octets) else { return false }
+        guard bodies + octets <= setup.limits.connectionBodyBytes, setup.budget.reserve(octets) else { return false }
         bodies += octets
         return true
     }
@@ -36,8 +36,8 @@ final class HTTP2Exchanges: HTTP2RequestHandlerFactory {
     /// Reserves memory for a response. The per-connection limit ignores small responses and always admits one large
     /// one.
     func reserve(ofResponse octets: Int) -> Bool {
-        guard octets > Self.largeResponseBytes else { return setup.held.reserve(octets) }
-        guard answers == 0 || answers + octets <= setup.limits.connectionResponseBytes, setup.held.reserve(octets)
+        guard octets > Self.largeResponseBytes else { return setup.budget.reserve(octets) }
+        guard answers == 0 || answers + octets <= setup.limits.connectionResponseBytes, setup.budget.reserve(octets)
         else {
             return false
         }
@@ -53,7 +53,7 @@ final class HTTP2Exchange: HTTP2Request {
     private enum State {
         /// Reading the request.
         case receiving
-        case answering
+        case handling
         /// Sending a streamed response.
         case streaming
         /// The last part of the response has been queued, or the stream is closed.
@@ -97,8 +97,8 @@ final class HTTP2Exchange: HTTP2Request {
         }
         switch setup.plan(head, from: connection.origin) {
         case .refused(let fault, let call): return refuse(fault, of: call)
-        case .taken(_, .answer(let answer)): return send(answer)
-        case .taken(let call, let plan): self.request = (call, plan)
+        case .accepted(_, .respond(let response)): return send(response)
+        case .accepted(let call, let plan): self.request = (call, plan)
         }
         guard !request.isWhole else { return dispatch() }
         if head.wantsContinue { stream.send(status: 100, [], isLast: false) }
@@ -129,20 +129,20 @@ final class HTTP2Exchange: HTTP2Request {
         timer?.cancel()
         timer = nil
         guard case (var call, .read(let handle))? = request else { return }
-        state = .answering
+        state = .handling
         request = nil
         swap(&call.body, &body)
         let sink = LoopBoundSink(self, on: connection.eventLoop)
         setup.submit(HTTPJob(call: call, handle: handle, sink: sink))
-        if case .answering = state, setup.hangReport.covers(call.target) { checkHealth() }
+        if case .handling = state, setup.hangReport.covers(call.target) { checkHealth() }
     }
 
     /// Sends the hang report if a status request is still pending after `healthTime` and the server has hung.
     private func checkHealth() {
         timer = connection.eventLoop.assumeIsolated().scheduleTask(in: TimeAmount(setup.limits.healthTime)) {
-            guard case .answering = self.state else { return }
-            guard let answer = self.setup.hangReport.answer() else { return self.checkHealth() }
-            self.send(answer)
+            guard case .handling = self.state else { return }
+            guard let response = self.setup.hangReport.response() else { return self.checkHealth() }
+            self.send(response)
         }
     }
 
@@ -177,13 +177,13 @@ final class HTTP2Exchange: HTTP2Request {
         connection.forget(ofResponse: responseByteCount)
         responseByteCount = 0
         let released = min(bytes, reservedBytes)
-        setup.held.release(released)
+        setup.budget.release(released)
         reservedBytes -= released
     }
 
     private func refuse(_ fault: RequestRejection, of call: HTTPCall? = nil) {
         setup.counters.count(fault)
-        if let answer = setup.response(to: fault, of: call) { return send(answer) }
+        if let response = setup.response(to: fault, of: call) { return send(response) }
         finish()
         stream.breakOff()
     }
@@ -191,14 +191,14 @@ final class HTTP2Exchange: HTTP2Request {
     // MARK: Response
 
     /// Sends a buffered response.
-    private func send(_ answer: HTTPResponse) {
+    private func send(_ response: HTTPResponse) {
         finish()
         release(reservedBytes)
-        let octets = isHead || !answer.status.mayHaveBody ? [] : answer.bytes
+        let octets = isHead || !response.status.mayHaveBody ? [] : response.bytes
         if !octets.isEmpty {
             guard connection.reserve(ofResponse: octets.count) else {
                 setup.counters.count(.answerRefused)
-                guard let refusal = setup.responder.answer(to: .noMemory(bytes: octets.count), of: nil) else {
+                guard let refusal = setup.responder.errorResponse(to: .noMemory(bytes: octets.count), of: nil) else {
                     return stream.breakOff()
                 }
                 // The error is small, so it bypasses the memory budget.
@@ -207,7 +207,7 @@ final class HTTP2Exchange: HTTP2Request {
             }
             (reservedBytes, responseByteCount) = (octets.count, octets.count)
         }
-        sendHead(of: answer, isLast: octets.isEmpty)
+        sendHead(of: response, isLast: octets.isEmpty)
         if !octets.isEmpty { sendBody(octets) }
     }
 
@@ -215,44 +215,44 @@ final class HTTP2Exchange: HTTP2Request {
         stream.send(octets, isLast: true) { _ in self.release(self.reservedBytes) }
     }
 
-    private func sendHead(of answer: HTTPResponse, isLast: Bool) {
-        var fields = answer.headers.written.map {
+    private func sendHead(of response: HTTPResponse, isLast: Bool) {
+        var fields = response.headers.written.map {
             (name: $0.name.lowercased(), value: HTTP1ResponseWriter.safe($0.value))
         }
-        if answer.status.mayHaveBody, case .bytes(let bytes) = answer.body {
+        if response.status.mayHaveBody, case .bytes(let bytes) = response.body {
             fields.append(("content-length", String(bytes.count)))
         }
         fields.append(("date", connection.date.value))
-        stream.send(status: answer.status.code, fields, isLast: isLast)
+        stream.send(status: response.status.code, fields, isLast: isLast)
     }
 }
 
 extension HTTP2Exchange: ResponseSink {
-    func wait(cancelsOnShutdown: Bool, cancelWork: @escaping @Sendable () -> Void) {
+    func onDisconnect(cancelsOnShutdown: Bool, cancelWork: @escaping @Sendable () -> Void) {
         guard !isStopping || !cancelsOnShutdown else { return cancelWork() }
         switch state {
-        case .answering, .streaming: (self.cancelWork, self.cancelsOnShutdown) = (cancelWork, cancelsOnShutdown)
+        case .handling, .streaming: (self.cancelWork, self.cancelsOnShutdown) = (cancelWork, cancelsOnShutdown)
         case .receiving, .finished: cancelWork()
         }
     }
 
-    func answered(_ answer: HTTPResponse) {
-        guard case .answering = state else { return }
+    func respond(_ response: HTTPResponse) {
+        guard case .handling = state else { return }
         cancelWork = nil
-        send(answer)
+        send(response)
     }
 
     func stream(_ part: HTTPJob.Part, done: @escaping (Bool) -> Void) {
         switch (part, state) {
-        case (.head(let answer), .answering):
+        case (.head(let response), .handling):
             state = .streaming
             timer?.cancel()
             release(reservedBytes)
-            sendHead(of: answer, isLast: false)
+            sendHead(of: response, isLast: false)
             done(true)
         case (.piece(let octets), .streaming):
             if isHead || octets.isEmpty { return done(true) }
-            guard setup.held.reserve(octets.count) else {
+            guard setup.budget.reserve(octets.count) else {
                 setup.counters.count(.answerRefused)
                 stream.breakOff()
                 return done(false)

@@ -39,7 +39,7 @@ final class HTTPConnection: ChannelDuplexHandler {
     /// Responses that have been serialized but not yet written to the channel.
     private var output = ByteBuffer()
     /// The batched responses that the socket has not accepted yet: their size, and their share of `reservedBytes`.
-    private var batch = (bytes: 0, held: 0)
+    private var batch = (bytes: 0, reserved: 0)
     /// The bytes written without a promise since the last confirmed write.
     private var unconfirmedBytes = 0
     /// Whether request processing is paused until the flushed batch has been written.
@@ -57,7 +57,7 @@ final class HTTPConnection: ChannelDuplexHandler {
     /// Whether the server is shutting down, so the connection closes after the requests already received.
     private var isStopping = false
     /// A handle to this connection for other threads. Nil after the handler is removed.
-    private var bound: LoopBoundSink?
+    private var loopBoundSink: LoopBoundSink?
     private var origin = HTTPCall.Origin()
     private var healthCheck: Scheduled<Void>?
     /// Cancels the task that is producing or streaming the current response.
@@ -83,7 +83,7 @@ final class HTTPConnection: ChannelDuplexHandler {
             guard let self, case .receiving = state else { return false }
             return refuse(.bodyTooSlow, context: context)
         }
-        bound = LoopBoundSink(Sink(self, context), on: context.eventLoop)
+        loopBoundSink = LoopBoundSink(Sink(self, context), on: context.eventLoop)
         origin = setup.origin(of: context.channel)
     }
 
@@ -91,7 +91,7 @@ final class HTTPConnection: ChannelDuplexHandler {
         release(reservedBytes)
         cancelWork?()
         cancelWork = nil
-        bound = nil
+        loopBoundSink = nil
         healthCheck?.cancel()
     }
 
@@ -129,7 +129,7 @@ final class HTTPConnection: ChannelDuplexHandler {
             case .idle, .receiving:
                 processRequests(context)
                 flushBatch(context)
-            case .streaming, .answering: cancelWork?()
+            case .streaming, .handling: cancelWork?()
             case .sending, .finished: break
             }
         } else {
@@ -175,7 +175,7 @@ final class HTTPConnection: ChannelDuplexHandler {
             }
         }
         isProcessing = false
-        requests.rest()
+        requests.releaseBufferIfEmpty()
         guard !isWaitingForWrite, !isClosed, state == .idle || state == .receiving else { return }
         if inputClosed { return endOfInput(context) }
         if hasResponded, state == .idle { connectionGuard.enter(requests.hasBegun ? .head : .idle) }
@@ -197,7 +197,7 @@ final class HTTPConnection: ChannelDuplexHandler {
     private func refuse(_ error: RequestError, _ context: ChannelHandlerContext) {
         // The head could not be parsed, so its version and method are unknown.
         if case .idle = state { exchange = Exchange() }
-        if let refusal { return last(refusal, context: context) }
+        if let refusal { return sendAndClose(refusal, context: context) }
         refuse(error.rejection(setup.limits), context: context)
     }
 
@@ -205,18 +205,18 @@ final class HTTPConnection: ChannelDuplexHandler {
         exchange = Exchange(
             isHTTP10: head.isHTTP10, isHead: head.method == .head,
             // After an upgrade request or CONNECT, the client may continue in another protocol.
-            keepsAlive: head.keepsAlive && !head.asksForUpgrade && head.method.text != "CONNECT")
-        if let refusal { return last(refusal, context: context) }
+            keepAlive: head.keepAlive && !head.requestsUpgrade && head.method.text != "CONNECT")
+        if let refusal { return sendAndClose(refusal, context: context) }
         let (call, plan): (HTTPCall, HTTPPlan)
         switch setup.plan(head, from: origin) {
         case .refused(let rejection, let refused):
             refuse(rejection, of: refused, context: context)
             return
-        case .taken(let taken, let takenPlan): (call, plan) = (taken, takenPlan)
+        case .accepted(let accepted, let acceptedPlan): (call, plan) = (accepted, acceptedPlan)
         }
         let wantsContinue = head.wantsContinue && !head.isHTTP10 && call.bodyLength != .none
-        if case .answer(let answer) = plan, !call.bodyLength.shouldDiscard(wantsContinue: wantsContinue) {
-            return last(answer, context: context)
+        if case .respond(let response) = plan, !call.bodyLength.shouldDiscard(wantsContinue: wantsContinue) {
+            return sendAndClose(response, context: context)
         }
         state = .receiving
         request = PlannedRequest(call: call, plan: plan)
@@ -229,33 +229,33 @@ final class HTTPConnection: ChannelDuplexHandler {
 
     /// Consumes the available body bytes. Returns true if the body is complete and the request has not been rejected.
     private func readBody(_ context: ChannelHandlerContext) throws(RequestError) -> Bool {
-        while let octets = try requests.nextOfBody() {
+        while let chunk = try requests.nextBodyChunk() {
             guard case .read = request?.plan else { continue }
-            let bound = setup.limits.bodyLimit(of: request?.call)
-            guard body.count + octets.readableBytes <= bound else {
-                refuse(.bodyTooLong(bound: bound), of: request?.call, context: context)
+            let limit = setup.limits.bodyLimit(of: request?.call)
+            guard body.count + chunk.readableBytes <= limit else {
+                refuse(.bodyTooLong(bound: limit), of: request?.call, context: context)
                 return false
             }
-            guard setup.held.reserve(octets.readableBytes) else {
-                refuse(.noMemory(bytes: octets.readableBytes), of: request?.call, context: context)
+            guard setup.budget.reserve(chunk.readableBytes) else {
+                refuse(.noMemory(bytes: chunk.readableBytes), of: request?.call, context: context)
                 return false
             }
-            reservedBytes += octets.readableBytes
-            body.append(contentsOf: octets.readableBytesView)
+            reservedBytes += chunk.readableBytes
+            body.append(contentsOf: chunk.readableBytesView)
         }
-        return requests.isWhole
+        return requests.isBodyComplete
     }
 
     private func dispatch(_ context: ChannelHandlerContext) {
-        guard let bound, var request = request.take() else { return }
-        state = .answering
+        guard let loopBoundSink, var request = request.take() else { return }
+        state = .handling
         swap(&request.call.body, &body)
         switch request.plan {
-        case .answer(let answer): return answered(answer, context: context)
-        case .read(let handle): setup.submit(HTTPJob(call: request.call, handle: handle, sink: bound))
+        case .respond(let response): return respond(response, context: context)
+        case .read(let handle): setup.submit(HTTPJob(call: request.call, handle: handle, sink: loopBoundSink))
         }
-        guard case .answering = state else { return }
-        connectionGuard.enter(.answering)
+        guard case .handling = state else { return }
+        connectionGuard.enter(.handling)
         if setup.hangReport.covers(request.call.target) { checkHealth(context) }
     }
 
@@ -263,9 +263,9 @@ final class HTTPConnection: ChannelDuplexHandler {
     private func checkHealth(_ context: ChannelHandlerContext) {
         healthCheck?.cancel()
         healthCheck = context.eventLoop.assumeIsolated().scheduleTask(in: TimeAmount(setup.limits.healthTime)) {
-            guard case .answering = self.state else { return }
-            guard let answer = self.setup.hangReport.answer() else { return self.checkHealth(context) }
-            self.last(answer, context: context)
+            guard case .handling = self.state else { return }
+            guard let response = self.setup.hangReport.response() else { return self.checkHealth(context) }
+            self.sendAndClose(response, context: context)
         }
     }
 
@@ -281,46 +281,48 @@ final class HTTPConnection: ChannelDuplexHandler {
             self.context = context
         }
 
-        func wait(cancelsOnShutdown: Bool, cancelWork: @escaping @Sendable () -> Void) {
-            connection.wait(cancelsOnShutdown, context, cancelWork)
+        func onDisconnect(cancelsOnShutdown: Bool, cancelWork: @escaping @Sendable () -> Void) {
+            connection.onDisconnect(cancelsOnShutdown, context, cancelWork)
         }
-        func answered(_ answer: HTTPResponse) { connection.answered(answer, context: context) }
+        func respond(_ response: HTTPResponse) { connection.respond(response, context: context) }
         func stream(_ part: HTTPJob.Part, done: @escaping (Bool) -> Void) {
             connection.stream(part, context: context, done: done)
         }
     }
 
-    private func wait(_ atStop: Bool, _ context: ChannelHandlerContext, _ cancelWork: @escaping @Sendable () -> Void) {
-        guard context.channel.isActive, !inputClosed, !isStopping || !atStop else { return cancelWork() }
+    private func onDisconnect(
+        _ onShutdown: Bool, _ context: ChannelHandlerContext, _ cancelWork: @escaping @Sendable () -> Void
+    ) {
+        guard context.channel.isActive, !inputClosed, !isStopping || !onShutdown else { return cancelWork() }
         switch state {
-        case .answering, .streaming: (self.cancelWork, self.cancelsOnShutdown) = (cancelWork, atStop)
+        case .handling, .streaming: (self.cancelWork, self.cancelsOnShutdown) = (cancelWork, onShutdown)
         case .idle, .receiving, .sending, .finished: cancelWork()
         }
     }
 
-    private func answered(_ answer: HTTPResponse, context: ChannelHandlerContext) {
-        guard case .answering = state, !isClosed, isProcessing || context.channel.isActive else { return }
+    private func respond(_ response: HTTPResponse, context: ChannelHandlerContext) {
+        guard case .handling = state, !isClosed, isProcessing || context.channel.isActive else { return }
         cancelWork = nil
         healthCheck?.cancel()
         healthCheck = nil
         // A response to HEAD has no body.
-        let size = exchange.isHead ? 0 : answer.bytes.count
+        let size = exchange.isHead ? 0 : response.bytes.count
         // Release the request body's memory.
-        if reservedBytes > batch.held { release(reservedBytes - batch.held) }
+        if reservedBytes > batch.reserved { release(reservedBytes - batch.reserved) }
         if size > 0 {
-            guard setup.held.reserve(size) else {
+            guard setup.budget.reserve(size) else {
                 refuse(.noMemory(bytes: size), context: context)
                 return
             }
             reservedBytes += size
         }
-        let keepsAlive = exchange.keepsAlive && hasMoreRequests && !isStopping
-        guard keepsAlive, batch.bytes + Self.headBytes + size <= Self.maxBatchBytes else {
-            state = keepsAlive ? .sending : .finished
-            return send(answer, keepsAlive: keepsAlive, context)
+        let keepAlive = exchange.keepAlive && hasMoreRequests && !isStopping
+        guard keepAlive, batch.bytes + Self.headBytes + size <= Self.maxBatchBytes else {
+            state = keepAlive ? .sending : .finished
+            return send(response, keepAlive: keepAlive, context)
         }
-        writer.write(answer, to: exchange, keepsAlive: true, into: &output)
-        batch = (batch.bytes + Self.headBytes + size, batch.held + size)
+        writer.write(response, to: exchange, keepAlive: true, into: &output)
+        batch = (batch.bytes + Self.headBytes + size, batch.reserved + size)
         state = .idle
         guard !isProcessing else { return }
         connectionGuard.enter(.idle)
@@ -331,8 +333,8 @@ final class HTTPConnection: ChannelDuplexHandler {
     /// Flushes the batched responses. If the socket does not accept them immediately, pauses request processing.
     private func flushBatch(_ context: ChannelHandlerContext) {
         guard output.readableBytes > 0 else { return }
-        let (bytes, held) = batch
-        if held == 0, !isWaitingForWrite, unconfirmedBytes + bytes <= Self.maxUnconfirmedBytes {
+        let (bytes, reserved) = batch
+        if reserved == 0, !isWaitingForWrite, unconfirmedBytes + bytes <= Self.maxUnconfirmedBytes {
             unconfirmedBytes += bytes
             batch.bytes = 0
             context.writeAndFlush(wrapOutboundOut(takeOutput()), promise: nil)
@@ -340,7 +342,7 @@ final class HTTPConnection: ChannelDuplexHandler {
             return
         }
         let sent = context.eventLoop.makePromise(of: Void.self)
-        sent.futureResult.assumeIsolated().whenSuccess { self.taken(bytes, held: held, context) }
+        sent.futureResult.assumeIsolated().whenSuccess { self.batchWritten(bytes, reserved: reserved, context) }
         context.writeAndFlush(wrapOutboundOut(takeOutput()), promise: sent)
         guard batch.bytes > 0, !isWaitingForWrite else { return }
         isWaitingForWrite = true
@@ -354,10 +356,10 @@ final class HTTPConnection: ChannelDuplexHandler {
     }
 
     /// Handles the completed write of a batch.
-    private func taken(_ bytes: Int, held: Int, _ context: ChannelHandlerContext) {
-        batch = (batch.bytes - bytes, batch.held - held)
+    private func batchWritten(_ bytes: Int, reserved: Int, _ context: ChannelHandlerContext) {
+        batch = (batch.bytes - bytes, batch.reserved - reserved)
         unconfirmedBytes = 0
-        release(held)
+        release(reserved)
         guard batch.bytes == 0 else { return }
         guard isWaitingForWrite else {
             if inputClosed, state == .idle { endOfInput(context) }
@@ -367,7 +369,7 @@ final class HTTPConnection: ChannelDuplexHandler {
         switch state {
         case .idle: connectionGuard.enter(requests.hasBegun ? .head : .idle)
         case .receiving: connectionGuard.enter(.body)
-        case .answering: connectionGuard.enter(.answering)
+        case .handling: connectionGuard.enter(.handling)
         // These states manage their own timeout.
         case .sending, .streaming, .finished: break
         }
@@ -378,16 +380,16 @@ final class HTTPConnection: ChannelDuplexHandler {
 
     private func stream(_ part: HTTPJob.Part, context: ChannelHandlerContext, done: @escaping (Bool) -> Void) {
         switch (part, state) {
-        case (.head(let answer), .answering) where context.channel.isActive && !inputClosed:
+        case (.head(let response), .handling) where context.channel.isActive && !inputClosed:
             flushBatch(context)
             state = .streaming
             // HTTP/1.0 has no chunked encoding, so closing the connection ends the body.
-            if exchange.isHTTP10 { exchange.keepsAlive = false }
-            writer.write(answer, to: exchange, keepsAlive: exchange.keepsAlive && !isStopping, into: &output)
-            sendPiece(held: 0, context, done)
+            if exchange.isHTTP10 { exchange.keepAlive = false }
+            writer.write(response, to: exchange, keepAlive: exchange.keepAlive && !isStopping, into: &output)
+            sendPiece(reserved: 0, context, done)
         case (.piece(let bytes), .streaming) where context.channel.isActive:
             if exchange.isHead || bytes.isEmpty { return done(true) }
-            guard setup.held.reserve(bytes.count) else {
+            guard setup.budget.reserve(bytes.count) else {
                 setup.counters.count(.answerRefused)
                 close(context)
                 return done(false)
@@ -398,12 +400,12 @@ final class HTTPConnection: ChannelDuplexHandler {
             } else {
                 HTTP1ResponseWriter.writeChunk(bytes, into: &output)
             }
-            sendPiece(held: bytes.count, context, done)
+            sendPiece(reserved: bytes.count, context, done)
         case (.end, .streaming):
             cancelWork = nil
             if !exchange.isHead, !exchange.isHTTP10 { output.writeString(HTTP1ResponseWriter.lastChunk) }
-            state = exchange.keepsAlive ? .sending : .finished
-            sendLastPiece(takeOutput(), keepsAlive: exchange.keepsAlive, context)
+            state = exchange.keepAlive ? .sending : .finished
+            sendLastPiece(takeOutput(), keepAlive: exchange.keepAlive, context)
             done(true)
         case (.breakOff, .streaming):
             close(context)
@@ -417,44 +419,44 @@ final class HTTPConnection: ChannelDuplexHandler {
         }
     }
 
-    private func sendPiece(held: Int, _ context: ChannelHandlerContext, _ done: @escaping (Bool) -> Void) {
+    private func sendPiece(reserved: Int, _ context: ChannelHandlerContext, _ done: @escaping (Bool) -> Void) {
         connectionGuard.enter(.sending)
         context.writeAndFlush(wrapOutboundOut(takeOutput())).assumeIsolated().whenComplete { result in
-            self.release(held)
+            self.release(reserved)
             guard case .success = result else { return done(false) }
-            if case .streaming = self.state { self.connectionGuard.enter(.answering) }
+            if case .streaming = self.state { self.connectionGuard.enter(.handling) }
             done(true)
         }
     }
 
     /// Sends a response on its own, after any batched ones.
-    private func send(_ answer: HTTPResponse, keepsAlive: Bool, _ context: ChannelHandlerContext) {
+    private func send(_ response: HTTPResponse, keepAlive: Bool, _ context: ChannelHandlerContext) {
         flushBatch(context)
         connectionGuard.enter(.sending)
-        writer.write(answer, to: exchange, keepsAlive: keepsAlive, withBody: false, into: &output)
+        writer.write(response, to: exchange, keepAlive: keepAlive, withBody: false, into: &output)
         var piece = takeOutput()
-        var rest = ByteBuffer(bytes: exchange.body(of: answer))
+        var rest = ByteBuffer(bytes: exchange.body(of: response))
         while let next = rest.readSlice(length: min(Self.pieceBytes, rest.readableBytes)), next.readableBytes > 0 {
             let connectionGuard = connectionGuard
             context.write(wrapOutboundOut(piece)).assumeIsolated().whenSuccess { connectionGuard.enter(.sending) }
             piece = next
         }
-        sendLastPiece(piece, keepsAlive: keepsAlive, context)
+        sendLastPiece(piece, keepAlive: keepAlive, context)
     }
 
-    private func sendLastPiece(_ piece: ByteBuffer, keepsAlive: Bool, _ context: ChannelHandlerContext) {
+    private func sendLastPiece(_ piece: ByteBuffer, keepAlive: Bool, _ context: ChannelHandlerContext) {
         context.writeAndFlush(wrapOutboundOut(piece)).assumeIsolated().whenComplete { _ in
-            self.sent(keepsAlive: keepsAlive, context)
+            self.responseWritten(keepAlive: keepAlive, context)
         }
     }
 
     /// Handles the completed write of an unbatched response. Only now is the next request processed, so that a client
     /// that pipelines without reading cannot make responses pile up.
-    private func sent(keepsAlive: Bool, _ context: ChannelHandlerContext) {
-        release(reservedBytes - batch.held)
+    private func responseWritten(keepAlive: Bool, _ context: ChannelHandlerContext) {
+        release(reservedBytes - batch.reserved)
         guard context.channel.isActive else { return }
         if isStopping { return close(context) }
-        guard keepsAlive, hasMoreRequests else {
+        guard keepAlive, hasMoreRequests else {
             state = .finished
             return connectionGuard.linger()
         }
@@ -468,7 +470,7 @@ final class HTTPConnection: ChannelDuplexHandler {
         // The memory was already released if the connection has closed.
         let released = min(bytes, reservedBytes)
         guard released > 0 else { return }
-        setup.held.release(released)
+        setup.budget.release(released)
         reservedBytes -= released
     }
 
@@ -479,22 +481,22 @@ final class HTTPConnection: ChannelDuplexHandler {
     @discardableResult
     private func refuse(_ reason: RequestRejection, of call: HTTPCall? = nil, context: ChannelHandlerContext) -> Bool {
         setup.counters.count(reason)
-        guard let answer = setup.response(to: reason, of: call) else {
+        guard let response = setup.response(to: reason, of: call) else {
             close(context)
             return false
         }
-        last(answer, context: context)
+        sendAndClose(response, context: context)
         return true
     }
 
     /// Sends a response and then closes the connection.
-    private func last(_ answer: HTTPResponse, context: ChannelHandlerContext) {
+    private func sendAndClose(_ response: HTTPResponse, context: ChannelHandlerContext) {
         state = .finished
         cancelWork?()
         cancelWork = nil
         request = nil
         body = []
-        requests.drop()
-        send(answer, keepsAlive: false, context)
+        requests.discardInput()
+        send(response, keepAlive: false, context)
     }
 }

@@ -4,7 +4,7 @@ enum HTTPConnectionState {
     case idle
     /// Reading a request body.
     case receiving
-    case answering
+    case handling
     /// Writing a buffered response. The connection stays open afterwards.
     case sending
     /// Sending a streamed response.
@@ -21,14 +21,14 @@ struct PlannedRequest {
 
 extension HTTPCall.BodyLength {
     /// An unneeded body up to this size is read and discarded, so that the connection can be reused.
-    private static let unwantedBytes = 65_536
+    private static let maxDiscardedBytes = 65_536
 
     /// Returns whether to read and discard an unneeded body rather than close the connection.
     func shouldDiscard(wantsContinue: Bool) -> Bool {
         switch self {
         case .none: true
         case .chunked: false
-        case .known(let length): !wantsContinue && length <= Self.unwantedBytes
+        case .known(let length): !wantsContinue && length <= Self.maxDiscardedBytes
         }
     }
 }

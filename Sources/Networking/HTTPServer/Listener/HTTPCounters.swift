@@ -69,18 +69,18 @@ package final class HTTPCounters: Sendable {
     ]
 
     private let state = Mutex(Snapshot())
-    private let held = Mutex<MemoryBudget?>(nil)
+    private let budget = Mutex<MemoryBudget?>(nil)
 
     package init() {}
 
     package var snapshot: Snapshot {
         var snapshot = state.withLock { $0 }
-        snapshot.heldBytes = held.withLock { $0 }?.count ?? 0
+        snapshot.heldBytes = budget.withLock { $0 }?.count ?? 0
         return snapshot
     }
 
     /// Sets the memory budget whose usage `snapshot` reports.
-    func follow(_ held: MemoryBudget) { self.held.withLock { $0 = held } }
+    func reportUsage(_ budget: MemoryBudget) { self.budget.withLock { $0 = budget } }
 
     package func count(_ event: Event) {
         state.withLock { $0.events[event, default: 0] += 1 }
@@ -115,10 +115,10 @@ package final class HTTPCounters: Sendable {
 
     func closeConnection() { state.withLock { $0.openConnections -= 1 } }
 
-    /// Reserves an event stream slot. Returns false and counts the rejection if `bound` streams are open.
-    func openStream(bound: Int) -> Bool {
+    /// Reserves an event stream slot. Returns false and counts the rejection if `limit` streams are open.
+    func openStream(limit: Int) -> Bool {
         state.withLock { state in
-            guard state.openStreams < bound else {
+            guard state.openStreams < limit else {
                 state.events[.streamRefused, default: 0] += 1
                 return false
             }
@@ -127,10 +127,10 @@ package final class HTTPCounters: Sendable {
         }
     }
 
-    /// Reserves a TLS handshake slot. Returns false and counts the rejection if `bound` handshakes are in progress.
-    func beginHandshake(bound: Int) -> Bool {
+    /// Reserves a TLS handshake slot. Returns false and counts the rejection if `limit` handshakes are in progress.
+    func beginHandshake(limit: Int) -> Bool {
         state.withLock { state in
-            guard state.handshakes < bound else {
+            guard state.handshakes < limit else {
                 state.events[.handshakeRefused, default: 0] += 1
                 return false
             }

@@ -5,9 +5,9 @@ protocol ResponseSink: AnyObject {
     /// Registers a callback that cancels the current request's task if the client disconnects.
     ///
     /// - Parameter cancelsOnShutdown: Whether to also call it when the server shuts down.
-    func wait(cancelsOnShutdown: Bool, cancelWork: @escaping @Sendable () -> Void)
+    func onDisconnect(cancelsOnShutdown: Bool, cancelWork: @escaping @Sendable () -> Void)
     /// Sends a buffered response to the current request.
-    func answered(_ answer: HTTPResponse)
+    func respond(_ response: HTTPResponse)
     /// Sends part of a streamed response.
     ///
     /// - Parameter done: Called with true when the part has been written, or false if it never will be.
@@ -47,7 +47,7 @@ struct HTTPJob: Sendable {
     /// response is done.
     func run() -> (@Sendable () async -> Void)? {
         switch handle(call) {
-        case .now(let answer): return send(answer)
+        case .now(let response): return send(response)
         case .later(let wait): return { await send(await wait())?() }
         case .longPoll(let wait): return { await send(await longPoll(wait))?() }
         case .cancelOnDisconnect(let wait): return { await send(await longPoll(cancelsOnShutdown: false, wait))?() }
@@ -60,7 +60,9 @@ struct HTTPJob: Sendable {
         cancelsOnShutdown: Bool = true, _ wait: @escaping @Sendable () async -> Value
     ) async -> Value {
         let task = Task { await wait() }
-        sink.eventLoop.execute { sink.value.wait(cancelsOnShutdown: cancelsOnShutdown, cancelWork: { task.cancel() }) }
+        sink.eventLoop.execute {
+            sink.value.onDisconnect(cancelsOnShutdown: cancelsOnShutdown, cancelWork: { task.cancel() })
+        }
         return await withTaskCancellationHandler {
             await task.value
         } onCancel: {
@@ -68,20 +70,20 @@ struct HTTPJob: Sendable {
         }
     }
 
-    private func send(_ answer: HTTPResponse) -> (@Sendable () async -> Void)? {
-        switch answer.body {
+    private func send(_ response: HTTPResponse) -> (@Sendable () async -> Void)? {
+        switch response.body {
         case .bytes:
-            reply(answer)
+            reply(response)
             return nil
         case .stream(let produce):
-            return { await longPoll { await stream(answer, produce) } }
+            return { await longPoll { await stream(response, produce) } }
         }
     }
 
     private func stream(
-        _ answer: HTTPResponse, _ produce: @Sendable (@escaping HTTPResponse.Send) async throws -> Void
+        _ response: HTTPResponse, _ produce: @Sendable (@escaping HTTPResponse.Send) async throws -> Void
     ) async {
-        guard await stream(.head(answer)) else { return }
+        guard await stream(.head(response)) else { return }
         do {
             try await produce { piece in guard await stream(.piece(piece)) else { throw CancellationError() } }
             _ = await stream(.end)
@@ -95,9 +97,9 @@ struct HTTPJob: Sendable {
 
     /// Delivers a buffered response. Call it at most once, from any thread. On the connection's event loop it is
     /// synchronous.
-    func reply(_ answer: HTTPResponse) {
-        guard sink.eventLoop.inEventLoop else { return sink.eventLoop.execute { reply(answer) } }
-        sink.value.answered(answer)
+    func reply(_ response: HTTPResponse) {
+        guard sink.eventLoop.inEventLoop else { return sink.eventLoop.execute { reply(response) } }
+        sink.value.respond(response)
     }
 
     /// Delivers the next part of a streamed response and waits for the write. Returns false if the write failed.

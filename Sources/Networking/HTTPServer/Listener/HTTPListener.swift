@@ -25,9 +25,10 @@ package final class HTTPListener: Service {
         _ eventLoopGroup: any EventLoopGroup
     ) {
         self.sockets = sockets
-        self.addresses = zip(sockets, addresses).map { socket, asked in
+        self.addresses = zip(sockets, addresses).map { socket, requested in
             ListenAddress(
-                host: socket.localAddress?.ipAddress ?? asked.host, port: socket.localAddress?.port ?? asked.port)
+                host: socket.localAddress?.ipAddress ?? requested.host,
+                port: socket.localAddress?.port ?? requested.port)
         }
         self.queue = queue
         self.eventLoopGroup = eventLoopGroup
@@ -39,7 +40,7 @@ package final class HTTPListener: Service {
     /// Opens the sockets. Requests are queued until `run` is called.
     ///
     /// - Parameters:
-    ///   - held: A shared memory budget for bodies and responses. If nil, the listener creates one of
+    ///   - budget: A shared memory budget for bodies and responses. If nil, the listener creates one of
     ///     `limits.heldBytes`.
     ///   - hangReport: The fallback for status requests. It works only if nothing blocks the event loops.
     ///   - tls: If set, all connections must use TLS.
@@ -48,16 +49,16 @@ package final class HTTPListener: Service {
     /// - Throws: `ListenError` if any address cannot be bound. All sockets are then closed.
     package static func bind(
         _ addresses: [ListenAddress], responder: any HTTPResponder, limits: HTTPLimits = HTTPLimits(),
-        counters: HTTPCounters, held: MemoryBudget? = nil, hangReport: HangReport = HangReport(),
+        counters: HTTPCounters, budget: MemoryBudget? = nil, hangReport: HangReport = HangReport(),
         tls: TLSHooks? = nil, http2: HTTP2Setup? = nil, browserGuard: BrowserGuard = BrowserGuard(),
         eventLoopGroup: any EventLoopGroup = MultiThreadedEventLoopGroup.singleton
     ) async throws(ListenError) -> HTTPListener {
         let queue = WorkQueue()
-        let held = held ?? MemoryBudget(bound: limits.heldBytes)
-        counters.follow(held)
+        let budget = budget ?? MemoryBudget(limit: limits.heldBytes)
+        counters.reportUsage(budget)
         let setup = ConnectionSetup(
-            responder: responder, limits: limits, counters: counters, held: held, hangReport: hangReport,
-            connections: ConnectionSet(bound: limits.connections), tls: tls, http2: http2, browserGuard: browserGuard,
+            responder: responder, limits: limits, counters: counters, budget: budget, hangReport: hangReport,
+            connections: ConnectionSet(limit: limits.connections), tls: tls, http2: http2, browserGuard: browserGuard,
             submit: { queue.submit($0) })
         // Accepted connections inherit the listening socket's TCP keepalive options.
         let watched = TCPKeepAlive.options.reduce(

@@ -7,7 +7,7 @@ package protocol HTTPResponder: Sendable {
     /// closed.
     ///
     /// - Parameter call: Nil if the request could not be parsed or has not arrived.
-    func answer(to rejection: RequestRejection, of call: HTTPCall?) -> HTTPResponse?
+    func errorResponse(to rejection: RequestRejection, of call: HTTPCall?) -> HTTPResponse?
 
     /// The credentials of a request, from wherever its API carries them. The default reads `Authorization`.
     func credentials(of call: HTTPCall) -> Credentials
@@ -19,10 +19,10 @@ extension HTTPResponder {
     /// Responds to a request whose body has already been read.
     package func respond(to call: HTTPCall) async -> HTTPResponse {
         switch plan(call) {
-        case .answer(let answer): answer
+        case .respond(let response): response
         case .read(let handle):
             switch handle(call) {
-            case .now(let answer): answer
+            case .now(let response): response
             case .later(let wait), .longPoll(let wait), .cancelOnDisconnect(let wait): await wait()
             }
         }
@@ -32,14 +32,14 @@ extension HTTPResponder {
 /// How to handle a request, decided from its head.
 package enum HTTPPlan: Sendable {
     /// Send this response; the body is not needed.
-    case answer(HTTPResponse)
+    case respond(HTTPResponse)
     /// Read the body, then call this handler on the event loop.
     case read(@Sendable (HTTPCall) -> Deferred<HTTPResponse>)
 
     /// The same plan with a transformed response.
     func map(_ transform: @escaping @Sendable (HTTPResponse) -> HTTPResponse) -> HTTPPlan {
         switch self {
-        case .answer(let answer): .answer(transform(answer))
+        case .respond(let response): .respond(transform(response))
         case .read(let handle): .read { handle($0).map(transform) }
         }
     }

@@ -4,11 +4,11 @@ package struct HangReport: Sendable {
     package var paths: [String]
     /// Returns a buffered response if the server has hung, or nil otherwise. Called on an event loop, so it must not
     /// block.
-    package var answer: @Sendable () -> HTTPResponse?
+    package var response: @Sendable () -> HTTPResponse?
 
-    package init(paths: [String] = [], answer: @escaping @Sendable () -> HTTPResponse? = { nil }) {
+    package init(paths: [String] = [], response: @escaping @Sendable () -> HTTPResponse? = { nil }) {
         self.paths = paths
-        self.answer = answer
+        self.response = response
     }
 
     /// Returns whether the fallback applies to a request target.

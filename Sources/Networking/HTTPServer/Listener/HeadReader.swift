@@ -25,11 +25,11 @@ struct RequestHead {
     var bodyLength = HTTPCall.BodyLength.none
     /// The number of `Host` headers.
     var hosts = 0
-    var keepsAlive = true
+    var keepAlive = true
     var wantsContinue = false
     /// Whether `Expect` has a value other than `100-continue`.
     var hasUnsupportedExpectation = false
-    var asksForUpgrade = false
+    var requestsUpgrade = false
     /// Whether it addresses the server by a domain name, which DNS rebinding needs.
     var usesDomainName = false
     /// Whether it has an `Origin` or `Sec-Fetch-Site` header.
@@ -70,13 +70,13 @@ struct HeadReader {
             }
             return nil
         }
-        guard var octets = input.readSlice(length: position) else { return nil }
+        guard var bytes = input.readSlice(length: position) else { return nil }
         // Copy the head out of a much larger read buffer, which a pending request would otherwise retain.
-        if octets.storageCapacity > 4 * max(octets.readableBytes, 512) {
-            octets = ByteBuffer(bytes: octets.readableBytesView)
+        if bytes.storageCapacity > 4 * max(bytes.readableBytes, 512) {
+            bytes = ByteBuffer(bytes: bytes.readableBytesView)
         }
-        head.fields = HTTPFields(octets, fieldRanges)
-        if head.isHTTP10, !requestsKeepAlive { head.keepsAlive = false }
+        head.fields = HTTPFields(bytes, fieldRanges)
+        if head.isHTTP10, !requestsKeepAlive { head.keepAlive = false }
         defer { begin() }
         return head
     }
@@ -93,32 +93,32 @@ struct HeadReader {
     var hasBegun: Bool { position > start }
 
     /// Parses the available lines. Returns true at the empty line that ends the head, with `position` just after it.
-    private mutating func findEnd(_ octets: Span<UInt8>) throws(RequestError) -> Bool {
-        while position < octets.count {
-            guard octets[position] == 0x0a else {
+    private mutating func findEnd(_ bytes: Span<UInt8>) throws(RequestError) -> Bool {
+        while position < bytes.count {
+            guard bytes[position] == 0x0a else {
                 position &+= 1
                 continue
             }
-            let isEmpty = position == lineStart || position == lineStart + 1 && octets[lineStart] == 0x0d
+            let isEmpty = position == lineStart || position == lineStart + 1 && bytes[lineStart] == 0x0d
             let line = isEmpty ? 0..<0 : lineStart..<(position - 1)
             position &+= 1
             lineStart = position
             if isEmpty {
-                if hasRequestLine, position - start >= 2, octets[position - 2] == 0x0d { return true }
+                if hasRequestLine, position - start >= 2, bytes[position - 2] == 0x0d { return true }
                 // Some clients send an extra empty line after a body.
                 guard !hasRequestLine else { throw .malformed(expected: "lines that end with CRLF") }
                 start = position
                 continue
             }
-            guard octets[line.upperBound] == 0x0d else {
+            guard bytes[line.upperBound] == 0x0d else {
                 throw .malformed(expected: "lines that end with CRLF")
             }
             guard line.count <= limits.headerFieldBytes, position - start <= limits.headerBytes else { throw .tooLong }
             if hasRequestLine {
                 guard fieldRanges.count < limits.headerFields else { throw .tooLong }
-                try readField(octets, line)
+                try readField(bytes, line)
             } else {
-                try readRequestLine(octets, line)
+                try readRequestLine(bytes, line)
                 hasRequestLine = true
                 // Enough for most requests.
                 fieldRanges.reserveCapacity(8)
@@ -132,33 +132,33 @@ struct HeadReader {
 
     // MARK: The request line
 
-    private mutating func readRequestLine(_ octets: Span<UInt8>, _ line: Range<Int>) throws(RequestError) {
+    private mutating func readRequestLine(_ bytes: Span<UInt8>, _ line: Range<Int>) throws(RequestError) {
         let expected = "a request line: METHOD TARGET HTTP/1.1"
         var end = line.lowerBound
-        while end < line.upperBound, octets[end] != 0x20 { end &+= 1 }
-        guard let method = Self.method(octets.extracting(line.lowerBound..<end)) else {
+        while end < line.upperBound, bytes[end] != 0x20 { end &+= 1 }
+        guard let method = Self.method(bytes.extracting(line.lowerBound..<end)) else {
             throw .malformed(expected: expected)
         }
         let target = end + 1
         end = min(target, line.upperBound)
-        while end < line.upperBound, octets[end] != 0x20 {
-            guard octets[end] > 0x20, octets[end] < 0x7f else {
+        while end < line.upperBound, bytes[end] != 0x20 {
+            guard bytes[end] > 0x20, bytes[end] < 0x7f else {
                 throw .malformed(expected: "a request target of printable ASCII; percent-encode other bytes")
             }
             end &+= 1
         }
         // `HTTP/1.0` or `HTTP/1.1`.
-        guard end > target, line.upperBound - end == 9, Self.isSame(octets, end + 1, Self.version),
-            octets[end + 8] == 0x30 || octets[end + 8] == 0x31
+        guard end > target, line.upperBound - end == 9, Self.isSame(bytes, end + 1, Self.version),
+            bytes[end + 8] == 0x30 || bytes[end + 8] == 0x31
         else { throw .malformed(expected: expected) }
         head.method = method
-        head.isHTTP10 = octets[end + 8] == 0x30
-        if octets[target] == UInt8(ascii: "/") || octets[target] == UInt8(ascii: "*") && end == target + 1
+        head.isHTTP10 = bytes[end + 8] == 0x30
+        if bytes[target] == UInt8(ascii: "/") || bytes[target] == UInt8(ascii: "*") && end == target + 1
             || method.text == "CONNECT"
         {
-            head.target = Self.text(octets.extracting(target..<end))
+            head.target = Self.text(bytes.extracting(target..<end))
         } else {
-            try readURL(octets.extracting(target..<end))
+            try readURL(bytes.extracting(target..<end))
         }
     }
 
@@ -178,15 +178,15 @@ struct HeadReader {
         throw .malformed(expected: "a request target that is an absolute path or a URL")
     }
 
-    private static func isSame(_ octets: Span<UInt8>, _ start: Int, _ text: [UInt8]) -> Bool {
-        for place in text.indices where octets[start + place] != text[place] { return false }
+    private static func isSame(_ bytes: Span<UInt8>, _ start: Int, _ text: [UInt8]) -> Bool {
+        for index in text.indices where bytes[start + index] != text[index] { return false }
         return true
     }
 
     /// Returns the bytes as a string, or an empty string if they are not valid UTF-8.
-    private static func text(_ octets: Span<UInt8>) -> String {
+    private static func text(_ bytes: Span<UInt8>) -> String {
         do {
-            let text = try UTF8Span(validating: octets)
+            let text = try UTF8Span(validating: bytes)
             return String(copying: text)
         } catch {
             return ""
@@ -194,11 +194,11 @@ struct HeadReader {
     }
 
     /// Returns the method, or nil if it is not a known HTTP or WebDAV method.
-    static func method(_ octets: Span<UInt8>) -> RequestMethod? {
+    static func method(_ bytes: Span<UInt8>) -> RequestMethod? {
         methods.first { method in
             let text = method.text.utf8Span.span
-            guard text.count == octets.count else { return false }
-            for place in 0..<text.count where text[place] != octets[place] { return false }
+            guard text.count == bytes.count else { return false }
+            for index in 0..<text.count where text[index] != bytes[index] { return false }
             return true
         }
     }
@@ -213,25 +213,25 @@ struct HeadReader {
 
     // MARK: Headers
 
-    private mutating func readField(_ octets: Span<UInt8>, _ line: Range<Int>) throws(RequestError) {
-        let field = try Self.field(octets, line)
+    private mutating func readField(_ bytes: Span<UInt8>, _ line: Range<Int>) throws(RequestError) {
+        let field = try Self.field(bytes, line)
         fieldRanges.append(field)
-        try note(octets.extracting(field.name), octets.extracting(field.value))
+        try note(bytes.extracting(field.name), bytes.extracting(field.value))
     }
 
     /// Validates a header or trailer line, and locates its name and value.
     @inline(__always)
-    static func field(_ octets: Span<UInt8>, _ line: Range<Int>) throws(RequestError) -> HTTPFields.FieldRange {
+    static func field(_ bytes: Span<UInt8>, _ line: Range<Int>) throws(RequestError) -> HTTPFields.FieldRange {
         var end = line.lowerBound
-        while end < line.upperBound, HeaderBytes.isToken(octets[end]) { end &+= 1 }
-        guard end > line.lowerBound, end < line.upperBound, octets[end] == UInt8(ascii: ":") else {
+        while end < line.upperBound, HeaderBytes.isToken(bytes[end]) { end &+= 1 }
+        guard end > line.lowerBound, end < line.upperBound, bytes[end] == UInt8(ascii: ":") else {
             throw .malformed(expected: "headers in the form NAME: VALUE")
         }
         let name = line.lowerBound..<end
         var value = (end + 1)..<line.upperBound
-        while let first = value.first, HeaderBytes.isBlank(octets[first]) { value.removeFirst() }
-        while let last = value.last, HeaderBytes.isBlank(octets[last]) { value.removeLast() }
-        for place in value where HeaderBytes.isControl(octets[place]) {
+        while let first = value.first, HeaderBytes.isBlank(bytes[first]) { value.removeFirst() }
+        while let last = value.last, HeaderBytes.isBlank(bytes[last]) { value.removeLast() }
+        for index in value where HeaderBytes.isControl(bytes[index]) {
             throw .malformed(expected: "header values without control characters")
         }
         return HTTPFields.FieldRange(name: name, value: value)
@@ -251,11 +251,11 @@ struct HeadReader {
             } else {
                 head.hasUnsupportedExpectation = true
             }
-        case 7 where Self.isNamed(name, "upgrade"): head.asksForUpgrade = true
+        case 7 where Self.isNamed(name, "upgrade"): head.requestsUpgrade = true
         case 10 where Self.isNamed(name, "connection"):
             var start = 0
             while let option = Self.nextElement(of: value, from: &start) {
-                if Self.isNamed(value.extracting(option), "close") { head.keepsAlive = false }
+                if Self.isNamed(value.extracting(option), "close") { head.keepAlive = false }
                 if Self.isNamed(value.extracting(option), "keep-alive") { requestsKeepAlive = true }
             }
         case 14 where Self.isNamed(name, "content-length"):
@@ -296,18 +296,18 @@ struct HeadReader {
         return element
     }
 
-    private static func isNamed(_ octets: Span<UInt8>, _ name: String) -> Bool {
-        HeaderBytes.isSame(octets, name.utf8Span.span)
+    private static func isNamed(_ bytes: Span<UInt8>, _ name: String) -> Bool {
+        HeaderBytes.isSame(bytes, name.utf8Span.span)
     }
 
     /// Parses a decimal number, or returns nil. Overflow yields `Int.max`, which exceeds every limit.
-    static func number(_ octets: Span<UInt8>) -> Int? {
-        guard octets.count > 0 else { return nil }
+    static func number(_ bytes: Span<UInt8>) -> Int? {
+        guard bytes.count > 0 else { return nil }
         var number = 0
-        for place in 0..<octets.count {
-            guard octets[place] >= 0x30, octets[place] <= 0x39 else { return nil }
+        for index in 0..<bytes.count {
+            guard bytes[index] >= 0x30, bytes[index] <= 0x39 else { return nil }
             let (tens, first) = number.multipliedReportingOverflow(by: 10)
-            let (sum, second) = tens.addingReportingOverflow(Int(octets[place] - 0x30))
+            let (sum, second) = tens.addingReportingOverflow(Int(bytes[index] - 0x30))
             number = first || second ? .max : sum
         }
         return number

@@ -18,7 +18,7 @@ final class ProtocolSniffer: ChannelInboundHandler, RemovableChannelHandler {
     /// The content type of a TLS handshake record (RFC 8446 §5.1).
     private static let handshakeRecord: UInt8 = 22
 
-    private var held = ByteBuffer()
+    private var buffered = ByteBuffer()
     private var isDecided = false
     private var expectsTLS: Bool
     private var isQuiescing = false
@@ -37,12 +37,12 @@ final class ProtocolSniffer: ChannelInboundHandler, RemovableChannelHandler {
         if expectsTLS {
             guard let first = bytes.readableBytesView.first else { return }
             if first == Self.handshakeRecord { return beginTLS(data, context: context) }
-            held = bytes
+            buffered = bytes
             return decide(.noTLS, context: context)
         }
-        held.writeBuffer(&bytes)
-        let compared = min(held.readableBytes, Self.preface.count)
-        if !held.readableBytesView.prefix(compared).elementsEqual(Self.preface.prefix(compared)) {
+        buffered.writeBuffer(&bytes)
+        let compared = min(buffered.readableBytes, Self.preface.count)
+        if !buffered.readableBytesView.prefix(compared).elementsEqual(Self.preface.prefix(compared)) {
             decide(.http1, context: context)
         } else if compared == Self.preface.count {
             decide(.http2, context: context)
@@ -67,8 +67,8 @@ final class ProtocolSniffer: ChannelInboundHandler, RemovableChannelHandler {
         } catch {
             return context.close(promise: nil)
         }
-        context.fireChannelRead(wrapInboundOut(held))
-        held = ByteBuffer()
+        context.fireChannelRead(wrapInboundOut(buffered))
+        buffered = ByteBuffer()
         context.fireChannelReadComplete()
         // The request has started, so the connection can now close after its response.
         if isQuiescing { context.pipeline.fireUserInboundEventTriggered(ChannelShouldQuiesceEvent()) }

@@ -8,9 +8,9 @@ struct RequestReader {
 
     init(limits: HTTPLimits) { heads = HeadReader(limits: limits) }
 
-    mutating func append(_ octets: ByteBuffer) {
-        var octets = octets
-        if input.readableBytes == 0 { input = octets } else { input.writeBuffer(&octets) }
+    mutating func append(_ bytes: ByteBuffer) {
+        var bytes = bytes
+        if input.readableBytes == 0 { input = bytes } else { input.writeBuffer(&bytes) }
     }
 
     /// Returns the next head, or nil if it is incomplete. The previous body must have been fully read.
@@ -21,10 +21,10 @@ struct RequestReader {
     }
 
     /// Returns the next bytes of the current body, or nil if none are available.
-    mutating func nextOfBody() throws(RequestError) -> ByteBuffer? { try body.read(&input) }
+    mutating func nextBodyChunk() throws(RequestError) -> ByteBuffer? { try body.read(&input) }
 
     /// Whether the current body is complete.
-    var isWhole: Bool { body.isDone }
+    var isBodyComplete: Bool { body.isDone }
 
     /// The number of buffered bytes not yet consumed.
     var unread: Int { input.readableBytes }
@@ -33,7 +33,7 @@ struct RequestReader {
     var hasBegun: Bool { heads.hasBegun || input.readableBytes > 0 }
 
     /// Releases the input buffer if it is empty, so that the channel can reuse it for the next read.
-    mutating func rest() { if input.readableBytes == 0 { input = ByteBuffer() } }
+    mutating func releaseBufferIfEmpty() { if input.readableBytes == 0 { input = ByteBuffer() } }
 
-    mutating func drop() { input = ByteBuffer() }
+    mutating func discardInput() { input = ByteBuffer() }
 }

@@ -11,7 +11,7 @@ package enum Deferred<Answer: Sendable>: Sendable {
 extension Deferred {
     package func map<Other: Sendable>(_ change: @escaping @Sendable (Answer) -> Other) -> Deferred<Other> {
         switch self {
-        case .now(let answer): .now(change(answer))
+        case .now(let response): .now(change(response))
         case .later(let wait): .later { change(await wait()) }
         case .longPoll(let wait): .longPoll { change(await wait()) }
         case .cancelOnDisconnect(let wait): .cancelOnDisconnect { change(await wait()) }

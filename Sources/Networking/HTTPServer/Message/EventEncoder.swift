@@ -23,10 +23,10 @@ package enum EventEncoder {
 package final class StreamSlot: Sendable {
     private let counters: HTTPCounters
 
-    package init(_ counters: HTTPCounters, bound: Int) throws(APIError) {
-        guard counters.openStream(bound: bound) else {
+    package init(_ counters: HTTPCounters, limit: Int) throws(APIError) {
+        guard counters.openStream(limit: limit) else {
             throw APIError(
-                .serviceUnavailable, "Too many event streams", detail: "the limit of \(bound) open streams is reached")
+                .serviceUnavailable, "Too many event streams", detail: "the limit of \(limit) open streams is reached")
         }
         self.counters = counters
     }

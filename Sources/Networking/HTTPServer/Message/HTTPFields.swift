@@ -49,21 +49,21 @@ package struct HTTPFields: Equatable, Sendable, ExpressibleByDictionaryLiteral {
 
     /// The raw headers of a parsed request. It is a class because it is copied more often than read.
     private final class Received: Sendable {
-        let octets: ByteBuffer
+        let buffer: ByteBuffer
         let fieldRanges: [FieldRange]
 
-        init(_ octets: ByteBuffer, _ fieldRanges: [FieldRange]) {
-            self.octets = octets
+        init(_ buffer: ByteBuffer, _ fieldRanges: [FieldRange]) {
+            self.buffer = buffer
             self.fieldRanges = fieldRanges
         }
 
-        func isNamed(_ name: HeaderName, _ place: FieldRange) -> Bool {
-            let octets = octets
-            return HeaderBytes.isSame(octets.readableBytesUInt8Span.extracting(place.name), name.text.utf8Span.span)
+        func isNamed(_ name: HeaderName, _ range: FieldRange) -> Bool {
+            let buffer = buffer
+            return HeaderBytes.isSame(buffer.readableBytesUInt8Span.extracting(range.name), name.text.utf8Span.span)
         }
 
-        func text(_ place: Range<Int>) -> String {
-            octets.getString(at: octets.readerIndex + place.lowerBound, length: place.count) ?? ""
+        func text(_ range: Range<Int>) -> String {
+            buffer.getString(at: buffer.readerIndex + range.lowerBound, length: range.count) ?? ""
         }
     }
 
@@ -74,9 +74,9 @@ package struct HTTPFields: Equatable, Sendable, ExpressibleByDictionaryLiteral {
     }
 
     /// - Parameter fieldRanges: Ranges relative to the buffer's readable bytes.
-    init(_ octets: ByteBuffer, _ fieldRanges: [FieldRange]) {
+    init(_ buffer: ByteBuffer, _ fieldRanges: [FieldRange]) {
         written = []
-        received = Received(octets, fieldRanges)
+        received = Received(buffer, fieldRanges)
     }
 
     /// The value of a header. Repeated headers are joined with commas.
@@ -87,9 +87,9 @@ package struct HTTPFields: Equatable, Sendable, ExpressibleByDictionaryLiteral {
                 found = found.map { "\($0), \(field.value)" } ?? field.value
             }
             guard let received else { return found }
-            for place in received.fieldRanges
-            where place.name.count == name.text.utf8.count && received.isNamed(name, place) {
-                let value = received.text(place.value)
+            for range in received.fieldRanges
+            where range.name.count == name.text.utf8.count && received.isNamed(name, range) {
+                let value = received.text(range.value)
                 found = found.map { "\($0), \(value)" } ?? value
             }
             return found
@@ -106,11 +106,11 @@ package struct HTTPFields: Equatable, Sendable, ExpressibleByDictionaryLiteral {
         for field in written where HeaderBytes.isSame(field.name.utf8Span.span, name.text.utf8Span.span) {
             return test(field.value.utf8Span.span)
         }
-        guard let received, let place = received.fieldRanges.first(where: { received.isNamed(name, $0) }) else {
+        guard let received, let range = received.fieldRanges.first(where: { received.isNamed(name, $0) }) else {
             return false
         }
-        let bytes = received.octets
-        return test(bytes.readableBytesUInt8Span.extracting(place.value))
+        let bytes = received.buffer
+        return test(bytes.readableBytesUInt8Span.extracting(range.value))
     }
 
     /// Appends a header without replacing others of the same name.
@@ -140,15 +140,15 @@ enum HeaderBytes {
     /// Compares two byte sequences, ignoring ASCII case.
     static func isSame(_ a: Span<UInt8>, _ b: Span<UInt8>) -> Bool {
         guard a.count == b.count else { return false }
-        for place in 0..<a.count where lower(a[place]) != lower(b[place]) { return false }
+        for index in 0..<a.count where lower(a[index]) != lower(b[index]) { return false }
         return true
     }
 
-    static func lower(_ octet: UInt8) -> UInt8 { octet &- 0x41 < 26 ? octet | 0x20 : octet }
+    static func lower(_ byte: UInt8) -> UInt8 { byte &- 0x41 < 26 ? byte | 0x20 : byte }
 
     /// Returns whether a byte is allowed in a token (RFC 9110 section 5.6.2).
-    static func isToken(_ octet: UInt8) -> Bool {
-        switch octet {
+    static func isToken(_ byte: UInt8) -> Bool {
+        switch byte {
         case 0x30...0x39, 0x41...0x5a, 0x61...0x7a: true
         // ! # $ % & ' * + - . ^ _ ` | ~
         case 0x21, 0x23...0x27, 0x2a, 0x2b, 0x2d, 0x2e, 0x5e, 0x5f, 0x60, 0x7c, 0x7e: true
@@ -156,7 +156,7 @@ enum HeaderBytes {
         }
     }
 
-    static func isBlank(_ octet: UInt8) -> Bool { octet == 0x20 || octet == 0x09 }
+    static func isBlank(_ byte: UInt8) -> Bool { byte == 0x20 || byte == 0x09 }
 
     /// Control characters other than tab, which are not valid in header values.
     static func isControl(_ byte: UInt8) -> Bool { byte < 0x20 && byte != 0x09 || byte == 0x7f }

@@ -268,7 +268,7 @@ final class ClusterWriter: Sendable {
     /// Throws if a lease belongs to another tenant. The cluster has no tenants, so a lease belongs to the tenant of its
     /// keys, and one without keys to any caller that knows its ID.
     private func check(_ lease: LeaseID, isOf namespace: Namespace) throws(RegistryError) {
-        guard let key = registry.keys(of: lease).first, !key.namespace.isOfSameTenant(as: namespace) else { return }
+        guard let key = registry.keys(of: lease).first, !key.namespace.hasSameTenant(as: namespace) else { return }
         throw .unknownLease(lease)
     }
 

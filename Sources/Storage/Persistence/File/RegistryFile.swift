@@ -206,7 +206,8 @@ struct RegistryFile: Sendable {
 
     /// Returns whether the group or the metadata contains anything that is not yet in the file.
     func needs(_ group: DurableGroup, _ metadata: DatabaseMetadata) -> Bool {
-        group.isWhole || group.changeCount > 0 || metadata != self.metadata || group.context.origins != contextOrigins
+        group.isFullSnapshot || group.changeCount > 0 || metadata != self.metadata
+            || group.context.origins != contextOrigins
             || group.floors != floors || hasOldSync(group)
     }
 
@@ -224,7 +225,7 @@ struct RegistryFile: Sendable {
     }
 
     private mutating func fill(_ group: DurableGroup) throws(SQLiteError) {
-        if group.isWhole {
+        if group.isFullSnapshot {
             try database.execute(
                 "DELETE FROM entries; DELETE FROM leases; DELETE FROM lease_tenants; DELETE FROM origins;")
             try database.execute("DELETE FROM repeated_writes")
