@@ -52,8 +52,8 @@ extension StoreCore {
             skipped: Array(batch.skipped.values))
     }
 
-    /// Restores the consecutive entries of one namespace starting at index `position`, advances `position` past them, and
-    /// returns the number restored. Entries from a file are sorted by key.
+    /// Restores the consecutive entries of one namespace starting at index `position`, advances `position` past them,
+    /// and returns the number restored. Entries from a file are sorted by key.
     ///
     /// Each entry is accessed once and in place, because there may be more than fit in the CPU caches.
     private mutating func restoreNamespace(

@@ -2,9 +2,9 @@ extension StoreCore {
     /// Merges the entries and tombstones of a repair session, even if the causal context already contains them. The
     /// greatest version of each key wins.
     ///
-    /// If the local version is greater and the sender has seen it (`peerContext`) but still sent an older one, the sender has
-    /// lost it. The local entry or tombstone then gets a new version, so that it is replicated again and survives the
-    /// end of the session. A repair thus never reverts a write or a removal.
+    /// If the local version is greater and the sender has seen it (`peerContext`) but still sent an older one, the
+    /// sender has lost it. The local entry or tombstone then gets a new version, so that it is replicated again and
+    /// survives the end of the session. A repair thus never reverts a write or a removal.
     mutating func repair(_ operations: [RemoteOperation], peerContext: CausalContext, now: Moment) -> Outcome {
         merge(operations, now: now) { core, operation in
             // An operation with this process's origin and a sequence number that it has not issued yet is bogus.

@@ -282,7 +282,7 @@ final class HTTPConnection: ChannelDuplexHandler {
         }
 
         func onDisconnect(cancelsOnShutdown: Bool, cancelWork: @escaping @Sendable () -> Void) {
-            connection.onDisconnect(cancelsOnShutdown, context, cancelWork)
+            connection.onClose(cancelsOnShutdown, context, cancelWork)
         }
         func respond(_ response: HTTPResponse) { connection.respond(response, context: context) }
         func stream(_ part: HTTPJob.Part, done: @escaping (Bool) -> Void) {
@@ -290,13 +290,11 @@ final class HTTPConnection: ChannelDuplexHandler {
         }
     }
 
-    private func onDisconnect(
-        _ onShutdown: Bool, _ context: ChannelHandlerContext, _ cancelWork: @escaping @Sendable () -> Void
-    ) {
-        guard context.channel.isActive, !inputClosed, !isStopping || !onShutdown else { return cancelWork() }
+    private func onClose(_ orStop: Bool, _ context: ChannelHandlerContext, _ cancel: @escaping @Sendable () -> Void) {
+        guard context.channel.isActive, !inputClosed, !isStopping || !orStop else { return cancel() }
         switch state {
-        case .handling, .streaming: (self.cancelWork, self.cancelsOnShutdown) = (cancelWork, onShutdown)
-        case .idle, .receiving, .sending, .finished: cancelWork()
+        case .handling, .streaming: (self.cancelWork, self.cancelsOnShutdown) = (cancel, orStop)
+        case .idle, .receiving, .sending, .finished: cancel()
         }
     }
 
