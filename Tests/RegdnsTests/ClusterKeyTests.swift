@@ -1,3 +1,4 @@
+import ClusterNode
 import Foundation
 import HTTPClient
 import JSON

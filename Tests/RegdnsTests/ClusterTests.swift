@@ -13,6 +13,7 @@ import Settings
 import Testing
 
 @testable import CLI
+@testable import ClusterNode
 @testable import regdns
 
 @Suite("A cluster of real processes", .serialized)

@@ -3,6 +3,7 @@ import HTTPClient
 import NIOCore
 import NIOHTTP1
 import RegdnsTestKit
+import Settings
 import Testing
 
 @testable import CLI

@@ -1,8 +1,11 @@
+import ClusterNode
 import EtcdStore
 import Foundation
 import RegdnsTestKit
+import RegistryService
 import Testing
 
+@testable import Settings
 @testable import regdns
 
 @Suite("Variables of the programs that regdns replaces")
@@ -215,12 +218,12 @@ struct DropInVariableTests {
     @Test("A member shortfall is reported only when the count changes")
     func size() {
         var watch = ClusterSizeMonitor(wanted: 3)
-        let steps: [(present: Int, news: ClusterSizeMonitor.News?)] = [
+        let steps: [(present: Int, news: ClusterSizeMonitor.Event?)] = [
             (3, nil), (2, .missing(present: 2)), (2, nil), (1, .missing(present: 1)), (2, .missing(present: 2)),
             (3, .whole), (4, nil), (2, .missing(present: 2)),
         ]
-        for step in steps { #expect(watch.look(step.present) == step.news) }
+        for step in steps { #expect(watch.check(step.present) == step.news) }
         var any = ClusterSizeMonitor(wanted: 0)
-        #expect(any.look(1) == nil)
+        #expect(any.check(1) == nil)
     }
 }

@@ -1,6 +1,7 @@
 import DNSWire
 import EtcdAPI
 import RegdnsTestKit
+import RegistryService
 import RegistryStore
 import Testing
 

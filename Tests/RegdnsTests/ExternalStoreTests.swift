@@ -5,11 +5,11 @@ import HTTPServer
 import Logging
 import Metrics
 import RegdnsTestKit
-import RegistryService
 import RegistryStore
 import ServerRuntime
 import Testing
 
+@testable import RegistryService
 @testable import regdns
 
 @Suite("External store service")
@@ -22,7 +22,7 @@ struct ExternalStoreTests {
     private func service(_ status: ExternalStoreStatus) throws -> (ExternalStoreService, FakeExternalStore) {
         let domain = try OwnerName("skydns.local")
         let registry = Registry(layout: KeyLayout(prefix: "skydns", domain: domain), node: "n1", origin: 1)
-        let store = FakeExternalStore(registry, status, statistics: Self.statistics)
+        let store = FakeExternalStore(registry, status, extraMetrics: Self.statistics)
         let view = DNSView(configuration: ViewConfiguration(Tenant(.default, domain: domain)), layout: registry.layout)
         let service = ExternalStoreService(
             StoreConnection(store: store), noun: "the test's store", view: view,

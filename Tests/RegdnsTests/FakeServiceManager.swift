@@ -3,6 +3,7 @@ import Glibc
 import NIOCore
 import RegdnsTestKit
 
+@testable import ServerRuntime
 @testable import regdns
 
 /// A fake systemd that owns listening sockets, passes them to the server, and records its notifications.

@@ -2,9 +2,11 @@ import APISupport
 import EtcdAPI
 import Foundation
 import RegdnsTestKit
+import Settings
 import Testing
 
 @testable import Catalogs
+@testable import ClusterNode
 @testable import DNSForwarder
 @testable import DNSServer
 @testable import Telemetry
@@ -13,7 +15,7 @@ import Testing
 @Suite("Configuration and secret files as users write them")
 struct FileVariantTests {
     private func settings(_ yaml: String, _ environment: [String: String] = [:]) throws -> ServeSettings {
-        let file = try SettingsFile(path: "f", bytes: Array(yaml.utf8))
+        let file = try SettingsFile(path: "f", bytes: Array(yaml.utf8), table: .server)
         return try ServeSettings(
             SettingValues(.server, flags: [:], environment: environment, file: file), hostName: "host")
     }
@@ -71,7 +73,7 @@ struct FileVariantTests {
     @Test("A value in Latin-1 is an error")
     func latin1() {
         let error = #expect(throws: UserError.self) {
-            try SettingsFile(path: "f", bytes: Array("node: a".utf8) + [0xe4])
+            try SettingsFile(path: "f", bytes: Array("node: a".utf8) + [0xe4], table: .server)
         }
         #expect(error?.summary == "f:1: node: is not valid UTF-8")
     }
@@ -79,7 +81,7 @@ struct FileVariantTests {
     @Test("NAME=VALUE lists may be mappings")
     func mappings() throws {
         let yaml = "zone:\n  a.test: /a\n  b.test: /b\nnamespace-clients:\n  - team: [10.0.0.0/8, 'fd00::/8']\n"
-        let values = try SettingsFile(path: "f", bytes: Array(yaml.utf8)).values
+        let values = try SettingsFile(path: "f", bytes: Array(yaml.utf8), table: .server).values
         #expect(values["zone"]?.text == "a.test=/a,b.test=/b")
         #expect(values["namespace-clients"]?.text == "team=10.0.0.0/8,team=fd00::/8")
     }

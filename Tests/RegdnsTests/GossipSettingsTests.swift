@@ -4,8 +4,10 @@ import Memberlist
 import NIOCore
 import RegdnsTestKit
 import Replication
+import Settings
 import Testing
 
+@testable import ClusterNode
 @testable import DNSServer
 @testable import regdns
 

@@ -1,5 +1,6 @@
 import Testing
 
+@testable import ServerRuntime
 @testable import regdns
 
 @Suite("Hang detection")
@@ -43,7 +44,7 @@ struct HangWatchTests {
         var hanging: [Int] = []
         for look in row.looks {
             other += 1
-            hanging = silence.look([other, look.count], isLate: look.isLate)
+            hanging = silence.check([other, look.count], isLate: look.isLate)
         }
         #expect(hanging == (row.hangs ? [1] : []))
     }

@@ -1,3 +1,4 @@
+import ClusterNode
 import Foundation
 import RegdnsTestKit
 import Testing
@@ -23,7 +24,7 @@ struct IsolatedNodeTests {
         var (told, shown): ([IsolationMonitor.Problem?], [IsolationMonitor.Problem?]) = ([], [])
         for present in [1, 1, 3, 1] {
             told.append(watch.check(present))
-            shown.append(watch.trouble)
+            shown.append(watch.problem)
         }
         #expect(told == [alone, nil, together, nil])
         #expect(shown == [alone, alone, together, together])

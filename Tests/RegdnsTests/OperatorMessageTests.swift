@@ -7,6 +7,8 @@ import Settings
 import Testing
 
 @testable import CLI
+@testable import RegistryService
+@testable import ServerRuntime
 @testable import regdns
 
 @Suite("Messages for operators")
@@ -167,12 +169,12 @@ struct OperatorMessageTests {
         let logger = Logger(label: "store") {
             ServerLogHandler(module: $0, LogConfiguration(format: .text, level: .info), write: { text.add(Data($0)) })
         }
-        ends.tell(logger)
+        ends.log(logger)
         #expect(text.text == "")
         clock.advance(milliseconds: 11_000)
         while registry.expireDue() != nil {}
-        ends.tell(logger)
-        ends.tell(logger)
+        ends.log(logger)
+        ends.log(logger)
         let lines = text.text.split(separator: "\n")
         if count <= LeaseExpiryLogger.maxLines {
             #expect(lines.count == count)

@@ -6,6 +6,7 @@ import RegdnsTestKit
 import Testing
 
 @testable import CLI
+@testable import Metrics
 @testable import Telemetry
 @testable import regdns
 

@@ -1,6 +1,8 @@
 import Foundation
 import RESP
 import RedisStore
+import RegistryService
+import Settings
 import Testing
 
 @testable import regdns

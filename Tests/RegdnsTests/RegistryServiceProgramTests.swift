@@ -1,4 +1,5 @@
 import APISupport
+import ClusterNode
 import Glibc
 import HTTPClient
 import NIOHTTP1

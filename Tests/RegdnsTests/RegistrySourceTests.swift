@@ -4,6 +4,7 @@ import JSON
 import NIOHTTP1
 import RegdnsTestKit
 import RegistryStore
+import Settings
 import Testing
 
 @testable import CLI

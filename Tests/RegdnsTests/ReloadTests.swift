@@ -1,3 +1,4 @@
+import ClusterNode
 import DNSClient
 import DNSWire
 import Foundation
@@ -7,6 +8,7 @@ import JSON
 import NIOCore
 import NIOHTTP1
 import RegdnsTestKit
+import Settings
 import Testing
 
 @testable import CLI
@@ -77,7 +79,7 @@ struct ReloadTests {
         _ = try server.folder.write("one", "$ORIGIN one.test.\n$TTL 5\n@ SOA ns me 1 2 3 4 5\n@ NS ns\n")
         var others = Self.others(server.folder.path)
         // Cluster settings are rejected without gossip.
-        if !inCluster { for spec in ClusterSettings.settings { others[spec.name] = nil } }
+        if !inCluster { for spec in ClusterSettings.all { others[spec.name] = nil } }
         try server.change(others.map { "\($0): \($1)\n" }.sorted().joined())
         for name in others.keys { _ = try await server.process.error(containing: #""setting":"\#(name)""#) }
         let log = server.process.errors

@@ -1,5 +1,6 @@
 import Foundation
 import RegdnsTestKit
+import Settings
 import Testing
 
 @testable import regdns

@@ -1,10 +1,13 @@
 import APISupport
+import ClusterNode
 import HTTPAdmin
 import HTTPServer
 import JSON
 import Logging
+import Metrics
 import RegdnsTestKit
 import RegistryStore
+import ServerRuntime
 import ServiceLifecycle
 import Synchronization
 import Testing
@@ -150,7 +153,7 @@ struct ServerPartsTests {
 
     @Test("Facts and metrics are reported in start order, after those of earlier releases")
     func order() {
-        let parts = ServerParts()
+        let parts = ServerParts(statusOrder: .statusFields, metricsOrder: .metrics)
         parts.add(Part("first"))
         parts.add(nil)
         parts.add(Part("second"))

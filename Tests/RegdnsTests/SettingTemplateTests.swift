@@ -1,10 +1,11 @@
+import Settings
 import Testing
 
 @testable import regdns
 
 @Suite("Configuration file template")
 struct SettingTemplateTests {
-    private let lines = SettingTemplate.text.split(separator: "\n").map(String.init)
+    private let lines = SettingTemplate.text(.server).split(separator: "\n").map(String.init)
 
     /// Returns a commented-out setting without its `#`, or nil for an explanatory line.
     private func setting(_ line: String) -> String? {
@@ -12,7 +13,8 @@ struct SettingTemplateTests {
     }
 
     private func settings(_ lines: [String]) throws -> ServeSettings {
-        let file = try SettingsFile(path: "regdns.yaml", bytes: Array(lines.joined(separator: "\n").utf8))
+        let file = try SettingsFile(
+            path: "regdns.yaml", bytes: Array(lines.joined(separator: "\n").utf8), table: .server)
         return try ServeSettings(SettingValues(.server, flags: [:], environment: [:], file: file), hostName: "host")
     }
 

@@ -1,6 +1,11 @@
 import APISupport
+import DNSWire
 import EtcdStore
+import Logging
 import RegdnsTestKit
+import RegistryService
+import ServerRuntime
+import Settings
 import Testing
 
 @testable import DNSForwarder
@@ -12,7 +17,7 @@ struct SettingValuesTests {
     private func resolve(
         flags: [String: [String]] = [:], environment: [String: String] = [:], file: String? = nil
     ) throws -> SettingValues {
-        let file = try file.map { try SettingsFile(path: "/etc/regdns.yaml", bytes: Array($0.utf8)) }
+        let file = try file.map { try SettingsFile(path: "/etc/regdns.yaml", bytes: Array($0.utf8), table: .server) }
         return try SettingValues(.server, flags: flags, environment: environment, file: file)
     }
 
@@ -127,11 +132,11 @@ struct SettingValuesTests {
         ])
         let settings = try ServeSettings(values, hostName: "host")
         #expect(settings.http.endpoints.map(\.description) == ["0.0.0.0:9000"])
-        #expect(settings.leaseDefault == .seconds(20))
-        #expect(settings.leaseMax == .seconds(60))
-        #expect("\(settings.logLevel)" == "critical")
-        #expect(settings.logFormat == .logstash)
-        #expect(settings.namespaceCapacity == 5)
+        #expect(settings.registry.leaseDefault == .seconds(20))
+        #expect(settings.registry.leaseMax == .seconds(60))
+        #expect("\(settings.runtime.logLevel)" == "critical")
+        #expect(settings.runtime.logFormat == .logstash)
+        #expect(settings.registry.namespaceCapacity == 5)
         #expect(settings.dns.listen.map(\.description) == ["127.0.0.1:53"])
         #expect("\(settings.dns.domain)" == "cluster.local.")
         #expect(settings.dns.pathPrefix == "dns")
@@ -400,7 +405,7 @@ struct SettingValuesTests {
         #expect(cluster.endpoints.map { "\($0)" } == ["10.0.0.1:4001", "10.0.0.2:2379", "[::1]:2380"])
         #expect(!cluster.endpoints.contains(where: \.isSecure) && cluster.tls == nil)
         let memory = try ServeSettings(resolve(environment: machines), hostName: "host")
-        #expect(memory.store.account.name == "memory")
+        #expect(memory.store.kind.name == "memory")
         #expect(
             memory.warnings == [
                 "ETCD_MACHINES has no effect: the store is memory; it applies only to --store etcd or redis"

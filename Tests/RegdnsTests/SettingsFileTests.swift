@@ -1,3 +1,4 @@
+import Settings
 import Testing
 
 @testable import regdns
@@ -6,7 +7,7 @@ import Testing
 @Suite("Settings files")
 struct SettingsFileTests {
     private static func read(_ text: String) throws(UserError) -> String {
-        let values = try SettingsFile(path: "f", bytes: Array(text.utf8)).values
+        let values = try SettingsFile(path: "f", bytes: Array(text.utf8), table: .server).values
         return values.sorted { ($0.value.line, $0.key) < ($1.value.line, $1.key) }
             .map { "\($0.value.line) \($0.key)=\($0.value.text)" }.joined(separator: " | ")
     }
@@ -133,6 +134,6 @@ struct SettingsFileTests {
             (Array("# f".utf8) + [0xFC] + Array("r\nnode: a".utf8), "a"),
         ] as [([UInt8], String)])
     func encodings(bytes: [UInt8], expected: String) throws {
-        #expect(try SettingsFile(path: "f", bytes: bytes).values["node"]?.text == expected)
+        #expect(try SettingsFile(path: "f", bytes: bytes, table: .server).values["node"]?.text == expected)
     }
 }

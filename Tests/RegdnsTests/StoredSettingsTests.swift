@@ -1,6 +1,7 @@
 import Foundation
 import RegdnsTestKit
 import RegistryStore
+import Settings
 import Testing
 
 @testable import DNSServer

@@ -1,5 +1,6 @@
 import Basics
 import DNSWire
+import Settings
 import Testing
 
 @testable import regdns
@@ -120,7 +121,7 @@ struct TextFormTests {
         "A misspelled setting suggests the closest known one",
         arguments: [("dsn", "dns"), ("lease-defalt", "lease-default"), ("htttp", "http"), ("zonnes", "zones")])
     func nearest(word: String, expected: String) {
-        #expect(SettingTable.suggestionText(word) == "did you mean '\(expected)'? ")
+        #expect(SettingTable.server.suggestionText(word) == "did you mean '\(expected)'? ")
     }
 
     @Test("Errors escape newlines and terminal control sequences")

@@ -41,7 +41,7 @@ struct TokenCommandTests {
         let token = try issue(["--namespace", "t\"ä", "--jwt-secret-file", secretFile] + arguments)
         let verified = try claims(of: token, server: ["jwt-secret-file": [secretFile]])
         #expect(verified.namespace == "t\"ä")
-        #expect(verified.end == seconds.map { Double(Self.now + $0) })
+        #expect(verified.expiry == seconds.map { Double(Self.now + $0) })
     }
 
     @Test("Settings come from flags, variables and the configuration file, in that order")

@@ -1,5 +1,6 @@
 import DNSServer
 import DNSWire
+import Files
 import Foundation
 import Glibc
 import JSON
@@ -7,6 +8,7 @@ import RegdnsTestKit
 import RegistryStore
 import Testing
 
+@testable import DNSZones
 @testable import regdns
 
 /// Tests zone files behind links, in swapped directories, with BIND-style names, and with errors.
