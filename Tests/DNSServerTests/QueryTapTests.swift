@@ -12,7 +12,7 @@ import Testing
     private static let endpoints = MessageEndpoints(
         client: ClientAddress(octets: [10, 0, 0, 1]), clientPort: 4242,
         server: ClientAddress(octets: [0xfd, 0] + [UInt8](repeating: 0, count: 13) + [1]), serverPort: 53)
-    private static let facts = QueryMetadata(
+    private static let metadata = QueryMetadata(
         endpoints: endpoints, isTCP: false, queryTime: 1_700_000_000_000_000_005, answeredAt: 1_700_000_000_002_000_000)
 
     private static func query(_ name: String) throws -> [UInt8] {
