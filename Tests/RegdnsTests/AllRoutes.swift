@@ -59,7 +59,7 @@ enum AllRoutes {
     /// The source files that add routes, used to check that `table` omits none.
     static let doors: Set<String> = [
         "Amalgam8API.swift", "ClusterAPI.swift", "ConsulAPI.swift", "DashboardAPI.swift", "DefinitionsAPI.swift",
-        "OpenAPIHandler.swift", "EtcdOverHTTP.swift", "EurekaAPI.swift", "LookupAPI.swift", "OperationsAPI.swift",
+        "OpenAPIHandler.swift", "EtcdTenants+HTTP.swift", "EurekaAPI.swift", "LookupAPI.swift", "OperationsAPI.swift",
         "SSDPAPI.swift", "TransferAPI.swift", "BackupAPI.swift",
         // Forwards the routes of its sources.
         "CatalogsPart.swift",
