@@ -76,7 +76,7 @@ struct AccessTests {
         let withToken = try APIFixture(
             authenticator: TrustingAuthenticator(), rules: RequestRules(operators: Operators { $0 == "secret" }))
         let without = try APIFixture(
-            authenticator: TrustingAuthenticator(), rules: RequestRules(operators: Operators(owns: nil)))
+            authenticator: TrustingAuthenticator(), rules: RequestRules(operators: Operators(isOperatorToken: nil)))
         let here = HTTPCall.Origin(peer: "::ffff:127.0.0.1")
         for (method, path) in Self.operatorPaths {
             // Without gossip, the cluster routes return 409.

@@ -195,7 +195,7 @@ struct HTTP2ExchangeTests {
         let fixture = try ExchangeFixture()
         fixture.begin(isWhole: true)
         let ended = Mutex(0)
-        try fixture.job().sink.value.wait(cancelsOnShutdown: cancelsOnShutdown) { ended.withLock { $0 += 1 } }
+        try fixture.job().sink.value.onDisconnect(cancelsOnShutdown: cancelsOnShutdown) { ended.withLock { $0 += 1 } }
         fixture.request.serverStops()
         #expect(ended.withLock { $0 } == (cancelsOnShutdown ? 1 : 0))
         fixture.request.closed(isUnread: false)
@@ -208,13 +208,13 @@ struct HTTP2ExchangeTests {
         fixture.begin(isWhole: true)
         let job = try fixture.job()
         let ended = Mutex(0)
-        job.sink.value.wait(cancelsOnShutdown: true) { ended.withLock { $0 += 1 } }
+        job.sink.value.onDisconnect(cancelsOnShutdown: true) { ended.withLock { $0 += 1 } }
         fixture.request.closed(isUnread: true)
         #expect(ended.withLock { $0 } == 1)
         #expect(fixture.counters.total(.writeTimeout) == 1)
         job.reply(HTTPResponse(status: .ok))
         #expect(fixture.stream.sent.isEmpty)
-        job.sink.value.wait(cancelsOnShutdown: true) { ended.withLock { $0 += 1 } }
+        job.sink.value.onDisconnect(cancelsOnShutdown: true) { ended.withLock { $0 += 1 } }
         #expect(ended.withLock { $0 } == 2)
     }
 

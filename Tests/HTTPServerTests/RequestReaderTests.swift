@@ -23,7 +23,7 @@ struct RequestReaderTests {
                     found.append("\(head.method) \(head.target) [\(body)]")
                     under = nil
                 }
-                reader.rest()
+                reader.releaseBufferIfEmpty()
             }
             if under != nil || reader.hasBegun { found.append("more") }
         } catch {

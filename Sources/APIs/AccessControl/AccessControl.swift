@@ -64,7 +64,7 @@ package final class AccessControl: ServerPart {
         let proxies = ProxyList(configuration.trustedProxies)
         self.proxies = proxies
         var rules = RequestRules(proxies: TrustedProxies { proxies.includes($0) })
-        if !configuration.isOpen { rules.operators = Operators(owns: operatorToken.map { $0.isSame }) }
+        if !configuration.isOpen { rules.operators = Operators(isOperatorToken: operatorToken.map { $0.isSame }) }
         rules.requiresHTTPS = configuration.requiresHTTPS
         quota = RequestQuota(perSecond: configuration.requestsPerSecond, now: clock.monotonicMilliseconds)
         rules.quota = quota
