@@ -99,7 +99,7 @@ import Testing
         try Self.check(denied, server)
         try server.put("/skydns/local/skydns/web", #"{"host":"10.0.0.1"}"#)
         try Self.check(Example(name: "web.corp.test", type: .a, answers: [.cname, .a]), server)
-        server.view.vouch(until: .min)
+        server.view.markCurrent(until: .min)
         try Self.check(unknown, server)
     }
 

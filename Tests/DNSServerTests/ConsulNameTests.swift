@@ -11,7 +11,7 @@ import Testing
         let server = try ViewHarness {
             let domain = ConsulDomain(name: name, datacenter: "DC1") { node in
                 node == "far.away" ? .init(host: .ipv4(0x0A00_0909), texts: ["os=linux"]) : nil
-            } nodeAlone: { entry in
+            } addresslessNode: { entry in
                 entry.identity?.id == "alone" ? "far.away" : nil
             }
             $0.serveConsulNames(in: domain)

@@ -241,7 +241,7 @@ import Testing
             answers += 1
             let relevant = RelevantRecords(message, question: request.question, dnssecOK: true)
             let answer = ForwardedAnswer(
-                message, relevant: relevant, question: request.question, bounds: .init(upper: 3600), keepsAA: true)
+                message, relevant: relevant, question: request.question, bounds: .init(upper: 3600), preservesAA: true)
             guard let octets = answer?.message(for: request, age: .seconds(5)) else { continue }
             let handed = try? Message(reading: octets)
             #expect(handed?.questions == [request.question], "seed \(random.seed): \(packet)")

@@ -188,7 +188,7 @@ import Testing
         let relevant = RelevantRecords(message, question: question, dnssecOK: false)
         return try #require(
             ForwardedAnswer(
-                message, relevant: relevant, question: question, bounds: .init(), keepsAA: false))
+                message, relevant: relevant, question: question, bounds: .init(), preservesAA: false))
     }
 
     @Test(arguments: [false, true]) func everySizeLimitIsRespected(_ hasEDNS: Bool) throws {
@@ -242,6 +242,6 @@ import Testing
         }
         let relevant = RelevantRecords(message, question: question, dnssecOK: false)
         #expect(
-            ForwardedAnswer(message, relevant: relevant, question: question, bounds: .init(), keepsAA: false) == nil)
+            ForwardedAnswer(message, relevant: relevant, question: question, bounds: .init(), preservesAA: false) == nil)
     }
 }

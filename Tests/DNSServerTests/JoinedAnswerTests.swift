@@ -119,8 +119,8 @@ import Testing
         let clients = try Self.clients(socket, asked, each: 16)
         try await Self.withWorker(socket, clients) { worker in
             for client in clients { try client.expectAnswers() }
-            #expect(worker.joinedCount > UInt64(8 * clients.count))
-            #expect(worker.partedCount == 0)
+            #expect(worker.segmentedCount > UInt64(8 * clients.count))
+            #expect(worker.segmentFallbackCount == 0)
         }
     }
 
@@ -130,7 +130,7 @@ import Testing
         let clients = try Self.clients(socket, [String](repeating: "127.0.0.1", count: 40), each: 1)
         try await Self.withWorker(socket, clients) { worker in
             for client in clients { try client.expectAnswers() }
-            #expect(worker.joinedCount == 0)
+            #expect(worker.segmentedCount == 0)
         }
     }
 
@@ -143,11 +143,11 @@ import Testing
         let clients = try Self.clients(socket, ["127.0.0.1", "127.0.0.1"], each: 20)
         try await Self.withWorker(socket, clients) { worker in
             for client in clients { try client.expectAnswers() }
-            let parted = worker.partedCount
+            let parted = worker.segmentFallbackCount
             #expect(parted > 0)
             for client in clients { try client.ask() }
             for client in clients { try client.expectAnswers() }
-            #expect(worker.partedCount == parted && worker.joinedCount == 0)
+            #expect(worker.segmentFallbackCount == parted && worker.segmentedCount == 0)
         }
     }
 
@@ -161,8 +161,8 @@ import Testing
         }
         try await Self.withWorker(socket, clients) { worker in
             for client in clients { try client.expectAnswers() }
-            #expect(worker.partedCount == 1)
-            #expect(worker.joinedCount >= 30)
+            #expect(worker.segmentFallbackCount == 1)
+            #expect(worker.segmentedCount >= 30)
         }
     }
 

@@ -13,7 +13,7 @@ import Testing
         let server = try ViewHarness(responseBytes: responseBytes) {
             let domain = ConsulDomain(name: consul, datacenter: "dc1") { _ in
                 nil
-            } nodeAlone: { entry in
+            } addresslessNode: { entry in
                 entry.identity?.id == "alone" ? "far" : nil
             }
             $0.serveConsulNames(in: domain)

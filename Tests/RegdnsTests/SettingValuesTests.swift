@@ -133,7 +133,7 @@ struct SettingValuesTests {
         let settings = try ServeSettings(values, hostName: "host")
         #expect(settings.http.endpoints.map(\.description) == ["0.0.0.0:9000"])
         #expect(settings.registry.leaseDefault == .seconds(20))
-        #expect(settings.registry.leaseMax == .seconds(60))
+        #expect(settings.registry.maxLease == .seconds(60))
         #expect("\(settings.runtime.logLevel)" == "critical")
         #expect(settings.runtime.logFormat == .logstash)
         #expect(settings.registry.namespaceCapacity == 5)

@@ -18,14 +18,14 @@ private struct ReplicatedNode: Sendable {
 
     static func start(
         _ name: String, expectsPeers: Bool, key: GossipKey?, clock: RegistryClock = .system,
-        vouch: @escaping @Sendable (Int64) -> Void = { _ in }
+        markCurrent: @escaping @Sendable (Int64) -> Void = { _ in }
     ) async throws -> ReplicatedNode {
         let layout = KeyLayout(prefix: "skydns", domain: try OwnerName("skydns.local"))
         let registry = Registry(layout: layout, node: name, origin: .random(in: 1 ... .max), clock: clock)
         let logger = Logger(label: "test") { _ in SwiftLogNoOpLogHandler() }
         let service = ReplicationService(
             ReplicatorSettings(node: name, expectsPeers: expectsPeers), registry: registry, clock: clock,
-            sync: SyncStreams(registry: registry, node: name), logger: logger, vouch: vouch)
+            sync: SyncStreams(registry: registry, node: name), logger: logger, markCurrent: markCurrent)
         var settings = GossipSettings(name: NodeName(name), bind: GossipAddress(127, 0, 0, 1, port: 0))
         settings.timing = .quick
         settings.meta = MemberTags.encode(ReplicationTags.tags(origin: registry.origin))
@@ -68,7 +68,7 @@ private final class SlowMerge: RegistryObserver {
     private let deadline = Atomic<Int64>(0)
     private let extended = DispatchSemaphore(value: 0)
 
-    func vouch(until time: Int64) {
+    func markCurrent(until time: Int64) {
         deadline.store(time, ordering: .relaxed)
         extended.signal()
     }
@@ -92,7 +92,7 @@ struct ReplicationServiceTests {
     func longMerge() async throws {
         let merge = SlowMerge()
         let first = try await ReplicatedNode.start(
-            "n1", expectsPeers: false, key: nil, clock: merge.clock.registryClock, vouch: { merge.vouch(until: $0) })
+            "n1", expectsPeers: false, key: nil, clock: merge.clock.registryClock, markCurrent: { merge.markCurrent(until: $0) })
         let second = try await ReplicatedNode.start(
             "n2", expectsPeers: false, key: nil, clock: merge.clock.registryClock)
         try await second.node.join([first.node.address])

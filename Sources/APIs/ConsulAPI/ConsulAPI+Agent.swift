@@ -143,7 +143,7 @@ extension ConsulAPI {
             var record = try ServiceRecord(service, nameMember: "Service", on: node)
             record.checks = ofServices.filter { $0.service == record.id }.map(\.check)
             ofServices.removeAll { $0.service == record.id }
-            try await changes.register(record, replacesChecks: false, keepsStatus: false, in: request.namespace)
+            try await changes.register(record, replacesChecks: false, preservesStatus: false, in: request.namespace)
         }
         // One write per service, however many checks it gets.
         for (service, checks) in Dictionary(grouping: ofServices, by: \.service).sorted(by: { $0.key < $1.key }) {

@@ -100,12 +100,12 @@ struct RegistryProgram {
 
     /// Returns the directories to search for `registry.json`, in the same order as the original.
     static func folders(beside program: String, _ variables: [String: String]) -> [String] {
-        let programFolder =
+        let programDirectory =
             program.lastIndex(of: "/").map { program[..<$0].isEmpty ? "/" : String(program[..<$0]) } ?? "."
         func folder(_ variable: String, _ rest: String = "") -> [String] {
             variables[variable].flatMap { $0.isEmpty ? nil : $0 + rest }.map { [$0] } ?? []
         }
-        return ["/etc/infranm.d", programFolder] + folder("GOPATH", "/bin") + folder("HOME")
+        return ["/etc/infranm.d", programDirectory] + folder("GOPATH", "/bin") + folder("HOME")
     }
 
     private static func file(beside program: String, _ variables: [String: String]) -> String? {

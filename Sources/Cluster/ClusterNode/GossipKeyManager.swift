@@ -67,7 +67,7 @@ final class GossipKeyManager: Sendable {
         guard Set(persisted) != Set(chain.plainKeys) || persisted.first != first && !persisted.isEmpty else {
             return nil
         }
-        switch (settings.file, settings.givenSource) {
+        switch (settings.file, settings.explicitSource) {
         case (nil, nil): return "the key is only in memory and will be lost on restart; use --gossip-key-file"
         case (nil, let place?):
             return "a restart will revert to the keys in \(place); update it too, or use --gossip-key-file"

@@ -25,7 +25,7 @@ extension GossipService {
                 node: context.node, isKnown: GossipFiles(dataDirectory)?.knowsPeers ?? false),
             registry: registry, clock: clock,
             sync: SyncStreams(registry: registry, node: context.node, environment: environment), logger: logger,
-            vouch: { view.vouch(until: $0) })
+            markCurrent: { view.markCurrent(until: $0) })
         // Until the node has synchronised with its peers, it cannot know which names exist.
         view.setHasContent(replication.notReady == nil)
         let gossip = try await GossipService.start(

@@ -36,10 +36,10 @@ struct ForwardedAnswer: Sendable {
 
     /// Encodes the relevant records of an upstream message. Returns nil if they don't fit in one message.
     ///
-    /// AA is cleared unless `keepsAA` is true. AD is cleared because regdns does not validate (RFC 6840 §5.8).
-    init?(_ message: Message, relevant: RelevantRecords, question: Question, bounds: TTLBounds, keepsAA: Bool) {
+    /// AA is cleared unless `preservesAA` is true. AD is cleared because regdns does not validate (RFC 6840 §5.8).
+    init?(_ message: Message, relevant: RelevantRecords, question: Question, bounds: TTLBounds, preservesAA: Bool) {
         var flags: MessageFlags = [.response, .recursionAvailable]
-        if keepsAA, message.flags.contains(.authoritative) { flags.insert(.authoritative) }
+        if preservesAA, message.flags.contains(.authoritative) { flags.insert(.authoritative) }
         var writer = ResponseWriter(limit: 0xffff, id: 0, flags: flags, rcode: message.rcode, question: question)
         var shortest = UInt32.max
         for var record in relevant.answers {

@@ -127,7 +127,7 @@ struct UpstreamRound {
             let relevant = RelevantRecords(message, question: request.question, dnssecOK: request.dnssecOK)
             guard relevant.meaning != .lame else { return .unusable(.servFail, .noReachableAuthority) }
             let answer = ForwardedAnswer(
-                message, relevant: relevant, question: request.question, bounds: bounds, keepsAA: isStub)
+                message, relevant: relevant, question: request.question, bounds: bounds, preservesAA: isStub)
             return answer.map { .answer($0) } ?? .unusable(.servFail, .other)
         case .servFail: return .failing(reason)
         case let rcode where rcode.rawValue > 15: return .unusable(.servFail, reason)

@@ -335,12 +335,12 @@ package final class DNSServerService: Service {
             ),
             (
                 "joined_answers_total", "DNS UDP responses sent in one batch with other responses to the same client.",
-                bound.workers.reduce(0) { $0 &+ $1.joinedCount }
+                bound.workers.reduce(0) { $0 &+ $1.segmentedCount }
             ),
             (
                 "parted_answers_total",
                 "Times the kernel rejected a batch of DNS responses and they were sent individually.",
-                bound.workers.reduce(0) { $0 &+ $1.partedCount }
+                bound.workers.reduce(0) { $0 &+ $1.segmentFallbackCount }
             ),
             (
                 "xdp_queries_total", "DNS queries received through AF_XDP (--dns-xdp).",

@@ -245,9 +245,9 @@ struct CatalogCore: Sendable {
     ///
     /// - Parameter find: See `CatalogDifference.compare`.
     func difference(
-        _ layout: KeyLayout, owned: [Entry], now: Int64, writesWhole: Bool = false, find: (CatalogItem) -> Entry?
+        _ layout: KeyLayout, owned: [Entry], now: Int64, writesFullEntries: Bool = false, find: (CatalogItem) -> Entry?
     ) -> CatalogDifference {
-        var difference = CatalogDifference(rules: rules, layout: layout, writesWhole: writesWhole)
+        var difference = CatalogDifference(rules: rules, layout: layout, writesFullEntries: writesFullEntries)
         let refused = refusals.filter { key, refusal in refusal.until > now && wanted?[key] == refusal.item }
         difference.unknown = Set(sourceObjects.values.compactMap(\.unknown))
         difference.retainedIDs = retained

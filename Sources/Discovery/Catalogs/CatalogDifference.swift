@@ -15,7 +15,7 @@ struct CatalogDifference {
     let layout: KeyLayout
     /// Whether the store accepts only one registration per batch and needs its value. Renewals then include the value
     /// too.
-    var writesWhole = false
+    var writesFullEntries = false
 
     /// Namespaces that the source cannot currently read. Nothing is deleted from them.
     var unknown: Set<Namespace> = []
@@ -29,10 +29,10 @@ struct CatalogDifference {
     /// The maximum number of witnesses (nodes that see the instance) recorded in an entry. Further nodes only renew it.
     static let maxWitnesses = 3
 
-    init(rules: CatalogRules, layout: KeyLayout, writesWhole: Bool = false) {
+    init(rules: CatalogRules, layout: KeyLayout, writesFullEntries: Bool = false) {
         self.rules = rules
         self.layout = layout
-        self.writesWhole = writesWhole
+        self.writesFullEntries = writesFullEntries
     }
 
     private var witness: String { rules.witness }
@@ -119,7 +119,7 @@ struct CatalogDifference {
         if let entry, entry.key != storeKey {
             // The service name changed, so the key changes too.
             intents.append(.delete(namespace: entry.namespace, key: entry.key, preconditions: guarded))
-            guarded = writesWhole ? [] : [.absent]
+            guarded = writesFullEntries ? [] : [.absent]
         }
         let origin = CatalogOrigin(source: rules.source, witnesses: witnesses).text
         intents.append(
@@ -130,7 +130,7 @@ struct CatalogDifference {
     }
 
     private mutating func renew(_ entry: Entry, _ key: CatalogKey) {
-        let value = writesWhole ? entry.registration.map { PutValue.registration($0) } : nil
+        let value = writesFullEntries ? entry.registration.map { PutValue.registration($0) } : nil
         changes.append(
             Change(
                 key: key,

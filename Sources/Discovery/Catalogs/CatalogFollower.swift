@@ -296,7 +296,7 @@ package final class CatalogFollower: Sendable {
             if core.isUpToDate(changes, now: now) { return }
             let owned = registry.entries(ownedBy: rules.witness, of: rules.source) + replaced(core)
             let difference = core.difference(
-                registry.layout, owned: owned, now: now, writesWhole: writer.takesSingleWrites
+                registry.layout, owned: owned, now: now, writesFullEntries: writer.takesSingleWrites
             ) { self.find($0) }
             if core.undoesOtherWriter(difference) {
                 self.core.withLock { $0.markListOutdated() }

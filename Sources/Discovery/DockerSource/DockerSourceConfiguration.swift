@@ -135,8 +135,8 @@ package struct DockerSourceConfiguration: Sendable {
         }
         cleansUp = values.value(DockerSettings.cleanup) ?? false
         retainsFailed = values.value(DockerSettings.deregister) == "on-success"
-        let isLeaseGiven = values.entry(DockerSettings.lease.spec.name)?.origin != .byDefault
-        failedRetention = isLeaseGiven ? lease : nil
+        let isLeaseSet = values.entry(DockerSettings.lease.spec.name)?.origin != .byDefault
+        failedRetention = isLeaseSet ? lease : nil
     }
 
     private static func address(_ setting: Setting<String>, _ values: SettingValues) throws(UserError) -> String? {

@@ -32,7 +32,7 @@ struct SSDPMessage: Hashable, Sendable {
     /// The longest datagram that is read.
     static let maxBytes = 8_192
     /// The maximum lengths in bytes of an ID, a URN and a URL. No real device exceeds them.
-    static let (deviceMax, urnMax, locationMax) = (255, 255, 2_048)
+    static let (maxDeviceLength, maxURNLength, maxLocationLength) = (255, 255, 2_048)
     /// Used when `max-age` is missing. It is the minimum that the specification recommends.
     static let maxAgeDefault: Int64 = 1_800
     /// Caps `max-age` so that a failed device does not stay registered indefinitely.
@@ -62,8 +62,8 @@ struct SSDPMessage: Hashable, Sendable {
         location = fields["location"] ?? ""
         maxAge = fields["cache-control"].flatMap(Self.maxAge) ?? Self.maxAgeDefault
         bootID = fields["bootid.upnp.org"].flatMap { Int64($0) }
-        guard !device.isEmpty, device.utf8.count <= Self.deviceMax, !urn.isEmpty, urn.utf8.count <= Self.urnMax,
-            location.utf8.count <= Self.locationMax
+        guard !device.isEmpty, device.utf8.count <= Self.maxDeviceLength, !urn.isEmpty, urn.utf8.count <= Self.maxURNLength,
+            location.utf8.count <= Self.maxLocationLength
         else { throw .unusable }
     }
 

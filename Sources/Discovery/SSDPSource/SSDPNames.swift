@@ -70,10 +70,10 @@ struct SSDPNames: Hashable, Sendable {
                 reason:
                     "has the invalid tag \"\(tag.prefix(80))\" (expected 1 to \(Self.maxTagLength) bytes, no spaces)")
         }
-        guard isWord(urn, max: SSDPMessage.urnMax) else {
+        guard isWord(urn, max: SSDPMessage.maxURNLength) else {
             throw ParseError(
                 reason: "has the invalid URN \"\(urn.prefix(80))\" "
-                    + "(expected 1 to \(SSDPMessage.urnMax) bytes, no spaces)")
+                    + "(expected 1 to \(SSDPMessage.maxURNLength) bytes, no spaces)")
         }
         if let other = tags[urn], other != tag {
             throw ParseError(reason: "lists \(urn) under two tags, \(other) and \(tag)")

@@ -12,7 +12,7 @@ struct StallState: Sendable {
 /// it. The node treats its registry as stale until it has synced with a peer.
 extension Replicator {
     /// The monotonic time in milliseconds until which the registry may be served, or nil while it may be stale.
-    package var vouchedUntil: Int64? {
+    package var currentUntil: Int64? {
         stall.staleSince == nil ? now.monotonic &+ ReplicatorSettings.stallThreshold : nil
     }
 

@@ -42,13 +42,13 @@ package final class ReplicationService: GossipApplication {
 
     /// Starts replicating. From now on, nothing else may expire the registry's leases (`Registry.expireDue`).
     ///
-    /// - Parameter vouch: Receives the deadline, in monotonic milliseconds, until which the DNS server may serve the
+    /// - Parameter markCurrent: Receives the deadline, in monotonic milliseconds, until which the DNS server may serve the
     ///   registry. The deadline is extended several times a second unless the process has stalled.
     package init(
         _ settings: ReplicatorSettings, registry: Registry, clock: RegistryClock, sync: SyncStreams, logger: Logger,
-        vouch: @escaping @Sendable (Int64) -> Void = { _ in }
+        markCurrent: @escaping @Sendable (Int64) -> Void = { _ in }
     ) {
-        monitor = StallMonitor(clock: clock, vouch: vouch)
+        monitor = StallMonitor(clock: clock, markCurrent: markCurrent)
         self.registry = registry
         self.clock = clock
         self.logger = logger
@@ -88,7 +88,7 @@ package final class ReplicationService: GossipApplication {
             repeat {
                 let start = clock.monotonicMilliseconds()
                 step([.tick], node)
-                monitor.ticked(at: start, isTrusted: state.withLock { $0.replicator.vouchedUntil != nil })
+                monitor.ticked(at: start, isTrusted: state.withLock { $0.replicator.currentUntil != nil })
             } while (try? await Task.sleep(for: Self.pause)) != nil
         }
     }

@@ -21,13 +21,13 @@ final class StallMonitor: Sendable {
     }
 
     private let clock: RegistryClock
-    private let vouch: @Sendable (Int64) -> Void
+    private let markCurrent: @Sendable (Int64) -> Void
     private let state: Mutex<State>
 
-    /// - Parameter vouch: receives the deadline in monotonic milliseconds. It must not block.
-    init(clock: RegistryClock, vouch: @escaping @Sendable (Int64) -> Void) {
+    /// - Parameter markCurrent: receives the deadline in monotonic milliseconds. It must not block.
+    init(clock: RegistryClock, markCurrent: @escaping @Sendable (Int64) -> Void) {
         self.clock = clock
-        self.vouch = vouch
+        self.markCurrent = markCurrent
         let now = clock.monotonicMilliseconds()
         state = Mutex(State(runningUntil: now, tickedAt: now))
     }
@@ -43,7 +43,7 @@ final class StallMonitor: Sendable {
         timer.cancel()
         state.withLock { state in
             state.isTrusted = false
-            vouch(.max)
+            markCurrent(.max)
         }
     }
 
@@ -54,7 +54,7 @@ final class StallMonitor: Sendable {
     func ticked(at time: Int64, isTrusted: Bool) {
         state.withLock { state in
             state = State(runningUntil: max(state.runningUntil, time), tickedAt: time, isTrusted: isTrusted)
-            if isTrusted { vouch(state.runningUntil &+ ReplicatorSettings.stallThreshold) }
+            if isTrusted { markCurrent(state.runningUntil &+ ReplicatorSettings.stallThreshold) }
         }
     }
 
@@ -66,7 +66,7 @@ final class StallMonitor: Sendable {
                 now &- state.tickedAt <= Self.maxBusyTime
             else { return }
             state.runningUntil = now
-            if state.isTrusted { vouch(now &+ ReplicatorSettings.stallThreshold) }
+            if state.isTrusted { markCurrent(now &+ ReplicatorSettings.stallThreshold) }
         }
     }
 }

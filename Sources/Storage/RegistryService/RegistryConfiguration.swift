@@ -5,25 +5,25 @@ package import Settings
 /// The limits on leases and on the size of a namespace.
 package struct RegistryConfiguration: Sendable {
     package let leaseDefault: Duration
-    package let leaseMin: Duration
-    package let leaseMax: Duration
+    package let minLease: Duration
+    package let maxLease: Duration
     /// The maximum number of instances in a namespace, or -1 for no limit.
     package let namespaceCapacity: Int
 
     package init(_ values: SettingValues) throws(UserError) {
         leaseDefault = values.value(RegistrySettings.leaseDefault) ?? .seconds(30)
-        leaseMin = values.value(RegistrySettings.leaseMin) ?? .seconds(10)
-        leaseMax = values.value(RegistrySettings.leaseMax) ?? .seconds(600)
+        minLease = values.value(RegistrySettings.minLease) ?? .seconds(10)
+        maxLease = values.value(RegistrySettings.maxLease) ?? .seconds(600)
         namespaceCapacity = values.value(RegistrySettings.namespaceCapacity) ?? -1
-        for (name, lease) in [("lease-min", leaseMin), ("lease-default", leaseDefault), ("lease-max", leaseMax)]
+        for (name, lease) in [("lease-min", minLease), ("lease-default", leaseDefault), ("lease-max", maxLease)]
         where lease < .milliseconds(1) {
             throw UserError(
                 what: values.location(of: name),
                 why: "a lease of \(DurationText.format(lease)) would expire immediately",
                 remedy: "use a longer duration, such as 30s")
         }
-        guard leaseMin <= leaseMax else {
-            let (shortest, longest) = (DurationText.format(leaseMin), DurationText.format(leaseMax))
+        guard minLease <= maxLease else {
+            let (shortest, longest) = (DurationText.format(minLease), DurationText.format(maxLease))
             let isMinExplicit = values.entry("lease-min")?.origin != .byDefault
             throw UserError(
                 what: values.location(of: isMinExplicit ? "lease-min" : "lease-max"),
@@ -37,7 +37,7 @@ package struct RegistryConfiguration: Sendable {
     /// The default, minimum and maximum lease of instances registered through the HTTP APIs.
     package var leaseBounds: LeasePolicy.Bounds {
         LeasePolicy.Bounds(
-            defaultMilliseconds: leaseDefault.wholeMilliseconds, minMilliseconds: leaseMin.wholeMilliseconds,
-            maxMilliseconds: leaseMax.wholeMilliseconds)
+            defaultMilliseconds: leaseDefault.wholeMilliseconds, minMilliseconds: minLease.wholeMilliseconds,
+            maxMilliseconds: maxLease.wholeMilliseconds)
     }
 }

@@ -6,10 +6,10 @@ package enum RegistrySettings {
         "lease-default", "DURATION", .duration, default: "30s", reloadable: true,
         variables: [DropInVariable("A8_DEFAULT_TTL")],
         help: "Lease of an instance that registers over HTTP without requesting one.")
-    package static let leaseMin = Setting(
+    package static let minLease = Setting(
         "lease-min", "DURATION", .duration, default: "10s", reloadable: true, variables: [DropInVariable("A8_MIN_TTL")],
         help: "Minimum lease that an instance can request over HTTP.")
-    package static let leaseMax = Setting(
+    package static let maxLease = Setting(
         "lease-max", "DURATION", .duration, default: "10m", reloadable: true, variables: [DropInVariable("A8_MAX_TTL")],
         help: "Maximum lease that an instance can request over HTTP.")
     package static let namespaceCapacity = Setting(
@@ -17,5 +17,5 @@ package enum RegistrySettings {
         reloadable: true, variables: [DropInVariable("A8_NAMESPACE_CAPACITY")],
         help: "Maximum instances per namespace; applies separately to definitions and plain keys. -1 means no limit.")
 
-    package static let all = [leaseDefault.spec, leaseMin.spec, leaseMax.spec, namespaceCapacity.spec]
+    package static let all = [leaseDefault.spec, minLease.spec, maxLease.spec, namespaceCapacity.spec]
 }

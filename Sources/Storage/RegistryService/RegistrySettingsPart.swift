@@ -17,7 +17,7 @@ package struct RegistrySettingsPart: ServerPart {
     package func prepare(_ change: SettingChange) throws(UserError) -> SettingChange.Step? {
         guard
             change.concerns(
-                RegistrySettings.leaseDefault.spec, RegistrySettings.leaseMin.spec, RegistrySettings.leaseMax.spec,
+                RegistrySettings.leaseDefault.spec, RegistrySettings.minLease.spec, RegistrySettings.maxLease.spec,
                 RegistrySettings.namespaceCapacity.spec)
         else { return nil }
         let configuration = try RegistryConfiguration(change.values)

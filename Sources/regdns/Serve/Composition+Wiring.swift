@@ -42,8 +42,8 @@ extension Composition {
         let nodes = ConsulNodes(registry: registry, agent: settings.consulAgent)
         return ConsulDomain(name: name, datacenter: settings.dns.consulDatacenter) { name in
             nodes.node(named: name).map { ConsulDomain.Node(host: $0.host, texts: $0.texts) }
-        } nodeAlone: { entry in
-            nodes.nodeAlone(of: entry)
+        } addresslessNode: { entry in
+            nodes.addresslessNode(of: entry)
         }
     }
 

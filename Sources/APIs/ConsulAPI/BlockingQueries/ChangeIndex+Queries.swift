@@ -70,7 +70,7 @@ extension ChangeIndex {
             follow()
             evaluations += 1
             let number = number(
-                of: response, to: query, madeOf: parts, unchangedSince: revision, isShared: isShared)
+                of: response, to: query, dependingOn: parts, unchangedSince: revision, isShared: isShared)
             guard number != nil || evaluations == Self.maxEvaluations else { continue }
             return QueryResult(response: response, number: number ?? revision, topics: parts, revision: revision)
         }

@@ -123,7 +123,7 @@ final class ChangeIndex: Sendable {
     ///
     /// - Parameter isShared: Whether to cache the response for other clients with the same blocking query.
     func number(
-        of response: HTTPResponse, to query: UInt64, madeOf topics: [Topic], unchangedSince revision: Int64,
+        of response: HTTPResponse, to query: UInt64, dependingOn topics: [Topic], unchangedSince revision: Int64,
         isShared: Bool
     ) -> Int64? {
         let digest = hash([Array("\(response.status.code)".utf8), response.bytes])

@@ -24,7 +24,7 @@ package struct ConsulNodes: Sendable {
     }
 
     /// Returns the node of an instance that has no address of its own; nil for all other instances.
-    package func nodeAlone(of entry: Entry) -> String? {
+    package func addresslessNode(of entry: Entry) -> String? {
         ServiceRecord.hasNoAddress(entry) ? ServiceRecord.node(of: entry) : nil
     }
 }

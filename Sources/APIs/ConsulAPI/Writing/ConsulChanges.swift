@@ -31,15 +31,15 @@ struct ConsulChanges: Sendable {
 
     /// - Parameters:
     ///   - replacesChecks: Whether to remove existing checks that are not in the registration.
-    ///   - keepsStatus: Whether existing checks retain their status.
+    ///   - preservesStatus: Whether existing checks retain their status.
     func register(
-        _ record: ServiceRecord, replacesChecks: Bool, keepsStatus: Bool = true, in namespace: Namespace
+        _ record: ServiceRecord, replacesChecks: Bool, preservesStatus: Bool = true, in namespace: Namespace
     ) async throws(APIError) {
         try await change(.service(record.storeID), in: namespace, heartbeats: record.checks.map(\.id)) { known in
             var record = record
             guard let known else { return record }
             let (oldChecks, newChecks) = (known.checks.byID, record.checks.byID)
-            for index in record.checks.indices where keepsStatus {
+            for index in record.checks.indices where preservesStatus {
                 guard let old = oldChecks[record.checks[index].id] else { continue }
                 (record.checks[index].status, record.checks[index].output) = (old.status, old.output)
             }

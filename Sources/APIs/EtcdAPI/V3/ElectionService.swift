@@ -34,7 +34,7 @@ struct ElectionService: Sendable {
     }
 
     func proclaim(_ request: EtcdProclaimRequest) async throws(GRPCStatus) -> EtcdHeaderResponse {
-        guard request.hasLeader else { throw .noLeaderGiven }
+        guard request.hasLeader else { throw .missingLeader }
         var response = EtcdHeaderResponse()
         response.header = try proclaim(request.value, as: request.leader)
         try await kv.context.settle()
@@ -63,7 +63,7 @@ struct ElectionService: Sendable {
 
     /// Gives up leadership or candidacy. Also succeeds if the caller has neither.
     func resign(_ request: EtcdProclaimRequest) async throws(GRPCStatus) -> EtcdHeaderResponse {
-        guard request.hasLeader else { throw .noLeaderGiven }
+        guard request.hasLeader else { throw .missingLeader }
         var delete = EtcdDeleteRangeRequest()
         delete.key = request.leader.key
         let txn = EtcdTxnRequest.when(
@@ -76,7 +76,7 @@ struct ElectionService: Sendable {
 }
 
 extension GRPCStatus {
-    fileprivate static let noLeaderGiven = GRPCStatus(.unknown, "\"leader\" field must be provided")
+    fileprivate static let missingLeader = GRPCStatus(.unknown, "\"leader\" field must be provided")
     fileprivate static let notLeader = GRPCStatus(.unknown, "election: not leader")
     fileprivate static let noLeaderYet = GRPCStatus(.unknown, "election: no leader")
 }

@@ -9,7 +9,7 @@ package import Settings
 package struct GossipKeys: Sendable {
     package let given: [GossipKey]
     /// The flag or variable that supplied `given`, or nil if there are no such keys.
-    let givenSource: String?
+    let explicitSource: String?
     let fromFile: [GossipKey]
     package let file: GossipKeyFile?
     package let passphrase: String?
@@ -21,7 +21,7 @@ package struct GossipKeys: Sendable {
 
     package init(_ values: SettingValues) throws(UserError) {
         given = try Self.keys(values)
-        givenSource = given.isEmpty ? nil : values.location(of: ClusterSettings.key.spec.name)
+        explicitSource = given.isEmpty ? nil : values.location(of: ClusterSettings.key.spec.name)
         file = values.value(ClusterSettings.keyFile).map { path in
             GossipKeyFile(place: values.location(of: ClusterSettings.keyFile.spec.name) + " \(path)", path: path)
         }

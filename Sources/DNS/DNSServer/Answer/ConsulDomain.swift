@@ -22,16 +22,16 @@ package struct ConsulDomain: Sendable {
     /// Looks up a node by its lowercased name. Must be fast.
     let node: @Sendable (_ name: String) -> Node?
     /// Returns the node of an instance that was registered without its own address, or nil for any other instance.
-    let nodeAlone: @Sendable (Entry) -> String?
+    let addresslessNode: @Sendable (Entry) -> String?
 
     package init(
         name: OwnerName, datacenter: String, node: @escaping @Sendable (_ name: String) -> Node?,
-        nodeAlone: @escaping @Sendable (Entry) -> String?
+        addresslessNode: @escaping @Sendable (Entry) -> String?
     ) {
         self.name = name
         self.datacenter = Array(datacenter.lowercased().utf8)
         self.node = node
-        self.nodeAlone = nodeAlone
+        self.addresslessNode = addresslessNode
     }
 }
 
@@ -176,7 +176,7 @@ extension Resolver {
             guard let identity = member.entry.identity, own.isOf(identity.service),
                 tag.map({ tag in identity.tags.contains { $0.lowercased().utf8.elementsEqual(tag) } }) ?? true
             else { return nil }
-            guard let node = domain.nodeAlone(member.entry) else { return member }
+            guard let node = domain.addresslessNode(member.entry) else { return member }
             dependsOnNodes = true
             return member.moved(to: domain.node(node)?.host)
         }
@@ -206,7 +206,7 @@ extension Resolver {
         func makeName(_ labels: [[UInt8]], _ kind: String) -> [UInt8]? {
             TreeName.make(labels: labels + [Array(kind.utf8), domain.datacenter], under: domain.name.wire)
         }
-        if let node = domain.nodeAlone(member.entry), domain.node(node) != nil {
+        if let node = domain.addresslessNode(member.entry), domain.node(node) != nil {
             return makeName(node.utf8.split(separator: UInt8(ascii: ".")).map(Array.init), "node")
         }
         switch member.registration.host {

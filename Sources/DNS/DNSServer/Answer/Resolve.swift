@@ -26,7 +26,7 @@ extension Resolver {
             return scheme.find(&lookup, zone: number, using: self)
         }
         if let local = configuration.local, isLocalAlias(name) {
-            lookup.notes?.note(name, standsFor: local.wire)
+            lookup.notes?.note(name, aliasOf: local.wire)
             guard domains.mayShow(local.wire, lookup.tenant), let location = exactLocation(of: local.wire) else {
                 return .nxdomain(zone: number)
             }

@@ -225,7 +225,7 @@ final class AnswerNotes: Sendable {
                 + (isShown ? "." : ", which belongs to another namespace and must be queried separately."))
     }
 
-    func note(_ name: [UInt8], standsFor target: [UInt8]) {
+    func note(_ name: [UInt8], aliasOf target: [UInt8]) {
         note(.name, "\(text(name)) maps to \(text(target)) (--local).")
     }
 

@@ -216,7 +216,7 @@ final class TCPConnection: ChannelInboundHandler {
 extension TCPConnection {
     /// Closes the connection once the input has ended and all queries are answered.
     private func closeWhenDone(_ context: ChannelHandlerContext) {
-        guard input != .open, !isEnding, deferredCount == 0, !hasWholeMessage else { return }
+        guard input != .open, !isEnding, deferredCount == 0, !hasCompleteMessage else { return }
         isEnding = true
         // Closing a half-closed channel discards unsent data. An empty write completes once everything before it has
         // been sent.
@@ -226,7 +226,7 @@ extension TCPConnection {
     }
 
     /// Whether a complete message is still buffered because of backpressure. A partial one is ignored.
-    private var hasWholeMessage: Bool {
+    private var hasCompleteMessage: Bool {
         guard let length = pending.getInteger(at: pending.readerIndex, as: UInt16.self) else { return false }
         return pending.readableBytes >= 2 + Int(length)
     }

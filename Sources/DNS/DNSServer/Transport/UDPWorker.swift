@@ -74,10 +74,10 @@ final class UDPWorker: @unchecked Sendable {
     /// The number of failed system calls.
     var failureCount: UInt64 { failures.load(ordering: .relaxed) }
 
-    /// The number of responses sent as segments of one message. `partedCount` counts such messages that the kernel
+    /// The number of responses sent as segments of one message. `segmentFallbackCount` counts such messages that the kernel
     /// rejected.
-    var joinedCount: UInt64 { joined.load(ordering: .relaxed) }
-    var partedCount: UInt64 { parted.load(ordering: .relaxed) }
+    var segmentedCount: UInt64 { joined.load(ordering: .relaxed) }
+    var segmentFallbackCount: UInt64 { parted.load(ordering: .relaxed) }
 
     /// Signals the thread to exit after its current wait, which takes at most 200 ms.
     func stop() { stopping.store(true, ordering: .releasing) }

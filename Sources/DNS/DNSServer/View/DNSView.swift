@@ -235,7 +235,7 @@ package final class DNSView: RegistryObserver, Sendable {
     ///
     /// The component that keeps the registry in sync calls this repeatedly. After the deadline, registry domains get
     /// SERVFAIL, so that a process that was paused does not serve instances that have since expired.
-    package func vouch(until: Int64) { currentUntil.store(until, ordering: .relaxed) }
+    package func markCurrent(until: Int64) { currentUntil.store(until, ordering: .relaxed) }
 
     /// Reserves the names of the instances that were removed during the last hour, for the rest of that hour. Call this
     /// before the view observes the registry.
@@ -354,7 +354,7 @@ package final class DNSView: RegistryObserver, Sendable {
     @inline(__always)
     var changeCount: UInt64 { changes.load(ordering: .acquiring) }
 
-    /// Whether the registry is known to be current. See `vouch(until:)`.
+    /// Whether the registry is known to be current. See `markCurrent(until:)`.
     @inline(__always)
     func isRegistryCurrent(now: Int64) -> Bool { now <= currentUntil.load(ordering: .relaxed) }
 

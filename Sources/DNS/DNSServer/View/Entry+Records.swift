@@ -4,7 +4,7 @@ import SourceAttributes
 extension Change {
     /// Whether the change leaves the entry's DNS records the same, apart from its lease. Examples are an identical put,
     /// new metadata, or another Eureka or Consul status. Cached responses at its names then stay valid.
-    var keepsRecords: Bool {
+    var hasSameRecords: Bool {
         guard let previous, let current else { return false }
         return !contentChanged || previous.hasRecords(of: current)
     }

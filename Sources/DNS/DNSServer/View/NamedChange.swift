@@ -7,15 +7,15 @@ struct NamedChange {
     /// The names of the previous and of the current entry.
     let before, after: [[UInt8]]
     let addressBefore, addressAfter: ServiceHost?
-    let keepsRecords: Bool
+    let hasSameRecords: Bool
     /// The names that the previous and the current entry reserve; both are empty if they are known to be equal.
     let released, reserved: [Reservation]
 
     init(_ change: Change, _ names: EntryNames) {
         self.change = change
-        keepsRecords = change.keepsRecords
+        hasSameRecords = change.hasSameRecords
         let isSameKey = change.previous.map(Self.isPlainKey) == true && change.current.map(Self.isPlainKey) == true
-        if keepsRecords || isSameKey {
+        if hasSameRecords || isSameKey {
             (released, reserved) = ([], [])
         } else {
             released = change.previous.map(names.reservations) ?? []
@@ -27,7 +27,7 @@ struct NamedChange {
             (before, addressBefore) = ([], nil)
             return
         }
-        if keepsRecords {
+        if hasSameRecords {
             (before, addressBefore) = (after, addressAfter)
         } else {
             before = change.current.map { names.areSame(previous, $0) } ?? false ? after : names.names(of: previous)

@@ -120,7 +120,7 @@ struct ViewState {
     /// Applies one change and returns whether it is visible in the DNS.
     private mutating func apply(_ named: NamedChange) -> Bool {
         let change = named.change
-        guard !named.keepsRecords else { return replaceEqual(named) }
+        guard !named.hasSameRecords else { return replaceEqual(named) }
         if let previous = change.previous {
             for name in named.before where !named.after.contains(name) { tree.remove(previous, at: name) }
             if let address = named.addressBefore { reverse.change(address) { _ = $0.remove(previous) } }
@@ -128,7 +128,7 @@ struct ViewState {
         if let current = change.current {
             for name in named.after {
                 if let previous = change.previous, named.before.contains(name) {
-                    tree.replace(previous, by: current, at: name, keepsAnswers: false)
+                    tree.replace(previous, by: current, at: name, retainsResponses: false)
                 } else {
                     tree.insert(current, at: tree.names.make(name))
                 }
@@ -167,7 +167,7 @@ struct ViewState {
     private mutating func replaceEqual(_ named: NamedChange) -> Bool {
         guard let previous = named.change.previous, let current = named.change.current else { return false }
         let sameLease = previous.deadlineSlot == current.deadlineSlot
-        for name in named.after { tree.replace(previous, by: current, at: name, keepsAnswers: sameLease) }
+        for name in named.after { tree.replace(previous, by: current, at: name, retainsResponses: sameLease) }
         if let address = named.addressAfter {
             reverse.change(address) { if $0.remove(previous) { $0.insert(current) } }
         }

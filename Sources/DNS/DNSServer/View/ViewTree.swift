@@ -294,11 +294,11 @@ struct ViewTree {
         emptied.removeAll(keepingCapacity: true)
     }
 
-    /// Replaces an entry. If `keepsAnswers` is true, the cached responses stay valid.
-    mutating func replace(_ previous: Entry, by current: Entry, at name: [UInt8], keepsAnswers: Bool) {
+    /// Replaces an entry. If `retainsResponses` is true, the cached responses stay valid.
+    mutating func replace(_ previous: Entry, by current: Entry, at name: [UInt8], retainsResponses: Bool) {
         guard let index = exactNode(of: name), nodes[Int(index)].leaf.remove(previous) else { return }
         nodes[Int(index)].leaf.insert(current)
-        guard !keepsAnswers else { return }
+        guard !retainsResponses else { return }
         let (before, after) = (entryNames.counts(of: previous, at: name), entryNames.counts(of: current, at: name))
         let renewed = renewedAnswer(at: index, current)
         guard before != after else { return walkUp(index, renewed: renewed) }
