@@ -54,34 +54,34 @@ package struct UDPSizes: Sendable {
     /// A size that avoids fragmentation on any path (DNS flag day 2020).
     package static let unfragmented = Int(ErrorResponse.advertisedPayloadSize)
     /// The largest UDP payload over IPv4, in bytes.
-    package static let most = 65_507
+    package static let maxPayload = 65_507
     /// The size limit for ANY responses regardless of the client's advertised size, to prevent amplification.
     static let maxAnyResponse = 512
 
     /// The limit in bytes for clients outside `nearNetworks`.
-    package var others: Int
+    package var remote: Int
     /// The limit in bytes for clients in `nearNetworks`, where fragmented packets are delivered reliably.
     package var near: Int
     package var nearNetworks: [IPNetwork]
 
     /// Both limits are clamped between 512 bytes and the largest UDP payload.
     package init(
-        others: Int = Self.unfragmented, near: Int = Self.unfragmented, nearNetworks: [IPNetwork] = []
+        remote: Int = Self.unfragmented, near: Int = Self.unfragmented, nearNetworks: [IPNetwork] = []
     ) {
-        self.others = min(max(others, 512), Self.most)
-        self.near = min(max(near, 512), Self.most)
+        self.remote = min(max(remote, 512), Self.maxPayload)
+        self.near = min(max(near, 512), Self.maxPayload)
         self.nearNetworks = nearNetworks
     }
 
     /// The larger of the two limits.
-    var longest: Int { max(others, near) }
+    var longest: Int { max(remote, near) }
 
     /// Returns the maximum size in bytes of the response to a query.
     @inline(__always)
     func limit(_ parsed: ParsedQuery, client: @autoclosure () -> ClientAddress) -> Int {
         guard parsed.hasEDNS, parsed.udpPayloadSize > 512 else { return 512 }
-        if parsed.udpPayloadSize <= min(others, near) { return parsed.udpPayloadSize }
-        return min(parsed.udpPayloadSize, isNear(client()) ? near : others)
+        if parsed.udpPayloadSize <= min(remote, near) { return parsed.udpPayloadSize }
+        return min(parsed.udpPayloadSize, isNear(client()) ? near : remote)
     }
 
     private func isNear(_ client: ClientAddress) -> Bool { nearNetworks.contains { $0.contains(client) } }

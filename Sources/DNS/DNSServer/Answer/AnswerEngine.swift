@@ -103,7 +103,7 @@ struct AnswerEngine: ~Copyable {
         // Copy the lists so that threads don't contend on their reference counts.
         clients = view.domains.clients.copy
         self.udpSizes = UDPSizes(
-            others: udpSizes.others, near: udpSizes.near, nearNetworks: udpSizes.nearNetworks.map { $0 })
+            remote: udpSizes.remote, near: udpSizes.near, nearNetworks: udpSizes.nearNetworks.map { $0 })
         self.version = Array(version.utf8)
         forwards = view.configuration.forwards
         rotatesAddresses = view.configuration.roundRobin

@@ -41,7 +41,7 @@ package final class DNSPart: Service, ServerPart {
         options.open = context.sockets.dnsSockets
         options.xdp = configuration.xdp
         options.udpSizes = UDPSizes(
-            others: configuration.udpSize, near: configuration.udpSizeLocal, nearNetworks: IPNetwork.privateUse)
+            remote: configuration.udpSize, near: configuration.udpSizeLocal, nearNetworks: IPNetwork.privateUse)
         options.taps = taps
         server = DNSServerService(
             configuration: options, registry: registry, clock: clock, forwarder: forwarding.queryForwarder,

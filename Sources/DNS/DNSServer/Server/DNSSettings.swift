@@ -51,10 +51,10 @@ package enum DNSSettings {
         reloadable: true,
         help: "Rotate the order of records in each response.")
     package static let udpSize = Setting(
-        "udp-size", "BYTES", .integer(512...UDPSizes.most), default: "1232",
+        "udp-size", "BYTES", .integer(512...UDPSizes.maxPayload), default: "1232",
         help: "Maximum size of a UDP response. Larger values risk IP fragmentation.")
     package static let udpSizeLocal = Setting(
-        "udp-size-local", "BYTES", .integer(512...UDPSizes.most), default: "8192",
+        "udp-size-local", "BYTES", .integer(512...UDPSizes.maxPayload), default: "8192",
         help: "Maximum size of a UDP response to loopback and private networks, if larger than --udp-size.")
     package static let stubZones = Setting(
         "stubzones", "BOOL", .boolean, default: "false",
