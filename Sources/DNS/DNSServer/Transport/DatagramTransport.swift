@@ -37,7 +37,7 @@ struct SentDatagrams {
     /// Responses that the kernel refused. They are dropped.
     var refused = 0
     /// Responses that were sent together as segments of one message.
-    var joined = 0
+    var segmented = 0
     /// Segmented messages that the kernel rejected, whose responses were then sent individually.
-    var parted = 0
+    var segmentFallbacks = 0
 }

@@ -39,8 +39,8 @@ final class UDPWorker: @unchecked Sendable {
     /// The number of loop iterations. An idle thread completes five per second.
     private let rounds = Atomic<UInt64>(0)
     private let failures = Atomic<UInt64>(0)
-    private let joined = Atomic<UInt64>(0)
-    private let parted = Atomic<UInt64>(0)
+    private let segmented = Atomic<UInt64>(0)
+    private let segmentFallbacks = Atomic<UInt64>(0)
     /// The error that cost the thread its socket, or nil while it has one.
     private let loss: Mutex<SystemCallError?> = Mutex(nil)
     /// When an error was last logged. Used only by the worker thread.
@@ -76,8 +76,8 @@ final class UDPWorker: @unchecked Sendable {
 
     /// The number of responses sent as segments of one message. `segmentFallbackCount` counts such messages that the kernel
     /// rejected.
-    var segmentedCount: UInt64 { joined.load(ordering: .relaxed) }
-    var segmentFallbackCount: UInt64 { parted.load(ordering: .relaxed) }
+    var segmentedCount: UInt64 { segmented.load(ordering: .relaxed) }
+    var segmentFallbackCount: UInt64 { segmentFallbacks.load(ordering: .relaxed) }
 
     /// Signals the thread to exit after its current wait, which takes at most 200 ms.
     func stop() { stopping.store(true, ordering: .releasing) }
@@ -201,8 +201,8 @@ final class UDPWorker: @unchecked Sendable {
         if staged > 0 {
             let sent = socket.flush(staged)
             if sent.refused > 0 { engine.value.counters.unsent &+= UInt64(sent.refused) }
-            if sent.joined > 0 { joined.add(UInt64(sent.joined), ordering: .relaxed) }
-            if sent.parted > 0 { parted.add(UInt64(sent.parted), ordering: .relaxed) }
+            if sent.segmented > 0 { segmented.add(UInt64(sent.segmented), ordering: .relaxed) }
+            if sent.segmentFallbacks > 0 { segmentFallbacks.add(UInt64(sent.segmentFallbacks), ordering: .relaxed) }
             if let start { engine.latency.add(start.duration(to: .now), answers: staged) }
         }
         engine.flush(to: totals)
