@@ -7,12 +7,12 @@ import Settings
 /// `--namespace-clients`.
 package struct TenantSettings: Sendable {
     /// The default namespace.
-    package private(set) var own: Tenant
+    package private(set) var defaultTenant: Tenant
     /// The other namespaces, in the configured order.
-    package private(set) var others: [Tenant] = []
+    package private(set) var additional: [Tenant] = []
 
     /// All namespaces, starting with the default one.
-    package var all: [Tenant] { [own] + others }
+    package var all: [Tenant] { [defaultTenant] + additional }
 
     init(_ values: SettingValues) throws(UserError) {
         let location = values.location(of: DNSSettings.domain.spec.name)
@@ -22,8 +22,8 @@ package struct TenantSettings: Sendable {
         guard let first = domains.first else {
             throw UserError(what: location, why: "is empty", remedy: "use a name such as skydns.local")
         }
-        own = Tenant(.default, domain: first)
-        for domain in domains { Self.add(domain, to: &own) }
+        defaultTenant = Tenant(.default, domain: first)
+        for domain in domains { Self.add(domain, to: &defaultTenant) }
         for entry in values.list(DNSSettings.namespaceDomain) { try add(entry, values) }
         for entry in values.list(DNSSettings.namespaceClients) { try add(entry, values) }
     }
@@ -65,7 +65,7 @@ package struct TenantSettings: Sendable {
                 remedy: "use at most 1024 bytes and no control characters")
         }
         if namespace == .default {
-            guard !own.domains.contains(domain) else { return }
+            guard !defaultTenant.domains.contains(domain) else { return }
             throw UserError(
                 what: location,
                 why: "\(domain) is assigned to the default namespace, which takes its domains from --domain",
@@ -77,18 +77,18 @@ package struct TenantSettings: Sendable {
                 why: "\(domain) is assigned to both of the namespaces \(owner.namespace) and \(namespace)",
                 remedy: "give each namespace its own domain")
         }
-        if let index = others.firstIndex(where: { $0.namespace == namespace }) {
-            Self.add(domain, to: &others[index])
+        if let index = additional.firstIndex(where: { $0.namespace == namespace }) {
+            Self.add(domain, to: &additional[index])
         } else {
-            others.append(Tenant(namespace, domain: domain))
+            additional.append(Tenant(namespace, domain: domain))
         }
     }
 
     private mutating func add(_ entry: NamespaceClients, _ values: SettingValues) throws(UserError) {
         if entry.namespace == .default {
-            own.clients.append(entry.network)
-        } else if let index = others.firstIndex(where: { $0.namespace == entry.namespace }) {
-            others[index].clients.append(entry.network)
+            defaultTenant.clients.append(entry.network)
+        } else if let index = additional.firstIndex(where: { $0.namespace == entry.namespace }) {
+            additional[index].clients.append(entry.network)
         } else {
             throw UserError(
                 what: values.location(of: DNSSettings.namespaceClients.spec.name),
