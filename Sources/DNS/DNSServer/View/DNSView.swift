@@ -176,19 +176,19 @@ package final class DNSView: RegistryObserver, Sendable {
             }
             domains.use(configuration)
             parts.own = Self.ownZones(now, domains, others: permanentNames, table)
-            serve(&parts, anew: true)
+            serve(&parts, rebuilding: true)
             configurations.add(1, ordering: .releasing)
         }
         releaseZones()
     }
 
     /// - Parameter isNew: Whether to also invalidate the responses of unchanged zones.
-    private func serve(_ parts: inout Parts, anew isNew: Bool = false) {
+    private func serve(_ parts: inout Parts, rebuilding isNew: Bool = false) {
         var apexes: Set<[UInt8]> = []
         var served = parts.files.filter { apexes.insert($0.authority.apex).inserted }
         served.insert(contentsOf: parts.own.filter { !apexes.contains($0.authority.apex) }, at: 0)
         // The table cannot change meanwhile, because replacing it requires the `parts` lock.
-        let next = ZoneTable(served, after: state.withLock { $0.zones }, names: table, anew: isNew)
+        let next = ZoneTable(served, after: state.withLock { $0.zones }, names: table, rebuilding: isNew)
         let defaults = configuration.defaults
         let previous = state.withLock { state in
             let previous = state.zones

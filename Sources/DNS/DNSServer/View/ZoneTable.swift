@@ -17,7 +17,7 @@ final class ZoneTable: Sendable {
     /// gets number 0.
     ///
     /// - Parameter isNew: Whether to invalidate the responses of all zones.
-    init(_ served: [ServedZone], after previous: ZoneTable?, names: NameTable, anew isNew: Bool = false) {
+    init(_ served: [ServedZone], after previous: ZoneTable?, names: NameTable, rebuilding isNew: Bool = false) {
         var lastStamp = previous?.lastStamp ?? 0
         func nextStamp() -> UInt32 {
             lastStamp = lastStamp == .max ? 1 : lastStamp + 1
