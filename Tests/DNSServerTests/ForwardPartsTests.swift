@@ -237,7 +237,7 @@ import Testing
                 packet[random.below(packet.count)] = UInt8(random.below(256))
             }
             if random.below(5) == 0 { packet = Array(packet.prefix(random.below(packet.count + 1))) }
-            guard case .answer(let message) = query.judge(packet) else { continue }
+            guard case .answer(let message) = query.validate(packet) else { continue }
             answers += 1
             let relevant = RelevantRecords(message, question: request.question, dnssecOK: true)
             let answer = ForwardedAnswer(

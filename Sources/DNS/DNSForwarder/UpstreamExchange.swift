@@ -11,7 +11,7 @@ enum ExchangeOutcome: Sendable {
     /// Retry without EDNS.
     case withoutEDNS
     /// The attempt timed out.
-    case silence
+    case timedOut
     /// A network error occurred, or the server closed the connection.
     case unreachable
 }
@@ -36,7 +36,7 @@ struct UpstreamExchange: Sendable {
             return try await DNSExchange.ask(
                 query.octets, at: server, over: transport, group: group, until: deadline
             ) { message, passedOver in
-                let verdict = query.judge(message)
+                let verdict = query.validate(message)
                 if case .unsuitable = verdict {} else { tap?(message) }
                 switch verdict {
                 case .answer(let message): return .answer(message)
@@ -49,7 +49,7 @@ struct UpstreamExchange: Sendable {
             }
         } catch {
             tap?([])
-            return error == .silence ? .silence : .unreachable
+            return error == .timedOut ? .timedOut : .unreachable
         }
     }
 }

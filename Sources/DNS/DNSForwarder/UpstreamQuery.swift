@@ -40,7 +40,7 @@ struct UpstreamQuery: Sendable {
     }
 
     /// Validates a message from the server. Its ID, QR, opcode and question must match, and it must parse completely.
-    func judge(_ octets: [UInt8]) -> Verdict {
+    func validate(_ octets: [UInt8]) -> Verdict {
         guard var reader = try? MessageReader(octets), reader.id == id, reader.flags.contains(.response),
             reader.flags.opcode == .query
         else { return .unsuitable }

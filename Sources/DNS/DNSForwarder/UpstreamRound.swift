@@ -107,7 +107,7 @@ struct UpstreamRound {
             case .withoutEDNS where withEDNS:
                 withEDNS = false
                 report.ednsFallbacks += 1
-            case .silence:
+            case .timedOut:
                 report.timeouts += 1
                 report.silent.insert(index)
                 return .noResponse
