@@ -10,8 +10,8 @@ import Testing
     @Test(arguments: [(0, true), (37, true), (38, false), (50, false)])
     func share(ran: Int64, isRaised: Bool) {
         var threadPriority = ThreadPriority()
-        #expect(threadPriority.judge(now: 1_000, ran: 7_000_000) == nil)
-        #expect(threadPriority.judge(now: 1_050, ran: 7_000_000 + ran * 1_000_000) == isRaised)
+        #expect(threadPriority.evaluate(now: 1_000, ran: 7_000_000) == nil)
+        #expect(threadPriority.evaluate(now: 1_050, ran: 7_000_000 + ran * 1_000_000) == isRaised)
     }
 
     private static var level: Int32 { getpriority(.init(PRIO_PROCESS.rawValue), 0) }

@@ -18,7 +18,7 @@ struct ThreadPriority {
     mutating func adjust(now: Int64) {
         let interval = isRaised ? Self.short : Self.long
         if !isPossible || last.map({ now &- $0.now < interval }) ?? false { return }
-        guard let wanted = judge(now: now, ran: cdatagram_thread_time()), wanted != isRaised else { return }
+        guard let wanted = evaluate(now: now, ran: cdatagram_thread_time()), wanted != isRaised else { return }
         isPossible = cdatagram_go_first(wanted ? 1 : 0) == 0
         if isPossible { isRaised = wanted }
     }
@@ -26,7 +26,7 @@ struct ThreadPriority {
     /// Returns whether CPU usage since the last call was below 75%, or nil on the first call.
     ///
     /// - Parameter ran: The thread's total CPU time in nanoseconds.
-    mutating func judge(now: Int64, ran: Int64) -> Bool? {
+    mutating func evaluate(now: Int64, ran: Int64) -> Bool? {
         defer { last = (now, ran) }
         return last.map { last in (ran &- last.ran) &* 4 < (now &- last.now) &* 3_000_000 }
     }
