@@ -26,7 +26,7 @@ import Testing
     }
 
     @Test(arguments: [
-        ("db.192.168.1", ZoneFileName.unclear), ("10.zone", .unclear), ("db.", .unclear), (".zone", .copy),
+        ("db.192.168.1", ZoneFileName.ambiguous), ("10.zone", .ambiguous), ("db.", .ambiguous), (".zone", .copy),
         ("db.example.test~", .copy), ("db.example.test.bak", .copy), ("db.example.test.1", .copy),
         ("db.example.test.dpkg-old", .copy), ("db.example.test.jnl", .copy), (".db.example.test.swp", .copy),
         ("#db.example.test#", .copy), ("example.test.zone.orig", .copy), ("example.test", .other),

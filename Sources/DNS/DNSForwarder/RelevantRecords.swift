@@ -6,7 +6,7 @@ import DNSWire
 /// The additional section is never used. Clients query the addresses of targets separately.
 struct RelevantRecords {
     /// The kind of response.
-    enum Meaning {
+    enum ResponseKind {
         /// Records of the requested type, possibly after a CNAME chain.
         case data
         /// NXDOMAIN or NODATA, with an SOA that gives the negative TTL.
@@ -17,7 +17,7 @@ struct RelevantRecords {
         case lame
     }
 
-    private(set) var meaning: Meaning
+    private(set) var meaning: ResponseKind
     /// The relevant answer records, in upstream order.
     private(set) var answers: [ResourceRecord]
     /// The SOA of a negative response and, with DO, the proofs and their signatures.

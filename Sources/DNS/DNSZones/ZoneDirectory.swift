@@ -39,7 +39,7 @@ struct ZoneDirectory: Sendable {
             case .zone(let zone, let second):
                 let isSecond = second != nil && firsts.contains(zone)
                 sources.append(ZoneSource(file: file(name), zone: isSecond ? second : zone))
-            case .unclear: sources.append(ZoneSource(file: file(name), zone: nil))
+            case .ambiguous: sources.append(ZoneSource(file: file(name), zone: nil))
             case .copy, .other: if !name.hasPrefix(".") { others.append(name) }
             }
         }

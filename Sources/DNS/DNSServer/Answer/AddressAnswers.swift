@@ -20,7 +20,7 @@ extension Resolver {
             mayAlias && (members.count == 1 || (!isQueriedType && members.allSatisfy { $0.registration.host.isName }))
         var sections = Sections()
         sections.answers.reserveCapacity(members.count)
-        var unsure: (member: Member, alias: PlainRecord, end: ChainEnd)?
+        var undetermined: (member: Member, alias: PlainRecord, end: ChainEnd)?
         var knowsSome = false
         var isIncomplete = false
         var followed: Set<[UInt8]> = []
@@ -57,18 +57,18 @@ extension Resolver {
                 continue
             }
             if case .unanswered = found.end { isIncomplete = true }
-            if unsure.map({ Member.precedes(member, $0.member) }) ?? true { unsure = (member, alias, found.end) }
+            if undetermined.map({ Member.precedes(member, $0.member) }) ?? true { undetermined = (member, alias, found.end) }
         }
-        if sections.answers.isEmpty, let unsure {
+        if sections.answers.isEmpty, let undetermined {
             if isIncomplete {
                 sections.end = knowsSome ? .notQueried : .unanswered
             } else if !knowsSome {
                 // Return a CNAME to one host, which the client may be able to resolve, instead of denying them all.
                 // Don't if any host is known: A and AAAA may differ, and a CNAME for one type would hide the other.
-                sections.end = mayAlias ? unsure.end : .notQueried
+                sections.end = mayAlias ? undetermined.end : .notQueried
                 if mayAlias && isQueriedType {
-                    sections.answers = [unsure.alias]
-                    lookup.notes?.use(unsure.member)
+                    sections.answers = [undetermined.alias]
+                    lookup.notes?.use(undetermined.member)
                 }
             }
         }

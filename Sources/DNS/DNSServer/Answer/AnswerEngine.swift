@@ -329,7 +329,7 @@ struct AnswerEngine: ~Copyable {
             case .missing(let zone):
                 return unsafe writeNegative(.nxDomain, zone: zone, for: parsed, query: query, to: output)
             case .outside: return unsafe answerFromForwardCache(parsed, query: query, to: output, client: client())
-            case .unsure:
+            case .undetermined:
                 if let block = publishedSynthesized(parsed, hash) ?? publishedWildcard(parsed) {
                     return unsafe write(block, for: parsed, query: query, to: output)
                 }
@@ -392,29 +392,29 @@ struct AnswerEngine: ~Copyable {
         /// The name is outside our zones.
         case outside
         /// The slow path must decide.
-        case unsure
+        case undetermined
     }
 
     private mutating func nameInFile(_ parsed: ParsedQuery, _ hash: UInt64) -> NameInFile {
         let zones = zones
         let found = unsafe closest(in: zones.apexes, parsed, hash) { zones.mayHaveApex(ofLength: $0) }
         guard let (apex, apexOffset) = found else { return .outside }
-        guard view.isComplete else { return .unsure }
+        guard view.isComplete else { return .undetermined }
         let zone = Int(apex.number)
         if apexOffset == 0 || zones.hasNames(zone) {
-            guard let (encloser, offset) = unsafe closest(in: zones.names(zone), parsed, hash) else { return .unsure }
+            guard let (encloser, offset) = unsafe closest(in: zones.names(zone), parsed, hash) else { return .undetermined }
             if offset == 0 { return .found(encloser) }
-            if encloser.flags != 0 { return .unsure }
+            if encloser.flags != 0 { return .undetermined }
         }
         // The file has no covering wildcard or delegation, but query wildcards and synthesized names may still match.
         var offset = 0
         while offset < parsed.nameLength {
             let size = unsafe Int(scratch.load(name &+ offset, as: UInt8.self))
             if size == 0 { return .missing(zone: zone) }
-            if isSpecial(at: name &+ offset &+ 1, size: size) { return .unsure }
+            if isSpecial(at: name &+ offset &+ 1, size: size) { return .undetermined }
             offset &+= 1 &+ size
         }
-        return .unsure
+        return .undetermined
     }
 
     /// Returns the closest encloser of the query name in `slots`, and its offset in the query name. `mayBe` filters

@@ -7,7 +7,7 @@ extension Resolver {
     /// RRsets after the first are added only while the response stays within this size.
     private static let maxAnyResponseBytes = UDPSizes.maxAnyResponse
 
-    func findAny(_ lookup: inout Lookup) -> Finding {
+    func findAny(_ lookup: inout Lookup) -> LookupResult {
         defer { lookup.type = .any }
         // Only reverse names are answered outside our zones.
         let types = zone(of: lookup.question) == nil ? [.ptr] : Self.wantedTypes + otherTypes(of: lookup.question)

@@ -53,7 +53,7 @@ extension ConsulDomain: NameScheme {
             timers: (3_600, 600, 86_400, 0), ttl: 0, negativeTTL: 0, isDomain: true)
     }
 
-    func find(_ lookup: inout Lookup, zone: Int, using resolver: Resolver) -> Finding {
+    func find(_ lookup: inout Lookup, zone: Int, using resolver: Resolver) -> LookupResult {
         resolver.findConsul(self, zone: zone, &lookup)
     }
 
@@ -122,7 +122,7 @@ enum ConsulName: Equatable {
 extension Resolver {
     /// Resolves a name in the Consul domain by Consul's rules. Responses that depend on a node are not cached, because
     /// the view is not notified when nodes change.
-    fileprivate func findConsul(_ domain: ConsulDomain, zone: Int, _ lookup: inout Lookup) -> Finding {
+    fileprivate func findConsul(_ domain: ConsulDomain, zone: Int, _ lookup: inout Lookup) -> LookupResult {
         lookup.dependsOnOthers = true
         let owner = lookup.question
         guard let name = ConsulName(owner, in: domain) else { return .nxdomain(zone: zone) }

@@ -127,7 +127,7 @@ struct Lookup {
 }
 
 /// The result of a lookup, before it is encoded as a response.
-enum Finding {
+enum LookupResult {
     /// Zero or more records. If a location is given, the response is cached there.
     case sections(Resolver.Sections, Resolver.NameLocation?)
     case nxdomain(zone: Int)

@@ -20,5 +20,5 @@ protocol NameScheme: Sendable {
     /// Finds the records for `lookup.question`, which is below the domain.
     ///
     /// - Parameter zone: The number of the domain's zone, for negative results.
-    func find(_ lookup: inout Lookup, zone: Int, using resolver: Resolver) -> Finding
+    func find(_ lookup: inout Lookup, zone: Int, using resolver: Resolver) -> LookupResult
 }

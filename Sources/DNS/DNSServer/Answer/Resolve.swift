@@ -14,7 +14,7 @@ extension Resolver {
     }
 
     /// Finds the records for a lowercased query name.
-    func find(_ lookup: inout Lookup) -> Finding {
+    func find(_ lookup: inout Lookup) -> LookupResult {
         let name = lookup.question
         guard let number = zone(of: name), let zone = zones.zones[number] else { return findReverse(&lookup) }
         lookup.notes?.note(zone)
@@ -52,7 +52,7 @@ extension Resolver {
     }
 
     /// Returns the records of `location` under the query name.
-    private func find(at location: NameLocation, isCacheable: Bool, _ lookup: inout Lookup) -> Finding {
+    private func find(at location: NameLocation, isCacheable: Bool, _ lookup: inout Lookup) -> LookupResult {
         let name = lookup.question
         let sections = sections(at: location, owner: name, types: [lookup.type], chain: [name], &lookup)
         // A domain's SOA serial changes with time, so SOA responses are not cached.

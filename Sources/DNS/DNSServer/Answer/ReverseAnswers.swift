@@ -7,7 +7,7 @@ import RegistryStore
 /// registrations, so these responses are never cached.
 extension Resolver {
     /// Resolves a name outside all zones; everything but a known reverse name is forwarded.
-    func findReverse(_ lookup: inout Lookup) -> Finding {
+    func findReverse(_ lookup: inout Lookup) -> LookupResult {
         guard lookup.type == .ptr, ReverseName.isReverse(lookup.question) else { return .forward }
         var records = instancePointers(&lookup)
         var authoritative = !records.isEmpty

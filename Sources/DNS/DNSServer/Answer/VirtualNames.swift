@@ -50,7 +50,7 @@ extension Resolver {
     /// Resolves a virtual name. Registrations in the tree under the same name (`found`) are included.
     func findVirtual(
         _ name: VirtualName, found: NameLocation?, zone: Int, _ lookup: inout Lookup
-    ) -> Finding {
+    ) -> LookupResult {
         lookup.dependsOnOthers = true
         var members: [Member] = []
         var pointers: [[UInt8]] = []

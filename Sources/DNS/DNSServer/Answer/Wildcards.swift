@@ -49,7 +49,7 @@ struct WildcardPattern {
 extension Resolver {
     /// Finds the registrations that a pattern matches, including deeper keys. The result is NXDOMAIN only if the base
     /// does not exist. `isNew` is true if the query name does not exist literally.
-    func findWildcard(_ pattern: WildcardPattern, isNew: Bool, zone: Int, _ lookup: inout Lookup) -> Finding {
+    func findWildcard(_ pattern: WildcardPattern, isNew: Bool, zone: Int, _ lookup: inout Lookup) -> LookupResult {
         guard let base = node(of: pattern.base) else {
             guard exactLocation(of: pattern.base) != nil else { return .nxdomain(zone: zone) }
             return .sections(Sections(), nil)

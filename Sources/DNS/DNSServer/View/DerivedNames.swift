@@ -84,7 +84,7 @@ struct DerivedNames {
         /// A valid host name.
         case host
         /// A valid host name with uppercase letters, which a lowercased query cannot match.
-        case capitals
+        case uppercase
         case other
     }
 
@@ -107,7 +107,7 @@ struct DerivedNames {
             for octet in name[(start + 1)..<next] {
                 switch octet {
                 case 0x61...0x7a, 0x30...0x39, UInt8(ascii: "-"): break
-                case 0x41...0x5a: kind = .capitals
+                case 0x41...0x5a: kind = .uppercase
                 default: return .other
                 }
             }
@@ -141,7 +141,7 @@ struct DerivedNames {
     func claimed(by name: [UInt8]) -> [(rank: UInt8, name: [UInt8])] {
         let (plain, host) = (self.plain(name), self.host(name))
         var claimed: [(rank: UInt8, name: [UInt8])] = []
-        if let plain, plain != name { claimed.append((kind(of: name) == .capitals ? 1 : 0, plain)) }
+        if let plain, plain != name { claimed.append((kind(of: name) == .uppercase ? 1 : 0, plain)) }
         if let host, host != name, host != plain { claimed.append((2, host)) }
         if let ascii = ascii(name), ascii != plain, ascii != host { claimed.append((3, ascii)) }
         // `b.skydns.local` may be another tenant's domain, and `B` a service in `skydns.local`.

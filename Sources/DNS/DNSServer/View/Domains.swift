@@ -32,7 +32,7 @@ final class Domains: Sendable {
     /// Whether no tenant has client restrictions.
     let isOpenToAll: Bool
     /// For each tenant, whether it is unrestricted. This is fixed because the shape of the tree depends on it.
-    private let openness: [Bool]
+    private let isUnrestricted: [Bool]
     private let lists: Mutex<ClientLists>
     private let owners: DomainOwners
     /// Whether there is only one, unrestricted tenant, so that ownership checks can be skipped.
@@ -44,7 +44,7 @@ final class Domains: Sendable {
         let clients = ClientLists(tenants.map(\.clients))
         lists = Mutex(clients)
         isOpenToAll = clients.isEmpty
-        openness = tenants.map(\.clients.isEmpty)
+        isUnrestricted = tenants.map(\.clients.isEmpty)
         owners = DomainOwners(tenants.map { ($0.namespace, $0.domains) })
         isShared = tenants.count == 1 && clients.isEmpty
     }
@@ -54,13 +54,13 @@ final class Domains: Sendable {
     /// The current client restrictions of all tenants.
     var clients: ClientLists { lists.withLock { $0 } }
 
-    func isOpen(_ tenant: Int) -> Bool { openness.indices.contains(tenant) ? openness[tenant] : true }
+    func isOpen(_ tenant: Int) -> Bool { isUnrestricted.indices.contains(tenant) ? isUnrestricted[tenant] : true }
 
     /// Updates the client networks. The update is ignored if it would switch a tenant between restricted and
     /// unrestricted.
     func use(_ configuration: ViewConfiguration) {
         let clients = configuration.tenants.map(\.clients)
-        guard clients.map(\.isEmpty) == openness else { return }
+        guard clients.map(\.isEmpty) == isUnrestricted else { return }
         lists.withLock { $0 = ClientLists(clients) }
     }
 

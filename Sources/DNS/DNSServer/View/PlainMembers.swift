@@ -134,7 +134,7 @@ extension ViewTree {
         switch follow(below: top, count: count, changes: changes) {
         case .members(let members): return members
         case .others: return nil
-        case .unsure: break
+        case .undetermined: break
         }
         guard let members = lookUp(below: top, count: count, known[top]), Self.areDistinct(members) else { return nil }
         known.store(members, of: top, changes: changes)
@@ -152,7 +152,7 @@ extension ViewTree {
         /// Some registration is not plain, or two share an address.
         case others
         /// The tracked changes are not enough, so a full scan is needed.
-        case unsure
+        case undetermined
     }
 
     /// Computes a name's members from the cached list and the nodes that have changed since.
@@ -160,10 +160,10 @@ extension ViewTree {
     /// New nodes are inserted before their siblings and never reordered, so they are the first children. If the
     /// resulting count matches `count`, the list is complete and in tree order.
     private mutating func follow(below top: Index, count: Int, changes: UInt64) -> IncrementalResult {
-        guard let changed = known[top].changed else { return .unsure }
+        guard let changed = known[top].changed else { return .undetermined }
         if changed.isEmpty {
             let members = known[top].members
-            return members.count == count ? .members(members) : .unsure
+            return members.count == count ? .members(members) : .undetermined
         }
         steps += changed.count
         var renewed: [PlainMember] = []
@@ -177,7 +177,7 @@ extension ViewTree {
         var child = firstChild(of: top)
         while child != Self.none, changed.contains(where: { $0.treeIndex == child && $0.hasMoved }) {
             guard self[top].leaf.isEmpty, firstChild(of: child) == Self.none, case .one(let entry) = self[child].leaf
-            else { return .unsure }
+            else { return .undetermined }
             guard let member = PlainMember(entry, at: child) else { return .others }
             new.append(member)
             child = self[child].next
@@ -186,7 +186,7 @@ extension ViewTree {
             let updates = Self.updates(of: known[top].members, changed, renewed, new)
         else { return .others }
         let left = known[top].members.count - updates.count { $0.member == nil }
-        guard left + new.count == count else { return .unsure }
+        guard left + new.count == count else { return .undetermined }
         return .members(known.update(top, updates, new: new, changes: changes))
     }
 

@@ -14,15 +14,15 @@ struct RegisteredNames: Sendable {
     /// Returns the node that has exactly this name, ignoring derived names.
     func exactNode(of name: [UInt8]) -> NameNode? { table.find(name).flatMap { $0.isDerived ? nil : $0 } }
 
-    private func leads(_ name: [UInt8], to exactNode: NameNode) -> Bool { table.find(name)?.number == exactNode.number }
+    private func pointsAt(_ name: [UInt8], to exactNode: NameNode) -> Bool { table.find(name)?.number == exactNode.number }
 
     /// Returns a host name that resolves to the node of a tree name, or nil if there is none.
     func hostName(of name: [UInt8]) -> [UInt8]? {
         let kind = derivedNames.kind(of: name)
         guard kind != .host else { return name }
         guard let exactNode = exactNode(of: name) else { return nil }
-        if let host = derivedNames.host(name), leads(host, to: exactNode) { return kind == .capitals ? name : host }
-        if let spare = derivedNames.spare(name), leads(spare, to: exactNode) { return spare }
+        if let host = derivedNames.host(name), pointsAt(host, to: exactNode) { return kind == .uppercase ? name : host }
+        if let spare = derivedNames.spare(name), pointsAt(spare, to: exactNode) { return spare }
         return derivedNames.isQueryable(name) ? name : nil
     }
 
@@ -30,7 +30,7 @@ struct RegisteredNames: Sendable {
     /// its host name.
     func plainName(of name: [UInt8]) -> [UInt8]? {
         if derivedNames.kind(of: name) == .host { return name }
-        if let plain = derivedNames.plain(name), let exactNode = exactNode(of: name), leads(plain, to: exactNode) {
+        if let plain = derivedNames.plain(name), let exactNode = exactNode(of: name), pointsAt(plain, to: exactNode) {
             return plain
         }
         return hostName(of: name)

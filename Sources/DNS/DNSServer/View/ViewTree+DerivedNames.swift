@@ -107,7 +107,7 @@ extension ViewTree {
         let last = claim.derivedNode
         guard next != last?.number else { return }
         // Insert the new entry before removing the old one, so that readers never see NXDOMAIN in between.
-        let derivedNode = next.map { give(name, to: $0) }
+        let derivedNode = next.map { assign(name, to: $0) }
         claims[name]?.derivedNode = derivedNode
         guard let last else { return }
         // Read this first, because `take` may free the node immediately.

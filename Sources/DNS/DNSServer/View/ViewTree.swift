@@ -339,7 +339,7 @@ struct ViewTree {
     }
 
     /// Points a derived name to a node and invalidates the responses that contain the node's names.
-    mutating func give(_ name: [UInt8], to index: Index) -> NameNode {
+    mutating func assign(_ name: [UInt8], to index: Index) -> NameNode {
         let derived = NameNode.make(names.make(name), number: index, below: nil, retired.pages)
         derived.set(flag: NameNode.Flag.derived)
         table.insert(derived, derived.hash, &retired, epochs)
@@ -348,7 +348,7 @@ struct ViewTree {
         return derived
     }
 
-    /// Undoes `give`. The name may be freed when this returns.
+    /// Undoes `assign`. The name may be freed when this returns.
     mutating func take(_ derived: NameNode) {
         changeBranch(of: derived.number) { $0.derivedNodes.removeAll { $0 == derived } }
         walkUp(derived.number)

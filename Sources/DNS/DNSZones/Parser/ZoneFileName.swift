@@ -6,7 +6,7 @@ package enum ZoneFileName: Hashable, Sendable {
     /// holds `NAME`.
     case zone(OwnerName, second: OwnerName?)
     /// A zone file whose name does not identify the zone, such as `db.192.168.1`.
-    case unclear
+    case ambiguous
     /// A backup or temporary file from an editor, a package manager or a server.
     case copy
     /// Not a zone file name.
@@ -25,7 +25,7 @@ package enum ZoneFileName: Hashable, Sendable {
         } else if let zone = Self.zone(isPrefixed ? base.dropFirst(Self.prefix.count) : base) {
             self = .zone(zone, second: isPrefixed && ending != nil ? Self.zone(base) : nil)
         } else {
-            self = .unclear
+            self = .ambiguous
         }
     }
 
