@@ -13,7 +13,7 @@ struct ZoneDirectory: Sendable {
     private let identity: FileStatus?
     private(set) var sources: [ZoneSource] = []
     /// The sorted names of skipped files. Hidden files are omitted, because ConfigMap volumes contain some.
-    private(set) var others: [String] = []
+    private(set) var skippedFiles: [String] = []
     /// Whether `--zone` refers to any file in this directory.
     private let hasNamed: Bool
 
@@ -35,12 +35,12 @@ struct ZoneDirectory: Sendable {
             switch kind {
             // A name like `registry.db` is more likely to be a database than a zone file, so check the content.
             case .zone(let zone, _) where zone.labelCount == 1 && name.hasSuffix(".db") && !containsZone(file(name)):
-                others.append(name)
+                skippedFiles.append(name)
             case .zone(let zone, let second):
                 let isSecond = second != nil && firsts.contains(zone)
                 sources.append(ZoneSource(file: file(name), zone: isSecond ? second : zone))
             case .ambiguous: sources.append(ZoneSource(file: file(name), zone: nil))
-            case .copy, .other: if !name.hasPrefix(".") { others.append(name) }
+            case .copy, .other: if !name.hasPrefix(".") { skippedFiles.append(name) }
             }
         }
     }
@@ -77,7 +77,7 @@ struct ZoneDirectory: Sendable {
     }
 
     /// Returns whether both listings have the same file names.
-    func hasSameNames(as other: ZoneDirectory) -> Bool { sources == other.sources && others == other.others }
+    func hasSameNames(as other: ZoneDirectory) -> Bool { sources == other.sources && skippedFiles == other.skippedFiles }
 
     // MARK: Skipped files
 
@@ -88,7 +88,7 @@ struct ZoneDirectory: Sendable {
 
     /// Warnings about skipped files that look like zone files, and about a directory without any.
     var warnings: [UserError] {
-        var list = others.filter { ZoneFileName($0) == .other }.prefix(Self.maxInspectedFiles).filter {
+        var list = skippedFiles.filter { ZoneFileName($0) == .other }.prefix(Self.maxInspectedFiles).filter {
             containsZone(file($0))
         }
         .map { name in

@@ -166,9 +166,9 @@ package final class ZoneFiles: Service, ServerPart {
         // Inspect skipped files only when the listing changes, not on every scan.
         guard all || before?.hasSameNames(as: directory) != true else { return }
         next.warnings = directory.warnings
-        guard !directory.others.isEmpty, before?.others != directory.others else { return }
-        let more = directory.others.count - Self.maxListedProblems
-        let names = directory.others.prefix(Self.maxListedProblems) + (more > 0 ? ["\(more) more"] : [])
+        guard !directory.skippedFiles.isEmpty, before?.skippedFiles != directory.skippedFiles else { return }
+        let more = directory.skippedFiles.count - Self.maxListedProblems
+        let names = directory.skippedFiles.prefix(Self.maxListedProblems) + (more > 0 ? ["\(more) more"] : [])
         logger.info(
             "skipped files that are not named NAME.zone, db.NAME or NAME.db",
             metadata: ["folder": "\(path)", "files": "\(names.joined(separator: ", "))"])

@@ -24,18 +24,18 @@ package enum IncludedFile {
     /// Resolves an include path relative to the top-level zone file's folder, even in nested includes. This matches
     /// BIND when that folder is its `directory`.
     static func path(_ name: String, zoneFile: String) -> String {
-        name.hasPrefix("/") ? name : folder(of: zoneFile) + name
+        name.hasPrefix("/") ? name : directoryPrefix(of: zoneFile) + name
     }
 
     /// Whether a file lies in the zone file's folder or below it.
     static func isBeside(_ zoneFile: String, _ file: String) -> Bool {
-        let folder = folder(of: zoneFile)
-        let rest = file.dropFirst(folder.count)
-        return file.hasPrefix(folder) && !rest.hasPrefix("/") && !rest.split(separator: "/").contains("..")
+        let directoryPrefix = directoryPrefix(of: zoneFile)
+        let rest = file.dropFirst(directoryPrefix.count)
+        return file.hasPrefix(directoryPrefix) && !rest.hasPrefix("/") && !rest.split(separator: "/").contains("..")
     }
 
     /// Returns a file's folder with a trailing slash, or an empty string for the current directory.
-    private static func folder(of file: String) -> Substring {
+    private static func directoryPrefix(of file: String) -> Substring {
         file.lastIndex(of: "/").map { file[...$0] } ?? ""
     }
 }
