@@ -133,7 +133,7 @@ extension ViewTree {
         guard count > 0, count <= Self.maxUnsampledMembers else { return nil }
         switch follow(below: top, count: count, changes: changes) {
         case .members(let members): return members
-        case .others: return nil
+        case .notPlain: return nil
         case .undetermined: break
         }
         guard let members = lookUp(below: top, count: count, known[top]), Self.areDistinct(members) else { return nil }
@@ -150,7 +150,7 @@ extension ViewTree {
     private enum IncrementalResult {
         case members([PlainMember])
         /// Some registration is not plain, or two share an address.
-        case others
+        case notPlain
         /// The tracked changes are not enough, so a full scan is needed.
         case undetermined
     }
@@ -170,7 +170,7 @@ extension ViewTree {
         for each in changed where !each.hasMoved {
             // A node without a registration is an inner node whose derived name changed.
             guard case .one(let entry) = self[each.treeIndex].leaf else { continue }
-            guard let member = PlainMember(entry, at: each.treeIndex) else { return .others }
+            guard let member = PlainMember(entry, at: each.treeIndex) else { return .notPlain }
             renewed.append(member)
         }
         var new: [PlainMember] = []
@@ -178,13 +178,13 @@ extension ViewTree {
         while child != Self.none, changed.contains(where: { $0.treeIndex == child && $0.hasMoved }) {
             guard self[top].leaf.isEmpty, firstChild(of: child) == Self.none, case .one(let entry) = self[child].leaf
             else { return .undetermined }
-            guard let member = PlainMember(entry, at: child) else { return .others }
+            guard let member = PlainMember(entry, at: child) else { return .notPlain }
             new.append(member)
             child = self[child].next
         }
         guard Self.areDistinct(new.isEmpty ? renewed : new + renewed),
             let updates = Self.updates(of: known[top].members, changed, renewed, new)
-        else { return .others }
+        else { return .notPlain }
         let left = known[top].members.count - updates.count { $0.member == nil }
         guard left + new.count == count else { return .undetermined }
         return .members(known.update(top, updates, new: new, changes: changes))
