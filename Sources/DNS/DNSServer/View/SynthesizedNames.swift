@@ -18,7 +18,7 @@ final class SynthesizedNames: Sendable {
     deinit { table.freeNames() }
 
     /// The cache's current usage, protected by the view's lock.
-    struct Use {
+    struct Usage {
         fileprivate var octets = 0
         fileprivate var names = 0
     }
@@ -27,14 +27,14 @@ final class SynthesizedNames: Sendable {
     ///
     /// - Parameter changes: The view's change count. Responses with another count are obsolete.
     func publish(
-        _ answer: AnswerBlock, at name: [UInt8], _ use: inout Use, _ changes: UInt64, _ retired: inout RetiredBlocks,
+        _ answer: AnswerBlock, at name: [UInt8], _ use: inout Usage, _ changes: UInt64, _ retired: inout RetiredBlocks,
         _ epochs: Epochs
     ) -> Bool {
         let limit = table.answers.limit / Self.share
         guard answer.octets <= limit else { return false }
         if use.names >= Self.maxNames || use.octets + answer.octets > limit {
             retired.answers.note(dropped: table.removeNames(changes, &retired, epochs))
-            use = Use()
+            use = Usage()
         }
         let before = table.find(name)?.responseBytes
         let node = table.publish(answer, at: name, &retired, epochs)

@@ -16,7 +16,7 @@ struct ViewState {
     var maxReadSteps = 0
     /// Whether the registry has been loaded.
     var hasContent = true
-    private var synthesizedUse = SynthesizedNames.Use()
+    private var synthesizedUse = SynthesizedNames.Usage()
     /// Large batches of removals that are applied in parts. Each belongs to a writer that is waiting for it.
     private var postponed: [ArraySlice<Change>] = []
     private let clock: RegistryClock
