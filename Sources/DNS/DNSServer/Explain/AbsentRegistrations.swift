@@ -8,7 +8,7 @@ struct AbsentRegistrations {
     private let derivedNames: DerivedNames
     private let namespace: Namespace
     /// The query name's labels from the root, without virtual labels such as `_tcp`.
-    private let asked: [[UInt8]]
+    private let queried: [[UInt8]]
     private let domainLabels: Int
 
     /// The maximum number of matching services to search. The next two limit the service names and the entries per key
@@ -37,7 +37,7 @@ struct AbsentRegistrations {
         self.namespace = namespace
         names = view.entryNames
         derivedNames = view.names.derivedNames
-        asked = labels.reversed()
+        queried = labels.reversed()
         domainLabels = TreeName.labelCount(domain)
     }
 
@@ -54,7 +54,7 @@ struct AbsentRegistrations {
     }
 
     /// Returns the recent removals, newest first.
-    func gone() -> [Change] {
+    func recentRemovals() -> [Change] {
         var found: [[UInt8]: Change] = [:]
         for change in changes() where change.namespace == namespace {
             guard change.current == nil, let entry = change.previous, matchesQuery(names.names(of: entry)) else {
@@ -82,7 +82,7 @@ struct AbsentRegistrations {
     /// Returns the registrations of the services that the name may refer to. If there are none, returns the namespace's
     /// first entries.
     private func candidates() -> [Entry] {
-        let labels = asked.dropFirst(domainLabels).prefix(2)
+        let labels = queried.dropFirst(domainLabels).prefix(2)
         let layout = registry.layout
         var ranges: [KeyRange] = []
         for (service, _) in registry.serviceSizes(namespace: namespace, limit: Self.maxServiceNames) {
@@ -103,13 +103,13 @@ struct AbsentRegistrations {
     private func matchesQuery(_ names: [[UInt8]]) -> Bool {
         names.contains { name in
             let labels = TreeName.labels(of: name).reversed()
-            return labels.count >= asked.count && zip(asked, labels).allSatisfy(labelMatches)
+            return labels.count >= queried.count && zip(queried, labels).allSatisfy(labelMatches)
         }
     }
 
     /// Whether a query label matches a tree label.
-    private func labelMatches(_ asked: [UInt8], _ label: ArraySlice<UInt8>) -> Bool {
-        WildcardPattern.isWildcard(asked) || label.elementsEqual(asked) || TreeLabel.plain(label) == asked
-            || TreeLabel.host(label) == asked || TreeLabel.ascii(label) == asked
+    private func labelMatches(_ queried: [UInt8], _ label: ArraySlice<UInt8>) -> Bool {
+        WildcardPattern.isWildcard(queried) || label.elementsEqual(queried) || TreeLabel.plain(label) == queried
+            || TreeLabel.host(label) == queried || TreeLabel.ascii(label) == queried
     }
 }

@@ -55,7 +55,7 @@ extension AnswerNotes {
         _ candidate: Candidate, firstPriority: Int?, _ contents: Contents, _ context: Context
     ) -> String {
         let member = candidate.member
-        var text = "\(label(member.entry)) matches \(way(to: candidate, contents))"
+        var text = "\(label(member.entry)) matches \(matchDescription(to: candidate, contents))"
         if case .served(let priority, let weights) = candidate.use {
             text += ", with priority \(priority)"
             if member.registration.priority == 0 { text += " (the server default)" }
@@ -71,11 +71,11 @@ extension AnswerNotes {
                     : stored == 0 ? " (the default, not scaled)" : " (as registered, not scaled)"
             }
         }
-        return text + "; " + life(of: member, context) + "."
+        return text + "; " + ttlDescription(of: member, context) + "."
     }
 
     /// Describes how the query name matched a registration.
-    private func way(to candidate: Candidate, _ contents: Contents) -> String {
+    private func matchDescription(to candidate: Candidate, _ contents: Contents) -> String {
         let member = candidate.member
         guard let top = candidate.top else { return "by its address" }
         if contents.isPattern, let meanings = wildcardMeanings(member) { return "with \(meanings)" }
@@ -97,10 +97,10 @@ extension AnswerNotes {
 
     /// Describes what each wildcard in the query matched, or returns nil if the names don't line up.
     private func wildcardMeanings(_ member: Member) -> String? {
-        let asked = TreeName.labels(of: question).reversed().map(Array.init)
+        let queried = TreeName.labels(of: question).reversed().map(Array.init)
         let found = Array(TreeName.labels(of: member.name).reversed())
-        guard found.count >= asked.count else { return nil }
-        let meanings = zip(asked, found).filter { WildcardPattern.isWildcard($0.0) }.map { wildcard, label in
+        guard found.count >= queried.count else { return nil }
+        let meanings = zip(queried, found).filter { WildcardPattern.isWildcard($0.0) }.map { wildcard, label in
             let meaning = String(decoding: TreeLabel.original(label), as: UTF8.self)
             return "\(String(decoding: wildcard, as: UTF8.self)) = \(meaning)"
         }
@@ -108,7 +108,7 @@ extension AnswerNotes {
     }
 
     /// Describes a registration's TTL and where it comes from.
-    private func life(of member: Member, _ context: Context) -> String {
+    private func ttlDescription(of member: Member, _ context: Context) -> String {
         let own = Int64(member.registration.ttl)
         let slot = member.entry.deadlineSlot
         let left = context.deadlines.answerMilliseconds(slot, now: context.now)

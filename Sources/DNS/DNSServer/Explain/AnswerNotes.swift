@@ -255,7 +255,7 @@ final class AnswerNotes: Sendable {
 
     /// Formats a name as a client would query it, without the trailing dot.
     func text(_ name: [UInt8]) -> String {
-        let asked = (try? OwnerName(wire: name)) ?? derivedNames.plain(name).flatMap { try? OwnerName(wire: $0) }
-        return asked?.textWithoutFinalDot ?? "?"
+        let queried = (try? OwnerName(wire: name)) ?? derivedNames.plain(name).flatMap { try? OwnerName(wire: $0) }
+        return queried?.textWithoutFinalDot ?? "?"
     }
 }

@@ -209,7 +209,7 @@ final class Explainer: Sendable {
             AnswerReason(.leftOut, "\(notes.label(entry)) is omitted: \(why).", entry: entry)
         }
         return silent
-            + absent.gone().compactMap { change in
+            + absent.recentRemovals().compactMap { change in
                 guard let entry = change.previous else { return nil }
                 // The time is unknown for lease expiry and for changes made by an earlier process.
                 let time = change.unixMilliseconds.map { " at " + CivilTime(unixMilliseconds: $0).rfc3339 } ?? ""

@@ -35,7 +35,7 @@ extension ViewState {
                 add(above, for: names.role(of: entry, at: name), to: &found)
             }
             // Clients that wrote a key query it by its literal name.
-            if entry.storedValue != nil, tree.derivedNames.isQueryable(name) { add(asked: name, to: &found) }
+            if entry.storedValue != nil, tree.derivedNames.isQueryable(name) { add(queried: name, to: &found) }
             add(name, to: &found)
         }
         return found
@@ -58,15 +58,15 @@ extension ViewState {
         // A service keeps its derived name even if a tag has that exact spelling.
         let plain = tree.derivedNames.kind(of: name) == .host ? nil : tree.derivedNames.plain(name)
         for case let shown? in [plain, tree.names.plainName(of: name), tree.names.hostName(of: name)] {
-            let asked = TreeName.folded(shown)
-            guard let scope = tree.table.find(asked).flatMap({ tree.scope(of: $0) }), scope.top == index,
+            let queried = TreeName.folded(shown)
+            guard let scope = tree.table.find(queried).flatMap({ tree.scope(of: $0) }), scope.top == index,
                 !scope.hidden.includes(role), tree.memberCount(in: scope) > 0
             else { continue }
-            add(asked: asked, to: &found)
+            add(queried: queried, to: &found)
         }
     }
 
-    private func add(asked name: [UInt8], to found: inout [[UInt8]]) {
+    private func add(queried name: [UInt8], to found: inout [[UInt8]]) {
         if zones.number(of: name, tree.table) != nil, !found.contains(name) { found.append(name) }
     }
 }

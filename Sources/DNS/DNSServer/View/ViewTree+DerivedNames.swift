@@ -24,10 +24,10 @@ extension ViewTree {
         if let child = exactNode(of: TreeName.join([label], under: name)) {
             return self.parent(of: child) == parent ? child : nil
         }
-        guard let plain = derivedNames.plain(name), let asked = TreeName.make(labels: [label], under: plain) else {
+        guard let plain = derivedNames.plain(name), let queried = TreeName.make(labels: [label], under: plain) else {
             return nil
         }
-        return index(of: asked).flatMap { self.parent(of: $0) == parent ? $0 : nil }
+        return index(of: queried).flatMap { self.parent(of: $0) == parent ? $0 : nil }
     }
 
     // MARK: Claims
