@@ -13,9 +13,9 @@ final class OrdinarySockets: Sendable {
         weak var socket: DatagramSocket?
 
         /// Whether the listener receives packets sent to this local address.
-        func takes(_ asked: ClientAddress) -> Bool {
-            guard address.isWildcard else { return ClientAddress(address) == asked }
-            return asked.isIPv4 ? address.family == AF_INET || !onlyIPv6 : address.family == AF_INET6
+        func takes(_ destination: ClientAddress) -> Bool {
+            guard address.isWildcard else { return ClientAddress(address) == destination }
+            return destination.isIPv4 ? address.family == AF_INET || !onlyIPv6 : address.family == AF_INET6
         }
     }
 
@@ -32,9 +32,9 @@ final class OrdinarySockets: Sendable {
     }
 
     /// Returns a socket that can send from the address that a client queried, or nil if there currently is none.
-    func socket(for asked: ClientAddress, port: UInt16) -> (socket: DatagramSocket, isIPv6: Bool)? {
+    func socket(for destination: ClientAddress, port: UInt16) -> (socket: DatagramSocket, isIPv6: Bool)? {
         listeners.withLock { listeners in
-            guard let found = listeners.first(where: { $0.address.port == Int(port) && $0.takes(asked) }) else {
+            guard let found = listeners.first(where: { $0.address.port == Int(port) && $0.takes(destination) }) else {
                 return nil
             }
             return found.socket.map { ($0, found.address.family == AF_INET6) }

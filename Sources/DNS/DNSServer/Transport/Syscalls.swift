@@ -213,10 +213,10 @@ final class DatagramSocket: DatagramTransport, @unchecked Sendable {
         /// The client and server endpoints.
         var endpoints: MessageEndpoints {
             // Only wildcard sockets receive the destination address.
-            let asked = ClientAddress(local)
+            let destination = ClientAddress(local)
             return MessageEndpoints(
                 client: ClientAddress(peer), clientPort: ClientAddress.port(peer),
-                server: asked.bits == 0 ? socket?.boundAddress.address ?? asked : asked,
+                server: destination.bits == 0 ? socket?.boundAddress.address ?? destination : destination,
                 serverPort: socket?.boundAddress.port ?? ClientAddress.port(local))
         }
     }

@@ -99,11 +99,11 @@ final class XDPSocket: DatagramTransport, @unchecked Sendable {
 
     func returnPath(_ slot: Int) -> DatagramSocket.ReturnPath {
         let endpoints = endpoints(slot)
-        let way = ordinary.socket(for: endpoints.server, port: endpoints.serverPort)
-        let isIPv6 = way?.isIPv6 ?? !endpoints.client.isIPv4
+        let outgoing = ordinary.socket(for: endpoints.server, port: endpoints.serverPort)
+        let isIPv6 = outgoing?.isIPv6 ?? !endpoints.client.isIPv4
         let (client, server) = addresses(slot, isMapped: isIPv6)
         return DatagramSocket.ReturnPath(
-            socket: way?.socket, peer: client,
+            socket: outgoing?.socket, peer: client,
             peerLength: socklen_t(isIPv6 ? MemoryLayout<sockaddr_in6>.size : MemoryLayout<sockaddr_in>.size),
             local: server, interface: index)
     }
