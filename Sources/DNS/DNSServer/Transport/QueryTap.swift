@@ -40,7 +40,7 @@ package final class QueryTap: Sendable {
 
     /// Creates a ring for one writer at a time.
     func makeRing() -> TapRing {
-        let ring = TapRing(capacity: extent.capacity, isWhole: extent == .messages, sample: sample)
+        let ring = TapRing(capacity: extent.capacity, storesMessages: extent == .messages, sample: sample)
         rings.withLock { $0.append(ring) }
         return ring
     }

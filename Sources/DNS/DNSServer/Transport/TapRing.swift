@@ -14,13 +14,13 @@ final class TapRing: @unchecked Sendable {
         var answer: Int
     }
 
-    /// The size of a DNS header. Unless `isWhole`, only this much of a response is stored, and `questionEnd` bytes of a
+    /// The size of a DNS header. Unless `storesMessages`, only this much of a response is stored, and `questionEnd` bytes of a
     /// query.
     static let headerSize = 12
     static let questionEnd = headerSize + TreeName.maxBytes + 4
 
     /// Whether the ring stores complete messages, including upstream ones.
-    let isWhole: Bool
+    let storesMessages: Bool
     private let sample: QuerySampler?
     private let capacity: Int
     private let block: RawBlock
@@ -28,9 +28,9 @@ final class TapRing: @unchecked Sendable {
     private let taken = Atomic<Int>(0)
     private let missed = Atomic<Int>(0)
 
-    init(capacity: Int, isWhole: Bool, sample: QuerySampler?) {
+    init(capacity: Int, storesMessages: Bool, sample: QuerySampler?) {
         self.capacity = capacity
-        self.isWhole = isWhole
+        self.storesMessages = storesMessages
         self.sample = sample
         unsafe block = RawBlock.allocate(capacity)
     }
@@ -48,11 +48,11 @@ final class TapRing: @unchecked Sendable {
     func note(
         _ metadata: QueryMetadata, _ query: UnsafeRawBufferPointer, _ answer: UnsafeRawBufferPointer, now: Int64
     ) {
-        if !isWhole, unsafe answer.isEmpty || metadata.isForwarded { return }
+        if !storesMessages, unsafe answer.isEmpty || metadata.isForwarded { return }
         if let sample, !sample.wants(now: now) { return }
         var head = Head(metadata: metadata, query: query.count, answer: answer.count)
         head.metadata.answerLength = answer.count
-        if !isWhole {
+        if !storesMessages {
             head.query = min(head.query, Self.questionEnd)
             head.answer = min(head.answer, Self.headerSize)
         }
