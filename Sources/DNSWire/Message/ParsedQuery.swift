@@ -40,10 +40,10 @@ public enum QueryDisposition: UInt8, Sendable, BitwiseCopyable {
 @frozen
 public struct ParsedQuery: Sendable, BitwiseCopyable {
     /// The ID, flags, QTYPE and QCLASS, 16 bits each, starting at the most significant bits.
-    @usableFromInline var asked: UInt64 = 0
+    @usableFromInline var packedFields: UInt64 = 0
     /// From the most significant bits: UDP payload size, cookie offset and question end (16 bits each), then QNAME
     /// length and label count (8 bits each).
-    @usableFromInline var places: UInt64 = 12 << 16
+    @usableFromInline var packedOffsets: UInt64 = 12 << 16
     /// From the least significant bits: the `Extra` flags (16 bits), EDNS version and cookie length (8 bits each).
     @usableFromInline var extras: UInt32 = 0
     /// How the server should handle the query.
@@ -63,33 +63,33 @@ public struct ParsedQuery: Sendable, BitwiseCopyable {
 
 extension ParsedQuery {
     /// The message's id, to be echoed.
-    @inlinable public var id: UInt16 { UInt16(truncatingIfNeeded: asked >> 48) }
+    @inlinable public var id: UInt16 { UInt16(truncatingIfNeeded: packedFields >> 48) }
     /// The header's flags as sent.
-    @inlinable public var flags: MessageFlags { MessageFlags(rawValue: UInt16(truncatingIfNeeded: asked >> 32)) }
+    @inlinable public var flags: MessageFlags { MessageFlags(rawValue: UInt16(truncatingIfNeeded: packedFields >> 32)) }
     /// The first question's type; 0 when there is no usable question.
-    @inlinable public var qtype: RRType { RRType(rawValue: UInt16(truncatingIfNeeded: asked >> 16)) }
+    @inlinable public var qtype: RRType { RRType(rawValue: UInt16(truncatingIfNeeded: packedFields >> 16)) }
     /// The first question's class; 0 when there is no usable question.
-    @inlinable public var qclass: RRClass { RRClass(rawValue: UInt16(truncatingIfNeeded: asked)) }
+    @inlinable public var qclass: RRClass { RRClass(rawValue: UInt16(truncatingIfNeeded: packedFields)) }
     /// The opcode, which the response must echo.
     @inlinable public var opcode: Opcode { flags.opcode }
     /// The RD flag, which the response must echo.
-    @inlinable public var recursionDesired: Bool { asked & 0x0100 << 32 != 0 }
+    @inlinable public var recursionDesired: Bool { packedFields & 0x0100 << 32 != 0 }
     /// CD (RFC 4035 §3.2.2).
-    @inlinable public var checkingDisabled: Bool { asked & 0x0010 << 32 != 0 }
+    @inlinable public var checkingDisabled: Bool { packedFields & 0x0010 << 32 != 0 }
 
     /// The length of the QNAME in octets, including the root label, or 0 if there is no valid question. The name starts
     /// at `QueryParser.nameOffset` and is never compressed.
-    @inlinable public var nameLength: Int { Int(truncatingIfNeeded: places >> 8 & 0xff) }
+    @inlinable public var nameLength: Int { Int(truncatingIfNeeded: packedOffsets >> 8 & 0xff) }
     /// The number of labels in the QNAME, excluding the root.
-    @inlinable public var labelCount: Int { Int(truncatingIfNeeded: places & 0xff) }
+    @inlinable public var labelCount: Int { Int(truncatingIfNeeded: packedOffsets & 0xff) }
     /// The offset after the first question; 12 when there is none usable.
-    @inlinable public var questionEnd: Int { Int(truncatingIfNeeded: places >> 16 & 0xffff) }
+    @inlinable public var questionEnd: Int { Int(truncatingIfNeeded: packedOffsets >> 16 & 0xffff) }
     /// Whether `questionEnd`, `qtype` and `qclass` describe a question.
     @inlinable public var hasQuestion: Bool { questionEnd > 12 }
     /// UDP payload size of the OPT record as sent, unclamped; 0 without OPT.
-    @inlinable public var udpPayloadSize: Int { Int(truncatingIfNeeded: places >> 48) }
+    @inlinable public var udpPayloadSize: Int { Int(truncatingIfNeeded: packedOffsets >> 48) }
     /// Where the cookie option's data begins (client cookie first, RFC 7873 §4); 0 when there is none.
-    @inlinable public var cookieOffset: Int { Int(truncatingIfNeeded: places >> 32 & 0xffff) }
+    @inlinable public var cookieOffset: Int { Int(truncatingIfNeeded: packedOffsets >> 32 & 0xffff) }
     /// The length of the cookie in octets: 8, 16 to 40 with a server cookie, or 0 if there is none.
     @inlinable public var cookieLength: Int { Int(extras >> 24) }
 

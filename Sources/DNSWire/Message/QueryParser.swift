@@ -16,7 +16,7 @@ public enum QueryParser {
     public static func parse(_ message: RawSpan, length: Int) -> ParsedQuery {
         var query = ParsedQuery()
         guard length >= nameOffset, length <= message.byteCount, length <= 0xffff else { return query }
-        query.asked = UInt64(message.uint32(at: 0)) << 32
+        query.packedFields = UInt64(message.uint32(at: 0)) << 32
         let counts = message.uint64(at: 4)
         // The fast path needs a standard query with one question and at most one additional record.
         guard length >= shortest, query.flags.isDisjoint(with: .responseAndOpcode), counts & ~1 == oneQuestion else {
@@ -62,8 +62,8 @@ public enum QueryParser {
             guard octets <= NameBytes.maxLabelLength else { return false }
             labels &+= 1
         }
-        query.asked |= UInt64(message.uint32(at: at))
-        query.places = UInt64(truncatingIfNeeded: (at &+ 4) << 16 | (at &- nameOffset) << 8 | labels)
+        query.packedFields |= UInt64(message.uint32(at: at))
+        query.packedOffsets = UInt64(truncatingIfNeeded: (at &+ 4) << 16 | (at &- nameOffset) << 8 | labels)
         return true
     }
 
@@ -75,7 +75,7 @@ public enum QueryParser {
     private static func readOPT(_ message: RawSpan, at: Int, into query: inout ParsedQuery) -> Bool {
         // One load covers the payload size, extended RCODE, version, flags (DO is the top bit) and RDLENGTH.
         let fields = message.uint64(at: at &+ 2)
-        query.places |= fields & 0xffff << 48
+        query.packedOffsets |= fields & 0xffff << 48
         query.extras = UInt32(truncatingIfNeeded: fields >> 16 & 0xff_0000 | fields >> 30 & 2) | ParsedQuery.Extra.edns
         let options = Int(truncatingIfNeeded: fields & 0xffff)
         guard options > 0, query.ednsVersion == 0 else { return true }
@@ -96,7 +96,7 @@ public enum QueryParser {
                 guard octets == 8 || (16...40).contains(octets) else { return false }
                 // Only the first cookie option is used (RFC 7873 §5.2).
                 if query.cookieLength == 0 {
-                    query.places |= UInt64(truncatingIfNeeded: at) << 32
+                    query.packedOffsets |= UInt64(truncatingIfNeeded: at) << 32
                     query.extras |= UInt32(truncatingIfNeeded: octets) << 24
                 }
             case .nsid: query.extras |= ParsedQuery.Extra.nsid
