@@ -273,7 +273,7 @@ struct CatalogCore: Sendable {
     }
 
     /// Records a successful write.
-    mutating func wrote(_ change: CatalogDifference.Change) {
+    mutating func recordWrite(_ change: CatalogDifference.Change) {
         storeProblem = ""
         refusals[change.key] = nil
         if !change.isRenewal { counters.writes += 1 }

@@ -362,7 +362,7 @@ package final class CatalogFollower: Sendable {
         } catch {
             return await refuse(group, error, core)
         }
-        self.core.withLock { state in for change in group { state.wrote(change) } }
+        self.core.withLock { state in for change in group { state.recordWrite(change) } }
         if group.contains(where: { !$0.isRenewal }) {
             lastWriteAt.store(time.clock.monotonicMilliseconds(), ordering: .relaxed)
         }

@@ -19,7 +19,7 @@ extension TagTemplate {
         }
 
         func apply(_ given: [JSONValue]) throws(Problem) -> JSONValue {
-            guard count.contains(given.count) else { throw wrong("\(given.count) arguments") }
+            guard count.contains(given.count) else { throw argumentError("\(given.count) arguments") }
             switch self {
             case .toUpper: return .string(try text(given[0]).uppercased())
             case .toLower: return .string(try text(given[0]).lowercased())
@@ -39,16 +39,16 @@ extension TagTemplate {
 
         // MARK: Arguments
 
-        private func wrong(_ what: String) -> Problem { Problem("calls \(rawValue) with \(what)") }
+        private func argumentError(_ what: String) -> Problem { Problem("calls \(rawValue) with \(what)") }
 
         private func text(_ value: JSONValue) throws(Problem) -> String {
-            guard let text = value.stringValue else { throw wrong("a value that is not a string") }
+            guard let text = value.stringValue else { throw argumentError("a value that is not a string") }
             return text
         }
 
         private func number(_ value: JSONValue) throws(Problem) -> Int {
             guard let number = value.int64Value.flatMap({ Int(exactly: $0) }) else {
-                throw wrong("a value that is not an integer")
+                throw argumentError("a value that is not an integer")
             }
             return number
         }
@@ -56,7 +56,7 @@ extension TagTemplate {
         private func texts(_ value: JSONValue) throws(Problem) -> [String] {
             // Docker returns null for an empty list.
             if case .null = value { return [] }
-            guard let values = value.arrayValue else { throw wrong("a value that is not a list") }
+            guard let values = value.arrayValue else { throw argumentError("a value that is not a list") }
             return values.map(TagTemplate.shown)
         }
 
@@ -68,14 +68,14 @@ extension TagTemplate {
             let bytes = Array(whole.utf8)
             let start = try number(given[1])
             let end = given.count == 3 ? try number(given[2]) : bytes.count
-            guard start >= 0, end >= 0 else { throw wrong("a negative index") }
+            guard start >= 0, end >= 0 else { throw argumentError("a negative index") }
             guard start <= bytes.count, end <= bytes.count else { return whole }
             return String(decoding: bytes[start..<(end < start ? bytes.count : end)], as: UTF8.self)
         }
 
         /// Negative indexes count from the end. Out-of-range indexes are clamped.
         private func element(_ index: Int, of list: [String]) throws(Problem) -> String {
-            guard let first = list.first, let last = list.last else { throw wrong("an empty list") }
+            guard let first = list.first, let last = list.last else { throw argumentError("an empty list") }
             if index >= 0 { return index < list.count ? list[index] : last }
             return index > -list.count ? list[list.count + index] : first
         }
@@ -89,19 +89,19 @@ extension TagTemplate {
         /// A negative count replaces all occurrences.
         private func replace(_ given: [JSONValue]) throws(Problem) -> String {
             let (count, old, new) = (try number(given[0]), try text(given[1]), try text(given[2]))
-            guard !old.isEmpty else { throw wrong("an empty search string") }
+            guard !old.isEmpty else { throw argumentError("an empty search string") }
             return try text(given[3]).replacing(old, with: new, maxReplacements: count < 0 ? .max : count)
         }
 
         private func matches(_ given: [JSONValue]) throws(Problem) -> [String] {
             let pattern = try text(given[0])
-            guard let expression = try? Regex(pattern) else { throw wrong("an invalid regular expression") }
+            guard let expression = try? Regex(pattern) else { throw argumentError("an invalid regular expression") }
             return try texts(given[1]).filter { $0.firstMatch(of: expression) != nil }
         }
 
         /// Looks up a `::`-separated path in a JSON string.
         private func member(_ given: [JSONValue]) throws(Problem) -> JSONValue {
-            guard var value = try? JSONValue.parse(Array(try text(given[0]).utf8)) else { throw wrong("invalid JSON") }
+            guard var value = try? JSONValue.parse(Array(try text(given[0]).utf8)) else { throw argumentError("invalid JSON") }
             for name in try text(given[1]).split(separator: "::") {
                 guard case .object(let members) = value, let found = members.last(where: { $0.0 == name }) else {
                     return .string("")

@@ -12,12 +12,12 @@ package final class SSDPCatalog: CatalogSource {
         /// A placeholder for devices that were registered before startup and may not have announced themselves yet.
         case others
         /// A warning about the source itself.
-        case remark(String)
+        case sourceWarning(String)
     }
 
     private struct State: Sendable {
         var devices = SSDPDevices()
-        var remarks: [String] = []
+        var sourceWarnings: [String] = []
         /// The time by which all present devices should have been discovered, or nil until the first socket is open.
         var completeAt: Int64?
         var isComplete = false
@@ -85,13 +85,13 @@ package final class SSDPCatalog: CatalogSource {
                 let hasExpired = state.devices.expire(now: now)
                 let completeAt = state.completeAt ?? now + discoveryTime
                 state.completeAt = completeAt
-                let remarks = ports.problems + [problem].compactMap { $0 } + self.remarks(state.devices)
-                if isFirst || hasNewNames || hasExpired || remarks != state.remarks
+                let sourceWarnings = ports.problems + [problem].compactMap { $0 } + self.sourceWarnings(state.devices)
+                if isFirst || hasNewNames || hasExpired || sourceWarnings != state.sourceWarnings
                     || (now >= completeAt) != state.isComplete
                 {
                     wakeUp()
                 }
-                state.remarks = remarks
+                state.sourceWarnings = sourceWarnings
                 state.isComplete = now >= completeAt
                 return hasNewNames
             }
@@ -109,15 +109,15 @@ package final class SSDPCatalog: CatalogSource {
         return nil
     }
 
-    private func remarks(_ devices: SSDPDevices) -> [String] {
-        var remarks: [String] = []
+    private func sourceWarnings(_ devices: SSDPDevices) -> [String] {
+        var sourceWarnings: [String] = []
         if devices.names.tags.isEmpty {
-            remarks.append(
+            sourceWarnings.append(
                 "the URN list is empty, so no devices are registered; set it with --catalog-ssdp-urns "
                     + "or PUT \(SSDPAPI.path)")
         }
-        if devices.isFull { remarks.append("skipping devices over the limit of \(devices.maxCount)") }
-        return remarks
+        if devices.isFull { sourceWarnings.append("skipping devices over the limit of \(devices.maxCount)") }
+        return sourceWarnings
     }
 
     private func receive(_ datagram: ByteBuffer, at port: Int) {
@@ -130,7 +130,7 @@ package final class SSDPCatalog: CatalogSource {
     private func sourceObjects() -> [String: SourceObject] {
         let state = state.withLock { $0 }
         var sourceObjects = state.devices.devices.mapValues(SourceObject.device)
-        for (index, remark) in state.remarks.enumerated() { sourceObjects["remark \(index)"] = .remark(remark) }
+        for (index, sourceWarning) in state.sourceWarnings.enumerated() { sourceObjects["remark \(index)"] = .sourceWarning(sourceWarning) }
         if !state.isComplete { sourceObjects["others"] = .others }
         return sourceObjects
     }
@@ -141,7 +141,7 @@ package final class SSDPCatalog: CatalogSource {
         switch sourceObject {
         case .device(let device): device.reading
         case .others: CatalogReading(unknown: .default)
-        case .remark(let text): CatalogReading(warnings: [text])
+        case .sourceWarning(let text): CatalogReading(warnings: [text])
         }
     }
 
