@@ -9,15 +9,15 @@ import TLS
 
 /// The API server address and service account credentials that Kubernetes provides to a pod.
 struct ServiceAccount: Sendable {
-    let folder: String
+    let directoryPath: String
     let variables: @Sendable () -> [String: String]
 
-    static let own = ServiceAccount(folder: "/var/run/secrets/kubernetes.io/serviceaccount") {
+    static let mounted = ServiceAccount(directoryPath: "/var/run/secrets/kubernetes.io/serviceaccount") {
         ProcessEnvironment.environment
     }
 
-    var tokenFile: String { folder + "/token" }
-    var authorityFile: String { folder + "/ca.crt" }
+    var tokenFile: String { directoryPath + "/token" }
+    var authorityFile: String { directoryPath + "/ca.crt" }
 
     /// The API server's URL, or nil when not running in a pod.
     var server: String? {
