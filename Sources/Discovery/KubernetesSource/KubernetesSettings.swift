@@ -45,7 +45,7 @@ struct KubernetesConfiguration: Sendable {
     private static let maxNamespaces = 32
 
     /// Returns nil if no API server is configured.
-    init?(_ values: SettingValues, account: ServiceAccount = .own) throws(UserError) {
+    init?(_ values: SettingValues, account: ServiceAccount = .mounted) throws(UserError) {
         guard let text = CatalogSettings.text(KubernetesSettings.server, values) else { return nil }
         access = try KubernetesAccess(text, values, account: account)
         // Amalgam8's registry watches a single namespace and derives version tags from names, so its variable changes
