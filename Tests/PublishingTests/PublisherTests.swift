@@ -41,7 +41,7 @@ struct PublisherCoreTests {
         core.markAllPossiblyLost()
         #expect(settle(&core).sorted() == ["+c/3:80", "+d/1:81"])
         #expect(settle(&core).isEmpty)
-        core.see([PublishedService.Key(service: "d", id: "1")])
+        core.reconcile([PublishedService.Key(service: "d", id: "1")])
         #expect(settle(&core) == ["+c/3:80"])
         core.want([service("a", "1"), service("b", "1")])
         #expect(settle(&core).count { $0.hasPrefix("+") } == (hasGlobalIDs ? 1 : 2))

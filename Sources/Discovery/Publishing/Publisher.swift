@@ -64,7 +64,7 @@ package final class Publisher: Sendable {
         (wakeups, wakeup) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
         follow = { publisher in
             do throws(CatalogError) {
-                try await source.follow { news in publisher.take(news) { source.read($0) } }
+                try await source.follow { event in publisher.take(event) { source.read($0) } }
                 return nil
             } catch {
                 return error
@@ -91,13 +91,13 @@ package final class Publisher: Sendable {
         var known: CatalogError?
         while !Task.isCancelled {
             let begin = ContinuousClock.now
-            guard let fault = await session(), !Task.isCancelled else {
+            guard let failure = await session(), !Task.isCancelled else {
                 if rules.resync != nil { state.withLock { $0.core.markAllPossiblyLost() } }
                 known = nil
                 continue
             }
-            if fault != known { logger.error("\(fault.reason); keeping the current registrations and retrying") }
-            known = fault
+            if failure != known { logger.error("\(failure.reason); keeping the current registrations and retrying") }
+            known = failure
             let use = Int64((ContinuousClock.now - begin) / .milliseconds(1))
             try? await Task.sleep(for: .milliseconds(pauses.next(afterUse: use, random: &random)))
         }
@@ -108,7 +108,7 @@ package final class Publisher: Sendable {
         let time = rules.resync ?? Self.relist
         return await withTaskGroup(of: CatalogError?.self) { group in
             group.addTask {
-                if let fault = await self.follow(self) { return fault }
+                if let failure = await self.follow(self) { return failure }
                 // The source finished its listing and has no event stream.
                 try? await Task.sleep(for: time)
                 return nil
@@ -122,9 +122,9 @@ package final class Publisher: Sendable {
         }
     }
 
-    private func take<SourceObject>(_ news: CatalogEvent<SourceObject>, _ read: (SourceObject) -> CatalogReading) {
+    private func take<SourceObject>(_ event: CatalogEvent<SourceObject>, _ read: (SourceObject) -> CatalogReading) {
         let warnings = state.withLock { state in
-            switch news {
+            switch event {
             case .all(let sourceObjects):
                 state.readings = sourceObjects.mapValues(read)
                 state.hasNewList = true
@@ -197,7 +197,7 @@ package final class Publisher: Sendable {
         }
         guard isDue else { return }
         let keys = try await target.registered()
-        state.withLock { $0.core.see(keys) }
+        state.withLock { $0.core.reconcile(keys) }
     }
 
     private func take(_ step: PublisherCore.Step) async throws(TargetError) {
@@ -248,7 +248,7 @@ package final class Publisher: Sendable {
         }
     }
 
-    private func lose(_ fault: TargetError) {
+    private func lose(_ failure: TargetError) {
         guard !Task.isCancelled else { return }
         var random = SystemRandomNumberGenerator()
         let isChange = state.withLock { state in
@@ -257,7 +257,7 @@ package final class Publisher: Sendable {
             defer { state.retryAt = .now + .milliseconds(pause) }
             return state.retryAt == nil
         }
-        if isChange { logger.error("\(fault.reason); retrying until the registry responds") }
+        if isChange { logger.error("\(failure.reason); retrying until the registry responds") }
     }
 }
 

@@ -55,7 +55,7 @@ struct PublisherCore: Sendable {
     mutating func markAllPossiblyLost() { for key in written.keys { written[key]?.mayBeLost = true } }
 
     /// Takes the registry's actual keys and marks the missing registrations as lost.
-    mutating func see(_ keys: [PublishedService.Key]) {
+    mutating func reconcile(_ keys: [PublishedService.Key]) {
         let present = Set(keys.map(targetKey))
         for key in written.keys where !present.contains(key) { written[key]?.mayBeLost = true }
     }
