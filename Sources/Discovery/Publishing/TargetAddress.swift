@@ -52,17 +52,17 @@ package struct TargetAddress: Hashable, Sendable {
         switch kind {
         case "consul-unix", "consulkv-unix": try self.init(socket: rest, hasKeys: kind == "consulkv-unix")
         case "consul", "consul-tls":
-            let (origin, path, isNamed) = try Self.place(rest, Self.consul, isSecure: kind == "consul-tls")
+            let (origin, path, isNamed) = try Self.parseLocation(rest, Self.consul, isSecure: kind == "consul-tls")
             self.init(
                 origin, path.isEmpty ? .consul : .consulKeys(folder: path), isNamed ? nil : Self.consul.setting)
         case "consulkv":
-            let (origin, path, isNamed) = try Self.place(rest, Self.consul)
+            let (origin, path, isNamed) = try Self.parseLocation(rest, Self.consul)
             self.init(origin, .consulKeys(folder: path), isNamed ? nil : Self.consul.setting)
         case "etcd":
-            let (origin, path, isNamed) = try Self.place(rest, Self.etcd)
+            let (origin, path, isNamed) = try Self.parseLocation(rest, Self.etcd)
             self.init(origin, .etcd(folder: path), isNamed ? nil : Self.etcd.setting)
         case "skydns2":
-            let (origin, domain, isNamed) = try Self.place(rest, Self.etcd)
+            let (origin, domain, isNamed) = try Self.parseLocation(rest, Self.etcd)
             guard !domain.isEmpty, !domain.contains("/") else {
                 throw Problem(
                     why: "has no valid domain",
@@ -70,7 +70,7 @@ package struct TargetAddress: Hashable, Sendable {
             }
             self.init(origin, .skyDNS(domain: domain), isNamed ? nil : Self.etcd.setting)
         case "regdns":
-            let (origin, path, isNamed) = try Self.place(rest, Self.regdns)
+            let (origin, path, isNamed) = try Self.parseLocation(rest, Self.regdns)
             guard path.isEmpty else { throw Problem(why: "must not have a path", remedy: "use regdns://HOST:PORT") }
             self.init(origin, .regdns, isNamed ? nil : Self.regdns.setting)
         default:
@@ -98,7 +98,7 @@ package struct TargetAddress: Hashable, Sendable {
             HTTPOrigin(socket: String(socket)), hasKeys ? .consulKeys(folder: Self.trimmed(parts[1])) : .consul, nil)
     }
 
-    private static func place(
+    private static func parseLocation(
         _ rest: Substring, _ usual: Defaults, isSecure: Bool = false
     ) throws(Problem) -> (origin: HTTPOrigin, path: String, isNamed: Bool) {
         let named = rest.hasPrefix("//") ? rest.dropFirst(2) : rest
