@@ -34,8 +34,8 @@ package final class DeviceTarget: RegistryTarget {
 
     package func deregister(_ key: PublishedService.Key, on node: PublishedService.Node?) async throws(TargetError) {
         let id = NodeServiceID(key.id)
-        let place = PublishedService.Node(name: id.node, address: "", datacenter: datacenter)
-        try await consul.deregister(PublishedService.Key(service: key.service, id: id.id), on: place)
+        let consulNode = PublishedService.Node(name: id.node, address: "", datacenter: datacenter)
+        try await consul.deregister(PublishedService.Key(service: key.service, id: id.id), on: consulNode)
         let known = devices.withLock { $0[key.service] ?? [] }
         let rest = known.filter { $0.key != key }
         if known.last?.key == key {
