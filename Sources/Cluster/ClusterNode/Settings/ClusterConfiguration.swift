@@ -125,7 +125,7 @@ package struct ClusterConfiguration: Sendable {
     /// Throws if a cluster setting is given without `--gossip`, unless it comes from the variable of a program that
     /// regdns replaces.
     private static func rejectUnusedSettings(_ values: SettingValues) throws(UserError) {
-        for spec in ClusterSettings.others where isGiven(spec, values) && !values.isFromDropInVariable(spec) {
+        for spec in ClusterSettings.gossipOptions where isSetExplicitly(spec, values) && !values.isFromDropInVariable(spec) {
             throw UserError(
                 what: values.location(of: spec.name), why: "clustering is off without --gossip",
                 remedy: "add --gossip IP:PORT such as 10.0.0.1:7946, or remove this setting")
@@ -142,7 +142,7 @@ package struct ClusterConfiguration: Sendable {
     package static func warnings(_ values: SettingValues, externalStore: String?) -> [String] {
         let place = values.location(of: ClusterSettings.gossip.spec.name)
         guard case .endpoint(let bind)? = values.value(ClusterSettings.gossip) else {
-            return ClusterSettings.others.filter { isGiven($0, values) }.map {
+            return ClusterSettings.gossipOptions.filter { isSetExplicitly($0, values) }.map {
                 "\(values.location(of: $0.name)) has no effect: clustering is off without --gossip"
             }
         }
@@ -151,7 +151,7 @@ package struct ClusterConfiguration: Sendable {
         }
         let keys = [ClusterSettings.key.spec, ClusterSettings.keyFile.spec, ClusterSettings.passphraseFile.spec]
         guard Amalgam8Cluster.isRequested(values) || isPublic(bind, values),
-            !keys.contains(where: { isGiven($0, values) })
+            !keys.contains(where: { isSetExplicitly($0, values) })
         else { return [] }
         return [
             "\(place): without a gossip key, anyone who can reach port \(bind.port) can join the cluster and change "
@@ -167,7 +167,7 @@ package struct ClusterConfiguration: Sendable {
     }
 
     /// Returns whether the setting was explicitly given a non-default value.
-    private static func isGiven(_ spec: SettingSpec, _ values: SettingValues) -> Bool {
+    private static func isSetExplicitly(_ spec: SettingSpec, _ values: SettingValues) -> Bool {
         guard let entry = values.entry(spec.name) else { return false }
         return entry.origin != .byDefault && entry.text != spec.defaultText
     }

@@ -62,12 +62,12 @@ package enum ClusterSettings {
         help: "Use this fixed epoch for the key derived from the passphrase, instead of a new one every 30 days.")
 
     /// The settings that have no effect without `--gossip`.
-    package static let others = [
+    package static let gossipOptions = [
         advertise.spec, join.spec, joinDNS.spec, joinDirectory.spec, joinTimeout.spec, clusterName.spec, size.spec,
         minPeers.spec, profile.spec, dialect.spec, allowSkew.spec, preservation.spec, key.spec, keyFile.spec,
         passphraseFile.spec, keyEpoch.spec,
     ]
-    package static let all = [gossip.spec] + others
+    package static let all = [gossip.spec] + gossipOptions
 }
 
 extension ValueParser where Value == ListenSpec {
