@@ -35,9 +35,9 @@ extension GossipService {
     /// How long to wait for peer discovery before choosing a marker, and for each exchange that announces it.
     private static let peerTimeout: Duration = .milliseconds(1_500)
     /// The maximum number of markers to try.
-    private static let tries = 8
+    private static let maxAttempts = 8
     /// The number of members that must hear of a marker before it is final.
-    private static let witnesses = 3
+    private static let confirmingPeers = 3
 
     /// Discovers the peers and chooses a marker that none of them uses. Call this once, before serving clients.
     ///
@@ -56,19 +56,19 @@ extension GossipService {
         }
         var random = SystemRandomNumberGenerator()
         var mark = RevisionMark.preferred(of: replication.registry.node)
-        for _ in 0..<Self.tries {
-            mark = RevisionMark.free(mark, besides: Set(await others().compactMap(\.mark)), random: &random)
+        for _ in 0..<Self.maxAttempts {
+            mark = RevisionMark.free(mark, besides: Set(await peers().compactMap(\.mark)), random: &random)
             await advertise(revisionMark: mark)
-            let witnesses = await others().prefix(Self.witnesses).map(\.address)
-            guard !witnesses.isEmpty else { break }
-            await runWithTimeout { [node] in _ = try? await node.exchange(with: witnesses) }
-            guard await others().contains(where: { $0.mark == mark }) else { break }
+            let confirmingPeers = await peers().prefix(Self.confirmingPeers).map(\.address)
+            guard !confirmingPeers.isEmpty else { break }
+            await runWithTimeout { [node] in _ = try? await node.exchange(with: confirmingPeers) }
+            guard await peers().contains(where: { $0.mark == mark }) else { break }
         }
         return mark
     }
 
     /// Returns the other current members, ordered by name.
-    private func others() async -> [(address: GossipAddress, mark: UInt8?)] {
+    private func peers() async -> [(address: GossipAddress, mark: UInt8?)] {
         let members = (try? await node.members()) ?? []
         return members.filter { $0.name != node.name && !$0.state.isDeadOrLeft }.map {
             ($0.address, PeerTags($0).revisionMark)
