@@ -47,7 +47,7 @@ struct RegistratorProgram {
     /// Maps the remaining settings to the Docker variable or flag that sets them, for error messages.
     ///
     /// The engine setting must be last, because its name is a prefix of the others.
-    private static let places: [(setting: SettingSpec, place: String)] = [
+    private static let settingLocations: [(setting: SettingSpec, place: String)] = [
         (DockerSettings.authority.spec, "DOCKER_CERT_PATH"), (DockerSettings.certificate.spec, "DOCKER_CERT_PATH"),
         (DockerSettings.key.spec, "DOCKER_CERT_PATH"), (DockerSettings.lease.spec, "-ttl"),
         (DockerSettings.engine.spec, "DOCKER_HOST"),
@@ -146,7 +146,7 @@ struct RegistratorProgram {
             configuration.containers.flagPrefix = "-"
             return configuration
         } catch {
-            throw error.naming(settings.map { ($0.setting, "-" + $0.flag) } + places)
+            throw error.naming(settings.map { ($0.setting, "-" + $0.flag) } + settingLocations)
         }
     }
 
@@ -178,7 +178,7 @@ struct RegistratorProgram {
         if let path = docker.origin.socketPath, let refusal = EngineSocket(path).refusal { throw refusal }
         do {
             try await Interruption.run {
-                try await greet(target, logger)
+                try await waitForRegistry(target, logger)
                 logger.info("registering containers from \(docker.origin) in \(address.origin)")
                 // Consul runs health checks itself. For a regdns target, this process runs them and reports the
                 // results.
@@ -208,7 +208,7 @@ struct RegistratorProgram {
     }
 
     /// Waits until the registry responds.
-    private func greet(_ target: any RegistryTarget, _ logger: Logger) async throws {
+    private func waitForRegistry(_ target: any RegistryTarget, _ logger: Logger) async throws {
         var failures = 0
         while !Task.isCancelled {
             do throws(TargetError) {
@@ -248,9 +248,9 @@ struct RegistratorProgram {
 
 extension UserError {
     /// Returns this error with the names of regdns settings replaced by the emulated program's flags and variables.
-    fileprivate func naming(_ places: [(setting: SettingSpec, place: String)]) -> UserError {
+    fileprivate func naming(_ settingLocations: [(setting: SettingSpec, place: String)]) -> UserError {
         func translated(_ text: String) -> String {
-            places.reduce(text) { text, pair in text.replacing("--\(pair.setting.name)", with: pair.place) }
+            settingLocations.reduce(text) { text, pair in text.replacing("--\(pair.setting.name)", with: pair.place) }
         }
         return UserError(status, what: translated(what), why: translated(why), remedy: translated(remedy))
     }

@@ -30,7 +30,7 @@ struct ImageRecord: Sendable {
         let repository = DockerClient.repository(of: name)
         let digest = digests.compactMap { text -> Substring? in
             guard let mark = text.lastIndex(of: "@") else { return nil }
-            let isSame = Self.familiar(text[..<mark]) == Self.familiar(repository[...])
+            let isSame = Self.shortName(text[..<mark]) == Self.shortName(repository[...])
             return isSame ? text[text.index(after: mark)...] : nil
         }.first
         guard let digest else {
@@ -43,7 +43,7 @@ struct ImageRecord: Sendable {
     }
 
     /// Returns the short form of a Docker Hub repository, as engines report it.
-    private static func familiar(_ repository: Substring) -> Substring {
+    private static func shortName(_ repository: Substring) -> Substring {
         var name = repository
         for start in ["index.docker.io/", "docker.io/", "library/"] where name.hasPrefix(start) {
             name = name.dropFirst(start.count)

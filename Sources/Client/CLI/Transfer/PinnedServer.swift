@@ -15,7 +15,7 @@ struct PinnedServer: Sendable {
     /// full.
     private static let retryTimeout: Duration = .seconds(20)
     /// The idle timeout for streamed lists and events.
-    private static let silence: Duration = .seconds(60)
+    private static let idleTimeout: Duration = .seconds(60)
 
     /// Pins the server of `api` that responded most recently.
     init(_ api: APIClient, connections: Int) {
@@ -114,7 +114,7 @@ struct PinnedServer: Sendable {
         _ path: String, headers: HTTPHeaders = [:]
     ) async throws(UserError) -> (HTTPResponseHead, HTTPBody) {
         do throws(RegdnsError) {
-            return try await link.open(path, headers: headers, silence: Self.silence)
+            return try await link.open(path, headers: headers, idleTimeout: Self.idleTimeout)
         } catch {
             throw UserError(error)
         }
