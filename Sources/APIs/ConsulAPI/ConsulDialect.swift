@@ -19,13 +19,13 @@ struct ConsulDialect: APIDialect {
 
     func accepts(contentType: String?) -> Bool { true }
 
-    func error(for fault: RequestRejection) -> APIError {
-        switch fault {
+    func error(for rejection: RequestRejection) -> APIError {
+        switch rejection {
         case .noRoute: APIError(.notFound, "Invalid URL path: not a recognized HTTP API endpoint", detail: "")
         case .noCredentials: APIError(.forbidden, "Permission denied", detail: "the request has no token")
         case .malformedCredentials, .refusedCredentials:
             APIError(.forbidden, "Permission denied", detail: "the token is not valid")
-        default: base.error(for: fault)
+        default: base.error(for: rejection)
         }
     }
 

@@ -61,13 +61,13 @@ extension Check {
     /// Rejects script and alias checks. regdns never runs programs that it receives over the network.
     private static func rejectScriptCheck(_ body: JSONMembers) throws(APIError) {
         let names = ["Args", "ScriptArgs", "Script", "DockerContainerID", "AliasNode", "AliasService", "OSService"]
-        for name in names where isGiven(body.any(name)) {
+        for name in names where isPresent(body.any(name)) {
             throw APIError(
                 .badRequest, "Invalid check", detail: "\(name): only TTL, HTTP, TCP and GRPC checks are supported")
         }
     }
 
-    private static func isGiven(_ value: JSONValue?) -> Bool {
+    private static func isPresent(_ value: JSONValue?) -> Bool {
         switch value {
         case nil, .string("")?, .array([])?: false
         default: true

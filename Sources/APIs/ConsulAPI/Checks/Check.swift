@@ -89,7 +89,7 @@ struct Check: Sendable {
     // MARK: API form
 
     /// - Parameter service: The check's service; nil for a node check.
-    func shown(node: String, service: ServiceRecord?, _ indexes: [(String, JSONValue)]) -> JSONValue {
+    func rendered(node: String, service: ServiceRecord?, _ indexes: [(String, JSONValue)]) -> JSONValue {
         .object(
             [("Node", .string(node))] + common + [
                 ("Interval", definition.first { $0.0 == "Interval" }?.1 ?? .string("")),

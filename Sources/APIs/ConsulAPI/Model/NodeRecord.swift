@@ -78,7 +78,7 @@ struct NodeRecord: Sendable {
         taggedAddresses ?? .object([("lan", .string(address)), ("wan", .string(address))])
     }
 
-    func shown(_ datacenter: String) -> JSONValue {
+    func rendered(_ datacenter: String) -> JSONValue {
         .object(
             [
                 ("ID", shownID), ("Node", .string(name)), ("Address", .string(address)),

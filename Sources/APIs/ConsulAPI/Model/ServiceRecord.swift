@@ -199,7 +199,7 @@ struct ServiceRecord: Sendable {
     private var tagsShown: JSONValue { .array(tags.map(JSONValue.string)) }
 
     /// Returns the service as it appears in agent, node and health responses.
-    func shown(_ more: [(String, JSONValue)]) -> JSONValue {
+    func rendered(_ more: [(String, JSONValue)]) -> JSONValue {
         var members: [(String, JSONValue)] = [
             ("ID", .string(id)), ("Service", .string(name)), ("Tags", tagsShown), ("Meta", metaShown),
             ("Port", .number("\(port)")), ("Address", .string(address)), ("Weights", weightsShown),

@@ -10,7 +10,7 @@ extension ConsulAPI {
         let word: String
         let status: HTTPStatus
         /// Built on demand, because it repeats the checks of the node for each service.
-        let shown: () -> JSONValue
+        let rendered: () -> JSONValue
 
         /// - Parameter node: The node's checks, which apply to all of its services.
         init(_ record: ServiceRecord, _ node: [Check], on name: String) {
@@ -22,12 +22,12 @@ extension ConsulAPI {
                 case .warning: .tooManyRequests
                 case .critical: .serviceUnavailable
                 }
-            shown = { [word] in
+            rendered = { [word] in
                 let shownChecks =
-                    node.map { $0.shown(node: name, service: nil, []) }
-                    + record.checks.map { $0.shown(node: name, service: record, []) }
+                    node.map { $0.rendered(node: name, service: nil, []) }
+                    + record.checks.map { $0.rendered(node: name, service: record, []) }
                 return .object([
-                    ("AggregatedStatus", .string(word)), ("Service", record.shown([])),
+                    ("AggregatedStatus", .string(word)), ("Service", record.rendered([])),
                     ("Checks", .array(shownChecks)),
                 ])
             }
@@ -46,14 +46,14 @@ extension ConsulAPI {
         let unknown = JSONValue.object([
             ("AggregatedStatus", .string(Check.Status.critical.rawValue)), ("Service", .null), ("Checks", .null),
         ])
-        return respond(found, try .consul(found?.shown() ?? unknown, request), request)
+        return respond(found, try .consul(found?.rendered() ?? unknown, request), request)
     }
 
     func healthByName(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
         let entries = changes.registry.instances(namespace: request.namespace, ofServiceInAnyCase: request.name)
         let found = health(of: entries, request.namespace)
         let worst = found.max { $0.status.code < $1.status.code }
-        return respond(worst, try .consul(list: found.lazy.map { $0.shown() }, request), request)
+        return respond(worst, try .consul(list: found.lazy.map { $0.rendered() }, request), request)
     }
 
     private func respond(_ worst: Health?, _ json: HTTPResponse, _ request: ConsulRequest) -> HTTPResponse {

@@ -18,8 +18,8 @@ struct ConsulCatalog: Sendable {
 
         /// The node's checks followed by the service's.
         var checks: [JSONValue] {
-            node.checks.map { $0.shown(node: node.name, service: nil, NodeRecord.indexes(of: node.entry)) }
-                + record.checks.map { $0.shown(node: node.name, service: record, indexes) }
+            node.checks.map { $0.rendered(node: node.name, service: nil, NodeRecord.indexes(of: node.entry)) }
+                + record.checks.map { $0.rendered(node: node.name, service: record, indexes) }
         }
 
         var status: Check.Status { (node.checks + record.checks).status }
@@ -53,7 +53,7 @@ struct ConsulCatalog: Sendable {
 
     func nodes(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
         let nodes = nodes(request.namespace).filter { has($0, request.values("node-meta")) }
-        return try respond(nodes.lazy.map { $0.shown(agent.datacenter) }, request)
+        return try respond(nodes.lazy.map { $0.rendered(agent.datacenter) }, request)
     }
 
     /// Whether a node matches every `name:value` pair of `?node-meta=`.
@@ -68,18 +68,18 @@ struct ConsulCatalog: Sendable {
     func node(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
         let items = items(onNode: request.name, request.namespace)
         guard let node = node(named: request.name, items, request.namespace) else { return try .consul(.null, request) }
-        return try respond(node.shown(agent.datacenter), request) { (json) throws(APIError) in
-            try json.write(fields: items.lazy.map { ($0.record.id, $0.record.shown($0.indexes)) })
+        return try respond(node.rendered(agent.datacenter), request) { (json) throws(APIError) in
+            try json.write(fields: items.lazy.map { ($0.record.id, $0.record.rendered($0.indexes)) })
         }
     }
 
     /// Responds with one node and its services as a list.
     func nodeServices(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
         let items = items(onNode: request.name, request.namespace)
-        let node = node(named: request.name, items, request.namespace)?.shown(agent.datacenter) ?? .null
+        let node = node(named: request.name, items, request.namespace)?.rendered(agent.datacenter) ?? .null
         let matches = try request.filter()
         return try respond(node, request) { (json) throws(APIError) in
-            try json.write(list: items.lazy.map { $0.record.shown($0.indexes) }.filter(matches))
+            try json.write(list: items.lazy.map { $0.record.rendered($0.indexes) }.filter(matches))
         }
     }
 
@@ -189,7 +189,7 @@ struct ConsulCatalog: Sendable {
         return try respond(
             items.map { item in
                 JSONValue.object([
-                    ("Node", item.node.shown(agent.datacenter)), ("Service", item.record.shown(item.indexes)),
+                    ("Node", item.node.rendered(agent.datacenter)), ("Service", item.record.rendered(item.indexes)),
                     ("Checks", .array(item.checks)),
                 ])
             }, request)
@@ -201,7 +201,7 @@ struct ConsulCatalog: Sendable {
     }
 
     private func serviceChecks(_ item: Item) -> [JSONValue] {
-        item.record.checks.map { $0.shown(node: item.node.name, service: item.record, item.indexes) }
+        item.record.checks.map { $0.rendered(node: item.node.name, service: item.record, item.indexes) }
     }
 
     /// Responds with the checks of a node and of its services.
@@ -217,7 +217,7 @@ struct ConsulCatalog: Sendable {
     }
 
     private func nodeLevelChecks(_ node: NodeRecord) -> [JSONValue] {
-        node.checks.map { $0.shown(node: node.name, service: nil, NodeRecord.indexes(of: node.entry)) }
+        node.checks.map { $0.rendered(node: node.name, service: nil, NodeRecord.indexes(of: node.entry)) }
     }
 
     /// Responds with all checks that have a status; `any` matches every status.
@@ -258,27 +258,27 @@ struct ConsulCatalog: Sendable {
     }
 
     func agentServices(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
-        try respond(fields: localServices(request.namespace).lazy.map { ($0.id, shown($0)) }, request)
+        try respond(fields: localServices(request.namespace).lazy.map { ($0.id, rendered($0)) }, request)
     }
 
     func agentService(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
         let storeID = ServiceRecord.storeID(node: agent.node, id: request.name)
         guard let entry = registry.entry(namespace: request.namespace, id: storeID), let record = ServiceRecord(entry)
         else { throw ConsulChanges.unknown(service: request.name) }
-        return try .consul(shown(record), request)
+        return try .consul(rendered(record), request)
     }
 
-    private func shown(_ record: ServiceRecord) -> JSONValue {
-        record.shown([("Datacenter", .string(agent.datacenter))])
+    private func rendered(_ record: ServiceRecord) -> JSONValue {
+        record.rendered([("Datacenter", .string(agent.datacenter))])
     }
 
     func agentChecks(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
         let local =
             registry.entry(namespace: request.namespace.with(.consul), key: NodeRecord.key(of: agent.node))
             .flatMap { NodeRecord($0) }?.checks ?? []
-        let ofNode = local.map { ($0.id, $0.shown(node: agent.node, service: nil, [])) }
+        let ofNode = local.map { ($0.id, $0.rendered(node: agent.node, service: nil, [])) }
         let ofServices = localServices(request.namespace).lazy.flatMap { record in
-            record.checks.map { ($0.id, $0.shown(node: agent.node, service: record, [])) }
+            record.checks.map { ($0.id, $0.rendered(node: agent.node, service: record, [])) }
         }
         return try respond(fields: [AnySequence(ofNode), AnySequence(ofServices)].joined(), request)
     }

@@ -57,7 +57,7 @@ struct KeyValues: Sendable {
         var known: [ArraySlice<UInt8>: KeyAttributes] = [:]
         for entry in others { known[Self.name(ofAttributes: entry.key) ?? []] = KeyAttributes(entry) }
         let values = found.lazy.map { [known] entry in
-            shown(entry, known[Self.name(ofKey: entry.key) ?? []] ?? KeyAttributes())
+            rendered(entry, known[Self.name(ofKey: entry.key) ?? []] ?? KeyAttributes())
         }
         return try .consul(list: values, request)
     }
@@ -70,7 +70,7 @@ struct KeyValues: Sendable {
                 status: .ok, headers: [.contentType: "text/plain; charset=utf-8"],
                 body: .bytes(registry.value(of: entry)))
         }
-        return try .consul(.array([shown(entry, attributes(request))]), request)
+        return try .consul(.array([rendered(entry, attributes(request))]), request)
     }
 
     static let missingName = APIError(.badRequest, "Missing key name", detail: "")
@@ -101,7 +101,7 @@ struct KeyValues: Sendable {
         return names.lazy.map { JSONValue.string(String(decoding: $0, as: UTF8.self)) }
     }
 
-    private func shown(_ entry: Entry, _ attributes: KeyAttributes) -> JSONValue {
+    private func rendered(_ entry: Entry, _ attributes: KeyAttributes) -> JSONValue {
         let value = registry.value(of: entry)
         return .object(
             [

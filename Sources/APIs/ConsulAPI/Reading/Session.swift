@@ -98,7 +98,7 @@ struct Session: Sendable {
         throw APIError(.badRequest, "Invalid Session TTL", detail: "TTL: must be between 10s and 24h")
     }
 
-    var shown: JSONValue {
+    var rendered: JSONValue {
         .object(
             [
                 ("ID", .string(id)), ("Name", .string(name)), ("Node", .string(node)),

@@ -148,7 +148,7 @@ extension KeyValues {
     func sessions(_ request: ConsulRequest, where isWanted: @escaping (Session) -> Bool) throws(APIError)
         -> HTTPResponse
     {
-        try .consul(list: sessions(of: request.namespace).lazy.filter(isWanted).map(\.shown), request)
+        try .consul(list: sessions(of: request.namespace).lazy.filter(isWanted).map(\.rendered), request)
     }
 
     private func sessions(of tenant: Namespace) -> [Session] {
@@ -184,7 +184,7 @@ extension KeyValues {
                 throw APIError(ofConsul: error, failing: "The session was not renewed")
             }
         }
-        return try .consul(.array([session.shown]), request)
+        return try .consul(.array([session.rendered]), request)
     }
 
     func destroy(_ request: ConsulRequest) async throws(APIError) -> HTTPResponse {
