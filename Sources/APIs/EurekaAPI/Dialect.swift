@@ -15,5 +15,5 @@ enum Dialect: Sendable {
     }
 
     /// Returns an application's name as responses show it.
-    func shown(app: String) -> String { self == .netflix ? app.uppercased() : app }
+    func displayName(app: String) -> String { self == .netflix ? app.uppercased() : app }
 }

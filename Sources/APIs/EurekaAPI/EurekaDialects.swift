@@ -14,7 +14,7 @@ struct TokenPathDialect: APIDialect {
     }
 
     func accepts(contentType: String?) -> Bool { base.accepts(contentType: contentType) }
-    func error(for fault: RequestRejection) -> APIError { base.error(for: fault) }
+    func error(for rejection: RequestRejection) -> APIError { base.error(for: rejection) }
     func response(for error: APIError) -> HTTPResponse { base.response(for: error) }
     func complete(_ response: inout HTTPResponse, to call: HTTPCall) { base.complete(&response, to: call) }
 }
@@ -35,8 +35,8 @@ struct NetflixDialect: APIDialect {
         return type.contains("json") || type.contains("xml")
     }
 
-    func error(for fault: RequestRejection) -> APIError {
-        guard case .contentType = fault else { return base.error(for: fault) }
+    func error(for rejection: RequestRejection) -> APIError {
+        guard case .contentType = rejection else { return base.error(for: rejection) }
         return APIError(
             .unsupportedMediaType, "Bad Content-Type",
             detail: "Content-Type: expected application/json or application/xml")

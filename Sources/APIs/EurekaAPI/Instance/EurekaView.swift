@@ -75,7 +75,7 @@ struct EurekaView: Sendable {
 
         add(.instanceID, .string(instanceID))
         add(.hostName, .string(host))
-        add("app", dialect.shown(app: service))
+        add("app", dialect.displayName(app: service))
         add(.ipAddress, .string(host))
         // Amalgam8 omits an empty status.
         if !status.isEmpty { add("status", status) }

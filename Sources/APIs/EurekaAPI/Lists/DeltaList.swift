@@ -49,6 +49,6 @@ struct DeltaList: Sendable {
     }
 
     private static func shownName(_ item: ListedInstance) -> Name {
-        Name(service: Dialect.netflix.shown(app: item.view.service), id: item.view.instanceID)
+        Name(service: Dialect.netflix.displayName(app: item.view.service), id: item.view.instanceID)
     }
 }

@@ -25,7 +25,7 @@ struct EurekaLists: Sendable {
         var groups: [Group] = []
         var offsets: [String: Int] = [:]
         for item in items {
-            let name = dialect.shown(app: item.view.service)
+            let name = dialect.displayName(app: item.view.service)
             let offset = offsets[name] ?? groups.count
             if offset == groups.count {
                 offsets[name] = offset
