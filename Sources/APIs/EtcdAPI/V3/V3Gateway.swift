@@ -18,7 +18,7 @@ struct V3Gateway: Sendable {
         let read: @Sendable ([UInt8]) throws(GRPCStatus) -> ByteBuffer
         let write: @Sendable (ByteBuffer) throws(GRPCStatus) -> [UInt8]
         /// Whether the call can block indefinitely, until another client releases a lock.
-        let waits: Bool
+        let isBlocking: Bool
     }
 
     private static let prefixes = ["/v3/", "/v3beta/"]
@@ -99,11 +99,11 @@ struct V3Gateway: Sendable {
 
     private mutating func addLocks() {
         let (lock, election) = ("v3lockpb.Lock", "v3electionpb.Election")
-        add("lock/lock", "Lock", of: lock, EtcdLockRequest.self, EtcdLockResponse.self, waits: true)
+        add("lock/lock", "Lock", of: lock, EtcdLockRequest.self, EtcdLockResponse.self, isBlocking: true)
         add("lock/unlock", "Unlock", of: lock, EtcdKeyRequest.self, EtcdHeaderResponse.self)
         add(
             "election/campaign", "Campaign", of: election, EtcdCampaignRequest.self, EtcdCampaignResponse.self,
-            waits: true)
+            isBlocking: true)
         add("election/proclaim", "Proclaim", of: election, EtcdProclaimRequest.self, EtcdHeaderResponse.self)
         add("election/leader", "Leader", of: election, EtcdLeaderRequest.self, EtcdLeaderResponse.self)
         add("election/observe", "Observe", of: election, EtcdLeaderRequest.self, EtcdLeaderResponse.self)
@@ -121,7 +121,7 @@ struct V3Gateway: Sendable {
 
     private mutating func add<Request: Message, Response: Message>(
         _ path: String, _ name: String, of service: String, _ request: Request.Type, _ response: Response.Type,
-        waits: Bool = false
+        isBlocking: Bool = false
     ) {
         let grpcPath = "/\(service)/\(name)"
         guard let method = methods[grpcPath] else { return }
@@ -129,7 +129,7 @@ struct V3Gateway: Sendable {
             path: grpcPath, method: method,
             read: { json throws(GRPCStatus) in try Messages.write(try GatewayJSON.read(json) as Request) },
             write: { bytes throws(GRPCStatus) in try GatewayJSON.write(try Messages.read(bytes) as Response) },
-            waits: waits)
+            isBlocking: isBlocking)
     }
 
     /// Whether a path belongs to the gateway.
@@ -180,7 +180,7 @@ struct V3Gateway: Sendable {
             let work: @Sendable () async -> EtcdResponse = {
                 await Self.respond(route) { () throws(GRPCStatus) in try await handle(request, call) }
             }
-            return route.waits ? .longPoll(work) : .later(work)
+            return route.isBlocking ? .longPoll(work) : .later(work)
         case .streaming(let make):
             var response = EtcdResponse(status: 200, contentType: .json)
             response.events = GatewayStream.start(request, write: route.write) { stream throws(GRPCStatus) in

@@ -17,10 +17,10 @@ final class WatchEvent {
     /// Returns the event encoded as field 11 (`events`) of a `WatchResponse`.
     func bytes(withPrevious wantsPrevious: Bool, _ context: V3Context) -> ByteBuffer {
         let hasPrevious = wantsPrevious && change.previous != nil
-        if let made = hasPrevious ? withPrevious : plain { return made }
-        let made = make(previous: hasPrevious ? change.previous.map { context.wireKeyValue($0) } : nil, context)
-        if hasPrevious { withPrevious = made } else { plain = made }
-        return made
+        if let cached = hasPrevious ? withPrevious : plain { return cached }
+        let cached = make(previous: hasPrevious ? change.previous.map { context.wireKeyValue($0) } : nil, context)
+        if hasPrevious { withPrevious = cached } else { plain = cached }
+        return cached
     }
 
     private func make(previous: WireKeyValue?, _ context: V3Context) -> ByteBuffer {

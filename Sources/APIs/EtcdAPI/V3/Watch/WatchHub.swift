@@ -127,7 +127,7 @@ final class WatchHub {
     private func distribute(_ batches: [ChangeBatch], through revision: Int64) {
         var touched: [WatchGroup] = []
         for batch in batches {
-            for change in batch.changes where concerns(change) {
+            for change in batch.changes where isWatched(change) {
                 var event: WatchEvent?
                 index.forEach(concernedBy: change.key) { group in
                     guard group.interest.wants(change) else { return }
@@ -150,7 +150,7 @@ final class WatchHub {
         }
     }
 
-    private func concerns(_ change: Change) -> Bool {
+    private func isWatched(_ change: Change) -> Bool {
         !change.isRenewal && change.namespace == context.namespace
     }
 
@@ -166,7 +166,7 @@ final class WatchHub {
         let events = group.events
         group.events = []
         // Cache the responses by watch ID. Every stream numbers its watches from 0, so there are few distinct IDs.
-        var made: [Int64: [ByteBuffer]] = [:]
+        var cached: [Int64: [ByteBuffer]] = [:]
         for watcher in group.members where watcher.group === group {
             guard watcher.stream.isWritable else {
                 markUnsynced(watcher, at: before)
@@ -174,9 +174,9 @@ final class WatchHub {
                 continue
             }
             let responses =
-                made[watcher.id]
+                cached[watcher.id]
                 ?? self.responses.events(events, id: watcher.id, interest: group.interest, revision: position)
-            made[watcher.id] = responses
+            cached[watcher.id] = responses
             if watcher.stream.send(responses, of: watcher) { pass.streams.append(watcher.stream) }
             pass.events += events.count
             pass.responses += responses.count
@@ -212,7 +212,7 @@ final class WatchHub {
         }
         var events: [WatchEvent] = []
         for batch in feed.batches where batch.revision <= position {
-            for change in batch.changes where concerns(change) && watcher.interest.keys.contains(change.key) {
+            for change in batch.changes where isWatched(change) && watcher.interest.keys.contains(change.key) {
                 if watcher.interest.wants(change) { events.append(WatchEvent(change, revision: batch.revision)) }
             }
         }
