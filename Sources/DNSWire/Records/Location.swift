@@ -70,19 +70,19 @@ enum Location {
     }
 
     private static func centimetres(_ text: ArraySlice<UInt8>) -> Int? {
-        scaled(text.last == UInt8(ascii: "m") ? text.dropLast() : text, packedOffsets: 2)
+        scaled(text.last == UInt8(ascii: "m") ? text.dropLast() : text, decimalPlaces: 2)
     }
 
-    /// Parses a decimal number with up to `packedOffsets` fractional digits, and returns it multiplied by 10^`packedOffsets`.
-    static func scaled(_ text: ArraySlice<UInt8>, packedOffsets: Int) -> Int? {
+    /// Parses a decimal number with up to `decimalPlaces` fractional digits, and returns it multiplied by 10^`decimalPlaces`.
+    static func scaled(_ text: ArraySlice<UInt8>, decimalPlaces: Int) -> Int? {
         let parts = text.split(separator: UInt8(ascii: "."), maxSplits: 1, omittingEmptySubsequences: false)
         let whole = parts.first ?? []
         let fraction = parts.count > 1 ? parts[1] : []
-        guard whole.count + fraction.count > 0, whole.count <= 10, fraction.count <= packedOffsets else { return nil }
+        guard whole.count + fraction.count > 0, whole.count <= 10, fraction.count <= decimalPlaces else { return nil }
         let digits = whole + fraction
         guard digits.allSatisfy(NameText.isDigit) else { return nil }
         let value = digits.reduce(0) { $0 * 10 + Int($1 - 0x30) }
-        return (fraction.count..<packedOffsets).reduce(value) { value, _ in value * 10 }
+        return (fraction.count..<decimalPlaces).reduce(value) { value, _ in value * 10 }
     }
 }
 
@@ -114,7 +114,7 @@ extension RecordTextParser {
                 return angle
             }
             let isSeconds = parts.count == 2
-            guard parts.count < 3, let part = Location.scaled(token.octets, packedOffsets: isSeconds ? 3 : 0),
+            guard parts.count < 3, let part = Location.scaled(token.octets, decimalPlaces: isSeconds ? 3 : 0),
                 part < (isSeconds ? 60_000 : parts.isEmpty ? maxDegrees + 1 : 60)
             else { throw refused(token, expected: expected) }
             parts.append(part)
