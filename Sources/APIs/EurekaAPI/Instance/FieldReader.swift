@@ -23,8 +23,8 @@ struct FieldReader {
     private func value(_ name: String) -> JSONValue? { object.member(name).map(Self.single) }
 
     private func mismatch(_ name: String, _ value: JSONValue, expected: String) -> APIError {
-        let displayName = String(decoding: value.serialized().prefix(60), as: UTF8.self)
-        return failure.with(detail: "\(path)\(name): expected \(expected), got \(displayName)")
+        let excerpt = String(decoding: value.serialized().prefix(60), as: UTF8.self)
+        return failure.with(detail: "\(path)\(name): expected \(expected), got \(excerpt)")
     }
 
     func text(_ name: String) throws(APIError) -> String {
