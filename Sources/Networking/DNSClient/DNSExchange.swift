@@ -12,7 +12,7 @@ package enum DNSExchange {
     /// The reason an exchange produced no response.
     package enum Failure: Error {
         /// No response arrived before the deadline.
-        case silence
+        case timedOut
         /// The server closed the connection.
         case closed
         /// A network error occurred, such as a refused connection or an ICMP error.
@@ -24,11 +24,11 @@ package enum DNSExchange {
 
     /// Sends `query` and waits for its response until `deadline`. Cancellation is ignored because the wait is short.
     ///
-    /// - Parameter judge: Validates each received message on an event loop, given the number of messages ignored so
+    /// - Parameter validate: Validates each received message on an event loop, given the number of messages ignored so
     ///   far. Returning nil ignores the message and keeps waiting.
     package static func ask<Answer: Sendable>(
         _ query: [UInt8], at server: SocketAddress, over transport: DNSTransport, group: any EventLoopGroup,
-        until deadline: NIODeadline, judge: @escaping @Sendable (_ message: [UInt8], _ passedOver: Int) -> Answer?
+        until deadline: NIODeadline, validate: @escaping @Sendable (_ message: [UInt8], _ passedOver: Int) -> Answer?
     ) async throws(Failure) -> Answer {
         let loop = group.next()
         let promise = loop.makePromise(of: Result<Answer, Failure>.self)
@@ -40,7 +40,7 @@ package enum DNSExchange {
                 .channelOption(.recvAllocator, value: FixedSizeRecvByteBufferAllocator(capacity: maxDatagramSize))
                 .channelInitializer { channel in
                     channel.eventLoop.makeCompletedFuture {
-                        let handler = AnswerHandler(query, deadline: deadline, promise: promise, judge: judge)
+                        let handler = AnswerHandler(query, deadline: deadline, promise: promise, validate: validate)
                         try channel.pipeline.syncOperations.addHandlers([DatagramPayload(), handler])
                     }
                 }
@@ -51,7 +51,7 @@ package enum DNSExchange {
                 .channelOption(.tcpOption(.tcp_nodelay), value: 1)
                 .channelInitializer { channel in
                     channel.eventLoop.makeCompletedFuture {
-                        let handler = AnswerHandler(query, deadline: deadline, promise: promise, judge: judge)
+                        let handler = AnswerHandler(query, deadline: deadline, promise: promise, validate: validate)
                         let frames = ByteToMessageHandler(MessageFrameDecoder())
                         try channel.pipeline.syncOperations.addHandlers([frames, MessageFrameEncoder(), handler])
                     }
@@ -59,7 +59,7 @@ package enum DNSExchange {
                 .connect(to: server)
         }
         connected.whenFailure { error in
-            promise.succeed(.failure(error is ChannelError ? .silence : .unreachable))
+            promise.succeed(.failure(error is ChannelError ? .timedOut : .unreachable))
         }
         let result: Result<Answer, Failure>
         do {
@@ -89,24 +89,24 @@ private final class AnswerHandler<Answer: Sendable>: ChannelInboundHandler {
     private let query: [UInt8]
     private let deadline: NIODeadline
     private let promise: EventLoopPromise<Result<Answer, DNSExchange.Failure>>
-    private let judge: @Sendable ([UInt8], Int) -> Answer?
+    private let validate: @Sendable ([UInt8], Int) -> Answer?
     private var passedOver = 0
     private var timer: Scheduled<Void>?
     private var isDone = false
 
     init(
         _ query: [UInt8], deadline: NIODeadline, promise: EventLoopPromise<Result<Answer, DNSExchange.Failure>>,
-        judge: @escaping @Sendable ([UInt8], Int) -> Answer?
+        validate: @escaping @Sendable ([UInt8], Int) -> Answer?
     ) {
         self.query = query
         self.deadline = deadline
         self.promise = promise
-        self.judge = judge
+        self.validate = validate
     }
 
     func handlerAdded(context: ChannelHandlerContext) {
         timer = context.eventLoop.assumeIsolated().scheduleTask(deadline: deadline) {
-            self.finish(.failure(.silence))
+            self.finish(.failure(.timedOut))
             context.close(promise: nil)
         }
     }
@@ -123,7 +123,7 @@ private final class AnswerHandler<Answer: Sendable>: ChannelInboundHandler {
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
         guard !isDone else { return }
-        guard let answer = judge(Array(unwrapInboundIn(data).readableBytesView), passedOver) else {
+        guard let answer = validate(Array(unwrapInboundIn(data).readableBytesView), passedOver) else {
             passedOver += 1
             return
         }

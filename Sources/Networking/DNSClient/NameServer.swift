@@ -28,7 +28,7 @@ package struct NameServer: Sendable {
             self.transport = transport
             description =
                 switch failure {
-                case .silence: "did not respond over \(name)"
+                case .timedOut: "did not respond over \(name)"
                 case .closed: "closed the connection"
                 case .unreachable: "cannot be reached over \(name)"
                 }
@@ -71,7 +71,7 @@ package struct NameServer: Sendable {
                     return verdict
                 }
             } catch {
-                guard error == .silence, transport == .udp, attempt < attempts else { throw Failure(error, transport) }
+                guard error == .timedOut, transport == .udp, attempt < attempts else { throw Failure(error, transport) }
                 attempt += 1
             }
         }
