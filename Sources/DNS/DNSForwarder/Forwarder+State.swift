@@ -22,7 +22,7 @@ extension Forwarder {
         /// The query is new, and the caller must send it.
         case started(Flight)
         /// An identical query is already in flight.
-        case joined
+        case alreadyInFlight
         /// The result is known without querying upstream.
         case resolved(Resolution)
     }
@@ -226,7 +226,7 @@ extension Forwarder {
                 flights[flight]?.others.append(waiter)
                 coalescedWaiters += 1
                 counters.coalesced += 1
-                return .joined
+                return .alreadyInFlight
             }
             guard flights.count < configuration.maxInFlight else { return .resolved(refuse(flight, now: now)) }
             flights[flight] = Waiters(first: waiter)

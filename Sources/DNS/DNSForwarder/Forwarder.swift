@@ -169,7 +169,7 @@ package final class Forwarder: QueryForwarder {
         await withCheckedContinuation { continuation in
             let time = now()
             switch state.withLock({ $0.enter(request.key, zone, waiter: continuation, now: time) }) {
-            case .joined: break
+            case .alreadyInFlight: break
             case .resolved(let known): continuation.resume(returning: known)
             // Use a separate task, because the clients may get a stale response before it finishes.
             case .started(let flight): Task { await queryUpstreams(request, flight) }
