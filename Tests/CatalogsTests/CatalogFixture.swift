@@ -32,7 +32,7 @@ struct CatalogFixture {
             for change in difference.changes {
                 do {
                     try registry.apply(change.intents)
-                    core.wrote(change)
+                    core.recordWrite(change)
                 } catch .preconditionFailed {
                     continue
                 }

@@ -14,7 +14,8 @@ struct KubernetesSettingsTests {
         _ flags: [String: [String]] = [:], _ environment: [String: String] = [:], account: ServiceAccount? = nil
     ) throws -> KubernetesConfiguration? {
         let values = try SettingValues(.sources, flags: flags, environment: environment)
-        return try KubernetesConfiguration(values, account: account ?? ServiceAccount(folder: "/nowhere") { [:] })
+        return try KubernetesConfiguration(
+            values, account: account ?? ServiceAccount(directoryPath: "/nowhere") { [:] })
     }
 
     private func folder(_ files: [String: String]) throws -> String {
@@ -75,7 +76,7 @@ struct KubernetesSettingsTests {
         let folder = try folder(["token": "one\n"])
         defer { try? FileManager.default.removeItem(atPath: folder) }
         try certificate.write(to: URL(filePath: "\(folder)/ca.crt"))
-        let account = ServiceAccount(folder: folder) {
+        let account = ServiceAccount(directoryPath: folder) {
             ["KUBERNETES_SERVICE_HOST": "fd00::1", "KUBERNETES_SERVICE_PORT": "443"]
         }
         let found = try #require(try configuration(["catalog-kubernetes": ["in-cluster"]], account: account))

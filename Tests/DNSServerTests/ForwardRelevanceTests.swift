@@ -242,6 +242,7 @@ import Testing
         }
         let relevant = RelevantRecords(message, question: question, dnssecOK: false)
         #expect(
-            ForwardedAnswer(message, relevant: relevant, question: question, bounds: .init(), preservesAA: false) == nil)
+            ForwardedAnswer(message, relevant: relevant, question: question, bounds: .init(), preservesAA: false) == nil
+        )
     }
 }

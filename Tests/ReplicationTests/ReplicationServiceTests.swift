@@ -92,7 +92,8 @@ struct ReplicationServiceTests {
     func longMerge() async throws {
         let merge = SlowMerge()
         let first = try await ReplicatedNode.start(
-            "n1", expectsPeers: false, key: nil, clock: merge.clock.registryClock, markCurrent: { merge.markCurrent(until: $0) })
+            "n1", expectsPeers: false, key: nil, clock: merge.clock.registryClock,
+            markCurrent: { merge.markCurrent(until: $0) })
         let second = try await ReplicatedNode.start(
             "n2", expectsPeers: false, key: nil, clock: merge.clock.registryClock)
         try await second.node.join([first.node.address])

@@ -34,7 +34,8 @@ struct DirectoryMarker: Sendable, Hashable {
     static func keyMappings(below prefix: [UInt8]) -> [MirrorKeyMapping] {
         [("_regdns/directories/", key(of: prefix)), ("_regdns/last", operationKey)].map { name, localPrefix in
             MirrorKeyMapping(
-                namespace: Namespace.default.with(.directories), prefix: localPrefix, storePrefix: prefix + Array(name.utf8))
+                namespace: Namespace.default.with(.directories), prefix: localPrefix,
+                storePrefix: prefix + Array(name.utf8))
         }
     }
 
@@ -128,7 +129,7 @@ struct DirectoryOperation: Sendable, Hashable {
     /// for a batch that also has unrelated changes, such as a relist.
     init?(in batch: ChangeBatch, of namespace: Namespace) {
         // Fast path: most batches write a single key.
-        if batch.changes.count == 1, batch.isWatched(namespace) { return nil }
+        if batch.changes.count == 1, batch.concerns(namespace) { return nil }
         guard let last = batch.changes.last(where: { !$0.isIDReassignment }),
             last.namespace.isDirectories(of: namespace),
             last.key.starts(with: DirectoryMarker.operationKey), let entry = last.current,

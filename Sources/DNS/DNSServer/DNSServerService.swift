@@ -291,13 +291,13 @@ package final class DNSServerService: Service {
         }
     }
 
-    /// The response latencies of locally answered (`own`) and forwarded (`others`) queries.
-    package var latency: (own: LatencyCounts, others: LatencyCounts) {
-        var own = LatencyCounts()
-        var others = LatencyCounts()
-        for histogram in latencies.withLock({ $0 }) { histogram.add(to: &own) }
-        bound.withLock { $0?.deferred.latency }?.add(to: &others)
-        return (own, others)
+    /// The response latencies of locally answered (`local`) and forwarded (`deferred`) queries.
+    package var latency: (local: LatencyCounts, deferred: LatencyCounts) {
+        var local = LatencyCounts()
+        var slowPath = LatencyCounts()
+        for histogram in latencies.withLock({ $0 }) { histogram.add(to: &local) }
+        bound.withLock { $0?.deferred.latency }?.add(to: &slowPath)
+        return (local, slowPath)
     }
 
     /// The transport counters, for metrics and status.

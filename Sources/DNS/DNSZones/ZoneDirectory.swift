@@ -77,7 +77,9 @@ struct ZoneDirectory: Sendable {
     }
 
     /// Returns whether both listings have the same file names.
-    func hasSameNames(as other: ZoneDirectory) -> Bool { sources == other.sources && skippedFiles == other.skippedFiles }
+    func hasSameNames(as other: ZoneDirectory) -> Bool {
+        sources == other.sources && skippedFiles == other.skippedFiles
+    }
 
     // MARK: Skipped files
 

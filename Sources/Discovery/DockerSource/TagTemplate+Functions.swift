@@ -101,7 +101,9 @@ extension TagTemplate {
 
         /// Looks up a `::`-separated path in a JSON string.
         private func member(_ given: [JSONValue]) throws(Problem) -> JSONValue {
-            guard var value = try? JSONValue.parse(Array(try text(given[0]).utf8)) else { throw argumentError("invalid JSON") }
+            guard var value = try? JSONValue.parse(Array(try text(given[0]).utf8)) else {
+                throw argumentError("invalid JSON")
+            }
             for name in try text(given[1]).split(separator: "::") {
                 guard case .object(let members) = value, let found = members.last(where: { $0.0 == name }) else {
                     return .string("")

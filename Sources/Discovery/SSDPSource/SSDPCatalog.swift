@@ -130,7 +130,9 @@ package final class SSDPCatalog: CatalogSource {
     private func sourceObjects() -> [String: SourceObject] {
         let state = state.withLock { $0 }
         var sourceObjects = state.devices.devices.mapValues(SourceObject.device)
-        for (index, sourceWarning) in state.sourceWarnings.enumerated() { sourceObjects["remark \(index)"] = .sourceWarning(sourceWarning) }
+        for (index, sourceWarning) in state.sourceWarnings.enumerated() {
+            sourceObjects["remark \(index)"] = .sourceWarning(sourceWarning)
+        }
         if !state.isComplete { sourceObjects["others"] = .others }
         return sourceObjects
     }

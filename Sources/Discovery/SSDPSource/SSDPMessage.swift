@@ -62,7 +62,8 @@ struct SSDPMessage: Hashable, Sendable {
         location = fields["location"] ?? ""
         maxAge = fields["cache-control"].flatMap(Self.maxAge) ?? Self.maxAgeDefault
         bootID = fields["bootid.upnp.org"].flatMap { Int64($0) }
-        guard !device.isEmpty, device.utf8.count <= Self.maxDeviceLength, !urn.isEmpty, urn.utf8.count <= Self.maxURNLength,
+        guard !device.isEmpty, device.utf8.count <= Self.maxDeviceLength, !urn.isEmpty,
+            urn.utf8.count <= Self.maxURNLength,
             location.utf8.count <= Self.maxLocationLength
         else { throw .unusable }
     }

@@ -75,7 +75,7 @@ struct Composition: Sendable {
 
         let registry = makeRegistry()
         let report = RegistryReport(
-            registry, store: settings.store.kind.name, domains: settings.dns.tenants.own.domains,
+            registry, store: settings.store.kind.name, domains: settings.dns.tenants.defaultTenant.domains,
             logger: logs.logger("store"))
         let data = try makeData(registry)
         let discards = DiscardRecorder(

@@ -125,7 +125,8 @@ package struct ClusterConfiguration: Sendable {
     /// Throws if a cluster setting is given without `--gossip`, unless it comes from the variable of a program that
     /// regdns replaces.
     private static func rejectUnusedSettings(_ values: SettingValues) throws(UserError) {
-        for spec in ClusterSettings.gossipOptions where isSetExplicitly(spec, values) && !values.isFromDropInVariable(spec) {
+        for spec in ClusterSettings.gossipOptions
+        where isSetExplicitly(spec, values) && !values.isFromDropInVariable(spec) {
             throw UserError(
                 what: values.location(of: spec.name), why: "clustering is off without --gossip",
                 remedy: "add --gossip IP:PORT such as 10.0.0.1:7946, or remove this setting")

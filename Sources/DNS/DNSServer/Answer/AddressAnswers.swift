@@ -57,7 +57,9 @@ extension Resolver {
                 continue
             }
             if case .unanswered = found.end { isIncomplete = true }
-            if undetermined.map({ Member.precedes(member, $0.member) }) ?? true { undetermined = (member, alias, found.end) }
+            if undetermined.map({ Member.precedes(member, $0.member) }) ?? true {
+                undetermined = (member, alias, found.end)
+            }
         }
         if sections.answers.isEmpty, let undetermined {
             if isIncomplete {

@@ -402,7 +402,9 @@ struct AnswerEngine: ~Copyable {
         guard view.isComplete else { return .undetermined }
         let zone = Int(apex.number)
         if apexOffset == 0 || zones.hasNames(zone) {
-            guard let (encloser, offset) = unsafe closest(in: zones.names(zone), parsed, hash) else { return .undetermined }
+            guard let (encloser, offset) = unsafe closest(in: zones.names(zone), parsed, hash) else {
+                return .undetermined
+            }
             if offset == 0 { return .found(encloser) }
             if encloser.flags != 0 { return .undetermined }
         }

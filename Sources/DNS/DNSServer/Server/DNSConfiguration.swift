@@ -53,7 +53,7 @@ package struct DNSConfiguration: Sendable {
     }
 
     /// The first domain of the default namespace.
-    package var domain: OwnerName { tenants.own.domain }
+    package var domain: OwnerName { tenants.defaultTenant.domain }
 
     /// The registry's key layout: the path prefix, and the domains that belong to each namespace.
     package var layout: KeyLayout {
@@ -62,7 +62,7 @@ package struct DNSConfiguration: Sendable {
 
     /// Returns the configuration of the view, without any additional name scheme.
     func viewConfiguration(forwards: Bool) -> ViewConfiguration {
-        var view = ViewConfiguration(tenants.own, others: tenants.others)
+        var view = ViewConfiguration(tenants.defaultTenant, others: tenants.additional)
         view.hostmaster = hostmaster
         view.ttl = ttl
         view.minTTL = minTTL

@@ -43,7 +43,7 @@ package final class QueryRate: Service, ServerPart {
     private func sample() {
         let total = dns.totals.values.first { $0.name == "queries" }?.value ?? 0
         // Exclude forwarded queries, whose latency reflects the upstreams more than this node.
-        let sample = Sample(queries: total, answers: dns.latency.own.answers)
+        let sample = Sample(queries: total, answers: dns.latency.local.answers)
         samples.withLock { samples in
             samples.append(sample)
             if samples.count > historySeconds + Self.window { samples.removeFirst() }

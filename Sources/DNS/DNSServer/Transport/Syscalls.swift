@@ -165,7 +165,8 @@ final class DatagramSocket: DatagramTransport, @unchecked Sendable {
     @inline(__always)
     func flush(_ count: Int) -> SentDatagrams {
         let sent = unsafe cdatagram_flush(batch, Int32(truncatingIfNeeded: count))
-        return SentDatagrams(refused: Int(sent.refused), joined: Int(sent.joined), parted: Int(sent.parted))
+        return SentDatagrams(
+            refused: Int(sent.refused), segmented: Int(sent.joined), segmentFallbacks: Int(sent.parted))
     }
 
     func serve(_ worker: UDPWorker) -> SystemCallError? { worker.answer(from: self) }

@@ -14,7 +14,9 @@ struct RegisteredNames: Sendable {
     /// Returns the node that has exactly this name, ignoring derived names.
     func exactNode(of name: [UInt8]) -> NameNode? { table.find(name).flatMap { $0.isDerived ? nil : $0 } }
 
-    private func pointsAt(_ name: [UInt8], to exactNode: NameNode) -> Bool { table.find(name)?.number == exactNode.number }
+    private func pointsAt(_ name: [UInt8], to exactNode: NameNode) -> Bool {
+        table.find(name)?.number == exactNode.number
+    }
 
     /// Returns a host name that resolves to the node of a tree name, or nil if there is none.
     func hostName(of name: [UInt8]) -> [UInt8]? {
