@@ -52,7 +52,7 @@ final class GossipKeyManager: Sendable {
         guard wanted != known else { return }
         guard !wanted.isEmpty else {
             throw UserError(
-                what: file.place, why: "cannot remove the last key from the key file",
+                what: file.settingLocation, why: "cannot remove the last key from the key file",
                 remedy: "install and use another key first, or start the node without the key file")
         }
         try file.write(wanted, known: known)
@@ -69,12 +69,12 @@ final class GossipKeyManager: Sendable {
         }
         switch (settings.file, settings.explicitSource) {
         case (nil, nil): return "the key is only in memory and will be lost on restart; use --gossip-key-file"
-        case (nil, let place?):
-            return "a restart will revert to the keys in \(place); update it too, or use --gossip-key-file"
+        case (nil, let settingLocation?):
+            return "a restart will revert to the keys in \(settingLocation); update it too, or use --gossip-key-file"
         case (let file?, nil):
             return "\(file.path) contains different keys, which a restart will load; send SIGHUP to load them now"
-        case (let file?, let place?):
-            return "a restart will revert to the keys in \(place), which take precedence over \(file.path); "
+        case (let file?, let settingLocation?):
+            return "a restart will revert to the keys in \(settingLocation), which take precedence over \(file.path); "
                 + "update it too"
         }
     }

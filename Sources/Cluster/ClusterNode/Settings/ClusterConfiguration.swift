@@ -141,21 +141,21 @@ package struct ClusterConfiguration: Sendable {
 
     /// Returns warnings about ignored cluster variables and about unencrypted gossip.
     package static func warnings(_ values: SettingValues, externalStore: String?) -> [String] {
-        let place = values.location(of: ClusterSettings.gossip.spec.name)
+        let settingLocation = values.location(of: ClusterSettings.gossip.spec.name)
         guard case .endpoint(let bind)? = values.value(ClusterSettings.gossip) else {
             return ClusterSettings.gossipOptions.filter { isSetExplicitly($0, values) }.map {
                 "\(values.location(of: $0.name)) has no effect: clustering is off without --gossip"
             }
         }
         if let externalStore, isIgnored(values, externalStore) {
-            return ["\(place) has no effect: the store is \(externalStore), so the nodes already share their data"]
+            return ["\(settingLocation) has no effect: the store is \(externalStore), so the nodes already share their data"]
         }
         let keys = [ClusterSettings.key.spec, ClusterSettings.keyFile.spec, ClusterSettings.passphraseFile.spec]
         guard Amalgam8Cluster.isRequested(values) || isPublic(bind, values),
             !keys.contains(where: { isSetExplicitly($0, values) })
         else { return [] }
         return [
-            "\(place): without a gossip key, anyone who can reach port \(bind.port) can join the cluster and change "
+            "\(settingLocation): without a gossip key, anyone who can reach port \(bind.port) can join the cluster and change "
                 + "registrations; set --gossip-key-file or --passphrase-file"
         ]
     }

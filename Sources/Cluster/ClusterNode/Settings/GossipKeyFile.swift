@@ -8,11 +8,11 @@ package import Settings
 /// The gossip key file, which is rewritten when keys are changed through the HTTP API.
 package struct GossipKeyFile: Hashable, Sendable {
     /// The setting and the path, for error messages.
-    package let place: String
+    package let settingLocation: String
     package let path: String
 
-    package init(place: String, path: String) {
-        self.place = place
+    package init(settingLocation: String, path: String) {
+        self.settingLocation = settingLocation
         self.path = path
     }
 
@@ -29,10 +29,10 @@ package struct GossipKeyFile: Hashable, Sendable {
             let bytes = try TextFile.utf8(path, maxBytes: Self.maxBytes, invalidBytes: .keep)
             return Content(keys: try GossipKey.list(file: Data(bytes)), text: String(decoding: bytes, as: UTF8.self))
         } catch let error as TextFile.ReadError {
-            throw UserError(what: place, why: error.why, remedy: "specify a readable gossip key file")
+            throw UserError(what: settingLocation, why: error.why, remedy: "specify a readable gossip key file")
         } catch {
             throw UserError(
-                what: place, why: "\(error)",
+                what: settingLocation, why: "\(error)",
                 remedy: "use one base64 key per line, or a Serf keyring; create a key with 'regdns keygen gossip'")
         }
     }
@@ -47,7 +47,7 @@ package struct GossipKeyFile: Hashable, Sendable {
         guard content.keys != keys else { return }
         guard content.keys == known else {
             throw UserError(
-                what: place, why: "was modified after this node loaded it",
+                what: settingLocation, why: "was modified after this node loaded it",
                 remedy: "send SIGHUP to reload it, then try again")
         }
         let text = GossipKeyText.write(keys, in: content.text)
@@ -57,7 +57,7 @@ package struct GossipKeyFile: Hashable, Sendable {
             try DurableFile.replace(target, with: Array(text.utf8))
         } catch {
             throw UserError(
-                what: place, why: "cannot be written (\(error))",
+                what: settingLocation, why: "cannot be written (\(error))",
                 remedy:
                     "make the file and its directory writable by this user, or edit the file and send SIGHUP")
         }

@@ -23,7 +23,7 @@ package struct GossipKeys: Sendable {
         given = try Self.keys(values)
         explicitSource = given.isEmpty ? nil : values.location(of: ClusterSettings.key.spec.name)
         file = values.value(ClusterSettings.keyFile).map { path in
-            GossipKeyFile(place: values.location(of: ClusterSettings.keyFile.spec.name) + " \(path)", path: path)
+            GossipKeyFile(settingLocation: values.location(of: ClusterSettings.keyFile.spec.name) + " \(path)", path: path)
         }
         fromFile = try file?.read().keys ?? []
         passphrase = try Self.passphrase(values)
@@ -129,11 +129,11 @@ package struct GossipKeys: Sendable {
 
     private static func passphrase(_ values: SettingValues) throws(UserError) -> String? {
         guard let path = values.value(ClusterSettings.passphraseFile) else { return nil }
-        let place = values.location(of: ClusterSettings.passphraseFile.spec.name)
+        let settingLocation = values.location(of: ClusterSettings.passphraseFile.spec.name)
         if let passphrase = values.secrets[path] { return passphrase }
         guard path != DropInVariable.location(ofSecret: KeySettings.passphraseVariable) else {
             throw UserError(
-                what: "\(place) \(path)", why: "the variable is not set",
+                what: "\(settingLocation) \(path)", why: "the variable is not set",
                 remedy: "set \(KeySettings.passphraseVariable), or specify a file")
         }
         do {
@@ -143,7 +143,7 @@ package struct GossipKeys: Sendable {
             return String(line)
         } catch {
             throw UserError(
-                what: "\(place) \(path)", why: (error as? TextFile.ReadError)?.why ?? "cannot be read",
+                what: "\(settingLocation) \(path)", why: (error as? TextFile.ReadError)?.why ?? "cannot be read",
                 remedy: "specify a file whose first line is the passphrase")
         }
     }
