@@ -47,7 +47,7 @@ struct KubernetesAccess: Sendable {
         case config(String)
     }
 
-    private let place: Location
+    private let apiLocation: Location
     /// The setting and its value, for error messages.
     private let name: String
     private let tokenFile: SecretFile?
@@ -65,13 +65,13 @@ struct KubernetesAccess: Sendable {
             guard let server = account.server else {
                 throw UserError(what: name, why: "not running in a Kubernetes pod", remedy: remedy)
             }
-            place = .server(server)
+            apiLocation = .server(server)
         } else if text.contains("://") {
-            place = .server(text)
+            apiLocation = .server(text)
         } else {
-            place = .config(text)
+            apiLocation = .config(text)
         }
-        let isURL = if case .server = place { true } else { false }
+        let isURL = if case .server = apiLocation { true } else { false }
         // Deployments that use Amalgam8's variables usually run in a pod, so default to the pod's CA bundle.
         let ownAuthority = CertificateFiles.File(location: name, path: account.authorityFile)
         let hasOwn =
@@ -99,7 +99,7 @@ struct KubernetesAccess: Sendable {
     // MARK: Reading
 
     func server() throws(UserError) -> Server {
-        switch place {
+        switch apiLocation {
         case .server(let text):
             var server = try Self.server(text, name)
             if server.origin.isSecure {
@@ -131,7 +131,7 @@ struct KubernetesAccess: Sendable {
     func token() throws(UserError) -> String? {
         // As with kubectl's --token, an explicit token overrides the kubeconfig.
         if let tokenFile { return try Self.token(in: tokenFile) }
-        guard case .config(let path) = place else { return nil }
+        guard case .config(let path) = apiLocation else { return nil }
         switch try config(path).token {
         case nil: return nil
         case .text(let text): return PlainText.trimmed(text) { $0.isWhitespace }
@@ -148,7 +148,7 @@ struct KubernetesAccess: Sendable {
     func credentials() throws(UserError) -> HTTPHeaders {
         var headers = HTTPHeaders()
         if let token = try token() { headers.add(name: "Authorization", value: "Bearer \(token)") }
-        guard case .config(let path) = place, let identity = try config(path).impersonation else { return headers }
+        guard case .config(let path) = apiLocation, let identity = try config(path).impersonation else { return headers }
         headers.add(name: "Impersonate-User", value: identity.user)
         if let uid = identity.uid { headers.add(name: "Impersonate-Uid", value: uid) }
         for group in identity.groups { headers.add(name: "Impersonate-Group", value: group) }
@@ -162,7 +162,7 @@ struct KubernetesAccess: Sendable {
     func identity() throws(UserError) -> [UInt8] { try identifyingText().filter { $0 > 0x20 } }
 
     private func identifyingText() throws(UserError) -> [UInt8] {
-        switch place {
+        switch apiLocation {
         case .server(let text):
             guard let authority else { return Array("\(try Self.server(text, name).origin)".utf8) }
             return try read(authority.path)
@@ -175,7 +175,7 @@ struct KubernetesAccess: Sendable {
 
     /// The server URL or kubeconfig path, for display.
     var description: String {
-        switch place {
+        switch apiLocation {
         case .server(let text), .config(let text): text
         }
     }
