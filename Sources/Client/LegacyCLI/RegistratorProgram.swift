@@ -47,7 +47,7 @@ struct RegistratorProgram {
     /// Maps the remaining settings to the Docker variable or flag that sets them, for error messages.
     ///
     /// The engine setting must be last, because its name is a prefix of the others.
-    private static let settingLocations: [(setting: SettingSpec, place: String)] = [
+    private static let settingLocations: [(setting: SettingSpec, displayName: String)] = [
         (DockerSettings.authority.spec, "DOCKER_CERT_PATH"), (DockerSettings.certificate.spec, "DOCKER_CERT_PATH"),
         (DockerSettings.key.spec, "DOCKER_CERT_PATH"), (DockerSettings.lease.spec, "-ttl"),
         (DockerSettings.engine.spec, "DOCKER_HOST"),
@@ -248,9 +248,9 @@ struct RegistratorProgram {
 
 extension UserError {
     /// Returns this error with the names of regdns settings replaced by the emulated program's flags and variables.
-    fileprivate func naming(_ settingLocations: [(setting: SettingSpec, place: String)]) -> UserError {
+    fileprivate func naming(_ settingLocations: [(setting: SettingSpec, displayName: String)]) -> UserError {
         func translated(_ text: String) -> String {
-            settingLocations.reduce(text) { text, pair in text.replacing("--\(pair.setting.name)", with: pair.place) }
+            settingLocations.reduce(text) { text, pair in text.replacing("--\(pair.setting.name)", with: pair.displayName) }
         }
         return UserError(status, what: translated(what), why: translated(why), remedy: translated(remedy))
     }
