@@ -58,7 +58,7 @@ package struct CatalogsPart: Service, ServerPart {
             let what = "catalog \(status.source)"
             let problem = status.problem.isEmpty ? [] : ["\(status.problem); keeping the last known instances"]
             let unread = status.awaitsInitialLoad ? ["no node has read it yet, so missing names get SERVFAIL"] : []
-            return (problem + unread + Self.shown(source.warnings() + status.warnings)).map {
+            return (problem + unread + Self.truncated(source.warnings() + status.warnings)).map {
                 Degradation(what: what, why: $0)
             }
         }
@@ -71,14 +71,14 @@ package struct CatalogsPart: Service, ServerPart {
                 source: status.source, location: source.location, state: status.state, problem: status.problem,
                 isWriter: status.isWriter, listedAt: status.listedAt, objectCount: status.sourceObjects,
                 registrations: status.registrations, entries: status.entries,
-                warnings: Self.shown(status.warnings),
+                warnings: Self.truncated(status.warnings),
                 counters: status.counters.map { ($0.name, $0.value) })
         }
     }
 
     private static let maxShownWarnings = 20
 
-    private static func shown(_ warnings: [String]) -> [String] {
+    private static func truncated(_ warnings: [String]) -> [String] {
         let more = warnings.count - maxShownWarnings
         return warnings.prefix(maxShownWarnings) + (more > 0 ? ["\(more) more"] : [])
     }
