@@ -57,7 +57,7 @@ extension TagTemplate {
             // Docker returns null for an empty list.
             if case .null = value { return [] }
             guard let values = value.arrayValue else { throw argumentError("a value that is not a list") }
-            return values.map(TagTemplate.shown)
+            return values.map(TagTemplate.goDescription)
         }
 
         // MARK: Functions

@@ -48,7 +48,7 @@ struct TagTemplate: Hashable, Sendable {
         for part in parts {
             switch part {
             case .text(let plain): text += plain
-            case .pipeline(let commands): text += Self.shown(try Self.value(of: commands, description))
+            case .pipeline(let commands): text += Self.goDescription(try Self.value(of: commands, description))
             }
         }
         return text
@@ -94,18 +94,18 @@ struct TagTemplate: Hashable, Sendable {
     /// Returns a map's value for a case-sensitive key, formatted as text.
     static func member(_ name: String, of map: JSONValue) -> String? {
         guard case .object(let members) = map else { return nil }
-        return members.last { $0.0 == name }.map { shown($0.1) }
+        return members.last { $0.0 == name }.map { goDescription($0.1) }
     }
 
     /// A value as Go prints it.
-    static func shown(_ value: JSONValue) -> String {
+    static func goDescription(_ value: JSONValue) -> String {
         switch value {
         case .null: ""
         case .bool(let isTrue): isTrue ? "true" : "false"
         case .number(let text), .string(let text): text
-        case .array(let values): "[" + values.map(shown).joined(separator: " ") + "]"
+        case .array(let values): "[" + values.map(goDescription).joined(separator: " ") + "]"
         case .object(let members):
-            "map[" + members.sorted { $0.0 < $1.0 }.map { "\($0.0):\(shown($0.1))" }.joined(separator: " ") + "]"
+            "map[" + members.sorted { $0.0 < $1.0 }.map { "\($0.0):\(goDescription($0.1))" }.joined(separator: " ") + "]"
         }
     }
 }
