@@ -250,7 +250,9 @@ extension UserError {
     /// Returns this error with the names of regdns settings replaced by the emulated program's flags and variables.
     fileprivate func naming(_ settingLocations: [(setting: SettingSpec, displayName: String)]) -> UserError {
         func translated(_ text: String) -> String {
-            settingLocations.reduce(text) { text, pair in text.replacing("--\(pair.setting.name)", with: pair.displayName) }
+            settingLocations.reduce(text) { text, pair in
+                text.replacing("--\(pair.setting.name)", with: pair.displayName)
+            }
         }
         return UserError(status, what: translated(what), why: translated(why), remedy: translated(remedy))
     }

@@ -105,7 +105,8 @@ struct TagTemplate: Hashable, Sendable {
         case .number(let text), .string(let text): text
         case .array(let values): "[" + values.map(goDescription).joined(separator: " ") + "]"
         case .object(let members):
-            "map[" + members.sorted { $0.0 < $1.0 }.map { "\($0.0):\(goDescription($0.1))" }.joined(separator: " ") + "]"
+            "map[" + members.sorted { $0.0 < $1.0 }.map { "\($0.0):\(goDescription($0.1))" }.joined(separator: " ")
+                + "]"
         }
     }
 }

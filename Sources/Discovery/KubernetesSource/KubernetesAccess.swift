@@ -148,7 +148,9 @@ struct KubernetesAccess: Sendable {
     func credentials() throws(UserError) -> HTTPHeaders {
         var headers = HTTPHeaders()
         if let token = try token() { headers.add(name: "Authorization", value: "Bearer \(token)") }
-        guard case .config(let path) = apiLocation, let identity = try config(path).impersonation else { return headers }
+        guard case .config(let path) = apiLocation, let identity = try config(path).impersonation else {
+            return headers
+        }
         headers.add(name: "Impersonate-User", value: identity.user)
         if let uid = identity.uid { headers.add(name: "Impersonate-Uid", value: uid) }
         for group in identity.groups { headers.add(name: "Impersonate-Group", value: group) }

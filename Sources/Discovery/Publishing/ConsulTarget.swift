@@ -40,10 +40,11 @@ package struct ConsulTarget: RegistryTarget {
             ("Status", .string("passing")),
             ("ServiceID", .string(service.key.id)), ("ServiceName", .string(service.key.service)),
         ]
-        return Self.place(node, [("Address", .string(node.address)), ("Service", own), ("Check", .object(check))])
+        return Self.catalogBody(
+            node, [("Address", .string(node.address)), ("Service", own), ("Check", .object(check))])
     }
 
-    private static func place(_ node: PublishedService.Node, _ more: [(String, JSONValue)]) -> JSONValue {
+    private static func catalogBody(_ node: PublishedService.Node, _ more: [(String, JSONValue)]) -> JSONValue {
         let datacenter = node.datacenter.isEmpty ? [] : [("Datacenter", JSONValue.string(node.datacenter))]
         return .object([("Node", .string(node.name))] + datacenter + more)
     }
@@ -54,7 +55,7 @@ package struct ConsulTarget: RegistryTarget {
         _ key: PublishedService.Key, on node: PublishedService.Node?
     ) async throws(TargetError) {
         if let node {
-            let body = Self.place(node, [("ServiceID", .string(key.id))])
+            let body = Self.catalogBody(node, [("ServiceID", .string(key.id))])
             _ = try await server.send(.PUT, "/v1/catalog/deregister", .json(body))
         } else {
             // Consul responds with 200 or 404 for an unknown service.
@@ -96,7 +97,7 @@ package struct ConsulKeyTarget: RegistryTarget {
     package func checkConnection() async throws(TargetError) { _ = try await server.send(.GET, "/v1/status/leader") }
 
     package func register(_ service: PublishedService) async throws(TargetError) -> Int? {
-        _ = try await server.send(.PUT, place(service.key), .text(service.endpoint))
+        _ = try await server.send(.PUT, keyPath(service.key), .text(service.endpoint))
         return nil
     }
 
@@ -105,7 +106,7 @@ package struct ConsulKeyTarget: RegistryTarget {
     package func deregister(
         _ key: PublishedService.Key, on node: PublishedService.Node?
     ) async throws(TargetError) {
-        _ = try await server.send(.DELETE, place(key), accepting: [404])
+        _ = try await server.send(.DELETE, keyPath(key), accepting: [404])
     }
 
     package func registered() async throws(TargetError) -> [PublishedService.Key] {
@@ -114,7 +115,7 @@ package struct ConsulKeyTarget: RegistryTarget {
         return (list?.arrayValue ?? []).compactMap { $0.stringValue.flatMap { PublishedService.Key($0, below: path) } }
     }
 
-    private func place(_ key: PublishedService.Key) -> String {
+    private func keyPath(_ key: PublishedService.Key) -> String {
         "/v1/kv" + TargetServer.path([path, key.service, key.id])
     }
 }

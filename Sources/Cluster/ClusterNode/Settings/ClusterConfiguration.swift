@@ -148,7 +148,9 @@ package struct ClusterConfiguration: Sendable {
             }
         }
         if let externalStore, isIgnored(values, externalStore) {
-            return ["\(settingLocation) has no effect: the store is \(externalStore), so the nodes already share their data"]
+            return [
+                "\(settingLocation) has no effect: the store is \(externalStore), so the nodes already share their data"
+            ]
         }
         let keys = [ClusterSettings.key.spec, ClusterSettings.keyFile.spec, ClusterSettings.passphraseFile.spec]
         guard Amalgam8Cluster.isRequested(values) || isPublic(bind, values),

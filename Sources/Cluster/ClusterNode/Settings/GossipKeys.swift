@@ -23,7 +23,8 @@ package struct GossipKeys: Sendable {
         given = try Self.keys(values)
         explicitSource = given.isEmpty ? nil : values.location(of: ClusterSettings.key.spec.name)
         file = values.value(ClusterSettings.keyFile).map { path in
-            GossipKeyFile(settingLocation: values.location(of: ClusterSettings.keyFile.spec.name) + " \(path)", path: path)
+            GossipKeyFile(
+                settingLocation: values.location(of: ClusterSettings.keyFile.spec.name) + " \(path)", path: path)
         }
         fromFile = try file?.read().keys ?? []
         passphrase = try Self.passphrase(values)
