@@ -51,6 +51,7 @@ struct FileVariantTests {
             ("dnstap: true", "'true' is a boolean; use unix:PATH"),
             ("traces: yes", "'yes' is a boolean; use URL"),
             ("data-dir: false", "'false' is a boolean, not a path"),
+            ("query-log-file: off", "'off' is a boolean, not a path"),
             ("data-dir: ~/regdns", "does not expand ~"),
             ("data-dir: [a, b]", "takes one value, not a list"),
             ("data-dir: “/srv”", "starts with a curly quote"),

@@ -8,7 +8,7 @@ package enum TelemetrySettings {
         help: "Log DNS queries and their results: all of them, or a sample of at most 10 per second.")
     static let queryLogFile = Setting(
         "query-log-file", "FILE", .path, note: "standard error",
-        reloadable: true,
+        reloadable: true, createsPath: true,
         help: "File for the query log. At 64 MiB it is rotated to FILE.1.")
     static let dnstap = Setting(
         "dnstap", "unix:PATH|HOST:PORT|FILE", .dnstap, default: "off",

@@ -4,7 +4,7 @@ package import Settings
 /// The settings of the HTTP and metrics listeners. The TLS and browser settings also apply to the etcd listener.
 package enum HTTPSettings {
     package static let http = Setting(
-        "http", "IP:PORT", .listen, default: "127.0.0.1:8080", list: true,
+        "http", "IP:PORT", .listen, default: "127.0.0.1:8080", list: true, canBeOff: true,
         variables: [DropInVariable("A8_API_PORT") { "0.0.0.0:" + $0 }],
         help: "Listen address for the HTTP API, the dashboard and the Consul and Eureka APIs, or off.")
     package static let metrics = Setting(

@@ -3,7 +3,7 @@ package import Settings
 /// The settings of the etcd API.
 package enum EtcdSettings {
     package static let etcd = Setting(
-        "etcd", "IP:PORT", .listen, default: "127.0.0.1:2379", list: true,
+        "etcd", "IP:PORT", .listen, default: "127.0.0.1:2379", list: true, canBeOff: true,
         help: "Listen address for the etcd v2 and v3 APIs, or off.")
     package static let advertise = Setting(
         "etcd-advertise", "URL", .clientURL, note: "the address that the client connected to", list: true,

@@ -5,7 +5,7 @@ package import Settings
 package enum ForwardSettings {
     package static let forward = Setting(
         "forward", "IP:PORT", .forward, note: "/etc/resolv.conf", list: true,
-        reloadable: true, variables: [DropInVariable("SKYDNS_NAMESERVERS")],
+        reloadable: true, canBeOff: true, variables: [DropInVariable("SKYDNS_NAMESERVERS")],
         help: "Upstream DNS servers for external names, the absolute path of a resolv.conf file, or off to "
             + "respond with REFUSED.")
     package static let policy = Setting(

@@ -3,7 +3,7 @@ package import Settings
 /// The settings of the DNS server.
 package enum DNSSettings {
     package static let listen = Setting(
-        "dns", "IP:PORT", .listen, default: "127.0.0.1:5354", list: true,
+        "dns", "IP:PORT", .listen, default: "127.0.0.1:5354", list: true, canBeOff: true,
         variables: [DropInVariable("SKYDNS_ADDR")],
         help: "Listen address for DNS over UDP and TCP. [::]:53 accepts IPv4 and IPv6; port 0 picks a free port.")
     package static let threads = Setting(
