@@ -291,7 +291,7 @@ struct GossipSettingsTests {
         try FileManager.default.setAttributes([.posixPermissions: 0o440], ofItemAtPath: path)
         let link = folder.path + "/link"
         try FileManager.default.createSymbolicLink(atPath: link, withDestinationPath: path)
-        let file = GossipKeyFile(place: "--gossip-key-file \(link)", path: link)
+        let file = GossipKeyFile(settingLocation: "--gossip-key-file \(link)", path: link)
         let keys = try [Self.other, Self.key].map { try GossipKey(base64: $0) }
         try file.write(keys, known: [keys[1]])
         #expect(try file.read().keys == keys)

@@ -69,7 +69,7 @@ struct KeysCommand: AsyncParsableCommand {
         }
 
         private static func keys(_ flag: String, _ path: String) throws(UserError) -> [GossipKey] {
-            try GossipKeyFile(place: "\(flag) \(path)", path: path).read().keys
+            try GossipKeyFile(settingLocation: "\(flag) \(path)", path: path).read().keys
         }
     }
 }

@@ -141,7 +141,7 @@ package struct ClusterConfiguration: Sendable {
 
     /// Returns warnings about ignored cluster variables and about unencrypted gossip.
     package static func warnings(_ values: SettingValues, externalStore: String?) -> [String] {
-        let settingLocation = values.location(of: ClusterSettings.gossip.spec.name)
+        let flag = values.location(of: ClusterSettings.gossip.spec.name)
         guard case .endpoint(let bind)? = values.value(ClusterSettings.gossip) else {
             return ClusterSettings.gossipOptions.filter { isSetExplicitly($0, values) }.map {
                 "\(values.location(of: $0.name)) has no effect: clustering is off without --gossip"
@@ -149,7 +149,7 @@ package struct ClusterConfiguration: Sendable {
         }
         if let externalStore, isIgnored(values, externalStore) {
             return [
-                "\(settingLocation) has no effect: the store is \(externalStore), so the nodes already share their data"
+                "\(flag) has no effect: the store is \(externalStore), so the nodes already share their data"
             ]
         }
         let keys = [ClusterSettings.key.spec, ClusterSettings.keyFile.spec, ClusterSettings.passphraseFile.spec]
@@ -157,7 +157,7 @@ package struct ClusterConfiguration: Sendable {
             !keys.contains(where: { isSetExplicitly($0, values) })
         else { return [] }
         return [
-            "\(settingLocation): without a gossip key, anyone who can reach port \(bind.port) can join the cluster and change "
+            "\(flag): without a gossip key, anyone who can reach port \(bind.port) can join the cluster and change "
                 + "registrations; set --gossip-key-file or --passphrase-file"
         ]
     }
