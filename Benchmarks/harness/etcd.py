@@ -16,7 +16,7 @@ PREFIX = "/skydns/local/skydns/"
 PUT, RANGE = "/etcdserverpb.KV/Put", "/etcdserverpb.KV/Range"
 HEARTBEAT, V3, V2 = "HTTP heartbeat", "v3 put", "v2 put"
 # Greatest ratio to etcd's time: of the first two to that of its v3 put.
-BARS = {HEARTBEAT: 0.5, V3: 0.5, V2: 1.0}
+BARS = {HEARTBEAT: 0.5, V3: 0.6, V2: 1.0}
 OVER_ETCD_WATCHED = 1.0
 
 

@@ -1,6 +1,9 @@
 """CPU time of a heartbeat over HTTP, beside nginx answering the same requests with an empty 200."""
+import base64
 import contextlib
+import hmac
 import json
+import secrets
 import time
 
 from . import data, peers
@@ -15,6 +18,7 @@ RATE = 1000     # a second, in the first form
 TOGETHER = 100  # in one request, in a form that nginx has not
 FORMS = {"at rate": f"{RATE:,} a second", "flat out": "as fast as they are answered"}
 OVER_NGINX = 1.5
+WITH_JWT = 1.15     # over a heartbeat without authentication
 
 
 def heartbeats(context: Context) -> None:
@@ -29,7 +33,7 @@ def heartbeats(context: Context) -> None:
         for first in range(0, each, TOGETHER)))
     costs: dict[tuple, list[float]] = {}
     with contextlib.ExitStack() as stack:
-        servers = []
+        servers = [stack.enter_context(regdns_with_jwt(context))]
         for tls in (False, True):
             servers += [stack.enter_context(context.starter.regdns(tls=tls)),
                         stack.enter_context(peers.nginx(context.starter, tls))]
@@ -44,10 +48,11 @@ def heartbeats(context: Context) -> None:
                             "flat out": flat_out(context.tools, server, flat, each)}
                 if server.kind == "regdns":
                     measured["together"] = flat_out(context.tools, server, together, each)
+                kind = "regdns with JWT" if server.token else server.kind
                 for form, cost in measured.items():
-                    costs.setdefault((form, server.speaks_tls, server.kind), []).append(cost)
+                    costs.setdefault((form, server.speaks_tls, kind), []).append(cost)
                 context.report.line(
-                    "heartbeats", server=server.kind, tls=server.speaks_tls, round=index, **measured)
+                    "heartbeats", server=kind, tls=server.speaks_tls, round=index, **measured)
     rows = []
     for tls in (False, True):
         for form, title in FORMS.items():
@@ -60,6 +65,28 @@ def heartbeats(context: Context) -> None:
                      Spread.of(costs["together", tls, "regdns"]), "", ""])
     context.report.table(f"CPU time of a heartbeat over HTTP, us ({INSTANCES:,} instances)",
                          ["", "regdns", "nginx", "over nginx"], rows)
+    rows = []
+    for form, title in FORMS.items():
+        with_jwt, without = costs[form, False, "regdns with JWT"], costs[form, False, "regdns"]
+        ratio = Spread.ratio(with_jwt, without)
+        rows.append([title, Spread.of(with_jwt), Spread.of(without), ratio])
+        context.report.bar(f"CPU per heartbeat with a JWT over one without, {title}", ratio, WITH_JWT)
+    context.report.table("CPU time of a heartbeat with a JWT, us", ["", "with", "without", "ratio"], rows)
+
+
+def regdns_with_jwt(context: Context) -> Server:
+    """Starts regdns with `--auth jwt`, and signs an HS256 token for its default namespace."""
+    def encode(part: bytes) -> bytes:
+        return base64.urlsafe_b64encode(part).rstrip(b"=")
+
+    secret, file = secrets.token_hex(32), context.file("jwt.secret")
+    file.touch(0o600)
+    file.write_text(secret)
+    claims = {"namespace": "default", "exp": int(time.time()) + 86_400}
+    signed = b".".join(encode(json.dumps(part).encode()) for part in ({"alg": "HS256", "typ": "JWT"}, claims))
+    server = context.starter.regdns("--auth", "jwt", "--jwt-secret-file", str(file))
+    server.token = (signed + b"." + encode(hmac.digest(secret.encode(), signed, "sha256"))).decode()
+    return server
 
 
 def at_rate(tools: Tools, server: Server, requests, seconds: float) -> float:

@@ -28,6 +28,10 @@ def tls(server: Server) -> list[str]:
     return ["-t"] if server.speaks_tls else []
 
 
+def bearer(server: Server) -> list[str]:
+    return ["-b", server.token] if server.token else []
+
+
 class Tools:
     def __init__(self, binaries: Path, cpu: int | None):
         self.binaries, self.cpu = binaries, cpu
@@ -98,7 +102,7 @@ class Tools:
         names."""
         process = self.start(
             "httpload", ["-p", port or server.http, "-q", requests, "-c", connections, "-d", depth, "-l", seconds,
-                         *tls(server)], stdin=subprocess.DEVNULL)
+                         *tls(server), *bearer(server)], stdin=subprocess.DEVNULL)
         result = self._finish("httpload", process, seconds + 30)
         server.check()
         if result["wrong"] or result["answered"] != result["requests"]:
@@ -114,7 +118,8 @@ class Heartbeats:
     def __init__(self, tools: Tools, server: Server, requests: Path, rate: float):
         self.server, self.answered, self.reached = server, 0, 0.0
         self.process = tools.start(
-            "httpload", ["-p", server.http, "-q", requests, "-r", rate, "-c", 4, "-d", 16, "-l", 3600, *tls(server)],
+            "httpload", ["-p", server.http, "-q", requests, "-r", rate, "-c", 4, "-d", 16, "-l", 3600, *tls(server),
+                         *bearer(server)],
             stdin=subprocess.PIPE)
 
     def _order(self, word: str, answer: str, seconds: float = 60) -> None:

@@ -102,6 +102,7 @@ class Server:
         self.pids = [process.pid]
         self.leavings: Path | None = None   # a folder to remove at the end
         self.speaks_tls = False             # on its HTTP and etcd ports
+        self.token = ""                     # the bearer token that httpload sends, if any
 
     def settle(self) -> None:
         """To be called when the server answers: by then nsd has forked its children."""

@@ -51,6 +51,7 @@ typedef struct {
 
 static struct { const char *host, *requests; int port, connections, depth; bool tls; double rate, seconds; } option = {
     .host = "127.0.0.1", .connections = 4, .depth = 16, .seconds = 600};
+static char header[1024];                           // an extra header line for every request, or empty
 static char *bytes;
 static size_t bytesLength, bytesCapacity;
 static Request *requests;
@@ -85,8 +86,8 @@ static void readRequests(void) {
         if (sscanf(line, "%15s %511s %d %n", method, path, &status, &bodyStart) != 3) continue;
         const char *body = line + bodyStart;
         int length = snprintf(
-            request, sizeof request, "%s %s HTTP/1.1\r\nHost: %s:%d\r\n%sContent-Length: %zu\r\n\r\n%s", method, path,
-            option.host, option.port, *body ? "Content-Type: application/json\r\n" : "", strlen(body), body);
+            request, sizeof request, "%s %s HTTP/1.1\r\nHost: %s:%d\r\n%s%sContent-Length: %zu\r\n\r\n%s", method, path,
+            option.host, option.port, header, *body ? "Content-Type: application/json\r\n" : "", strlen(body), body);
         if (length > requestMax) { fprintf(stderr, "httpload: request too long: %s\n", path); exit(2); }
         if (requestCount == requestCapacity) {
             requestCapacity = requestCapacity ? requestCapacity * 2 : 4096;
@@ -353,7 +354,7 @@ static void runAtRate(void) {
 }
 
 int main(int argc, char **argv) {
-    for (int flag; (flag = getopt(argc, argv, "s:p:q:c:d:r:l:t")) != -1;) switch (flag) {
+    for (int flag; (flag = getopt(argc, argv, "s:p:q:c:d:r:l:b:t")) != -1;) switch (flag) {
         case 's': option.host = optarg; break;
         case 'p': option.port = atoi(optarg); break;
         case 'q': option.requests = optarg; break;
@@ -361,13 +362,14 @@ int main(int argc, char **argv) {
         case 'd': option.depth = atoi(optarg); break;
         case 'r': option.rate = atof(optarg); break;
         case 'l': option.seconds = atof(optarg); break;
+        case 'b': snprintf(header, sizeof header, "Authorization: Bearer %s\r\n", optarg); break;
         case 't': option.tls = true; break;
         default: return 2;
     }
     if (!option.requests || option.port < 1 || option.connections < 1 || option.connections > connectionsMax ||
         option.depth < 1 || option.depth > depthMax || optind != argc) {
         fprintf(stderr, "usage: httpload -p PORT -q FILE [-s ADDRESS] [-c CONNECTIONS] [-d REQUESTS-IN-FLIGHT-EACH]\n"
-                        "  [-r RATE (round and round)] [-l SECONDS-AT-MOST] [-t (over TLS)]\n");
+                        "  [-r RATE (round and round)] [-l SECONDS-AT-MOST] [-b BEARER-TOKEN] [-t (over TLS)]\n");
         return 2;
     }
     signal(SIGTERM, stop);
