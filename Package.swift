@@ -237,10 +237,11 @@ let executable = Target.executableTarget(
     name: "regdns",
     dependencies: dependencies(
         [
-            "APISupport", "AccessControl", "Basics", "CLI", "ConsulAPI", "Cryptography", "DNSServer", "DNSWire",
-            "Dashboard", "EtcdAPI", "EtcdStore", "EurekaAPI", "Files", "GRPC", "HTTPAdmin", "HTTPClient", "HTTPServer",
-            "JSON", "LegacyCLI", "Persistence", "RegistryStore", "ServerRuntime", "Settings", "ArgumentParser",
-            "Logging", "NIOCore", "NIOHTTP1", "NIOPosix", "UnixSignals",
+            "APISupport", "AccessControl", "Basics", "CLI", "ClusterNode", "ConsulAPI", "Cryptography", "DNSForwarder",
+            "DNSServer", "DNSWire", "DNSZones", "Dashboard", "EtcdAPI", "EtcdStore", "EurekaAPI", "Files", "GRPC",
+            "HTTPAdmin", "HTTPClient", "HTTPServer", "JSON", "LegacyCLI", "Persistence", "RegistryService",
+            "RegistryStore", "ServerRuntime", "Settings", "Telemetry", "Transfer", "ArgumentParser", "Logging",
+            "NIOCore", "NIOHTTP1", "NIOPosix", "UnixSignals",
         ] + discovery.map(\.name)),
     swiftSettings: CompilerSettings.sizeOptimized)
 
@@ -268,7 +269,7 @@ let testTargets: [Target] = [
         "ConsulAPITests",
         [
             "APISupport", "ConsulAPI", "DNSWire", "HTTPAdmin", "HTTPServer", "JSON", "RegdnsTestKit", "RegistryStore",
-            "Logging",
+            "Logging", "NIOCore", "NIOPosix",
         ]),
     tests("CryptographyTests", ["Cryptography", "RegdnsTestKit"]),
     tests(
@@ -321,7 +322,7 @@ let testTargets: [Target] = [
         ]),
     tests("JSONTests", ["JSON", "RegdnsTestKit"]),
     tests("MemberlistTests", ["Basics", "Memberlist", "RegdnsTestKit", "Simulation"]),
-    tests("PersistenceTests", ["DNSWire", "Persistence", "RegdnsTestKit", "RegistryStore", "Logging"]),
+    tests("PersistenceTests", ["DNSWire", "Files", "Persistence", "RegdnsTestKit", "RegistryStore", "Logging"]),
     tests(
         "PublishingTests",
         ["Catalogs", "HTTPClient", "Publishing", "RegistryStore", "Logging", "NIOCore", "NIOHTTP1", "NIOPosix"]),
@@ -335,12 +336,13 @@ let testTargets: [Target] = [
     tests(
         "RegdnsTests",
         [
-            "APISupport", "AccessControl", "Basics", "CLI", "Catalogs", "ConsulAPI", "Cryptography", "DNSClient",
-            "DNSForwarder", "DNSServer", "DNSWire", "Dashboard", "DockerSource", "EtcdAPI", "EtcdStore", "EurekaAPI",
-            "GRPC", "HTTPAdmin", "HTTPClient", "HTTPServer", "JSON", "LegacyCLI", "Memberlist", "Publishing", "RESP",
-            "RedisStore", "RegdnsTestKit", "RegistryClient", "RegistryMirrors", "RegistryStore", "Replication",
-            "SSDPSource", "ServerRuntime", "Settings", "Telemetry", "Transfer", "regdns", "ArgumentParser", "Logging",
-            "NIOCore", "NIOHTTP1", "NIOPosix", "ServiceLifecycle",
+            "APISupport", "AccessControl", "Basics", "CLI", "Catalogs", "ClusterNode", "ConsulAPI", "Cryptography",
+            "DNSClient", "DNSForwarder", "DNSServer", "DNSWire", "DNSZones", "Dashboard", "DockerSource", "EtcdAPI",
+            "EtcdStore", "EurekaAPI", "Files", "GRPC", "HTTPAdmin", "HTTPClient", "HTTPServer", "JSON", "LegacyCLI",
+            "Memberlist", "Metrics", "Publishing", "RESP", "RedisStore", "RegdnsTestKit", "RegistryClient",
+            "RegistryMirrors", "RegistryService", "RegistryStore", "Replication", "SSDPSource", "ServerRuntime",
+            "Settings", "Telemetry", "Transfer", "regdns", "ArgumentParser", "Logging", "NIOCore", "NIOHTTP1",
+            "NIOPosix", "ServiceLifecycle",
         ]),
     tests(
         "RegistryClientTests",

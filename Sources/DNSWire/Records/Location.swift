@@ -73,7 +73,8 @@ enum Location {
         scaled(text.last == UInt8(ascii: "m") ? text.dropLast() : text, decimalPlaces: 2)
     }
 
-    /// Parses a decimal number with up to `decimalPlaces` fractional digits, and returns it multiplied by 10^`decimalPlaces`.
+    /// Parses a decimal number with up to `decimalPlaces` fractional digits, and returns it multiplied by
+    /// 10^`decimalPlaces`.
     static func scaled(_ text: ArraySlice<UInt8>, decimalPlaces: Int) -> Int? {
         let parts = text.split(separator: UInt8(ascii: "."), maxSplits: 1, omittingEmptySubsequences: false)
         let whole = parts.first ?? []

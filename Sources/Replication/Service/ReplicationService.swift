@@ -42,8 +42,8 @@ package final class ReplicationService: GossipApplication {
 
     /// Starts replicating. From now on, nothing else may expire the registry's leases (`Registry.expireDue`).
     ///
-    /// - Parameter markCurrent: Receives the deadline, in monotonic milliseconds, until which the DNS server may serve the
-    ///   registry. The deadline is extended several times a second unless the process has stalled.
+    /// - Parameter markCurrent: Receives the deadline, in monotonic milliseconds, until which the DNS server may serve
+    ///   the registry. The deadline is extended several times a second unless the process has stalled.
     package init(
         _ settings: ReplicatorSettings, registry: Registry, clock: RegistryClock, sync: SyncStreams, logger: Logger,
         markCurrent: @escaping @Sendable (Int64) -> Void = { _ in }

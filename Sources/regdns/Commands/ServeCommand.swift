@@ -21,7 +21,8 @@ struct ServeCommand: AsyncParsableCommand, CustomReflectable {
     let options: SettingOptions
 
     // The command presents the options as its own instead of nesting them in an `@OptionGroup`. Debug builds of
-    // ArgumentParser validate each level of nesting several times, which would slow down every test that starts a server.
+    // ArgumentParser validate each level of nesting several times, which would slow down every test that starts a
+    // server.
     init() { options = SettingOptions() }
     init(from decoder: any Decoder) throws { options = try SettingOptions(from: decoder) }
     var customMirror: Mirror { Mirror(reflecting: options) }

@@ -14,8 +14,8 @@ final class TapRing: @unchecked Sendable {
         var answer: Int
     }
 
-    /// The size of a DNS header. Unless `storesMessages`, only this much of a response is stored, and `questionEnd` bytes of a
-    /// query.
+    /// The size of a DNS header. Unless `storesMessages`, only this much of a response is stored, and `questionEnd`
+    /// bytes of a query.
     static let headerSize = 12
     static let questionEnd = headerSize + TreeName.maxBytes + 4
 

@@ -74,8 +74,8 @@ final class UDPWorker: @unchecked Sendable {
     /// The number of failed system calls.
     var failureCount: UInt64 { failures.load(ordering: .relaxed) }
 
-    /// The number of responses sent as segments of one message. `segmentFallbackCount` counts such messages that the kernel
-    /// rejected.
+    /// The number of responses sent as segments of one message. `segmentFallbackCount` counts such messages that the
+    /// kernel rejected.
     var segmentedCount: UInt64 { segmented.load(ordering: .relaxed) }
     var segmentFallbackCount: UInt64 { segmentFallbacks.load(ordering: .relaxed) }
 
