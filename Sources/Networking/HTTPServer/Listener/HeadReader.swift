@@ -95,6 +95,8 @@ struct HeadReader {
     /// Parses the available lines. Returns true at the empty line that ends the head, with `position` just after it.
     private mutating func findEnd(_ bytes: Span<UInt8>) throws(RequestError) -> Bool {
         while position < bytes.count {
+            position = HeaderBytes.controlIndex(in: bytes, from: position)
+            guard position < bytes.count else { break }
             guard bytes[position] == 0x0a else {
                 position &+= 1
                 continue
@@ -156,7 +158,7 @@ struct HeadReader {
         if bytes[target] == UInt8(ascii: "/") || bytes[target] == UInt8(ascii: "*") && end == target + 1
             || method.text == "CONNECT"
         {
-            head.target = Self.text(bytes.extracting(target..<end))
+            head.target = HeaderBytes.text(bytes.extracting(target..<end))
         } else {
             try readURL(bytes.extracting(target..<end))
         }
@@ -172,7 +174,7 @@ struct HeadReader {
             var end = start
             while end < url.count, url[end] != UInt8(ascii: "/"), url[end] != UInt8(ascii: "?") { end &+= 1 }
             try head.noteAuthority(url.extracting(start..<end))
-            head.target = scheme + Self.text(url.extracting(start..<url.count))
+            head.target = scheme + HeaderBytes.text(url.extracting(start..<url.count))
             return
         }
         throw .malformed(expected: "a request target that is an absolute path or a URL")
@@ -181,16 +183,6 @@ struct HeadReader {
     private static func isSame(_ bytes: Span<UInt8>, _ start: Int, _ text: [UInt8]) -> Bool {
         for index in text.indices where bytes[start + index] != text[index] { return false }
         return true
-    }
-
-    /// Returns the bytes as a string, or an empty string if they are not valid UTF-8.
-    private static func text(_ bytes: Span<UInt8>) -> String {
-        do {
-            let text = try UTF8Span(validating: bytes)
-            return String(copying: text)
-        } catch {
-            return ""
-        }
     }
 
     /// Returns the method, or nil if it is not a known HTTP or WebDAV method.
@@ -231,7 +223,7 @@ struct HeadReader {
         var value = (end + 1)..<line.upperBound
         while let first = value.first, HeaderBytes.isBlank(bytes[first]) { value.removeFirst() }
         while let last = value.last, HeaderBytes.isBlank(bytes[last]) { value.removeLast() }
-        for index in value where HeaderBytes.isControl(bytes[index]) {
+        guard HeaderBytes.controlIndex(in: bytes.extracting(value), from: 0) == value.count else {
             throw .malformed(expected: "header values without control characters")
         }
         return HTTPFields.FieldRange(name: name, value: value)

@@ -11,7 +11,7 @@ package enum Credentials: Hashable, Sendable {
     package static func bearer(in headers: HTTPFields) -> Credentials {
         guard let (scheme, text) = parts(of: headers) else { return .none }
         return !text.isEmpty && HeaderBytes.isSame(scheme.utf8Span.span, bearerScheme.utf8Span.span)
-            ? .token(String(text)) : .malformed
+            ? .token(text) : .malformed
     }
 
     private static let bearerScheme = "bearer"
@@ -33,9 +33,21 @@ package enum Credentials: Hashable, Sendable {
         return .password(user: String(pair[..<colon]), password: String(pair[pair.index(after: colon)...]))
     }
 
-    private static func parts(of headers: HTTPFields) -> (scheme: Substring, text: Substring)? {
-        guard let field = headers[.authorization].map(HeaderText.trimmed), !field.isEmpty else { return nil }
-        let end = field.firstIndex(of: " ") ?? field.endIndex
-        return (field[..<end], field[end...].drop { $0 == " " })
+    /// Splits the `Authorization` header at its first space. This runs for every authenticated request, so it works on
+    /// bytes instead of characters.
+    private static func parts(of headers: HTTPFields) -> (scheme: String, text: String)? {
+        guard let field = headers[.authorization] else { return nil }
+        let bytes = field.utf8Span.span
+        var (start, end) = (0, bytes.count)
+        while start < end, HeaderBytes.isBlank(bytes[start]) { start += 1 }
+        while start < end, HeaderBytes.isBlank(bytes[end - 1]) { end -= 1 }
+        guard start < end else { return nil }
+        var schemeEnd = start
+        while schemeEnd < end, bytes[schemeEnd] != UInt8(ascii: " ") { schemeEnd += 1 }
+        var textStart = schemeEnd
+        while textStart < end, bytes[textStart] == UInt8(ascii: " ") { textStart += 1 }
+        return (
+            HeaderBytes.text(bytes.extracting(start..<schemeEnd)), HeaderBytes.text(bytes.extracting(textStart..<end))
+        )
     }
 }

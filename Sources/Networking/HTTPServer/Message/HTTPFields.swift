@@ -161,6 +161,36 @@ enum HeaderBytes {
     /// Control characters other than tab, which are not valid in header values.
     static func isControl(_ byte: UInt8) -> Bool { byte < 0x20 && byte != 0x09 || byte == 0x7f }
 
+    /// Returns the index of the first control character at or after `start`, or `bytes.count` if there is none.
+    static func controlIndex(in bytes: Span<UInt8>, from start: Int) -> Int {
+        var index = start
+        // Long values, such as tokens, are skipped eight bytes at a time.
+        while bytes.count - index >= 8, isPrintableASCII(eight: bytes.extracting(index..<index + 8)) { index += 8 }
+        while index < bytes.count, !isControl(bytes[index]) { index += 1 }
+        return index
+    }
+
+    /// Returns whether all eight bytes are between 0x20 and 0x7e.
+    @inline(__always)
+    private static func isPrintableASCII(eight bytes: Span<UInt8>) -> Bool {
+        // The compiler turns this loop into one load.
+        var word: UInt64 = 0
+        for index in 0..<8 { word |= UInt64(bytes[index]) &<< UInt64(truncatingIfNeeded: 8 &* index) }
+        // Subtracting 0x20 sets the high bit of a byte below 0x20, and adding 1 sets that of 0x7f.
+        let ones: UInt64 = 0x0101_0101_0101_0101
+        return (word | (word &- 0x20 &* ones) | (word &+ ones)) & (0x80 &* ones) == 0
+    }
+
+    /// Returns the bytes as a string, or an empty string if they are not valid UTF-8.
+    static func text(_ bytes: Span<UInt8>) -> String {
+        do {
+            let text = try UTF8Span(validating: bytes)
+            return String(copying: text)
+        } catch {
+            return ""
+        }
+    }
+
     static func isDigit(_ byte: UInt8) -> Bool { byte &- 0x30 < 10 }
 
     /// The value of an ASCII hexadecimal digit.
