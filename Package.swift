@@ -371,7 +371,7 @@ let benchmarks: [Target] = [
     benchmark("answercost", ["DNSServer", "DNSWire", "RegistryStore"]),
     benchmark(
         "gossip/gossipbench",
-        ["DNSWire", "Memberlist", "RegistryStore", "Replication", "Logging", "NIOCore", "NIOPosix"]),
+        ["Basics", "DNSWire", "Memberlist", "RegistryStore", "Replication", "Logging", "NIOCore", "NIOPosix"]),
 ]
 
 let package = Package(
