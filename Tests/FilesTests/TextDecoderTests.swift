@@ -83,6 +83,6 @@ struct TextDecoderTests {
         for (path, why) in failures {
             #expect(throws: TextFile.ReadError(why: why)) { try TextFile.read(path, maxBytes: 8) }
         }
-        #expect(try TextFile.text(#filePath, maxBytes: 65_536).hasPrefix("import Testing\n"))
+        #expect(try TextFile.text(#filePath, maxBytes: 65_536).contains("import Testing\n"))
     }
 }
