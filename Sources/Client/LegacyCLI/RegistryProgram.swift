@@ -124,6 +124,7 @@ struct RegistryProgram {
         return true
     }
 
+    /// Discovers devices with SSDP and registers them in the Consul agent at `origin` until interrupted.
     private static func write(to origin: HTTPOrigin, datacenter: String, table: SettingTable) async throws(UserError) {
         ProcessLimits.ignoreBrokenPipes()
         let logs = LogFactory(format: .text, level: .info)

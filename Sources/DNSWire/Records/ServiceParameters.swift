@@ -138,7 +138,7 @@ enum ServiceParameters {
 
     // MARK: - To text
 
-    /// Formats validated parameters. Returns nil if a value is not valid for its key.
+    /// Formats parameters that passed `isSound` in presentation format. Values are not validated against their keys.
     static func decode(_ octets: ArraySlice<UInt8>) -> String? {
         var parts: [String] = []
         var left = octets

@@ -9,7 +9,7 @@ package struct ContainerRules: Hashable, Sendable {
         let container: Container
         /// The address of this machine; nil when its name does not resolve.
         let hostAddress: String?
-        /// The container whose network it uses.
+        /// The other container whose network stack `container` shares, if any.
         let networkOwner: Container?
         /// IDs of instances whose checks are failing. `deregistered` holds those that have failed long enough to be
         /// deregistered.
@@ -50,6 +50,7 @@ package struct ContainerRules: Hashable, Sendable {
 
     // MARK: Ports
 
+    /// Returns the registrations for a container's ports, and any warnings about them.
     func read(_ seen: Observation) -> CatalogReading {
         let ports = ports(of: seen.container)
         var reading = CatalogReading()
@@ -140,9 +141,10 @@ package struct ContainerRules: Hashable, Sendable {
 
     // MARK: Stale Registrator entries
 
-    /// `-cleanup`: returns a predicate for the registrations that Registrator made for this host's containers. As in
-    /// Registrator, one is retained if its container still has a service of that name, unless the source lists the same
-    /// ID.
+    /// `-cleanup`: returns a predicate that matches the stale registrations that Registrator made for this host.
+    ///
+    /// As in Registrator, a registration is stale if its container no longer has a service of that name. It is also
+    /// stale if it duplicates an ID in `listed`, the instances that this source currently provides.
     ///
     /// - Parameter node: This node's name, which prefixes the IDs registered through the Consul API.
     package func leftovers(_ listed: [CatalogItem], node: String) -> @Sendable (InstanceAttributes) -> Bool {

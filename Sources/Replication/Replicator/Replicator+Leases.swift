@@ -5,11 +5,14 @@ extension Replicator {
     /// The maximum number of overdue leases handled per step.
     private static let maxDueLeases = 2_000
 
+    /// Passes new heartbeats, a timer tick and the overdue leases to the lease manager.
     mutating func tickLeases() {
         let heartbeats = registry.takeHeartbeats()
         if !heartbeats.isEmpty { feed(.heartbeats(heartbeats)) }
         feed(.tick)
         let due = registry.dueLeases(limit: Self.maxDueLeases, at: now)
+        // Self-preservation delays expiry when too many leases are overdue together. While it is active, the lease
+        // manager gets the counts even if no lease is due.
         guard !due.isEmpty || leaseManager.preserves else { return }
         let own = registry.ownLeases()
         feed(.due(due, ownCount: own.counted, preservedCount: own.preserved))
@@ -17,6 +20,7 @@ extension Replicator {
 
     /// Applies heartbeats that a peer forwarded.
     mutating func renew(_ frame: RenewFrame, from sender: String) {
+        // The upper 48 bits of the hybrid logical clock are the sender's Unix time in milliseconds.
         let sent = clocks.ownTime(of: Int64(clamping: frame.hlc >> 16), from: sender, now: now)
         let refused = registry.renewForwarded(
             frame.renewals.map { (id: $0.id, age: $0.ageMilliseconds) }, sentUnix: sent)
@@ -24,6 +28,7 @@ extension Replicator {
         feed(.renewed(batch: frame.batch, from: sender, refused: old))
     }
 
+    /// Passes an event to the lease manager and performs the resulting effects.
     mutating func feed(_ event: LeaseEvent) {
         for effect in leaseManager.step(event, now: now, book: registry) { perform(effect) }
     }

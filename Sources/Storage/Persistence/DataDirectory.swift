@@ -20,7 +20,8 @@ package struct DataDirectoryError: Error, Hashable, Sendable, CustomStringConver
 ///
 /// It contains:
 /// - `registry.db`, `-wal` and `-shm`: the SQLite database, its write-ahead log (WAL) and the WAL index.
-/// - `lock`: locked by the running process. It holds that process's marker, or the seal after a clean shutdown.
+/// - `lock`: locked by the running process. It holds a random marker that identifies that process or, after a clean
+///   shutdown, the seal: a fingerprint of the database file's status that reveals later modifications.
 /// - `registry.db-damaged-<time>`: a damaged database that was moved aside, with its WAL.
 /// - `discarded/<time>`: a data directory with the entries that replication discarded at that time.
 /// - `registry.db.new` and `registry.db.salvaged`: temporary files that are renamed to `registry.db`.

@@ -4,8 +4,9 @@ import Synchronization
 
 /// Persistence statistics.
 package struct PersisterStatistics: Hashable, Sendable {
-    /// The number of groups committed.
+    /// The number of group commits. A group is a batch of writes committed in one transaction.
     package var groups = 0
+    /// The number of database rows written.
     package var rows = 0
     /// The number of syncs to disk.
     package var syncs = 0
@@ -26,6 +27,7 @@ package struct PersisterStatistics: Hashable, Sendable {
     package init() {}
 }
 
+/// Lets the APIs wait until their writes are durable, and applies backpressure when too many writes are pending.
 extension RegistryPersister: RegistryDurability {
     package var position: Int { registry.journalPosition }
 
@@ -83,8 +85,8 @@ extension RegistryPersister {
                 checkFile()
             }
             let position = registry.journalPosition
-            // Write once a second even without changes: unchanged-value puts also use up revisions, and a failed disk
-            // must be retried.
+            // Write once per `syncInterval` (a second by default) even without changes: a put that leaves the value
+            // unchanged still consumes a revision, and a failed disk must be retried.
             if position != written || isSecond {
                 written = position
                 if isSecond || failure == nil { schedule() }

@@ -20,6 +20,7 @@ package protocol EtcdAuthenticator: Sendable {
     func openSession(user: String, password: String) async -> EtcdSession
 }
 
+/// The result of authenticating a token or a password.
 package enum EtcdAdmission: Sendable {
     case admitted(EtcdAccess)
     case refused
@@ -27,6 +28,7 @@ package enum EtcdAdmission: Sendable {
     case busy
 }
 
+/// The result of exchanging a user name and password for a session token.
 package enum EtcdSession: Sendable {
     case open(token: String)
     case refused, busy

@@ -3,7 +3,7 @@ import RegistryStore
 /// The keys of one namespace that its clients can read through the etcd and Consul KV APIs, in byte order.
 ///
 /// Internal records (Consul sessions and checks, definitions, settings, lease aliases) are stored in namespaces of
-/// other kinds and are never part of it.
+/// other kinds and are never included.
 struct TenantKeys: Sendable {
     /// A key together with the registry that holds it.
     struct Item: Sendable {
@@ -16,6 +16,7 @@ struct TenantKeys: Sendable {
         }
     }
 
+    /// A key range, with the registry and namespace from which its keys are read.
     private struct Segment: Sendable {
         let registry: Registry
         let namespace: Namespace
@@ -33,7 +34,8 @@ struct TenantKeys: Sendable {
     /// Disjoint and in key order.
     private let segments: [Segment]
 
-    /// - Parameter external: with the etcd store, the copy of the cluster's keys outside the SkyDNS prefix.
+    /// - Parameter external: If regdns stores its data in an external etcd cluster, the local copy of that cluster's
+    ///   keys outside the SkyDNS prefix.
     init(_ registry: Registry, _ namespace: Namespace, external: Registry?) {
         var segments = [Segment(registry: registry, namespace: namespace, range: .all)]
         func overlay(_ segment: Segment) {
@@ -57,7 +59,7 @@ struct TenantKeys: Sendable {
         self.segments = segments.sorted { $0.range.lower.lexicographicallyPrecedes($1.range.lower) }
     }
 
-    /// O(log n).
+    /// Returns the number of keys in a range, in O(log n) time.
     func count(_ range: KeyRange) -> Int { segments.reduce(0) { $0 + ($1.read(range, limit: 0)?.totalCount ?? 0) } }
 
     /// The first `limit` keys of a range.

@@ -5,7 +5,7 @@ package struct DiscoveryConfiguration: Sendable {
     package private(set) var sources: [any DiscoverySource] = []
     /// Warnings about source settings that have no effect or are unsafe.
     package private(set) var warnings: [String] = []
-    /// The warnings of the sources with `DiscoverySource.hasLateWarnings`.
+    /// Warnings that are listed after those about the listeners (see `DiscoverySource.hasLateWarnings`).
     package private(set) var lateWarnings: [String] = []
 
     /// Parses the settings of each kind of source, in order, and throws the first error.
@@ -29,6 +29,7 @@ package struct DiscoveryConfiguration: Sendable {
 
     /// Returns a warning for each setting of a disabled source that is set anyway.
     private static func disabledWarnings(_ kind: any DiscoverySource.Type, _ values: SettingValues) -> [String] {
+        // A source's first setting is the one that enables it.
         guard let enabling = kind.settings.first else { return [] }
         return values.noEffectWarnings(Array(kind.settings.dropFirst()), because: "--\(enabling.name) is not set")
     }
