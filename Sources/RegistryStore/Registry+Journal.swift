@@ -1,7 +1,8 @@
 import Basics
 import Synchronization
 
-/// The interface for persisting the registry.
+/// The interface for persisting the registry. The journal records changes, and the persistence layer takes them as a
+/// *group* (`DurableGroup`), which it commits in one transaction.
 extension Registry {
     /// Restores persisted content and returns the number of entries that could not be restored. Call this before any
     /// other write.

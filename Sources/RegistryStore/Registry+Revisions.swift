@@ -1,6 +1,6 @@
 import Synchronization
 
-/// This node's revision sequence. See `RevisionSequence` for the rules.
+/// This node's revision sequence, `StoreCore.row`. See `RevisionSequence` for the rules.
 extension Registry {
     /// Classifies a revision supplied by a client.
     package func status(ofRevision number: Int64) -> RevisionStatus {
@@ -154,6 +154,7 @@ package struct HistoryPage: Sendable {
     package let batches: [ChangeBatch]
     /// The revision through which the store's history has been compacted.
     package let compacted: Int64
+    /// The ranges of revisions that this node has issued.
     package let stretches: [RevisionStretch]
 }
 

@@ -50,6 +50,7 @@ extension Registry {
         let id = Self.nextWaiter.wrappingAdd(1, ordering: .relaxed).newValue
         let revision = await withTaskCancellationHandler {
             await withCheckedContinuation { (continuation: ChangeWaiters.Continuation) in
+                // Nil if the task now waits. Otherwise the value to resume it with, which is itself nil at the limit.
                 let early = state.withLock { state -> Int64?? in
                     // An earlier cancellation found no waiter to resume, so check for it here.
                     if state.core.revision > after || Task.isCancelled { return .some(state.core.revision) }

@@ -43,6 +43,7 @@ package final class Registry: Sendable {
     package let isMirror: Bool
     let clock: RegistryClock
     let state: YieldingMutex<State>
+    /// The counter behind `journalPosition`, readable without the lock.
     let position = JournalPosition()
     /// Expired leases that `expireDue` has collected but not removed yet.
     let due = Mutex<ArraySlice<LeaseID>>([])
@@ -160,6 +161,7 @@ package final class Registry: Sendable {
         let revision: Int64
     }
 
+    /// Completes a write. Call this after releasing the lock.
     func finish(_ notifications: PendingNotifications) {
         for observer in notifications.observers { observer.finishLongBatch() }
         for waiter in notifications.waiters { waiter.resume(returning: notifications.revision) }

@@ -19,6 +19,7 @@ package struct RegistryCounts: Hashable, Sendable {
     package var unseenTombstones = 0
     /// Entries whose latest equal write is recorded locally instead of in a new version.
     package var repeatedWrites = 0
+    /// The number of changes in the change feed, the history from which watches resume.
     package var feedEvents = 0
     package var feedBytes = 0
     package var waiters = 0

@@ -294,6 +294,7 @@ package final class GossipNode: Sendable {
 
     // MARK: The event loop
 
+    /// Runs `body` on the event loop. Throws `stopped` after a shutdown.
     private func on<Value: Sendable>(
         _ body: @escaping @Sendable (GossipLoop) throws(GossipNodeError) -> Value
     ) async throws(GossipNodeError) -> Value {

@@ -12,6 +12,7 @@ package struct GossipSettings: Sendable {
     /// The address to advertise. If nil, the bound address is used, or an interface address when bound to all
     /// interfaces.
     package var advertise: GossipAddress?
+    /// The node metadata that is gossiped to all members.
     package var meta: [UInt8] = []
     package var dialect = Dialect.plain
     package var timing = GossipTiming.lan
@@ -52,6 +53,7 @@ package struct GossipSettings: Sendable {
         return security
     }
 
+    /// Returns the settings for the `MembershipCore`. `overhead` is the number of bytes to reserve in each packet.
     func core(at address: GossipAddress, overhead: Int) -> CoreSettings {
         var core = CoreSettings(name: name, address: address, meta: meta, dialect: dialect, timing: timing)
         core.packetOverhead = overhead

@@ -30,6 +30,7 @@ package final class Entry: InstanceRecord, @unchecked Sendable {
     package let deadlineSlot: UInt32
     /// The `Mark` flags in the low bits, and the upper bits of `putCount` above them.
     private let marks: UInt32
+    /// The fields of `version`, stored without its kind to save space.
     private let hlc: UInt64
     private let origin: UInt64
     private let sequence: UInt64
@@ -40,13 +41,16 @@ package final class Entry: InstanceRecord, @unchecked Sendable {
     /// `registeredAt` in the high bits, and the lower bits of `putCount` below it.
     private let time: Int64
 
+    /// The flags in `marks`.
     private enum Mark {
         static let answered: UInt32 = 1
         static let fromCatalog: UInt32 = 2
         static let service: UInt32 = 4
         static let instance: UInt32 = 8
+        /// The number of bits that the flags occupy.
         static let bits: UInt32 = 4
     }
+    /// The number of bits of `putCount` that are stored in `time`.
     private static let lowerBits: Int64 = 16
     private static let maxPuts = (Int64(1) << (lowerBits + 32 - Int64(Mark.bits))) - 1
     private static let maxTime = Int64.max >> lowerBits

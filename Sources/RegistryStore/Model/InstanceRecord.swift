@@ -49,6 +49,7 @@ final class CommonAttributes: Sendable {
     /// name and tags where they match and are heap-allocated.
     func sharing(with other: CommonAttributes) -> CommonAttributes {
         if hasSameBytes(as: other) { return other }
+        // Swift stores strings of up to 15 bytes inline, so sharing those saves nothing.
         let isLong = service.utf8.count > 15 || !tags.isEmpty
         let (sharesService, sharesTags) = (ByteOrder.same(service, other.service), tags.hasSameBytes(as: other.tags))
         guard isLong, sharesService || sharesTags else { return self }

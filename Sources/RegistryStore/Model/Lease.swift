@@ -50,6 +50,7 @@ final class TenantLease: Sendable {
 enum TenantLeaseOrder: TreeOrder {
     static func sortBytes(of element: TenantLease) -> SortBytes { SortBytes(probe(element.id)) }
 
+    /// Returns the ID as a big-endian search key.
     static func probe(_ id: LeaseID) -> [UInt8] {
         let number = UInt64(bitPattern: id.rawValue)
         return stride(from: 56, through: 0, by: -8).map { UInt8(truncatingIfNeeded: number >> UInt64($0)) }

@@ -2,6 +2,7 @@ import DNSWire
 
 /// An optional IPv4 address and port, packed into eight bytes.
 struct PackedAddress: Hashable, Sendable {
+    /// The address in bits 0 to 31, the port in bits 32 to 47, and `presentBit`. Zero if there is no address.
     private let bits: UInt64
     private static let presentBit: UInt64 = 1 << 48
 
@@ -53,6 +54,7 @@ struct PackedAddress: Hashable, Sendable {
     /// The length of `text`, computed without building the string.
     var textBytes: Int {
         guard bits != 0 else { return 0 }
+        // Three dots plus the digits of each byte.
         let hostLength = stride(from: 0, to: 32, by: 8).reduce(3) { $0 + Self.digits(Int(bits >> UInt64($1) & 0xff)) }
         return port == 0 ? hostLength : hostLength + 1 + Self.digits(port)
     }

@@ -11,6 +11,7 @@ package struct Registration: Hashable, Sendable {
     package var priority: Int
     /// SRV weight; 0 counts as 100.
     package var weight: Int
+    /// The content of the TXT record, or empty for none.
     package var text: String
     /// Whether the registration also answers MX queries.
     package var mail: Bool
@@ -18,6 +19,7 @@ package struct Registration: Hashable, Sendable {
     package var ttl: UInt32
     /// The number of labels to remove from the left of an SRV or MX target.
     package var targetStrip: Int
+    /// SkyDNS's group name, which limits the instances that are returned together in one response. Empty for none.
     package var group: String
     /// The registry attributes; nil for a plain SkyDNS value.
     package var instance: InstanceAttributes?

@@ -13,6 +13,8 @@ package struct RemoteOperation: Sendable {
     package struct RemoteLease: Hashable, Sendable {
         package var id: LeaseID
         package var milliseconds: Int64
+        /// Whether the lease was granted separately and can hold many keys (etcd v3), instead of belonging to one
+        /// entry.
         package var isShared: Bool
         package var isSuspended: Bool
         package var ownerNode: String

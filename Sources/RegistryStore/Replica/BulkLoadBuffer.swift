@@ -27,10 +27,12 @@ struct BulkLoadBuffer: Sendable {
     private(set) var leases: [Lease] = []
     private var slots: [LeaseID: UInt32] = [:]
     private var skipped: [ObjectIdentifier: SkippedValue] = [:]
+    /// The entries' hash sums for the replica index.
     private var sums = ReplicaIndex.Sums()
     /// Removals and invalid operations, which go through a normal merge afterwards.
     private var others: [RemoteOperation] = []
     private var context: CausalContext
+    /// The greatest hybrid timestamp of the buffered writes.
     private var latestTime: UInt64 = 0
     private var count = 0
     /// The size of the entries in bytes: an upper bound known in advance, and the actual total once they are built.
@@ -103,6 +105,7 @@ struct BulkLoadBuffer: Sendable {
     /// The number of entries in a page from which they are built on a background thread.
     private static let longPage = 128
 
+    /// Sets `partIndex` to the namespace's part, adding one if necessary.
     private mutating func findPart(of namespace: Namespace) {
         if partIndex < parts.count, parts[partIndex].space.namespace == namespace { return }
         partIndex = partIndexes[namespace] ?? parts.count
@@ -301,7 +304,7 @@ struct BulkLoadContent {
     let bytes: Int
     /// Removals and invalid operations, to be merged after the load.
     var rest: [RemoteOperation]
-    /// Entries with contested IDs. They are inserted individually after all the others.
+    /// Entries whose instance ID another key claims too. They are inserted individually after all the others.
     var contested: [Entry] = []
     var indexes: [NamespaceIndex] = []
     /// The changes, sorted by namespace and key.

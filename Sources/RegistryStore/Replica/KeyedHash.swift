@@ -12,7 +12,7 @@ package struct KeyedHash: Sendable {
             self.high = high
         }
 
-        /// The fixed key for clusters without a secret.
+        /// The fixed key for clusters without a secret: "regdns/1replicas" in ASCII.
         package static let shared = Key(low: 0x7265_6764_6e73_2f31, high: 0x7265_706c_6963_6173)
     }
 
@@ -23,6 +23,7 @@ package struct KeyedHash: Sendable {
     private var words: UInt64 = 0
 
     package init(_ key: Key) {
+        // SipHash's initialization constants.
         v0 = key.low ^ 0x736f_6d65_7073_6575
         v1 = key.high ^ 0x646f_7261_6e64_6f6d
         v2 = key.low ^ 0x6c79_6765_6e65_7261

@@ -10,7 +10,9 @@ extension StoreCore {
         /// No ordering is needed or possible: there are no other nodes, a source owns the entry, or this node's clock
         /// is wrong.
         case unordered
+        /// The entry gets a new version, which is replicated.
         case newVersion
+        /// The time of the write is only recorded locally, in `RepeatedWrites`.
         case recordedTime
     }
 

@@ -7,6 +7,8 @@
 package struct SyncSource: Sendable {
     /// The receiver's context when the session began.
     let peer: CausalContext
+    /// Whether the session also lists all live entries, so that the receiver can detect removals without their
+    /// tombstones (see `SyncOpening.reset`).
     let isReset: Bool
     /// Whether everything is sent, regardless of the receiver's context.
     let isRepair: Bool
@@ -17,6 +19,7 @@ package struct SyncSource: Sendable {
     /// The sender's context when the round began.
     var atStart: CausalContext
     var stage: Stage
+    /// The number of the next page.
     var nextNumber = 0
     /// The number of rounds started.
     var rounds = 1
@@ -30,6 +33,7 @@ package struct SyncSource: Sendable {
     /// The most tree elements visited for the last page of a session.
     static let maxFinalSteps = 32_768
 
+    /// The phase of the scan, with the dot at which it resumes.
     enum Stage: Sendable {
         /// Listing the dots of live entries, for a reset.
         case live(Dot)

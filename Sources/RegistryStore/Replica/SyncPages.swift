@@ -46,9 +46,11 @@ package enum SyncEnd: Hashable, Sendable {
 /// One origin of a causal context, as sent between nodes.
 package struct SyncOrigin: Hashable, Sendable {
     package var origin: UInt64
+    /// The highest applied sequence number.
     package var head: UInt64
     /// The missing sequence ranges, ascending and below the head.
     package var gaps: [ClosedRange<UInt64>]
+    /// The sender may have discarded tombstones with sequence numbers up to this.
     package var floor: UInt64
     /// How long the origin has had no entries or tombstones at the sender, or nil if it has any.
     package var idleMilliseconds: Int64?

@@ -10,7 +10,9 @@ package struct SyncSession: Sendable {
 
     /// All pages below this number have been applied.
     private(set) var nextNumber = 0
+    /// The numbers of the pages that arrived before an earlier page.
     private var ahead: Set<Int> = []
+    /// The number of the final page, once it has arrived.
     private var lastNumber: Int?
     /// The receiver's context when the session began, which is sent as the request.
     package let context: CausalContext
@@ -23,6 +25,7 @@ package struct SyncSession: Sendable {
     private(set) var resetContext: CausalContext?
     /// Whether the sender is performing the requested repair. An older version sends an ordinary session instead.
     package private(set) var isRepairing = false
+    /// In a reset, the dots of the sender's live entries that have been listed so far.
     private(set) var live: [DotRange] = []
     private(set) var end: SyncEnd?
     /// The sender's final context, or nil if the session is void.

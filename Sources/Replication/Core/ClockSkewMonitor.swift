@@ -5,7 +5,7 @@ package import RegistryStore
 package struct ClockSkewMonitor: Sendable {
     /// The skew in milliseconds above which the operator is warned.
     package static let warnAt: Int64 = 500
-    /// The skew in milliseconds above which writes are fenced.
+    /// The skew in milliseconds above which the node is fenced: it rejects writes that need a new version.
     package static let fenceAt: Int64 = 5000
     /// The skew in milliseconds below which the fence is lifted.
     package static let unfenceAt: Int64 = 4500

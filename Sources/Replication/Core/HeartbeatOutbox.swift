@@ -3,7 +3,7 @@ import RegistryStore
 /// Forwards heartbeats to the lease owners. They are collected briefly, sent in batches, retried until acknowledged and
 /// finally abandoned.
 struct HeartbeatOutbox: Sendable {
-    /// Sorted by target name, bytewise.
+    /// The unsent heartbeats for each node, with their arrival times. Sorted by target name, bytewise.
     private var waiting: [(target: String, heartbeats: [LeaseID: Int64])] = []
     private var inFlight: [Batch] = []
     private var nextBatch: UInt64 = 1
@@ -25,7 +25,9 @@ struct HeartbeatOutbox: Sendable {
     /// The result of one tick.
     struct Sending {
         var frames: [LeaseEffect] = []
+        /// The heartbeats of batches that timed out. This node takes over their leases.
         var abandoned: [RenewFrame.Renewal] = []
+        /// The number of batches that were first sent, retried and abandoned.
         var batches = 0
         var repeats = 0
         var unanswered = 0
@@ -93,6 +95,7 @@ struct HeartbeatOutbox: Sendable {
     }
 
     private static func send(_ batch: Batch, _ now: Moment) -> LeaseEffect {
+        // A hybrid timestamp: 48 bits of Unix milliseconds, then a 16-bit counter of zero.
         let hlc = UInt64(min(max(now.unix, 0), 1 << 48 - 1)) << 16
         return .send(
             Frame(.renew(RenewFrame(batch: batch.number, hlc: hlc, renewals: batch.renewals(at: now.monotonic)))),

@@ -60,6 +60,7 @@ extension LeaseManager {
             let retained = leases.filter { !expiring.contains($0.id) }
             recordExpiries(expired.count, preserved: retained.count { !$0.isPreserved }, isOwn: own != nil)
             if own == nil, let index = absent.firstIndex(where: { sameName($0.name, ownerNode) }) {
+                // Check the preserved leases again in a second.
                 for lease in leases { absent[index].deadlines[lease.id] = now &+ 1000 }
                 for id in expired { absent[index].deadlines[id] = nil }
                 if !retained.isEmpty { absent[index].isPreserved = true }

@@ -14,11 +14,13 @@ package struct LeaseManager: Sendable {
     var absent: [AbsentOwner] = []
     /// The handovers received from leaving nodes.
     var handedOver: [HandedOver] = []
+    /// Delays mass expiry. Nil if preservation is off.
     var preserver: LeasePreserver?
     /// True from leaving the cluster until a peer joins again. The other nodes still renew their leases but this node
     /// does not hear of it, so it must not act as a successor.
     var hasLeft = false
     private var watch: PauseMonitor
+    /// When to look for leases of absent owners next, in monotonic milliseconds.
     private var nextScan: Int64 = .min
 
     package private(set) var counts = Counts()
@@ -146,6 +148,8 @@ package struct LeaseManager: Sendable {
 
     // MARK: Heartbeats
 
+    /// Queues heartbeats for the nodes responsible for their leases. Takes ownership instead if that is this node or
+    /// the outbox is full.
     private mutating func pass(
         _ heartbeats: [ForwardedHeartbeat], now: Int64, _ book: some LeaseReader
     ) -> [LeaseEffect] {
@@ -159,6 +163,7 @@ package struct LeaseManager: Sendable {
         return adopt(own, syncWith: nil, book)
     }
 
+    /// Responds to a peer's heartbeat batch. `refused` holds the heartbeats that the registry did not apply.
     private mutating func answer(
         _ batch: UInt64, to sender: String, _ refused: [RenewFrame.Renewal], _ book: some LeaseReader
     ) -> [LeaseEffect] {

@@ -8,6 +8,7 @@ struct LeasePreserver: Sendable {
     private var lapses: [(at: Int64, count: Int)] = []
     /// When preservation of this node's leases began.
     private var ownSince: Int64?
+    /// The number of live members, including this node.
     private var alive = 1
     /// The members that disappeared within the window and have not returned.
     private var departed: [(at: Int64, name: String)] = []
@@ -23,6 +24,7 @@ struct LeasePreserver: Sendable {
 
     init(_ rules: Preservation) { self.rules = rules }
 
+    /// Whether leases are being preserved, either this node's or those of absent owners.
     var isPaused: Bool { ownSince != nil || orphans != nil }
 
     /// Updates the member list. Preservation for absent owners is decided now, when they disappear, and not when their
@@ -59,6 +61,7 @@ struct LeasePreserver: Sendable {
         return admitted
     }
 
+    /// Drops records older than the window, and ends preservation for absent owners after the maximum time.
     private mutating func forget(_ now: Int64) {
         lapses.removeAll { now &- $0.at >= rules.window }
         departed.removeAll { now &- $0.at >= rules.window }
@@ -69,6 +72,7 @@ struct LeasePreserver: Sendable {
         }
     }
 
+    /// Starts or ends preservation of this node's leases. Returns when it began, or nil if it is not active.
     private mutating func ownPause(_ due: [DueLease], _ own: (count: Int, preserved: Int), now: Int64) -> Int64? {
         // A preserved lease comes due repeatedly, but counts only once.
         let fresh = due.count { !$0.isPreserved }

@@ -41,6 +41,7 @@ package struct Frame: Hashable, Sendable {
     package func encoded() -> [UInt8] {
         var writer = ByteWriter()
         writer.byte(Self.firstByte)
+        // The version is in the upper four bits. The lower four are flags, of which none is defined.
         writer.byte(Self.version << 4)
         writer.byte(kind)
         switch body {

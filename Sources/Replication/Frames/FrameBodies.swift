@@ -150,6 +150,7 @@ extension ByteWriter {
         varint(Int(digest.clock))
         fixed64(digest.summary.context)
         fixed64(digest.summary.entries)
+        // The form: 0 for the summary alone, 1 with all origins, 2 with some of them.
         guard let origins = digest.origins else { return byte(0) }
         byte(digest.isPart ? 2 : 1)
         varint(origins.count)
@@ -187,6 +188,7 @@ extension ByteReader {
     mutating func digest() throws(ByteError) -> DigestFrame {
         let clock = try int(.digest)
         let summary = ReplicaSummary(context: try fixed64(), entries: try fixed64())
+        // 0 for the summary alone, 1 with all origins, 2 with some of them.
         let form = try byte()
         guard form <= 2 else { throw malformed(.digest) }
         guard form > 0 else { return DigestFrame(clock: clock, summary: summary) }

@@ -112,6 +112,7 @@ extension ByteReader {
 
     /// Returns whether the flags are consistent: only writes have a lease or value, and lease flags require a lease.
     private static func areConsistent(_ flags: UInt8, _ kind: OperationKind) -> Bool {
+        // The top bit is unassigned.
         guard flags < 128 else { return false }
         let ofLease = OperationFlags.isShared | OperationFlags.isSuspended
         if flags & OperationFlags.hasLease == 0, flags & ofLease != 0 { return false }
@@ -163,6 +164,7 @@ private struct OperationTables {
         usedNames = [Bool](repeating: false, count: names.count)
     }
 
+    /// Whether every table entry has been referenced.
     var isUsed: Bool { usedOrigins.allSatisfy { $0 } && usedNames.allSatisfy { $0 } }
 
     mutating func origin(_ index: UInt64) -> UInt64? {

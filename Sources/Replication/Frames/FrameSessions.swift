@@ -10,6 +10,7 @@ extension ByteWriter {
             fixed64(row.origin)
             varint(row.head)
             varint(row.floor)
+            // 0 means not idle, so idle times are stored plus one.
             varint(row.idleMilliseconds.map { Int(min(max($0, 0), .max - 1)) + 1 } ?? 0)
             varint(row.gaps.count)
             var next: UInt64 = 1
@@ -21,6 +22,7 @@ extension ByteWriter {
         }
     }
 
+    // The bits of a page's flags byte.
     private static let hasOpening: UInt8 = 1
     private static let isReset: UInt8 = 2
     private static let hasEnd: UInt8 = 4
@@ -81,8 +83,8 @@ extension ByteReader {
     mutating func page() throws(ByteError) -> SyncPage {
         var page = SyncPage(number: Int(try int(.session, max: Int64(UInt32.max))))
         let flags = try byte()
-        // A reset requires an opening, a repair requires a reset and a void end requires an end. Exactly the first page
-        // has an opening.
+        // The flags are 1 (opening), 2 (reset), 4 (end), 8 (void) and 16 (repair). A reset requires an opening, a
+        // repair requires a reset and a void end requires an end. Exactly the first page has an opening.
         guard flags < 32, flags & 3 != 2, flags & 18 != 16, flags & 12 != 8, (flags & 1 == 1) == (page.number == 0)
         else { throw malformed(.session) }
         switch flags & 19 {

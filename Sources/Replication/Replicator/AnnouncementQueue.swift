@@ -14,8 +14,10 @@ struct AnnouncementQueue: Sendable {
 
     private struct Item: Sendable {
         var version: Version
+        /// Identifies the item's current slot in `levels`.
         var serial: UInt64
         var sends = 0
+        /// When this version was queued, in monotonic milliseconds.
         let at: Int64
     }
 

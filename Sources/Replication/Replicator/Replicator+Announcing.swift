@@ -87,6 +87,7 @@ extension Replicator {
         }
     }
 
+    /// Refills the token bucket that limits announced bytes. It holds at most one second's worth.
     private mutating func refillAllowance() {
         let elapsed = min(max(now.monotonic &- allowanceAt, 0), 1_000)
         allowanceAt = now.monotonic
@@ -141,6 +142,7 @@ extension Replicator {
         if !receipt.fresh.isEmpty { noteChange() }
         let limit = maxSends
         for operation in receipt.fresh {
+            // The upper 48 bits of a hybrid timestamp are Unix milliseconds.
             counters.staleness.add(now.unix &- Int64(clamping: operation.version.hlc >> 16))
             queue(operation.namespace, operation.key, operation.version)
         }

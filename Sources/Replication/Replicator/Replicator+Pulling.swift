@@ -3,7 +3,9 @@ import RegistryStore
 /// The state of pulls, which fetch missing operations from a peer over a stream.
 struct PullState: Sendable {
     enum Purpose: Sendable {
+        /// A digest showed that the peer has operations that this node lacks.
         case lack
+        /// Both nodes have applied the same operations but have different entries.
         case repair
         /// The initial sync, before the node is ready.
         case bootstrap
@@ -52,6 +54,7 @@ extension Replicator {
         return true
     }
 
+    /// Handles the end of a pull: sets the peer's backoff and continues the work that waited for the pull.
     mutating func pulled(_ id: UInt64, _ outcome: PullOutcome) {
         guard let index = pulls.running.firstIndex(where: { $0.id == id }) else { return }
         let pull = pulls.running.remove(at: index)

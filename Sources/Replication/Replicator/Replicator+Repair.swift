@@ -7,7 +7,7 @@ struct RepairState: Sendable {
     var nextDigest: Int64 = .min
     /// When this node was last in sync with each peer.
     var agreedAt: [String: Int64] = [:]
-    /// When a long digest was last sent to each peer.
+    /// When a long (per-origin) digest was last sent to each peer.
     var longAt: [String: Int64] = [:]
     /// The peers that have operations this node lacks, with their digests, oldest first.
     var lacking: [Lack] = []
@@ -65,6 +65,7 @@ extension Replicator {
         repair.nextDigest = min(repair.nextDigest, now.monotonic &+ ReplicatorSettings.hotDigestInterval)
     }
 
+    /// The interval until the next digest in milliseconds. It grows while nothing changes.
     private var digestPause: Int64 {
         let silence = now.monotonic &- repair.changedAt
         if silence < ReplicatorSettings.hotFor { return ReplicatorSettings.hotDigestInterval }
@@ -179,7 +180,8 @@ extension Replicator {
         return true
     }
 
-    /// Responds to a want over UDP with all pages, or with a single void page if they do not fit.
+    /// Responds to a sync request (`WantFrame`) over UDP with all pages, or with a single void page if they do not fit.
+    /// The void page makes the peer fall back to a stream.
     mutating func answer(_ want: WantFrame, to peer: String) {
         guard let context = CausalContext(checking: want.context, limits: registry.limits) else {
             counters.badFrames += 1
