@@ -7,9 +7,10 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit
 source scripts/lanes.sh
 
 # scripts/test-long.sh runs the remaining suites.
-start_lane conformance-1 scripts/conformance.sh "$lane_counts/conformance-1" \
+# Each lane has its own port range, because a port stays unbound between being chosen and being used.
+start_lane conformance-1 env FREE_PORTS=11000-21000 scripts/conformance.sh "$lane_counts/conformance-1" \
     released skydns malformed manual monitoring xdp archive
-start_lane conformance-2 scripts/conformance.sh "$lane_counts/conformance-2" \
+start_lane conformance-2 env FREE_PORTS=21500-32000 scripts/conformance.sh "$lane_counts/conformance-2" \
     amalgam8 openapi redis eureka consul kubernetes compliance crash docker
 # The budget needs a release build. Instruction counts do not depend on load, so it uses the CPU time that is left over.
 start_lane cost nice -n 19 scripts/answer-cost.sh "$lane_counts/cost"

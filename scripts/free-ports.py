@@ -3,7 +3,8 @@
 SPAN the first of SPAN consecutive free ports.
 
 For programs that must be told their ports. They are chosen at random below 32768: the kernel gives those above to
-outgoing connections, which would take them before the program does."""
+outgoing connections, which would take them before the program does. FREE_PORTS=FIRST-END narrows the range."""
+import os
 import random
 import socket
 import sys
@@ -24,7 +25,7 @@ def take(port):
 
 def free():
     while True:
-        pair = take(random.randrange(11_000, 32_000))
+        pair = take(random.randrange(*map(int, os.environ.get("FREE_PORTS", "11000-32000").split("-"))))
         if pair:
             return pair
 
