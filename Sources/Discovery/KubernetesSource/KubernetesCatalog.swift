@@ -73,7 +73,7 @@ final class KubernetesCatalog: SharedCatalogSource {
                 try await group.waitForAll()
             }
         } catch {
-            // The follower cancels this task to get a fresh list.
+            // The follower, which runs this source and stores its instances, cancels this task to get a fresh list.
             if Task.isCancelled { state.withLock { $0.needsRelist = true } }
             if let refusal = error as? KubernetesClient.Refusal { throw client.sourceError(refusal, nil) }
             throw error as? CatalogError
@@ -214,6 +214,7 @@ final class KubernetesCatalog: SharedCatalogSource {
         }
     }
 
+    /// Applies a watch event to the cache, and reports the affected services unless a full listing is pending.
     private func take(
         _ event: KubernetesWatchEvent, of resource: KubernetesResource, _ client: KubernetesClient,
         _ emit: (CatalogEvent<SourceObject>) -> Void

@@ -179,6 +179,8 @@ struct KubernetesClient: Sendable {
         return request
     }
 
+    /// Sends a GET request and streams the body to `take`. Throws `Refusal` for any status other than 200. `silence` is
+    /// the longest time to wait for more data.
     private func get<Result>(
         _ target: String, accepting: String, silence: Duration = .seconds(60),
         _ take: (inout HTTPBody) async throws -> Result

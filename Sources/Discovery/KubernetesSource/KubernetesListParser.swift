@@ -5,8 +5,11 @@ import RegistryStore
 struct KubernetesListParser: Sendable {
     /// The JSON text outside the `items` array.
     private var frame: [UInt8] = []
+    /// The JSON text of the item that is being read.
     private var item: [UInt8] = []
+    /// The JSON nesting depth: 1 in the list object, 2 in its `items` array, and more within an item.
     private var depth = 0
+    /// Whether the parser is inside a JSON string.
     private var isWithinText = false
     private var isEscaped = false
     private var isWithinItems = false
@@ -75,6 +78,7 @@ struct KubernetesListParser: Sendable {
 
     /// Whether the array that has just begun is that of the items.
     private var endsWithItemsName: Bool {
+        // Ignore whitespace, of which up to 16 bytes may surround the colon.
         let end = frame.dropLast().suffix(Self.itemsName.count + 16).filter { $0 > 0x20 }
         return end.suffix(Self.itemsName.count).elementsEqual(Self.itemsName)
     }

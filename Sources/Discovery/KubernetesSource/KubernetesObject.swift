@@ -243,6 +243,7 @@ extension JSONReader {
         if peek() == UInt8(ascii: "[") { try readArray(body) } else { try skipValue() }
     }
 
+    /// Reads a string. Skips a value of any other type and returns an empty string.
     mutating func text() throws(JSONError) -> String {
         if peek() == UInt8(ascii: "\"") { return try readString() }
         try skipValue()

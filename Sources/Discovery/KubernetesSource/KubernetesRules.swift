@@ -128,6 +128,7 @@ struct KubernetesRules: Sendable {
                     // The pod may have been replaced by another with the same name.
                     endpoint.targetID.isEmpty || pod.id == endpoint.targetID ? pod : nil
                 }
+            // Use the shortest ID that is still unused within the service.
             let plain = "\(endpoint.targetID.isEmpty ? endpoint.address : endpoint.targetID)-\(instanceAddress.port)"
             let id = [
                 plain, plain + instanceAddress.suffix, "\(plain)\(instanceAddress.suffix)-\(instanceAddress.address)",
@@ -147,6 +148,7 @@ struct KubernetesRules: Sendable {
         return reading
     }
 
+    /// The endpoint that provides an address and port, and its endpoint type, such as `tcp` or `http`.
     private struct Offer {
         let endpoint: Endpoint
         let type: String

@@ -51,6 +51,7 @@ package final class DeviceTarget: RegistryTarget {
     /// Always empty, so that devices published by others are never removed.
     package func registered() async throws(TargetError) -> [PublishedService.Key] { [] }
 
+    /// Returns the registration for the device's own catalog node.
     private func onNode(_ service: PublishedService) -> PublishedService {
         let id = NodeServiceID(service.key.id)
         var own = PublishedService(
@@ -59,6 +60,7 @@ package final class DeviceTarget: RegistryTarget {
         return own
     }
 
+    /// Returns the registration for the agent, which has the service name as its ID and checks RackHD's API.
     private func atAgent(_ service: PublishedService) -> PublishedService {
         let name = service.key.service
         var own = PublishedService(service: name, id: name, address: service.address, port: service.port)

@@ -39,6 +39,7 @@ package final class Publisher: Sendable {
 
     private let rules: Rules
     private let target: any RegistryTarget
+    /// Passes the source's events to the publisher, and returns the error that stopped the source, if any.
     private let follow: @Sendable (Publisher) async -> CatalogError?
     private let logger: Logger
     private let state: Mutex<State>
@@ -248,11 +249,13 @@ package final class Publisher: Sendable {
         }
     }
 
+    /// Handles a failure of the registry: marks all registrations for rewriting and schedules a retry with backoff.
     private func lose(_ failure: TargetError) {
         guard !Task.isCancelled else { return }
         var random = SystemRandomNumberGenerator()
         let isChange = state.withLock { state in
             state.core.markAllPossiblyLost()
+            // Passing 1 reaches `resetThreshold`, so the backoff restarts with each new outage.
             let pause = state.pauses.next(afterUse: state.retryAt == nil ? 1 : 0, random: &random)
             defer { state.retryAt = .now + .milliseconds(pause) }
             return state.retryAt == nil
@@ -267,6 +270,7 @@ extension PublisherCore.Step {
         if case .refresh(let service) = self { service } else { nil }
     }
 
+    /// The start of the log message for a rejected step.
     fileprivate var words: String {
         switch self {
         case .register(let service), .refresh(let service): "failed to register \(service.key.id)"

@@ -7,6 +7,7 @@ struct PublisherCore: Sendable {
         case deregister(PublishedService)
     }
 
+    /// A registration that the registry has accepted.
     private struct Written: Sendable {
         let service: PublishedService
         /// The interval between refreshes; nil without a lease. `due` is the time of the next one.

@@ -98,6 +98,8 @@ package struct TargetAddress: Hashable, Sendable {
             HTTPOrigin(socket: String(socket)), hasKeys ? .consulKeys(folder: Self.trimmed(parts[1])) : .consul, nil)
     }
 
+    /// Parses the `//HOST:PORT/PATH` after the scheme. `isNamed` is false if the host is omitted and defaults to
+    /// 127.0.0.1.
     private static func parseLocation(
         _ rest: Substring, _ usual: Defaults, isSecure: Bool = false
     ) throws(Problem) -> (origin: HTTPOrigin, path: String, isNamed: Bool) {

@@ -33,6 +33,7 @@ final class ConsulSession {
         case service(String, [ConsulInstance], QueryCursor)
         /// The timer for reporting the collected changes has fired.
         case reportDue
+        /// The timer for the periodic empty update has fired.
         case expiryDue
     }
 
@@ -50,6 +51,7 @@ final class ConsulSession {
     /// Services with a query in flight. The value is whether it is the service's first query.
     private var inFlight: [String: Bool] = [:]
     private var changes: [String: [ConsulInstance]] = [:]
+    /// True until the first update, which is the full listing, has been emitted.
     private var isFirst = true
     private var isReportScheduled = false
 

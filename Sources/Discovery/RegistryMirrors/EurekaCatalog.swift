@@ -31,6 +31,7 @@ final class EurekaCatalog: SharedCatalogSource {
     func follow(_ emit: @escaping @Sendable (CatalogEvent<SourceObject>) -> Void) async throws(CatalogError) {
         try await servers.follow { server throws(CatalogError) in
             do throws(CatalogError) {
+                // `hasChanges` means that the server supports deltas.
                 var hasChanges = try await readAll(server, emit, isFirst: true)
                 while true {
                     try await RegistryServers.pause(interval)

@@ -120,6 +120,7 @@ package final class SSDPCatalog: CatalogSource {
         return sourceWarnings
     }
 
+    /// Handles a datagram. `port` is the index of the `SSDPPort` that received it, not a UDP port.
     private func receive(_ datagram: ByteBuffer, at port: Int) {
         let now = clock.monotonicMilliseconds()
         if state.withLock({ $0.devices.take(Array(datagram.readableBytesView), at: port, now: now) }) { wakeUp() }

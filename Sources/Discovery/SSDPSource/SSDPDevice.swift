@@ -32,6 +32,7 @@ package struct SSDPDevice: Hashable, Sendable {
 
     /// Ranks a location; lower is better. Link-local addresses rank below other valid addresses.
     package static func rank(_ location: String) -> Int {
+        // The shifts compare the top 10 bits of the address with the link-local prefix fe80::/10.
         switch EndpointAddress(withoutZone(location)) {
         case .parsed(.ipv6(let high, _), _) where high >> 54 == 0xfe80 >> 6: 1
         case .parsed: 0

@@ -15,6 +15,7 @@ struct SSDPDevices: Sendable {
         var expired = 0
     }
 
+    /// Identifies one service of one device.
     private struct Offer: Hashable {
         let device: String
         let urn: String
@@ -22,6 +23,7 @@ struct SSDPDevices: Sendable {
 
     private struct PortAnnouncement {
         var location: String
+        /// When the announcement expires.
         var end: Int64
         var bootID: Int64?
     }
@@ -29,6 +31,7 @@ struct SSDPDevices: Sendable {
     let maxCount: Int
     private(set) var names = SSDPNames()
     private(set) var counters = Counters()
+    /// The announcements of each service, by the index of the `SSDPPort` that received them.
     private var offers: [Offer: [Int: PortAnnouncement]] = [:]
     /// Ports that cannot receive at the moment. Their announcements do not expire.
     private var closed: Set<Int> = []

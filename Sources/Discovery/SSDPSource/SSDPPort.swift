@@ -30,6 +30,7 @@ final class SSDPPort: Sendable {
 
     /// The multicast groups, from UPnP Device Architecture 2.0, section 1 and annex A.
     private static let groups = (ipv4: ["239.255.255.250"], ipv6: ["ff02::c", "ff05::c"])
+    /// SSDP's UDP port.
     private static let number = 1_900
     /// The multicast hop limit for searches.
     private static let hops = 2

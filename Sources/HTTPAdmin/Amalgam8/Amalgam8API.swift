@@ -166,7 +166,8 @@ package struct Amalgam8API: Sendable {
             value: .registration(body.registration(id: id)), lease: request, preconditions: preconditions)
     }
 
-    /// Returns the entry for an ID. On a miss it checks upstream, because another node may have just registered it.
+    /// Returns the entry for an ID. On a miss it asks the writer to look for it remotely, because another node may have
+    /// just registered it.
     private func find(_ id: String, in namespace: Namespace, failing message: String) async throws(APIError) -> Entry? {
         if let entry = registry.entry(namespace: namespace, id: id) { return entry }
         try await writer.seek([id], in: namespace, failing: message)
@@ -319,6 +320,7 @@ package struct Amalgam8API: Sendable {
             instance: entry.flatMap { InstanceView($0, in: registry, names: names) })
     }
 
+    /// Returns the response to a registration or an update, with the granted `lease` converted to seconds.
     private func granted(id: String, lease: Int64?, links: Links, status: HTTPStatus) -> HTTPResponse {
         .json(status) { json in
             json.member("id", id)

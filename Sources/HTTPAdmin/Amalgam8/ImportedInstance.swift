@@ -4,7 +4,7 @@ package import RegistryStore
 /// The `instance` of an export line. It is validated like a registration, except that the status and the sizes may be
 /// anything that another API accepts: the store's limits apply to those.
 package enum ImportedInstance {
-    /// Whether the endpoint and the status survive the validation of a line without `details`.
+    /// Whether the endpoint and the status pass validation unchanged, so that the export line needs no `details` field.
     package static func isPlain(_ instance: InstanceAttributes) -> Bool {
         RegistrationBody.endpointTypes.contains(instance.endpointType) && !instance.endpoint.isEmpty
             && !instance.status.isEmpty && instance.status == instance.status.uppercased()

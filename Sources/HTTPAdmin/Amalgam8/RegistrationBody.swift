@@ -19,8 +19,10 @@ struct RegistrationBody: Sendable {
     let priority: Int
     let weight: Int
     let text: String
+    /// The `ttl_answer` field: the DNS TTL in seconds, or 0 if it is not set.
     let answerTTL: UInt32
 
+    /// How strictly a body is validated. Imports must accept instances that were registered through other APIs.
     enum Rules {
         case registration
         /// Any status and any size that the store accepts.

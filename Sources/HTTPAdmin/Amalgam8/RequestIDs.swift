@@ -21,6 +21,7 @@ package final class RequestIDs: Sendable {
         Self.write(number, before: &start, in: &bytes)
         start -= 1
         bytes[start] = UInt8(ascii: "_")
+        // Skip six of the prefilled zeros, which turns the milliseconds into nanoseconds.
         start -= 6
         Self.write(UInt64(clamping: clock.unixMilliseconds()), before: &start, in: &bytes)
         start -= prefix.count

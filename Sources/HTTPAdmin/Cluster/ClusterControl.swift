@@ -67,6 +67,7 @@ package struct ClusterMember: Sendable {
     package var roundTripMilliseconds: Double?
     /// When the state last changed.
     package var sinceUnixMilliseconds: Int64
+    /// The SWIM incarnation number, which the member increases to refute a suspicion.
     package var incarnation: UInt32
     package var isSelf = false
     /// The tags that the member advertises, sorted by name.
@@ -143,6 +144,7 @@ package enum ClusterKeyChange: Hashable, Sendable {
 
 /// This node's replication state.
 package struct ClusterSync: Sendable {
+    /// What this node has seen of the operations of one origin, which is one regdns process.
     package struct Origin: Hashable, Sendable {
         package var origin: UInt64
         package var head: UInt64

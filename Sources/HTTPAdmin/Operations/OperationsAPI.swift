@@ -31,6 +31,7 @@ package struct OperationsAPI: Sendable {
         package var livenessFailures: @Sendable () -> [String] = { [] }
         /// Facts for `/healthz`, in order: `store`, `sync`, ….
         package var statusFields: @Sendable () -> [(name: String, value: String)] = { [] }
+        /// Returns the problems that `/readyz` and `/api/v1/status` report as `degraded`, without affecting readiness.
         package var degradations: @Sendable () -> [Degradation] = { [] }
         /// Returns warnings about settings that are permissive or ineffective and may be unintended.
         package var warnings: @Sendable () -> [String] = { [] }

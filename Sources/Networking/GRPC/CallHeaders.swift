@@ -48,6 +48,7 @@ enum CallHeaders {
 
 /// Parses and formats the `grpc-timeout` header: up to eight digits and a unit.
 enum CallTimeout {
+    /// The nanoseconds per unit, by the unit's letter.
     private static let units: [UInt8: Int64] = [
         UInt8(ascii: "H"): 3_600_000_000_000, UInt8(ascii: "M"): 60_000_000_000, UInt8(ascii: "S"): 1_000_000_000,
         UInt8(ascii: "m"): 1_000_000, UInt8(ascii: "u"): 1000, UInt8(ascii: "n"): 1,
@@ -71,6 +72,7 @@ enum CallTimeout {
     static func text(_ time: Duration) -> String {
         let (seconds, attoseconds) = time.components
         guard seconds >= 0, attoseconds >= 0 else { return "0n" }
+        // Microseconds fit in eight digits only below 100 seconds, so longer timeouts use seconds or hours.
         if seconds < 90 {
             return "\(min(99_999_999, seconds * 1_000_000 + (attoseconds + 999_999_999_999) / 1_000_000_000_000))u"
         }

@@ -7,11 +7,14 @@ import Basics
 struct ConnectionMemoryBudget {
     static let guaranteedBytes = 32_768
     private static let chunk = 16_384
+    /// The unused reservation above which memory is returned to the shared budget.
     private static let slack = 4 * chunk
 
     private let shared: MemoryBudget
     private let limit: Int
+    /// The bytes reserved from the shared budget.
     private var reserved = 0
+    /// The bytes that the connection is using.
     private(set) var count = 0
 
     /// - Parameter limit: The maximum number of bytes for this connection.

@@ -21,6 +21,7 @@ final class ClientConnection: HTTP2Connection {
 
     private let configuration: GRPCClientConfiguration
     private let handshake: EventLoopPromise<Void>
+    /// The HTTP/2 stream ID of each open `GRPCClientStream`.
     private var ids: [ObjectIdentifier: HTTP2StreamID] = [:]
     private var nextID = 1
     /// The status that new calls fail with, once the connection stops accepting them.

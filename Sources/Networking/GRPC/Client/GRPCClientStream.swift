@@ -29,6 +29,7 @@ package final class GRPCClientStream: Sendable {
     private struct State {
         var messages = CircularBuffer<ByteBuffer>()
         var messagesRead = 0
+        /// The total size of the unread `messages`.
         var waitingBytes = 0
         var end: GRPCStatus?
         var reader: CheckedContinuation<Void, Never>?

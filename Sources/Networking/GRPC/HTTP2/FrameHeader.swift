@@ -27,6 +27,7 @@ struct FrameHeader {
         guard let (first, flags, streamID) = bytes.readMultipleIntegers(as: (UInt32, UInt8, UInt32).self) else {
             return nil
         }
+        // The first four bytes hold a 24-bit length and the 8-bit type.
         length = Int(first >> 8)
         type = FrameType(rawValue: UInt8(truncatingIfNeeded: first))
         self.flags = flags
