@@ -4,8 +4,8 @@ import RegistryStore
 /// changes do not.
 ///
 /// The store calls its observers within the writer's call, so a task-local value reaches the history with exactly the
-/// batch it belongs to. For a write to an external cluster, the note is registered in advance (`EventHistory.expect`).
-/// Batches without a note are writes through other APIs.
+/// batch it belongs to. For a write to an external cluster, the context is registered ahead (`EventHistory.expect`).
+/// Batches without a context are writes through other APIs.
 struct V2WriteContext: Sendable {
     var action: KeyspaceEvent.Action
     /// The key or directory being written.

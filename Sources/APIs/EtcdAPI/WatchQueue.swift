@@ -14,6 +14,7 @@ final class WatchQueue: Sendable {
 
     let path: [UInt8]
     let recursive: Bool
+    /// Whether the watch continues after its first event (`stream=true`).
     let stream: Bool
     /// The index of the first event to deliver.
     let first: Int64

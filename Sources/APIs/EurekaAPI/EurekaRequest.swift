@@ -22,6 +22,7 @@ struct EurekaRequest: Sendable {
     /// The instance ID, which follows the application in the path.
     var id: String { invocation.parameters[skipped + 1] }
 
+    /// A new response writer, for XML or JSON depending on the dialect and the `Accept` header.
     var writer: DocumentWriter {
         DocumentWriter(isXML: dialect.writesXML(accept: invocation.call.headers[.accept]))
     }

@@ -51,6 +51,7 @@ extension EtcdPart {
         var v3Configuration = EtcdV3Configuration()
         v3Configuration.isGossipEnabled = storage.revisionMark != nil
         v3Configuration.comparesLocally = configuration.comparesLocally
+        // With an external etcd cluster, v3 calls are proxied to it instead of being served here.
         let v3 =
             access == nil
             ? EtcdV3(

@@ -31,6 +31,7 @@ package final class EtcdServer: Service {
         configuration: EtcdServerConfiguration, handler: EtcdHTTPHandler, routes: GRPCRoutes = GRPCRoutes(),
         eventLoopGroup: any EventLoopGroup = MultiThreadedEventLoopGroup.singleton
     ) async throws(ListenError) -> EtcdServer {
+        // HTTP/1.1 and gRPC connections share one budget for buffered bytes.
         let held = MemoryBudget(limit: configuration.limits.heldBytes)
         let routes = StartupGate.gating(routes, until: handler.initialLoad)
         let grpc = GRPCServer(routes: routes, configuration: configuration.grpc, held: held)

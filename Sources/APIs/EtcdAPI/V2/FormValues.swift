@@ -55,6 +55,7 @@ struct FormValues {
     /// - Parameter contentType: The `Content-Type` header, or an empty string if there is none.
     static func isForm(contentType: String) throws(V2Error) -> Bool {
         let type = contentType.split(separator: ";", maxSplits: 1, omittingEmptySubsequences: false).first ?? ""
+        // Trim spaces and tabs from both ends.
         let trimmed = type.utf8.drop { $0 == 0x20 || $0 == 0x09 }.reversed().drop { $0 == 0x20 || $0 == 0x09 }
             .reversed()
         if contentType.isEmpty { return false }
@@ -72,6 +73,7 @@ struct FormValues {
         guard parts[1].allSatisfy(isTokenByte) else {
             throw V2Error(.invalidForm, cause: "mime: unexpected content after media subtype")
         }
+        // Compare in ASCII lowercase.
         return trimmed.map { $0 >= 0x41 && $0 <= 0x5A ? $0 | 0x20 : $0 }
             .elementsEqual("application/x-www-form-urlencoded".utf8)
     }

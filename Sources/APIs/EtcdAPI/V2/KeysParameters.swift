@@ -11,6 +11,7 @@ struct KeysParameters {
     var waitIndex: UInt64 = 0
     var stream = false
     var refresh = false
+    /// The `prevExist` condition, or nil if it is absent.
     var previousExists: Bool?
     /// Empty if absent. This is unambiguous because etcd rejects an empty `prevValue`.
     var previousValue: [UInt8] = []

@@ -98,6 +98,7 @@ struct KeysRequest {
         }
     }
 
+    /// Returns the HTTP response for an error, with `Retry-After` if the server is overloaded or could not persist.
     func refusal(_ error: V2Error) -> EtcdResponse {
         var fields = [clusterID, (.etcdIndex, String(error.index))]
         if [.overloaded, .notPersisted].contains(error.code) { fields.append((.retryAfter, "1")) }
@@ -180,6 +181,7 @@ struct KeysRequest {
         }
     }
 
+    /// Returns the headers of a successful response. regdns does not use Raft, so the Raft values are placeholders.
     private func fields(index: Int64) -> [(HeaderName, String)] {
         [clusterID, (.etcdIndex, String(index)), (.raftIndex, String(index)), (.raftTerm, "1")]
     }

@@ -108,6 +108,7 @@ struct V2NodeEndpoints: Sendable {
         let (minutes, hours) = (seconds / 60 % 60, seconds / 3600)
         var fraction = ""
         if rest > 0 {
+            // Adding 1000 and dropping the leading 1 pads the milliseconds to three digits.
             let digits = String(rest + 1000).dropFirst()
             fraction = "." + String(digits.reversed().drop { $0 == "0" }.reversed())
         }
@@ -121,6 +122,7 @@ struct V2NodeEndpoints: Sendable {
     private static let rootRole =
         "{\"role\":\"root\",\"permissions\":{\"kv\":{\"read\":[\"/*\"],\"write\":[\"/*\"]}}}"
 
+    /// Responds to `GET` with `text`. The methods in `changes` would modify users or roles and are rejected.
     private func auth(_ method: String, changes: [String], _ text: String) -> EtcdResponse {
         if changes.contains(method) { return .authRefused(keyspace) }
         guard method == "GET" else { return .methodNotAllowed((["GET"] + changes).joined(separator: ",")) }

@@ -28,6 +28,7 @@ struct CompareRule: Sendable {
         case .value:
             let value = context.registry.value(of: entry)
             guard case .value(let asked)? = compare.targetUnion else { return holds(value.count, 0) }
+            // The number pairs stand for the byte order: (0, 0) is equal, (0, 1) is less and (1, 0) is greater.
             if value.elementsEqual(asked) { return holds(0, 0) }
             return value.lexicographicallyPrecedes(asked) ? holds(0, 1) : holds(1, 0)
         case .UNRECOGNIZED: return holds(0, 0)

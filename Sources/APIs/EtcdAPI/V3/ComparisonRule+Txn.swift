@@ -70,6 +70,7 @@ extension ComparisonRule {
         let hasPut = !request.compare.isEmpty && Self.containsPut(branch)
         for compare in request.compare {
             let isServiceKey = covers(compare.keys)
+            // Whether the key exists when this branch runs, or nil if the comparison does not test existence.
             switch compare.expectedExistence.map({ $0 == succeeded }) {
             case nil: conditions.comparesServiceKey = true
             case false? where isServiceKey: conditions.needsAbsentServiceKey = true

@@ -14,6 +14,7 @@ extension KVService {
             var response = ByteBufferAllocator().buffer(capacity: 64)
             context.wireHeader(receipt.revision).write(into: &response)
             if request.prevKv, let previous = receipt.changes.last?.previous {
+                // Field 2 of `PutResponse` is `prev_kv`.
                 context.wireKeyValue(previous).write(2, into: &response)
             }
             return response
@@ -48,6 +49,7 @@ extension KVService {
         }
     }
 
+    /// Runs the query and encodes a `RangeResponse`, whose fields are `kvs` (2), `more` (3) and `count` (4).
     private func bytes(of query: RangeQuery) throws(GRPCStatus) -> ByteBuffer {
         let (found, revision) = try find(query)
         var budget = ResponseSizeBudget()
@@ -65,6 +67,7 @@ extension KVService {
 
     // MARK: Cost estimates
 
+    /// Whether the read may take too long to run on the event loop.
     private func isLong(_ query: RangeQuery) -> Bool {
         // A historical read may have to scan every change since that revision, even for a single key.
         query.pastRevision != nil || query.storeLimit > LargeResponseBuilder.keys && hasManyKeys(query.keys)

@@ -132,6 +132,7 @@ struct KVService: Sendable {
         if bytes > maxRequestBytes - wrapperBytes { throw .requestTooLarge }
     }
 
+    /// Converts a put to an `Intent`, the store's description of one write.
     func intent(_ request: WirePut) -> Intent {
         let lease: LeaseRequest
         if request.ignoreLease {

@@ -116,6 +116,7 @@ final class KeyQueue: Sendable {
         }
     }
 
+    /// Reads the key directly ahead of `ticket` in its queue. The response has no keys if the ticket is first.
     private func lastBefore(_ ticket: Ticket) throws(GRPCStatus) -> EtcdRangeResponse {
         var request = EtcdRangeRequest(Self.keys(of: ticket.queue))
         request.maxCreateRevision = ticket.createRevision - 1

@@ -43,6 +43,7 @@ struct KeyspaceHash: Sendable {
                 try add(from: lower, at: revision, to: before)
             }
         }
+        // Fold the 64-bit hash into the 32 bits of the response field.
         return UInt32(truncatingIfNeeded: hash.value ^ hash.value >> 32)
     }
 

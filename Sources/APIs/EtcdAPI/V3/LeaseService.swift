@@ -32,8 +32,8 @@ struct LeaseService: Sendable {
         return response
     }
 
-    /// Returns a random lease ID that contains this node's tag, or nil on a single node, where the registry chooses the
-    /// ID.
+    /// Returns a random lease ID whose high bits are this node's tag, a number that identifies it in a gossip cluster.
+    /// Returns nil on a single node, where the registry chooses the ID.
     private func taggedNumber() -> Int64? {
         let tag = context.keyspace.numbers.tag
         guard tag != 0 else { return nil }

@@ -16,6 +16,7 @@ struct RangeQuery {
         self.request = request
         keys = KeyRange(key: request.key, end: request.rangeEnd)
         pastRevision = request.revision > 0 ? try context.storeRevision(ofPast: request.revision) : nil
+        // Sorting and revision filters need the whole range before the limit can be applied.
         let selects =
             request.sortOrder != .none || request.minModRevision != 0 || request.maxModRevision != 0
             || request.minCreateRevision != 0 || request.maxCreateRevision != 0

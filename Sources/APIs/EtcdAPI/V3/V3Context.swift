@@ -10,7 +10,7 @@ final class V3Context: Sendable {
     let metrics = V3Metrics()
     /// The Raft term in every header: that of a single-member cluster after its first election.
     static let raftTerm: UInt64 = 2
-    /// The revision to which clients have compacted. It is separate from the feed's compaction point because, as in
+    /// The revision to which clients have compacted. The store's change history (the feed) has its own point: as in
     /// etcd, this revision itself can still be read and watched, so the feed must retain it.
     private let clientCompaction = Atomic<Int64>(0)
 

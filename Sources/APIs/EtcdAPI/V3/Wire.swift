@@ -30,6 +30,7 @@ extension ByteBuffer {
         return nil
     }
 
+    /// Writes a varint field. A field's tag is `number << 3 | wireType`, where 0 is a varint and 2 is length-delimited.
     mutating func writeField(_ number: UInt64, _ value: UInt64) {
         guard value != 0 else { return }
         writeVarint(number << 3)
@@ -56,6 +57,7 @@ extension ByteBuffer {
 
 /// The encoded sizes of protobuf fields.
 enum WireSize {
+    /// One byte per 7 significant bits, rounded up: `(64 - leadingZeros + 6) / 7`.
     static func varint(_ value: UInt64) -> Int { (70 - max(1, value).leadingZeroBitCount) / 7 }
 
     static func field(_ number: UInt64, _ value: UInt64) -> Int {

@@ -33,6 +33,8 @@ struct WirePut {
         return put
     }
 
+    /// Reads one field, or returns false if it needs the full decoder. A tag is `fieldNumber << 3 | wireType`. It is
+    /// followed by the length for wire type 2 (bytes), and otherwise by the value.
     private mutating func takeField(_ rest: inout ByteBuffer) -> Bool {
         guard let tag = rest.readVarint(), let number = rest.readVarint() else { return false }
         switch tag {

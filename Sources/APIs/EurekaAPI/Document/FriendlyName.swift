@@ -37,6 +37,7 @@ enum FriendlyName {
         var index = 0
         while index < units.count {
             let next = index + 1 < units.count ? units[index + 1] : 0
+            // 0x5f is `_`, 0x2d is `-`, 0x2e is `.` and 0x24 is `$`.
             switch (units[index], next) {
             case (0x5f, 0x5f):
                 text.append(0x5f)

@@ -6,6 +6,7 @@ import XML
 /// Extracts the instance from a request body. The first character decides between JSON and XML.
 enum BodyReader {
     static func instance(in body: [UInt8]) throws(APIError) -> JSONValue {
+        // Skip a UTF-8 byte order mark and leading whitespace.
         let start = body.starts(with: [0xef, 0xbb, 0xbf]) ? body.dropFirst(3) : body[...]
         let first = start.first { ![0x20, 0x09, 0x0a, 0x0d].contains($0) }
         // 0xfe, 0xff and 0 indicate XML in UTF-16, which the XML reader rejects with a clear message.

@@ -69,6 +69,7 @@ struct EurekaInstance: Sendable {
         }
     }
 
+    /// The string fields that are stored as sent.
     private static let texts: [InstanceFields.Name] = [
         .instanceID, .hostName, .ipAddress, .homePageUrl, .statusPageUrl, .healthCheckUrl, .secureHealthCheckUrl,
         .vipAddress, .secureVipAddress, .asgName, .appGroupName, .sid,

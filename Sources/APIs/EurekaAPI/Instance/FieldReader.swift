@@ -6,6 +6,7 @@ import RegistryStore
 /// list counts as that element, since some libraries wrap every object in a list.
 struct FieldReader {
     private let object: JSONValue
+    /// The object's location for error messages, such as `leaseInfo.`. Empty for the instance itself.
     private let path: String
     private let failure: APIError
 
@@ -15,6 +16,7 @@ struct FieldReader {
         self.failure = failure
     }
 
+    /// Unwraps a one-element list. Returns any other value unchanged.
     static func single(_ value: JSONValue) -> JSONValue {
         if case .array(let elements) = value, elements.count == 1 { return elements[0] }
         return value

@@ -1,7 +1,7 @@
 import JSON
 import RegistryStore
 
-/// The Eureka-specific fields of an instance, in Eureka's JSON form. They are stored as `extra`.
+/// The Eureka-specific fields of an instance, in Eureka's JSON form. They are stored in `InstanceAttributes.extra`.
 struct InstanceFields: Sendable {
     /// The field that names an object's class for Java clients.
     static let className = "@class"

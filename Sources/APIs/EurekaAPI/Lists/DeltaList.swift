@@ -21,6 +21,7 @@ struct DeltaList: Sendable {
     init(_ changes: [Change], in registry: Registry, _ namespace: Namespace) {
         var offsets: [Name: Int] = [:]
         for change in changes {
+            // An instance's first appearance decides its action: MODIFIED if it existed before, otherwise ADDED.
             for (entry, action) in [(change.previous, "MODIFIED"), (change.current, "ADDED")] {
                 guard let entry, let identity = entry.identity, let view = EurekaView(entry) else { continue }
                 let name = Name(service: identity.service, id: identity.id)

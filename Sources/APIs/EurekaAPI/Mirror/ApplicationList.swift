@@ -30,6 +30,7 @@ package struct ApplicationList: Sendable {
     }()
 
     package init(parsing body: [UInt8]) throws(ParseError) {
+        // Skip whitespace and the bytes of a UTF-8 byte order mark.
         let first = body.first { ![0x20, 0x09, 0x0a, 0x0d, 0xef, 0xbb, 0xbf].contains($0) }
         let document = first == UInt8(ascii: "<") ? try Self.xml(body) : try Self.json(body)
         func text(_ names: [String]) -> String? {

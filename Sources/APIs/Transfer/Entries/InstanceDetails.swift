@@ -3,11 +3,12 @@ import RegistryStore
 
 /// The `details` of an export line: what an instance has beyond the fields of the HTTP API.
 package struct InstanceDetails: Sendable, Equatable {
+    /// The origin of instances registered through the native HTTP API, which is based on Amalgam8's.
     static let httpOrigin = "amalgam8"
 
     /// The API that registered the instance.
     var origin = httpOrigin
-    /// The fields that only this API has, as compact JSON.
+    /// The fields that only the `origin` API has, as compact JSON.
     var extra: [UInt8]?
     /// The metadata, if `instance.metadata` cannot reproduce its bytes.
     var metadata: [UInt8]?

@@ -23,6 +23,7 @@ final class WatchEvent {
         return cached
     }
 
+    /// Encodes an `Event`, whose fields are `type` (1: 0 for a put, 1 for a delete), `kv` (2) and `prev_kv` (3).
     private func make(previous: WireKeyValue?, _ context: V3Context) -> ByteBuffer {
         // A delete event has only the key and the revision.
         let keyValue =
@@ -83,6 +84,7 @@ struct WatchResponses {
         buffer.reserveCapacity(size + 64)
         context.wireHeader(revision).write(into: &buffer)
         buffer.writeField(2, id)
+        // Field 7 is `fragment`; field 2 above is `watch_id`.
         buffer.writeField(7, isFragment)
         for event in events {
             buffer.writeImmutableBuffer(event.bytes(withPrevious: interest.withPrevious, context))

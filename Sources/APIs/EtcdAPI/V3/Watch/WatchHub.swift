@@ -71,6 +71,8 @@ final class WatchHub {
         if group.members.isEmpty { index.remove(group) }
     }
 
+    /// Registers a stream with a watch that starts at a future revision, so that `wake` advances it. `forget` undoes
+    /// this.
     func expect(_ stream: WatchStream) { streamsWithFutureWatches[ObjectIdentifier(stream)] = stream }
     func forget(_ stream: WatchStream) { streamsWithFutureWatches[ObjectIdentifier(stream)] = nil }
 
@@ -232,6 +234,7 @@ final class WatchHub {
         context.firstWatchable(feedCompacted: context.registry.counts().compactedRevision)
     }
 
+    /// Schedules `body` on the hub's event loop, so that other work can run first.
     func execute(_ stream: WatchStream, _ body: @escaping (WatchStream) -> Void) {
         loop.assumeIsolated().execute { body(stream) }
     }

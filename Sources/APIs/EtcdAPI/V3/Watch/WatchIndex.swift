@@ -59,6 +59,7 @@ struct WatchIndex {
         if list?.isEmpty == true { list = nil }
     }
 
+    /// Adds `change` to the number of prefixes that have this length.
     private mutating func count(_ length: Int, _ change: Int) {
         let offset = lengths.firstIndex { $0.length >= length } ?? lengths.count
         if offset < lengths.count, lengths[offset].length == length {

@@ -47,6 +47,7 @@ final class HubWaker: Sendable {
         need = hub.need
     }
 
+    /// Schedules `WatchHub.wake`, unless the hub has no watches or a wake-up is already pending.
     func ring() {
         guard need.exists, !isWakeUpPending.exchange(true, ordering: .acquiringAndReleasing) else { return }
         loop.execute {

@@ -22,6 +22,7 @@ final class WatchStream: GRPCStreamHandler {
     private var outbox: [ByteBuffer] = []
     private var outboxBytes = 0
     private var hasUnflushed = false
+    /// Whether `advanceLater` has scheduled a call to `advance` that has not run yet.
     private var willAdvance = false
     private var isClosed = false
 
@@ -184,6 +185,7 @@ final class WatchStream: GRPCStreamHandler {
         stream.flush()
     }
 
+    /// Queues a response without events. Ends the stream instead if the client has left too many responses unread.
     private func enqueue(_ response: ByteBuffer) {
         guard !isClosed, unread.admit(stream, context) else { return }
         put(response)
