@@ -128,6 +128,7 @@ final class RESPChannel: ChannelInboundHandler {
         if received.readableBytes == 0 { received = ByteBuffer() }
     }
 
+    /// Adds a reply to the oldest pending exchange, and completes the exchange once it has all its replies.
     private func take(_ value: RESPValue) {
         listener?(value)
         if listener == nil, case .push = value { return }

@@ -12,6 +12,7 @@ package final class RESPClient: Sendable {
 
     package let configuration: RESPConfiguration
     private let state = Mutex(State())
+    /// The counter behind `RESPReplies.serial`, shared by all connections.
     private let serial = Atomic<UInt64>(0)
     /// Nil without Sentinel.
     private let sentinels: SentinelMonitor?
@@ -62,6 +63,7 @@ package final class RESPClient: Sendable {
     ) async {
         var random = SystemRandomNumberGenerator()
         var pauses = configuration.pauses
+        // Selects the candidate. Each client starts at a random one and then tries them in rotation.
         var attempt = Int.random(in: 0..<1_024, using: &random)
         while !Task.isCancelled {
             var startedAt: ContinuousClock.Instant?

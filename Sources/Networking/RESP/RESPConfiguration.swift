@@ -16,7 +16,7 @@ package struct RESPConfiguration: Sendable {
     }
 
     package enum Topology: Hashable, Sendable {
-        /// Servers to try in order.
+        /// Servers to try in rotation, starting at a random one.
         case servers([Server])
         /// Sentinels that monitor the master of this name.
         case sentinels([Server], master: String)
@@ -51,6 +51,7 @@ package struct RESPConfiguration: Sendable {
     package var maxPendingCommands = 65_536
     package var maxPendingBytes = 64 << 20
     package var limits = RESPLimits()
+    /// The backoff between connection attempts.
     package var pauses = RetryBackoff()
 
     package init(topology: Topology, credentials: Credentials? = nil) {

@@ -51,6 +51,7 @@ package final class RESPConnection: Sendable {
         return connection
     }
 
+    /// Negotiates the protocol version, authenticates and selects the database.
     private func begin(_ configuration: RESPConfiguration) async throws(RESPError) {
         let credentials = configuration.credentials
         let login = credentials.map {

@@ -40,12 +40,14 @@ final class TLSHandler: ChannelDuplexHandler {
     private var state = State.idle
     private var timer: Scheduled<Void>?
 
+    /// Outbound plaintext that has not been encrypted yet. `promise` completes when it has been written.
     private var text = ByteBuffer()
     private var promise: EventLoopPromise<Void>?
     /// A flush and an output close that were requested during the handshake.
     private var waitingFlush = false
     private var pendingShutdown: (isRequested: Bool, promise: EventLoopPromise<Void>?) = (false, nil)
 
+    /// Whether close_notify has been sent, received, and reported to the pipeline, respectively.
     private var hasSentEnd = false
     private var hasReceivedEnd = false
     private var hasReportedEnd = false
@@ -204,6 +206,7 @@ final class TLSHandler: ChannelDuplexHandler {
         if state == .handshaking, error is IOError { cut(context) } else { context.fireErrorCaught(error) }
     }
 
+    /// Handles the end of the TCP input, which is an error unless close_notify came first.
     private func cut(_ context: ChannelHandlerContext) {
         guard !hasReceivedEnd else { return }
         switch state {
@@ -336,6 +339,7 @@ final class TLSHandler: ChannelDuplexHandler {
         promise?.fail(error)
     }
 
+    /// Discards the buffered plaintext and fails its write promises.
     private func failWaiting(_ error: any Error) {
         text = ByteBuffer()
         let promise = promise

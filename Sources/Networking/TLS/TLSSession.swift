@@ -21,7 +21,9 @@ import NIOCore
 
     let context: TLSContext
     private let ssl: OpaquePointer
+    /// The BIO that holds ciphertext from the peer.
     private let received: OpaquePointer
+    /// The BIO that holds ciphertext for the peer.
     private let sends: OpaquePointer
 
     /// - Parameter host: For a client, the host that the server's certificate must match.
@@ -49,6 +51,7 @@ import NIOCore
         unsafe SSL_free(ssl)
     }
 
+    /// Requires the server's certificate to match `host`. A host name is also sent as SNI.
     private func demand(_ host: TLSHost?) throws(TLSFailure) {
         let parameters = unsafe SSL_get0_param(ssl)
         unsafe X509_VERIFY_PARAM_set_hostflags(parameters, UInt32(X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS))

@@ -63,6 +63,7 @@ package struct ByteReader: Sendable {
         return Int64(value)
     }
 
+    /// Reads a ZigZag varint.
     package mutating func signed() throws(ByteError) -> Int {
         let value = try varint()
         return Int(Int64(bitPattern: value >> 1) ^ -Int64(value & 1))

@@ -55,6 +55,7 @@ enum Punycode {
         UInt8(truncatingIfNeeded: value < 26 ? Int(UInt8(ascii: "a")) + value : Int(UInt8(ascii: "0")) + value - 26)
     }
 
+    /// The bias adaptation of section 6.1, where 700 is `damp` and 38 is `skew`.
     private static func adapt(_ delta: Int, points: Int, isFirst: Bool) -> Int {
         var rest = isFirst ? delta / 700 : delta / 2
         rest += rest / points

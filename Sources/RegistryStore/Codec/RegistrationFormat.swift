@@ -8,8 +8,10 @@ package enum RegistrationFormat: Sendable {
     case frame
 
     fileprivate enum Part {
+        // The fields of a SkyDNS value. `texts` are the TXT text and the group.
         case flags, host, numbers, texts
-        // Present only if the registration has instance attributes.
+        // Present only if the registration has instance attributes. `names` are the service and the ID, `state` is the
+        // status and the endpoint, and `documents` are `metadata` and `extra`.
         case names, tags, state, origin, documents
     }
 
@@ -92,6 +94,7 @@ extension ByteWriter {
         if let document { string(document) }
     }
 
+    /// Writes a kind byte (0 for none, 1 for IPv4, 2 for IPv6, 3 for a name), followed by the host.
     private mutating func host(_ host: ServiceHost, _ form: RegistrationFormat) {
         switch (host, form) {
         case (.none, _): byte(0)

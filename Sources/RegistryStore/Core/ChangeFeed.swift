@@ -35,12 +35,14 @@ struct ChangeFeed {
     private(set) var bytes = 0
     /// The feed holds every change after this revision.
     private(set) var compactedRevision: Int64 = 0
+    /// The number of events discarded since startup.
     private(set) var dropped = 0
     /// Equal puts (writes that left the content unchanged) that were evicted before being persisted. The persister has
     /// no other way to learn of them.
     private var unpersistedPuts: [Entry] = []
     /// Whether `unpersistedPuts` overflowed.
     private(set) var hasLostPuts = false
+    /// The last persisted revision. It is `Int64.max` until `takeUnpersistedPuts` is first called.
     private var persistedThrough = Int64.max
     private let maxEvents: Int
     private let maxBytes: Int
@@ -85,6 +87,7 @@ struct ChangeFeed {
         return evicted
     }
 
+    /// Evicts the oldest batches until at most `count` events and `size` bytes remain.
     private mutating func drop(until count: Int, _ size: Int) {
         while !events.isEmpty, events.count > count || bytes > size { compact(through: events[0].revision) }
     }

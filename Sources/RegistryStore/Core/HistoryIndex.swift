@@ -47,6 +47,7 @@ enum HistoryOrder: TreeOrder {
 
     fileprivate static func sortKey(_ key: [UInt8], revision: Int64, serial: Int) -> [UInt8] {
         var sortKey = marked(key)
+        // Append the two-byte terminator, then the revision and the serial number as eight big-endian bytes each.
         sortKey.reserveCapacity(sortKey.count + 18)
         sortKey += [0, 0]
         for number in [UInt64(bitPattern: revision), UInt64(serial)] {

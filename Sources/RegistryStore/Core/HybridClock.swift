@@ -23,6 +23,7 @@ struct HybridClock: Sendable {
 
     init(origin: UInt64) { self.origin = origin }
 
+    /// Converts Unix milliseconds to a hybrid timestamp: 48 bits of time, followed by a 16-bit logical counter of 0.
     private static func pack(_ milliseconds: Int64) -> UInt64 {
         UInt64(min(max(milliseconds, 0), (1 << 48) - 1)) << 16
     }

@@ -33,7 +33,8 @@ enum LeaseEntries: Sendable {
         }
     }
 
-    /// Attaches an entry, replacing any entry with the same key.
+    /// Attaches an entry, replacing any entry with the same key. Unless `isShared` is true, the lease holds a single
+    /// entry, which is replaced whatever its key.
     mutating func attach(_ entry: Entry, isShared: Bool) {
         switch self {
         case .many(var keys):

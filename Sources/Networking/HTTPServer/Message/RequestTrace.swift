@@ -65,6 +65,7 @@ package struct TraceParent: Equatable, Sendable {
     package init?(_ text: String) {
         let parts = text.utf8.split(separator: UInt8(ascii: "-"), omittingEmptySubsequences: false)
         guard parts.count >= 4, [2, 32, 16, 2] == parts.prefix(4).map(\.count),
+            // Version ff is invalid, and only versions after 00 may append fields.
             let version: UInt8 = Self.number(parts[0]), version < 0xff, version > 0 || parts.count == 4,
             let trace: UInt128 = Self.number(parts[1]), trace != 0, let span: UInt64 = Self.number(parts[2]), span != 0,
             let flags: UInt8 = Self.number(parts[3])
@@ -78,6 +79,7 @@ package struct TraceParent: Equatable, Sendable {
     private static func number<Number: FixedWidthInteger>(_ digits: Substring.UTF8View) -> Number? {
         var number: Number = 0
         for digit in digits {
+            // The header does not allow the uppercase digits `A` to `F`.
             guard let value = HexText.value(digit), !(0x41...0x46 ~= digit) else { return nil }
             number = number << 4 | Number(value)
         }

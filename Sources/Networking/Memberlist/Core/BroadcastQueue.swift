@@ -14,6 +14,7 @@ struct BroadcastQueue: Sendable {
 
     private struct Item {
         var key: Key
+        /// The node that the message is about, or nil for an application message.
         let name: NodeName?
         let message: [UInt8]
     }
@@ -29,6 +30,7 @@ struct BroadcastQueue: Sendable {
 
     init(maxBytes: Int) { self.maxBytes = maxBytes }
 
+    /// The number of queued messages.
     var count: Int { items.count }
     var isEmpty: Bool { items.isEmpty }
 

@@ -38,7 +38,8 @@ package enum CoreEvent: Hashable, Sendable {
     case setPacketOverhead(Int)
 }
 
-/// An action that `MembershipCore` asks its driver to perform.
+/// An action that `MembershipCore` asks its driver, the code that owns the sockets and the clock, to perform. A stream
+/// is a TCP connection; `dial` identifies an outbound one and `stream` an inbound one.
 package enum CoreEffect: Hashable, Sendable {
     case send(OutgoingPacket)
     /// Opens a stream, sends the ping and waits for the matching ack. The driver reports `pingResult` by `deadline`.

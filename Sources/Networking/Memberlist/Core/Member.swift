@@ -4,6 +4,7 @@ package struct Member: Hashable, Sendable {
     package internal(set) var address: GossipAddress
     package internal(set) var meta: [UInt8]
     package internal(set) var versions: ProtocolVersions
+    /// Orders the messages about this member. The member raises it to refute a suspicion or to change its metadata.
     package internal(set) var incarnation: UInt32
     package internal(set) var state: NodeState
     /// When the state last changed.

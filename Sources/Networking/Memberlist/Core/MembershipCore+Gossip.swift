@@ -59,6 +59,8 @@ extension MembershipCore {
             piggybacks: piggybacks)
     }
 
+    /// Emits one packet with the messages in `first`. If `piggybacks` is true, queued broadcasts fill the remaining
+    /// space.
     private mutating func pack(
         _ first: [[UInt8]], to address: GossipAddress, node: NodeName?, hasChecksum: Bool, piggybacks: Bool
     ) {

@@ -7,6 +7,7 @@ extension MembershipCore {
 
     // MARK: Alive
 
+    /// Validates an alive message and merges it into the member table.
     mutating func take(_ alive: Alive) {
         guard !(isOwn(alive.node) && hasBegunToLeave) else { return }
         guard let versions = alive.versions, versions.isUsable,
@@ -42,6 +43,7 @@ extension MembershipCore {
     private mutating func take(
         _ alive: Alive, _ versions: ProtocolVersions, _ address: GossipAddress, known: Member
     ) {
+        // A known name at a different address is a conflict, unless the name may be reused.
         let moves = address != known.address
         if moves, !isReclaimable(known) {
             counters.conflicts += 1
@@ -248,6 +250,7 @@ extension MembershipCore {
 
     mutating func changeHealth(by delta: Int) { health = min(max(health + delta, 0), Self.healthCeiling - 1) }
 
+    /// The exclusive upper limit of `health`. A probe may last `health + 1` probe intervals.
     static let healthCeiling = 8
 }
 

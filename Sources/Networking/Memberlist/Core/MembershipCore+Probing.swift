@@ -11,6 +11,7 @@ struct Probe: Sendable {
     var hasProbedIndirectly = false
     var expectedNacks = 0
     var nacks = 0
+    /// The ID of the stream that carries the fallback ping, if one was opened.
     var dial: UInt64?
     var isAckedByStream = false
 }
@@ -124,6 +125,7 @@ extension MembershipCore {
             $0.state == .alive && $0.name != own && $0.name != target.name
         }
         for helper in helpers {
+            // memberlist added pings over streams in protocol version 3, and nacks in version 4.
             let wantsNack = helper.versions.protocolMax >= 4
             if wantsNack { running.expectedNacks += 1 }
             let ping = IndirectPing(

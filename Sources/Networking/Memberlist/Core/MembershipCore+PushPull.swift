@@ -5,9 +5,13 @@ struct Dial: Sendable {
     enum Purpose: Hashable {
         case ping
         case join(GossipAddress)
+        /// The periodic anti-entropy push/pull.
         case repair
+        /// A push/pull after an ack showed a different member list (`ViewRepair`).
         case viewRepair
+        /// Part of the burst after a join (`QuickPulls`).
         case quickPull
+        /// An attempt to reach a missing seed or a lost peer.
         case rejoin
     }
 
@@ -28,6 +32,7 @@ struct QuickPulls: Sendable {
 
     /// When the next push/pull is due, or nil if no burst is running.
     var next: Milliseconds?
+    /// The number of consecutive push/pulls that brought no new information.
     var quiet = 0
 }
 

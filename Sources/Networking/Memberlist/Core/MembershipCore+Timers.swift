@@ -4,6 +4,7 @@
 struct Timers: Sendable {
     var probe: Milliseconds = 0
     var gossip: Milliseconds = 0
+    /// The periodic anti-entropy push/pull.
     var repair: Milliseconds = 0
     var rejoin: Milliseconds = 0
 }
@@ -66,6 +67,7 @@ extension MembershipCore {
 
     // MARK: Waking
 
+    /// Emits a `wake` effect for the earliest due time, unless the driver already has that time.
     mutating func announceWake() {
         var times = [timers.gossip]
         if !hasBegunToLeave {

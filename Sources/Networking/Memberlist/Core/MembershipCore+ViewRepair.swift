@@ -3,7 +3,7 @@ import Basics
 // Gossip misses about e^-8 of all deliveries, and the periodic push/pull takes 30 s to repair that. So regdns nodes put
 // a digest of their member list in acks, and a node that sees a different digest starts a push/pull.
 
-/// Rate-limits the push/pulls that a digest mismatch triggers.
+/// Rate-limits the push/pulls that a digest mismatch triggers. "View" here means a node's member list.
 struct ViewRepair: Sendable {
     /// The prefix of the digest in an ack. No serf payload starts with it.
     static let mark: [UInt8] = [0xd0, 0x01]
@@ -17,6 +17,7 @@ struct ViewRepair: Sendable {
 
     var lastChange: Milliseconds = 0
     var notBefore: Milliseconds = 0
+    /// The current backoff between such push/pulls.
     var wait = Self.minBackoff
     /// The cached digest of the member list.
     var digest: UInt64?

@@ -28,6 +28,7 @@ package struct MembershipCore: Sendable {
     var broadcasts: BroadcastQueue
     var userBroadcasts: BroadcastQueue
 
+    /// The sequence number of the last ping sent.
     var sequence: UInt32 = 0
     var probe: Probe?
     var probeIndex = 0
@@ -35,6 +36,7 @@ package struct MembershipCore: Sendable {
     var lastProbeRound: Milliseconds?
     var relays: [Relay] = []
 
+    /// The ID of the most recent outbound stream.
     var lastDial: UInt64 = 0
     var dials: [Dial] = []
     var candidates: CandidateList
@@ -44,6 +46,7 @@ package struct MembershipCore: Sendable {
     var serf: SerfState
 
     var timers = Timers()
+    /// The time in the last `wake` effect.
     var plannedWake: Milliseconds?
 
     enum Phase: Hashable {

@@ -32,6 +32,7 @@ struct SerfState: Sendable {
         return clock
     }
 
+    /// Raises the clock to a time received from a peer.
     mutating func witness(_ time: UInt64) { clock = max(clock, time) }
 
     static func leaveIntent(_ name: NodeName, time: UInt64) -> [UInt8] {

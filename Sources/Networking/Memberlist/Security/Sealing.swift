@@ -1,6 +1,7 @@
 import Cryptography
 
-/// AES-GCM as memberlist uses it: version, nonce, ciphertext, tag.
+/// Encrypts ("seals") and decrypts ("opens") gossip messages with AES-GCM, in memberlist's layout: version, nonce,
+/// ciphertext, tag.
 package enum Sealing {
     static let nonceBytes = AESGCM.nonceBytes
     static let tagBytes = AESGCM.tagBytes
@@ -9,6 +10,7 @@ package enum Sealing {
     /// The encryption format. Version 0 always adds PKCS7 padding, and only nodes configured for protocol 1 send it.
     package enum Version: UInt8, Sendable, CaseIterable {
         case padded = 0
+        /// Encrypted, without padding.
         case plain = 1
 
         /// The maximum bytes that encryption adds.

@@ -7,6 +7,7 @@ extension LZW {
     /// - Throws: `badLZW` for an undefined code or a missing end code, and `tooMuch` at the limit.
     package static func decode(_ input: [UInt8], limit: Int) throws(GossipWireError) -> [UInt8] {
         var output: [UInt8] = []
+        // The table: each 12-bit code expands to the expansion of `prefix[code]`, followed by `suffix[code]`.
         var prefix = [UInt16](repeating: 0, count: 4_096)
         var suffix = [UInt8](repeating: 0, count: 4_096)
         // The expansion of the current code, in reverse order.
@@ -70,6 +71,7 @@ extension LZW {
     private struct BitReader {
         private let input: [UInt8]
         private(set) var offset = 0
+        /// Bits that have been read from the input but not returned yet. `count` is their number.
         private var held: UInt32 = 0
         private var count = 0
 

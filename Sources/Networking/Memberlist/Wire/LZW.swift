@@ -1,7 +1,9 @@
 /// LZW, byte-compatible with Go's compress/lzw: least significant bit first, 8-bit literals, 9- to 12-bit codes and a
 /// leading clear code.
 package enum LZW {
+    /// The code that resets the table. Lower codes are literal bytes.
     static let clear = 256
+    /// The code that ends the data. Higher codes are table entries.
     static let end = 257
     private static let lastCode = 4_095
 
@@ -10,6 +12,7 @@ package enum LZW {
         var bits = BitWriter(capacity: input.count / 2 + 8)
         var table = PairTable()
         var width = 9
+        // The most recently assigned code.
         var high = end
         bits.put(clear, width)
         guard var current = input.first.map({ Int($0) }) else {
@@ -77,6 +80,7 @@ package enum LZW {
 
     private struct BitWriter {
         private var output: [UInt8] = []
+        /// Bits that do not fill a byte yet. `count` is their number.
         private var held: UInt32 = 0
         private var count = 0
 

@@ -9,6 +9,8 @@ struct MessagePackWriter {
         for index in (0..<byteCount).reversed() { bytes.append(UInt8(truncatingIfNeeded: value >> UInt64(index * 8))) }
     }
 
+    /// Writes the header of a string, array or map. A count up to `maxShortCount` is combined with the tag `short`. A
+    /// larger one follows `tag16` as 16 bits, or the next tag as 32 bits.
     private mutating func head(_ count: Int, short: UInt8, maxShortCount: Int, tag16: UInt8) {
         if count <= maxShortCount {
             bytes.append(short | UInt8(count))

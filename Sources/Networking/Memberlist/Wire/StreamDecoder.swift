@@ -15,7 +15,10 @@ package struct StreamDecoder: Sendable {
 
     private enum Phase {
         case label
+        /// Waiting for the first type byte, which shows whether the message is encrypted, or for the rest of an
+        /// encrypted message.
         case first
+        /// Reading an unencrypted message.
         case message
         case done
     }
@@ -95,6 +98,7 @@ package struct StreamDecoder: Sendable {
 
     /// Decrypts the message, or throws `truncated` if it is incomplete.
     private mutating func unseal() throws(GossipWireError) -> [UInt8] {
+        // The header is the type byte and a four-byte length.
         let head = input.prefix(5)
         guard let length = UInt32(bigEndianBytes: head.dropFirst()) else { throw .truncated(needed: 5) }
         guard length <= StreamLimits.sealedBytes else {
