@@ -4,9 +4,9 @@ import Synchronization
 
 /// The DNS server's index of the registry and the zone files. DNS threads read it without locks.
 ///
-/// A composed response is cached at its name and copied out by readers inside an epoch. `Resolver` composes one on the
-/// first query after a change, taking the writers' lock only for short tree reads and to publish. New zones are built
-/// separately, so the lock is held only to swap the zone table.
+/// A composed response is cached at its name and copied out by readers inside an epoch (`Epochs`). `Resolver`
+/// composes one on the first query after a change, taking the writers' lock only for short reads of the `ViewTree` and
+/// to publish. New zones are built separately, so the lock is held only to swap the zone table.
 @safe
 package final class DNSView: RegistryObserver, Sendable {
     let table: NameTable
@@ -36,9 +36,11 @@ package final class DNSView: RegistryObserver, Sendable {
     /// Held while the zones are replaced.
     private let parts: Mutex<Parts>
     private let current: Mutex<ViewConfiguration>
+    /// The number of configuration changes. See `configurationCount`.
     private let configurations = Atomic<UInt64>(0)
     private let clock: RegistryClock
 
+    /// The inputs of the zone table, and the old tables that readers may still be using.
     private struct Parts {
         /// The built-in zones, served unless a file has the same apex: the registry domains with SkyDNS's SOA, and
         /// `localhost`.
@@ -97,6 +99,7 @@ package final class DNSView: RegistryObserver, Sendable {
 
     // MARK: Writing
 
+    /// The number of in-place updates applied per acquisition of the lock.
     private static let replacementsPerLock = 10
 
     package func registryDidChange(_ batch: ChangeBatch) {
@@ -122,6 +125,7 @@ package final class DNSView: RegistryObserver, Sendable {
         registryDidChange(ChangeBatch(revision: 0, changes: changes))
     }
 
+    /// Applies the removals that `registryDidChange` postponed, releasing the lock between parts.
     package func finishLongBatch() {
         while state.withLock({ state in
             guard let isVisible = state.removeSome() else { return false }
@@ -182,6 +186,8 @@ package final class DNSView: RegistryObserver, Sendable {
         releaseZones()
     }
 
+    /// Builds a zone table from `parts`, publishes it and retires the previous one.
+    ///
     /// - Parameter isNew: Whether to also invalidate the responses of unchanged zones.
     private func serve(_ parts: inout Parts, rebuilding isNew: Bool = false) {
         var apexes: Set<[UInt8]> = []
@@ -395,6 +401,7 @@ package final class DNSView: RegistryObserver, Sendable {
     /// The largest number of names visited by one tree read, for tests.
     var maxReadSteps: Int { state.withLock { $0.maxReadSteps } }
 
+    /// Returns the instances with an address. `isWhole` is false if they are only a sample.
     func entries(at address: ServiceHost) -> (entries: [Entry], isWhole: Bool) {
         state.withLock { $0.entries(at: address) }
     }

@@ -39,7 +39,7 @@ enum TreeLabel {
         return KeyLayout.isLabel(label) ? Array(label) : KeyLayout.dnsLabel(String(decoding: label, as: UTF8.self))
     }
 
-    /// Returns the DNS label without A-labels: `gr-e` for `größe`.
+    /// Returns the DNS label without Punycode (IDNA A-labels): `gr-e` for `größe`.
     static func ascii(_ label: ArraySlice<UInt8>) -> [UInt8] {
         isMarked(label) ? plain(label) : KeyLayout.asciiLabel(TreeName.folded(Array(label)))
     }
@@ -65,6 +65,7 @@ struct ServiceLabel {
         self.label = label
     }
 
+    /// Whether this is the tree label of `service`.
     mutating func isOf(_ service: String) -> Bool {
         guard TreeLabel.isMarked(label) else { return label.elementsEqual(service.utf8) }
         let original = Array(service.utf8)
@@ -101,6 +102,7 @@ struct DerivedNames {
         var start = 0
         while start < end {
             let next = start + 1 + Int(name[start])
+            // A label takes at most 64 bytes, including its length byte.
             guard next <= end, next - start <= 64, name[start + 1] != UInt8(ascii: "-"),
                 name[next - 1] != UInt8(ascii: "-")
             else { return .other }
@@ -148,6 +150,7 @@ struct DerivedNames {
         return claimed.filter { domains.haveSameTenant($0.name, name) }
     }
 
+    /// Applies `change` to each label before `end(_:)`. Returns nil if the result is not a valid name.
     private func changed(_ name: [UInt8], _ change: (ArraySlice<UInt8>) -> [UInt8]) -> [UInt8]? {
         let rest = Array(name[end(name)...])
         let count = TreeName.labelCount(name) - TreeName.labelCount(rest)
@@ -159,6 +162,7 @@ struct DerivedNames {
         guard let first = TreeName.labels(of: name).first else { return nil }
         var above = TreeName.parent(of: name)
         while let next = above, kind(of: next) != .host { above = TreeName.parent(of: next) }
+        // 46 bytes leave room for the hyphen and 16 hex digits in a 63-byte label.
         var label = TreeLabel.host(first).prefix(46)
         if label.last == UInt8(ascii: "-") { label.removeLast() }
         let mark = "-" + SHA256.hex(name, digits: 16)

@@ -22,6 +22,8 @@ package struct Tenant: Sendable {
 
 /// Maps names to the tenants that own them. Immutable except for the client networks.
 ///
+/// A tenant is identified by its number, which is its index in `tenants`.
+///
 /// A name belongs to the tenant of its closest enclosing domain. Only the default namespace has names outside all
 /// domains, like keys in SkyDNS. They are reachable through zone files and aliases.
 final class Domains: Sendable {
@@ -54,6 +56,7 @@ final class Domains: Sendable {
     /// The current client restrictions of all tenants.
     var clients: ClientLists { lists.withLock { $0 } }
 
+    /// Whether all clients may query a tenant's domains.
     func isOpen(_ tenant: Int) -> Bool { isUnrestricted.indices.contains(tenant) ? isUnrestricted[tenant] : true }
 
     /// Updates the client networks. The update is ignored if it would switch a tenant between restricted and
@@ -148,6 +151,7 @@ struct ClientLists: Sendable {
         ends = other.ends.map { $0 }
     }
 
+    /// A copy that shares no storage, and so no reference counts, with the original.
     var copy: ClientLists { ClientLists(copying: self) }
 
     /// Whether there are no restrictions.

@@ -11,6 +11,7 @@ extension Change {
 }
 
 extension Entry {
+    /// Whether both entries yield the same DNS records, ignoring their leases.
     fileprivate func hasRecords(of other: Entry) -> Bool {
         guard isAnswered == other.isAnswered, (storedValue == nil) == (other.storedValue == nil) else { return false }
         var (own, others) = (registration, other.registration)

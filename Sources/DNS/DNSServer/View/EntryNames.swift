@@ -47,7 +47,8 @@ struct EntryNames {
         TreeName.isSubdomain(name, of: Localhost.name) && domains.owner(of: name) == nil
     }
 
-    /// Nil when the name would be too long for the DNS.
+    /// Returns `ID.SERVICE[.QUALIFIER].DOMAIN`, where the qualifier is a tag or a Kubernetes namespace. Nil when the
+    /// name would be too long for the DNS.
     private func name(_ id: String, _ service: String, _ qualifier: String?, under domain: [UInt8]) -> [UInt8]? {
         if let name = plainName(id, service, qualifier, under: domain) { return name }
         let labels = [id, service, qualifier].compactMap { $0.map(TreeLabel.make) }
@@ -117,6 +118,7 @@ enum ReverseName {
     static func address(_ name: [UInt8]) -> ServiceHost? {
         guard let network = network(name), network.prefixLength == network.octets.count * 8 else { return nil }
         let octets = network.octets
+        // A complete name has 4 (IPv4) or 32 (IPv6) address labels, plus the two of the `arpa` suffix.
         if octets.count == 4 {
             return TreeName.labelCount(name) == 6 ? .ipv4(octets.reduce(0) { $0 << 8 | UInt32($1) }) : nil
         }

@@ -2,6 +2,9 @@ import Synchronization
 
 /// Epoch-based reclamation for the published view.
 ///
+/// A reader is "inside an epoch" between `enter` and `leave`. Memory that the writer has unlinked is "retired", and is
+/// freed only after the readers that might still use it have left.
+///
 /// SAFETY: the invariants of this file:
 /// - A reader announces the current epoch in its own slot before its first load of a published pointer and clears the
 ///   slot after its last use; it keeps no pointer in between.
@@ -19,6 +22,7 @@ final class Epochs: @unchecked Sendable {
     private let slots: UnsafeMutablePointer<Atomic<UInt64>>
     /// The distance between reader slots in words, so that they don't share a cache line.
     private static let stride = 8
+    /// The slot value of a reader that is not inside an epoch.
     private static let idle = UInt64.max
     /// Used in debug builds to assert that there is only one writer.
     private let isAdvancing = Atomic<Bool>(false)

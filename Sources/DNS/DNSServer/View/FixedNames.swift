@@ -69,6 +69,7 @@ final class FixedNames: @unchecked Sendable {
         /// - Parameter expected: The estimated number of names.
         init(table: NameTable, expected: Int) {
             self.table = table
+            // Start with an estimated 64 bytes per node.
             capacity = max(expected, 1) * 64
             unsafe nodes = .allocate(capacity + NameNode.slack)
             slots = Array(repeating: 0, count: Self.slotCount(expected))
@@ -115,6 +116,7 @@ final class FixedNames: @unchecked Sendable {
             return (number, true)
         }
 
+        /// Appends a node for the name in the `name` buffer, and returns its offset.
         private mutating func append(hash: UInt64, number: UInt32, length: Int) -> Int {
             let size = FixedNames.size(length)
             if octets + size > capacity {

@@ -46,6 +46,7 @@ enum Leaf {
             self = .many(other.precedes(entry) ? [other, entry] : [entry, other])
         case .many(var entries):
             self = .none
+            // Clearing `self` left `entries` uniquely referenced, so this does not copy the array.
             entries.insert(entry, at: Self.position(of: entry, in: entries))
             self = .many(entries)
         }

@@ -8,6 +8,7 @@ enum NameHash {
     private static func words(_ lane: Lane) -> SIMD2<UInt64> { unsafe unsafeBitCast(lane, to: SIMD2<UInt64>.self) }
 
     /// Lowercases ASCII letters. Other bytes, including label lengths (at most 63), are unchanged.
+    /// It sets the case bit (0x20) in the 26 values from 65 (`A`) on.
     @inline(__always)
     static func fold(_ lane: Lane) -> Lane {
         lane
@@ -22,6 +23,8 @@ enum NameHash {
         return lane.replacing(with: Lane.zero, where: positions .>= Lane(repeating: UInt8(truncatingIfNeeded: count)))
     }
 
+    /// Mixes 16 bytes into the hash with a folded 128-bit multiplication. The constant is 2^64 divided by the golden
+    /// ratio.
     @inline(__always)
     private static func mix(_ hash: UInt64, _ lane: Lane) -> UInt64 {
         let pair = words(lane)
@@ -32,6 +35,7 @@ enum NameHash {
     @inline(__always)
     private static func begin(_ count: Int, _ seed: UInt64) -> UInt64 { seed ^ UInt64(truncatingIfNeeded: count) }
 
+    /// Mixes the high bits into the low ones, which select the table slot.
     @inline(__always)
     private static func end(_ hash: UInt64) -> UInt64 { hash ^ (hash &>> 29) }
 

@@ -44,6 +44,7 @@ struct NameNode: Equatable {
         /// The name's suffix is stored in another node.
         static let short: UInt16 = 32
     }
+    /// The number of zero bytes that must follow a name so that `NameHash` can read it 16 bytes at a time.
     static let slack = 16
 
     /// Returns the size of a node, including its header and padding, for a name of `length` bytes.
@@ -216,6 +217,8 @@ struct NameNode: Equatable {
         replace(RRType(rawValue: answer.type), variant: answer.variant, by: answer, &retired, epochs)
     }
 
+    /// Replaces the responses of a type and variant with `answer`, or removes them if it is nil. A nil `variant`
+    /// matches all variants.
     private func replace(
         _ type: RRType, variant: ResponseVariant?, by answer: AnswerBlock?, _ retired: inout RetiredBlocks,
         _ epochs: Epochs

@@ -22,9 +22,11 @@ final class NamePages: @unchecked Sendable {
 
     /// The first page with free room for each block size, indexed by the size divided by 8.
     private var open = [UInt](repeating: 0, count: largestBlock / 8 + 1)
+    /// Empty pages that are still resident.
     private var spares: [UInt] = []
     /// Empty pages whose memory has been returned to the system.
     private var empty: [UInt] = []
+    /// The allocations that pages are carved from.
     private var regions: [UInt] = []
     /// Whether AddressSanitizer is active. Blocks then come from malloc so that it can track each one.
     private let isSanitized = cdatagram_has_address_sanitizer() != 0
@@ -136,6 +138,7 @@ final class NamePages: @unchecked Sendable {
         }
     }
 
+    /// Adds a page to the list of pages with room.
     private func link(_ page: Page) {
         let first = open[Int(page.size) / 8]
         page.next = first

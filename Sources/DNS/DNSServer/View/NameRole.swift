@@ -47,12 +47,15 @@ struct MemberCounts: Equatable {
 }
 
 extension EntryNames {
+    /// Returns why an entry is at a name.
+    ///
     /// - Parameter name: one of the entry's names; evaluated only if the entry can have more than one role.
     func role(of entry: Entry, at name: @autoclosure () -> [UInt8]) -> NameRole {
         guard let instance = entry.instance, !instance.tags.isEmpty || instance.extra != nil,
             let tenant = domains.number(of: entry.namespace)
         else { return .own }
         let name = name()
+        // Only a name with three labels before the domain can contain a tag or a Kubernetes namespace.
         guard TreeName.labelCount(name) == TreeName.labelCount(domains.tenants[tenant].domain.wire) + 3,
             entry.storedValue == nil || layout.ownerName(ofKey: entry.key) != name
         else { return .own }

@@ -151,6 +151,9 @@ final class NameTable: @unchecked Sendable {
 
     // MARK: Writing, under the view's lock
 
+    /// Inserts a node. If live and removed slots would exceed 60% of the table, it is rebuilt first, at twice the size
+    /// if more than 30% are live.
+    ///
     /// - Parameter hash: The hash of the node's name.
     func insert(_ node: NameNode, _ hash: UInt64, _ retired: inout RetiredBlocks, _ epochs: Epochs) {
         let slots = slots
@@ -170,6 +173,7 @@ final class NameTable: @unchecked Sendable {
 
     private var slots: Int { unsafe Int(current.load(Self.maskOffset, as: UInt64.self)) + 1 }
 
+    /// Rehashes all names into a new array of `slots` slots, which drops the tombstones.
     private func move(to slots: Int, _ retired: inout RetiredBlocks, _ epochs: Epochs) {
         let block = unsafe current
         let grown = unsafe Self.makeArray(slots: slots)

@@ -35,6 +35,7 @@ struct NamedChange {
         }
     }
 
+    /// Whether the entry has a host but no instance data, so that its reservations depend only on its key.
     private static func isPlainKey(_ entry: Entry) -> Bool { entry.instance == nil && entry.host != nil }
 
     /// Whether the change is an update that leaves the entry's names and address the same.

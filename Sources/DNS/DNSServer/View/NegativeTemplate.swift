@@ -19,16 +19,19 @@ struct NegativeTemplate {
         static var body: Int { 16 }
     }
 
-    /// Names are in wire format. A nil `serial` means the current hour in Unix time, as in SkyDNS.
+    /// Names are in wire format. A nil `serial` means the current hour in Unix time, as in SkyDNS. `timers` are
+    /// the SOA's REFRESH, RETRY, EXPIRE and MINIMUM.
     static func make(
         apex: [UInt8], mname: [UInt8], rname: [UInt8], serial: UInt32?, timers: (UInt32, UInt32, UInt32, UInt32),
         ttl: UInt32
     ) -> NegativeTemplate {
+        // The owner (a compression pointer that is patched per query), type SOA (6) and class IN (1).
         var body: [UInt8] = [0xC0, 0, 0, 6, 0, 1]
         func put32(_ value: UInt32) {
             for shift in [24, 16, 8, 0] { body.append(UInt8(truncatingIfNeeded: value >> shift)) }
         }
         put32(ttl)
+        // RDLENGTH, which is filled in below.
         body += [0, 0]
         let start = body.count
         var pointers: [Int] = []

@@ -43,6 +43,7 @@ extension Resolver {
         }
     }
 
+    /// The offset of the query name in a message, right after the header.
     private static let questionOffset = 12
 
     /// Returns the location of the registrations if they alone determine the response, and nil otherwise.
@@ -54,7 +55,7 @@ extension Resolver {
         let isWildcard = Self.isWildcard(name, 0)
         var label = isWildcard ? 1 + Int(name[0]) : 0
         while name[label] != 0 {
-            // Virtual names and inner wildcards need the general path.
+            // Labels with a leading underscore and inner wildcards need the general path.
             guard name[label + 1] != UInt8(ascii: "_"), !Self.isWildcard(name, label) else { return nil }
             label += 1 + Int(name[label])
         }
@@ -63,7 +64,7 @@ extension Resolver {
         return node(of: above).map { NameLocation(node: $0, isWildcard: true) }
     }
 
-    /// Whether the label at offset `start` is a wildcard.
+    /// Whether the label at offset `start` is a wildcard: `*` or, as in SkyDNS, `any`.
     private static func isWildcard(_ name: [UInt8], _ start: Int) -> Bool {
         switch name[start] {
         case 1: name[start + 1] == UInt8(ascii: "*")
@@ -102,7 +103,7 @@ extension Resolver {
             writer.end(rdata: start)
             guard writer.body.count <= BodyWriter.maxBytes else { return false }
         }
-        // As in `compose`, pointers have a limited range, and the additional section is complete or absent.
+        // As in `compose`, compression pointers have 14 bits, and the additional section is complete or absent.
         let reaches = writer.messageBytes <= 0x4000
         for (number, (member, offset)) in zip(members, offsets).enumerated() {
             let owner = reaches ? [] : names.hostName(of: targets[number].name) ?? []

@@ -8,6 +8,7 @@ struct PlainMember: Hashable, Sendable {
     /// Never 0.
     let address: UInt32
     let ttl: UInt32
+    /// The slot of the lease's deadline in `LeaseDeadlines`, or `LeaseDeadlines.none` without a lease.
     let deadlineSlot: UInt32
     let port: UInt16
     let priority: UInt16
@@ -32,7 +33,7 @@ struct PlainMember: Hashable, Sendable {
     }
 }
 
-/// Caches the member lists of large services, along with the nodes that have changed since.
+/// Caches the members (the registrations at and below a name) of large services, and the nodes that have changed since.
 ///
 /// Recomposing a response then visits only the changed nodes. Reading all members again would take several times as
 /// long as the rest of composing.
@@ -266,6 +267,7 @@ extension ViewTree {
         let bits = Int.bitWidth - members.count.leadingZeroBitCount + 1
         var slots = [UInt32](repeating: 0, count: 1 << bits)
         for member in members {
+            // Fibonacci hashing: the top bits of the product select the slot.
             var slot = Int(truncatingIfNeeded: (member.address &* 0x9E37_79B1) >> UInt32(32 - bits))
             while slots[slot] != 0 {
                 guard slots[slot] != member.address else { return false }

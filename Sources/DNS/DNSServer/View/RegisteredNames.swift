@@ -14,6 +14,7 @@ struct RegisteredNames: Sendable {
     /// Returns the node that has exactly this name, ignoring derived names.
     func exactNode(of name: [UInt8]) -> NameNode? { table.find(name).flatMap { $0.isDerived ? nil : $0 } }
 
+    /// Whether `name` resolves to the same tree node as `exactNode`.
     private func pointsAt(_ name: [UInt8], to exactNode: NameNode) -> Bool {
         table.find(name)?.number == exactNode.number
     }

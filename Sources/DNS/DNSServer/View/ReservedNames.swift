@@ -1,5 +1,6 @@
 /// Tracks which names are reserved: by registered instances, and for an hour after the last of them is removed.
 ///
+/// A tag cannot take over a reserved name (see `Reservation`). A name without instances is called *retained*.
 /// The caller passes the time, in monotonic milliseconds.
 struct ReservedNames {
     /// How long a name stays reserved without instances, in milliseconds.
@@ -18,6 +19,7 @@ struct ReservedNames {
     private struct Queue {
         /// Oldest first. An item is obsolete unless `serials` has its serial.
         var items: ArraySlice<Retained> = []
+        /// The serial of each retained name's current item, by reservation ID.
         var serials: [Int: UInt64] = [:]
 
         func isCurrent(_ item: Retained) -> Bool { serials[item.reservation.id] == item.serial }
@@ -108,6 +110,7 @@ struct ReservedNames {
         return names
     }
 
+    /// Ends a reservation, and returns its name and the names derived from it.
     private mutating func forget(_ reservation: Reservation) -> [[UInt8]] {
         holders[reservation.id] = nil
         let others = derivedNames(of: reservation)

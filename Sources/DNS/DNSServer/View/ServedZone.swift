@@ -9,6 +9,7 @@ package final class ServedZone: Sendable {
         let rname: [UInt8]
         /// Nil means the current hour in Unix time, as in SkyDNS.
         let serial: UInt32?
+        /// The SOA's REFRESH, RETRY, EXPIRE and MINIMUM, in seconds.
         let timers: (UInt32, UInt32, UInt32, UInt32)
         /// The SOA's TTL in the answer section. `negativeTTL` applies in the authority section.
         let ttl: UInt32

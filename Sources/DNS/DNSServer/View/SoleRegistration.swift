@@ -1,8 +1,8 @@
 import DNSWire
 import RegistryStore
 
-/// The data of a name with exactly one plain registration, which is the common case. One small block serves both its A
-/// and its SRV response.
+/// The data of a name with exactly one plain registration (`PlainMember`), which is the common case. One small block
+/// serves both its A and its SRV response.
 struct SoleRegistration: Sendable {
     var address: UInt32
     var port: UInt16
@@ -11,6 +11,7 @@ struct SoleRegistration: Sendable {
     var weight: UInt16
     /// The TTL in seconds, before it is capped by the lease.
     var ttl: UInt32
+    /// The slot of the lease's deadline in `LeaseDeadlines`, or `LeaseDeadlines.none` without a lease.
     var deadlineSlot: UInt32
     /// The length of the name, which is both the query name and the SRV target.
     var nameLength: Int
@@ -24,6 +25,7 @@ struct SoleRegistration: Sendable {
             return answer
         }
         var writer = BodyWriter(question: name, expecting: 2)
+        // The owner is the query name, which follows the 12-byte header.
         let service = writer.begin(owner: name, at: 12, type: .srv, ttl: ttl, deadlineSlot: deadlineSlot)
         writer.put16(priority)
         writer.put16(weight)

@@ -5,6 +5,8 @@ import Synchronization
 
 /// Tracks the stub zones that are configured as registry keys below `stub.dns.<domain>`.
 ///
+/// Queries for names in a stub zone are forwarded to that zone's own servers.
+///
 /// `<any>.<zone>.stub.dns.<domain>` holds an address and a port (0 means 53). Values with a host name are ignored. A
 /// tenant's stub zones apply within its own domains. The default namespace's also apply outside all domains, for
 /// clients that may query its domains.

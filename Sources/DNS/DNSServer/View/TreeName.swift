@@ -77,6 +77,7 @@ enum TreeName {
         return false
     }
 
+    /// Lowercases the ASCII letters of a name.
     static func folded(_ name: [UInt8]) -> [UInt8] { name.map { (65...90).contains($0) ? $0 | 0x20 : $0 } }
 
     /// Whether the last label is numeric, which indicates a mistyped address such as 127.0.0.257.

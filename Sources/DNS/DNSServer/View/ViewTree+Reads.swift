@@ -112,7 +112,7 @@ extension ViewTree {
     /// Whether a name returns anything other than its whole subtree.
     func isRestricted(_ node: NameNode) -> Bool { scope(of: node).map { $0.hidden != .nothing } ?? false }
 
-    /// The name in the tree of the subtree that a name returns.
+    /// Returns the tree name at the root of a name's scope (`Scope.top`).
     func ownName(of node: NameNode) -> [UInt8]? { scope(of: node).map { name(of: $0.top) } }
 
     func isLeaf(_ node: NameNode) -> Bool { index(of: node).map { firstChild(of: $0) == Self.none } ?? false }

@@ -6,7 +6,7 @@ import RegistryStore
 extension ViewTree {
     /// The entries that a name returns.
     struct Scope: Sendable {
-        /// The root of their subtree. It is another node than the name's own if a tag has the exact spelling of a name
+        /// The root of their subtree. It differs from the name's own node if a tag has the exact spelling of a name
         /// that is derived from a service's: the tag `redis` and the service `REDIS`.
         let top: Index
         var hidden = Hidden.nothing
@@ -32,6 +32,8 @@ extension ViewTree {
         }
     }
 
+    /// Returns the entries that a query for the name of `node` selects.
+    ///
     /// - Parameter index: the index that `node` leads to.
     func scope(of node: NameNode, at index: Index) -> Scope {
         let counts = counts(below: index)

@@ -14,6 +14,7 @@ import RegistryStore
 /// `invariantViolations()` checks the invariants that hold between changes.
 struct ViewTree {
     typealias Index = UInt32
+    /// The index that stands for no node.
     static let none = Index.max
     /// The index of the main root.
     static let root: Index = 0
@@ -24,9 +25,11 @@ struct ViewTree {
         /// high bits of `changed`.
         private var word: UInt
         fileprivate(set) var leaf = Leaf.none
+        /// The low 32 bits of `changed`.
         private var lowChanged: UInt32 = 0
         /// The parent's index or, with `branchMark` set, the index of the node's `Branch`, which then holds the parent.
         fileprivate var up: Index
+        /// The next sibling, or `none`. `previous` links in the other direction.
         fileprivate(set) var next = ViewTree.none
         fileprivate(set) var previous = ViewTree.none
 
@@ -37,7 +40,7 @@ struct ViewTree {
             up = parent
         }
 
-        /// The name node, or nil for a free slot.
+        /// The `NameNode` that lock-free readers find in the table, or nil for a free slot.
         var published: NameNode? {
             let address = word & ((1 << Self.addressBits) - 1)
             // SAFETY: a node is retired only after its slot in the tree has been cleared.
@@ -53,6 +56,7 @@ struct ViewTree {
             }
         }
 
+        /// The index of the node's `Branch`, or `none` if it has none.
         fileprivate var branch: Index {
             up & ViewTree.branchMark == 0 || up == ViewTree.none ? ViewTree.none : up ^ ViewTree.branchMark
         }
@@ -91,6 +95,7 @@ struct ViewTree {
     var upcomingChange: UInt64 = 0
     /// The number of names visited by the current read (`ViewTree+Reads`).
     var steps = 0
+    /// The cached member lists of large services.
     var known = MemberCache()
     /// The claims on each derived name.
     var claims: [[UInt8]: Claim] = [:]

@@ -21,7 +21,7 @@ struct ZoneReader {
         static var template: Int { 0 }
         /// `UInt`: the address of the hash slots of the zone's names.
         static var names: Int { 8 }
-        /// `UInt32`.
+        /// `UInt32`: the zone's stamp, which changes to invalidate its cached responses. See `ZoneTable`.
         static var stamp: Int { 16 }
         /// `UInt32`: nonzero if the zone has names besides its apex, synthesizes names, or cannot be read.
         static var hasNames: Int { 20 }
@@ -49,6 +49,7 @@ struct ZoneReader {
         return reader
     }
 
+    /// Returns the offset of a zone's entry, or nil if the zone number is out of range.
     @inline(__always)
     private func position(_ zone: Int) -> Int? {
         guard unsafe zone >= 0 && zone < Int(truncatingIfNeeded: block.load(Offset.zoneCount, as: UInt64.self)) else {

@@ -76,6 +76,7 @@ struct GeneratedText {
 
     private static func digits(_ value: Int32, _ width: Int, _ base: UInt8) -> String {
         let isUpper = base == UInt8(ascii: "X") || base == UInt8(ascii: "N")
+        // Setting 0x20 lowercases the letter.
         switch base | 0x20 {
         case UInt8(ascii: "d"):
             return value < 0 ? "-" + NumberText.padded(-Int(value), width - 1) : NumberText.padded(Int(value), width)
