@@ -16,6 +16,7 @@ package struct TransportCounters: Hashable, Sendable {
     package var malformedPackets = 0
     /// Invalid parts of otherwise valid packets.
     package var malformedParts = 0
+    /// Packets from outside the allowed networks.
     package var disallowedPackets = 0
     /// Packets dropped because the socket's send queue was full.
     package var unsentPackets = 0
@@ -26,6 +27,7 @@ package struct TransportCounters: Hashable, Sendable {
     // Failed streams, by reason.
     package var disallowedStreams = 0
     package var streamsBeyondLimit = 0
+    /// Idle inbound streams that were closed to make room for a new one.
     package var silentStreamsEvicted = 0
     package var streamBytesBeyondLimit = 0
     package var streamsTimedOut = 0
@@ -33,11 +35,13 @@ package struct TransportCounters: Hashable, Sendable {
     /// Inbound streams and responses to outbound ones that no key decrypts.
     package var undecryptableStreams = 0
     package var unknownStreams = 0
+    /// Application streams rejected at their limit.
     package var ownStreamsBeyondLimit = 0
     package var failedDials = 0
 
     /// Events dropped because a subscriber was too slow.
     package var eventsDropped = 0
+    /// Event subscriptions rejected at their limit.
     package var readersBeyondLimit = 0
 
     package init() {}

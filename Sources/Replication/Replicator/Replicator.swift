@@ -26,6 +26,7 @@ package struct Replicator: Sendable {
     var queue: AnnouncementQueue
     /// The token bucket for announcements, in bytes.
     var allowance: Int
+    /// When `allowance` was last refilled, in monotonic milliseconds.
     var allowanceAt: Int64
     /// The registry revision up to which local changes have been queued.
     var seenRevision: Int64
@@ -41,6 +42,7 @@ package struct Replicator: Sendable {
     private var hasLeft = false
     var bootstrap = BootstrapState()
     var stall = StallState()
+    /// When the once-a-second work (the clock skew check and tombstone cleanup) is due next.
     private var nextSecond: Int64
 
     /// Starts replicating a registry. The registry must already be restored, and nothing else may handle its lease

@@ -61,11 +61,13 @@ package struct ReplicatorCounters: Hashable, Sendable {
     package var announcementsTooLong = 0
     package var digestsSent = 0
     package var digestMismatches = 0
+    /// Sync sessions requested over UDP, and those of them that were void, were refused or timed out.
     package var packetSessions = 0
     package var packetSessionsFailed = 0
     package var pulls = 0
     package var pullsFailed = 0
     package var pullsBusy = 0
+    /// Repair pulls started because of a divergence.
     package var repairs = 0
     /// Times that a peer had the same causal context but different entries.
     package var divergences = 0
@@ -74,7 +76,9 @@ package struct ReplicatorCounters: Hashable, Sendable {
     package var unknownKinds = 0
     /// Messages from a node that is not a known peer.
     package var strangers = 0
+    /// Leases that this node failed to take over.
     package var adoptionsFailed = 0
+    /// Leases taken over without the usual sync, because too many were already waiting for one.
     package var adoptionsBeyondLimit = 0
     /// Returns to the cluster after a long isolation (`Rejoin`).
     package var freshStarts = 0

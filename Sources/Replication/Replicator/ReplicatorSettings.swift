@@ -48,6 +48,7 @@ package struct ReplicatorSettings: Sendable {
     /// The maximum number of packets in the response to such a request.
     static let maxResponsePackets = 4
     static let maxPacketSessions = 8
+    /// The timeout of a sync session over UDP, after which a stream is used.
     static let packetSessionTime: Int64 = 1_000
     /// The maximum number of concurrent pulls.
     static let maxPulls = 2
@@ -55,6 +56,7 @@ package struct ReplicatorSettings: Sendable {
     static let pullBackoff: Int64 = 500
     /// The number of peers that a node syncs with before it is ready.
     static let bootstrapPeers = 2
+    /// The number of failed pulls after which one synced peer is enough.
     static let bootstrapTries = 5
     /// The gap between ticks that counts as a stall, and the longest time that serving is suspended afterwards.
     static let stallThreshold: Int64 = 2_000

@@ -20,7 +20,7 @@ package struct KeyChain: Hashable, Sendable {
     }
 
     package private(set) var sources: [Source] = []
-    /// The epoch used to derive keys from passphrases.
+    /// The key generation number. Advancing it derives new keys from the same passphrases.
     package private(set) var epoch: UInt32 = 0
 
     /// Creates a chain. An empty one disables encryption.

@@ -5,7 +5,8 @@ package enum ReplicationTags {
     /// The frame versions that this build can read.
     package static let versions = Frame.version...Frame.version
 
-    /// Returns the tags that identify a member as a replication peer.
+    /// Returns the tags that identify a member as a replication peer: its role, the frame versions that it reads (`rd`)
+    /// and its origin in hexadecimal (`o`).
     ///
     /// - Parameter origin: The origin ID of this process's operations.
     package static func tags(origin: UInt64) -> [String: String] {

@@ -10,6 +10,7 @@ package struct PeerComparison: Sendable {
         case behind
         /// Both nodes have seen the same operations but hold different entries.
         case diverged
+        /// The peer's digest could not be fetched.
         case silent
     }
 

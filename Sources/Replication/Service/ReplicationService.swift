@@ -15,6 +15,7 @@ package final class ReplicationService: GossipApplication {
     let logger: Logger
     let sync: SyncStreams
     let inbox = MessageInbox()
+    /// The latest report that another address uses this node's name.
     let claim = Mutex<NameClaim?>(nil)
     private let monitor: StallMonitor
     private let state: Mutex<State>
@@ -247,6 +248,7 @@ package final class ReplicationService: GossipApplication {
         }
     }
 
+    /// Logs a pull that was a full sync (a reset or a repair).
     private func notify(_ report: SyncReport, of request: PullRequest, isRejoining: Bool) {
         guard report.wasReset else { return }
         let metadata: Logger.Metadata = [

@@ -5,6 +5,7 @@ import Cryptography
 /// uses a checksum of the counter, direction and data instead. Both detect records that are modified, truncated,
 /// replayed, dropped or misdirected.
 struct SyncCipher: Sendable {
+    /// The sender of the records: the node that opened the stream, or the one that accepted it.
     enum Direction: UInt8, Sendable {
         case fromDialler = 0
         case fromAnswerer = 1
@@ -65,6 +66,7 @@ struct SyncCipher: Sendable {
         return counter - 1
     }
 
+    /// Returns the 12-byte GCM nonce: four zero bytes and the big-endian record number.
     private static func nonce(_ number: UInt64) -> [UInt8] { [0, 0, 0, 0] + number.bytes }
 
     private static func checksum(of text: ArraySlice<UInt8>, _ number: UInt64, _ direction: Direction) -> UInt32 {

@@ -4,7 +4,7 @@ package struct SyncCounters: Hashable, Sendable {
     package struct Side: Hashable, Sendable {
         package var started = 0
         package var completed = 0
-        /// Sessions that delivered all pages but were invalidated, because a tombstone expired or a node started afresh
+        /// Sessions that delivered all pages but were invalidated, for example because the sender discarded a tombstone
         /// meanwhile.
         package var void = 0
         /// Sessions that delivered all pages but had operations rejected.

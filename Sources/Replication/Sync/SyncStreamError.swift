@@ -27,6 +27,7 @@ package enum SyncStreamError: Error, Hashable, Sendable {
     case badKey
     /// The record with this 0-based number was modified, truncated, replayed, reordered or from another stream.
     case notAuthentic(record: UInt64)
+    /// A record could not be encrypted, or the record counter is exhausted.
     case unsealable(String)
     /// A record has an invalid continuation byte or no data.
     case badRecord

@@ -17,6 +17,7 @@ package final class SyncStreams: Sendable {
     private struct State {
         weak var node: GossipNode?
         var isStopped = false
+        /// The current numbers of pulls, inbound streams and served sessions.
         var pulled = 0
         var streams = 0
         var served = 0
@@ -179,6 +180,7 @@ package final class SyncStreams: Sendable {
         environment.logger.debug("sync stream failed", metadata: ["address": "\(peer)", "reason": "\(failure)"])
     }
 
+    /// Starts a handshake whose hello carries the current digest. `isSealed` is whether the stream will be encrypted.
     func greeting(isSealed: Bool) -> SyncHandshake {
         let digest = registry.digest()
         let frame = DigestFrame(

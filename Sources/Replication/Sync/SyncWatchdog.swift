@@ -3,6 +3,7 @@ import Synchronization
 
 /// Cancels a sync that stops making progress or exceeds its maximum duration.
 final class SyncWatchdog: Sendable {
+    /// The time of the last progress, in monotonic milliseconds.
     private let last: Atomic<Int64>
     private let settings: SyncSettings
     private let environment: SyncEnvironment

@@ -3,6 +3,7 @@ import NIOCore
 
 /// A `join` that is waiting for the results of its dials.
 final class PendingJoin {
+    /// The addresses whose dials have not finished.
     private var open: Set<GossipAddress>
     private var merged: Set<GossipAddress> = []
     private let promise: EventLoopPromise<Set<GossipAddress>>

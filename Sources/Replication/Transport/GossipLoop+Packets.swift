@@ -4,6 +4,7 @@ import NIOCore
 // The UDP side of the loop. Each datagram is one packet.
 
 extension GossipLoop {
+    /// The framing bytes per piggybacked message: a two-byte length and the type byte.
     private static let messageCost = 3
 
     func send(_ packet: OutgoingPacket) {

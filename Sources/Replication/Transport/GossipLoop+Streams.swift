@@ -46,6 +46,7 @@ extension GossipLoop {
         outgoing[ObjectIdentifier(stream)] = nil
     }
 
+    /// Dispatches the first message of an inbound stream to the application or the core.
     private func requested(_ id: UInt64, _ stream: MessageStream, _ outcome: MessageStream.Outcome) {
         switch outcome {
         case .message(.own(_, let body)): serve(stream, first: body)

@@ -41,8 +41,10 @@ final class GossipLoop {
     /// cannot starve them.
     var heldResponseBytes = 0
 
+    /// The events that `give` has queued for the core.
     private var waiting: [CoreEvent] = []
     private var isStepping = false
+    /// The core's timer.
     private var wake: Scheduled<Void>?
     var joins: [PendingJoin] = []
     var leaves: [EventLoopPromise<Void>] = []

@@ -37,6 +37,7 @@ final class MessageStream: ChannelInboundHandler {
     private var channel: (any Channel)?
     private var deadline: Scheduled<Void>?
     private var context: ChannelHandlerContext?
+    /// The bytes that this stream has buffered, which count towards `TransportLimits.streamBytes`.
     private var held = 0
     private var isInputClosed = false
     private var isOutputClosed = false
@@ -102,6 +103,7 @@ final class MessageStream: ChannelInboundHandler {
         }
     }
 
+    /// Reserves buffer space for `count` more bytes. Returns false if that would exceed the shared limit.
     private func hold(_ count: Int) -> Bool {
         let all = isIncoming ? loop.heldStreamBytes : loop.heldResponseBytes
         guard all + count <= loop.settings.limits.streamBytes else { return false }

@@ -70,6 +70,7 @@ package struct ProcessUsage: Equatable {
         // The second field is the program name, which may contain spaces and parentheses.
         guard let name = text.lastIndex(of: ")") else { return nil }
         let fields = text[name...].split(whereSeparator: \.isWhitespace).dropFirst().map { Double($0) ?? 0 }
+        // Index 0 is field 3 of proc(5). The fields used are utime, stime, starttime, vsize and rss.
         guard fields.count > 21 else { return nil }
         processorSeconds = (fields[11] + fields[12]) / ticksPerSecond
         startSeconds = fields[19] / ticksPerSecond

@@ -10,6 +10,7 @@ package enum ProcessEnvironment {
         return added.defaults.merging(own) { $1 }.merging(added.typed) { $1 }
     }
 
+    /// The variables from `addVariables`. The real environment overrides `defaults`, and `typed` overrides both.
     private static let added = Mutex<(defaults: [String: String], typed: [String: String])>(([:], [:]))
 
     /// - Parameter overriding: Whether `variables` override those in the real environment.

@@ -153,6 +153,7 @@ package struct SettingValues: Sendable {
 
     // MARK: Resolution
 
+    /// Returns one text per flag: all values joined by commas for a list, and otherwise the last value.
     private static func joined(_ table: SettingTable, _ flags: [String: [String]]) -> [String: String] {
         flags.reduce(into: [:]) { texts, flag in
             guard let last = flag.value.last else { return }
@@ -161,6 +162,7 @@ package struct SettingValues: Sendable {
         }
     }
 
+    /// Returns the values that variables of replaced programs supply, by setting name.
     private static func dropIns(
         _ table: SettingTable, _ environment: [String: String], _ notes: inout [String]
     ) -> [String: (text: String, variable: String)] {

@@ -64,6 +64,7 @@ package final class ConnectionLimiter: ServerPart {
     /// everything else.
     package func finishStartup() {
         guard let limit = ProcessLimits.maxOpenFiles, let open = ProcessLimits.openFiles else { return }
+        // Set aside 4 to 64 descriptors that connections never get. Up to 256 of the rest are the reserve.
         let rest = limit - open - maxOutgoingSockets - max(4, min(64, limit / 16))
         maxConnectionsWithReserve.store(max(rest, 1), ordering: .relaxed)
         maxConnections.store(max(rest - min(256, limit / 8), 1), ordering: .relaxed)

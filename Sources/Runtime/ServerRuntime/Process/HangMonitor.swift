@@ -29,6 +29,7 @@ package final class HangMonitor: Service, ServerPart {
     /// A small job that a task runs on request, to show that it can still make progress.
     private struct Probe: Sendable {
         let signal: LivenessSignal
+        /// The pending request: a callback that reports that the job has run.
         private let echoes: AsyncStream<@Sendable () -> Void>
         private let work: @Sendable () -> Void
 

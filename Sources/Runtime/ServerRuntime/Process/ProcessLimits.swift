@@ -21,7 +21,7 @@ package enum ProcessLimits {
     /// The maximum number of open file descriptors, or nil if it is unknown.
     static var maxOpenFiles: Int? { openFilesLimit.map { Int(clamping: $0.rlim_cur) } }
 
-    /// Returns an eighth of the open file limit, capped at `most`.
+    /// Returns an eighth of the open file limit, capped at `limit`.
     package static func shareOfOpenFiles(limit: Int) -> Int { maxOpenFiles.map { min(limit, max(1, $0 / 8)) } ?? limit }
 
     /// The number of open file descriptors, or nil if it is unknown, for example because none is left to read `/proc`.

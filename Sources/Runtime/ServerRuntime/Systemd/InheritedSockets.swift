@@ -42,6 +42,7 @@ package struct InheritedSockets: Sendable {
         for use in Use.allCases { take(use, &values) }
     }
 
+    /// Replaces a listener's setting with the addresses of its sockets, and warns if they conflict.
     private mutating func take(_ use: Use, _ values: inout SettingValues) {
         guard let sockets = byUse[use] else { return }
         let name = use.rawValue

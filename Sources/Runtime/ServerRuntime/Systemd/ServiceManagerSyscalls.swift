@@ -89,6 +89,7 @@ struct NotifySocket: Sendable {
             descriptor, SOL_SOCKET, SO_SNDTIMEO, &timeout, socklen_t(MemoryLayout<timeval>.size))
     }
 
+    /// The size of `sun_path` on Linux.
     private static let maxPathBytes = 108
 
     /// Sends a message and returns whether that succeeded.

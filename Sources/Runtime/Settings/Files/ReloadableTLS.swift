@@ -78,6 +78,7 @@ package final class ReloadableTLS<Side: RenewableTLS>: Sendable {
         }
     }
 
+    /// Reads and applies the files. Returns the certificate's expiry time in Unix seconds, if there is a certificate.
     private func renew(_ followed: inout WatchedFiles) throws(UserError) -> Int64? {
         let parts = try files.read(&followed)
         do {
