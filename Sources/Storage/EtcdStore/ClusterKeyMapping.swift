@@ -6,6 +6,7 @@ import RegistryStore
 /// `MirrorKeyMapping`). Some namespaces have fixed ranges. All others use `<prefix><tenant>/<kind>/<key>`, which exists
 /// as soon as it is written. The tenant's name is percent-encoded as one path component.
 struct ClusterKeyMapping: Sendable {
+    /// The cluster keys that this node mirrors.
     let range: KeyRange
     /// The namespaces with fixed ranges.
     let mappings: [MirrorKeyMapping]

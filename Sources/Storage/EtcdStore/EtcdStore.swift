@@ -57,6 +57,7 @@ package final class EtcdStore: Sendable {
     /// How long the response to a proxied write waits for the mirror to catch up.
     private static let showMilliseconds: Int64 = 1_000
 
+    /// Waits until the mirror reaches the revision of a proxied write, or counts the write as late.
     private func show(_ revision: Int64) async {
         // The mirror cannot advance while it is out of sync.
         guard follower.currentStatus.staleSince == nil else { return }
@@ -75,10 +76,12 @@ package final class EtcdStore: Sendable {
 
     // MARK: Status
 
+    /// Whether a list has ever exceeded the size limits, or keys were skipped and the registry is still full.
     package var isOverLimit: Bool {
         counters.overLimit.load(ordering: .relaxed) > 0 || counters.refusedKeys.load(ordering: .relaxed) > 0 && isFull
     }
 
+    /// Whether the registry has reached its entry limit or exceeds 90% of its memory limit.
     private var isFull: Bool {
         let (counts, limits) = (registry.counts(), registry.limits)
         return counts.entries >= limits.maxEntries || counts.entryBytes > limits.maxMemoryBytes / 10 * 9

@@ -191,6 +191,7 @@ package final class DataDirectory: Sendable {
         return log
     }
 
+    /// Converts an SQLite error to one that tells the user what to do.
     func error(_ error: SQLiteError) -> DataDirectoryError {
         if let refusal = Refusal(rawValue: error.message) {
             return DataDirectoryError(path: file, reason: refusal.reason, remedy: refusal.remedy)
@@ -263,6 +264,7 @@ package final class DataDirectory: Sendable {
         }
     }
 
+    /// Throws if the database belongs to another program or has a newer format.
     private func check(_ database: SQLiteDatabase) throws(SQLiteError) {
         let id = try database.integer("PRAGMA application_id") ?? 0
         let version = try database.integer("PRAGMA user_version") ?? 0
@@ -325,6 +327,7 @@ package final class DataDirectory: Sendable {
 
     /// Renames a file and syncs the directory to make the rename durable.
     private func move(_ from: String, to: String) throws(SQLiteError) {
+        // The codes are SQLITE_CANTOPEN (14) and SQLITE_IOERR (10).
         guard FileOperations.move(from, to: to) else {
             throw SQLiteError(code: 14, message: "cannot be moved to \(to): \(OpenFile.reason)")
         }
@@ -348,6 +351,7 @@ package final class DataDirectory: Sendable {
         return now.isSame(as: last)
     }
 
+    /// Returns `name`, with `-2`, `-3` and so on appended if that path exists.
     func unusedName(_ name: String) -> String {
         var free = name
         var count = 1

@@ -79,6 +79,7 @@ extension RegistryPersister {
         var written = -1
         var lastSync = ContinuousClock.now
         while (try? await Task.sleep(for: settings.flushInterval)) != nil {
+            // Whether `syncInterval` has elapsed.
             let isSecond = ContinuousClock.now - lastSync >= settings.syncInterval
             if isSecond {
                 lastSync = .now

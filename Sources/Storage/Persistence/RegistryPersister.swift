@@ -15,7 +15,7 @@ import Synchronization
 ///
 /// If the disk fails, the registry rejects writes that need persisting with `unavailable`. Reads, DNS, heartbeats,
 /// unchanged-value puts and expiry continue. The failed group, which contains no acknowledged write, is retried every
-/// second.
+/// second. The SQLite codes used below are 14 (SQLITE_CANTOPEN) and 1034 (SQLITE_IOERR_FSYNC).
 package final class RegistryPersister: Sendable {
     /// When the log is synced, relative to the reply.
     package enum Sync: String, Sendable {
@@ -69,9 +69,9 @@ package final class RegistryPersister: Sendable {
     let syncing = DispatchQueue(label: "regdns.data.sync")
     /// Held while a group is written.
     let disk: Mutex<Disk>
-    /// The journal position up to which everything is persisted.
+    /// The position in the journal (the registry's queue of unwritten changes) up to which everything is persisted.
     private let persistedPosition = Atomic<Int>(0)
-    /// The highest revision reserved in the file.
+    /// The highest revision reserved in the file. After a crash, numbering resumes above it, so none is used twice.
     private let reserved: Atomic<Int64>
 
     /// The database and the state needed to write to it.
@@ -139,7 +139,7 @@ package final class RegistryPersister: Sendable {
             maxCount: settings.maxJournalEntries, isFullSnapshot: isRenamed || reading.content.hasUnnumbered)
         var metadata = reading.metadata
         (metadata.node, metadata.layout) = (registry.node, layout)
-        // Without a trace, `reopen` salvages the file and writes the whole registry.
+        // Without a `fileStatus`, `reopen` salvages the file and writes the whole registry.
         let disk = Disk(
             file: nil, log: nil, fileStatus: isSound ? directory.currentFile : nil, unwritten: nil, metadata: metadata)
         let persister = RegistryPersister(registry, directory, disk, reading.notes, settings, logger)

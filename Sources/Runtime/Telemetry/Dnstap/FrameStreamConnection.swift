@@ -12,6 +12,7 @@ struct FrameStreamConnection: Sendable {
     private static let timeout: TimeAmount = .seconds(5)
 
     private let channel: any Channel
+    /// Completed by the collector's ACCEPT and FINISH frames, respectively.
     private let accepted: EventLoopFuture<Void>
     private let finished: EventLoopFuture<Void>
 

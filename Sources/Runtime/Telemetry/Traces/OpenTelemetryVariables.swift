@@ -17,6 +17,7 @@ struct OpenTelemetryVariables: Sendable {
     /// The variables for `--traces`, highest precedence first.
     static let collector: [DropInVariable] = switches + endpoints + endpointOptions
 
+    /// The variables that can turn tracing off.
     private static let switches: [DropInVariable] = [
         DropInVariable("OTEL_SDK_DISABLED") { text in text.lowercased() == "true" ? "off" : nil },
         DropInVariable("OTEL_TRACES_EXPORTER") { text in list(text.lowercased()).contains("otlp") ? nil : "off" },
@@ -102,6 +103,7 @@ struct OpenTelemetryVariables: Sendable {
             && name.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "!#$%&'*+-.^_`|~".contains($0)) }
     }
 
+    /// Returns the two variable names of an exporter option, highest precedence first.
     private static func names(_ option: String) -> [String] {
         ["OTEL_EXPORTER_OTLP_TRACES_" + option, "OTEL_EXPORTER_OTLP_" + option]
     }

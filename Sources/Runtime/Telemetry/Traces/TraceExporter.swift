@@ -38,6 +38,7 @@ package final class TraceExporter: Service, ServerPart, RequestTracer {
     private let waiting = Mutex<[TraceSpans.Request]>([])
     private let exported = Atomic<Int>(0)
     private let dropped = Atomic<Int>(0)
+    /// The number of exports that got no response. It selects the collector, so each such failure moves to the next.
     private let failures = Atomic<Int>(0)
     /// The reason why exporting is currently failing.
     private let problem = Mutex<String?>(nil)
@@ -74,6 +75,7 @@ package final class TraceExporter: Service, ServerPart, RequestTracer {
 
     /// Decides from the random bits of the trace ID, so that other ratio samplers choose the same traces.
     private func isSampled(_ trace: UInt128) -> Bool {
+        // 53 bits fit a `Double` exactly, which gives a uniform value in [0, 1).
         Double(UInt64(truncatingIfNeeded: trace) >> 11) / Double(UInt64(1) << 53) < configuration.sample
     }
 
@@ -153,6 +155,7 @@ package final class TraceExporter: Service, ServerPart, RequestTracer {
         }
     }
 
+    /// Records why exporting fails, or nil after a success, and logs only changes.
     private func setProblem(_ reason: String?) {
         let isNew = problem.withLock { problem in
             defer { problem = reason }

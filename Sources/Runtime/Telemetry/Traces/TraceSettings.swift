@@ -41,6 +41,7 @@ package struct TraceConfiguration: Sendable {
         sample = values.value(TraceSettings.sample) ?? 1
 
         let ratio = TraceSettings.sample.spec
+        // `OTEL_TRACES_SAMPLER` applies unless the ratio was set through regdns's own setting.
         let usesSampler = values.isFromDropInVariable(ratio) || values.entry(ratio.name)?.origin == .byDefault
         followsParent = !(usesSampler && variables.samplerIgnoresParent)
         if usesSampler, let warning = variables.unsupportedSampler { warnings.append(warning) }

@@ -17,6 +17,7 @@ struct TraceSpans: Sendable {
         }
     }
 
+    /// OTLP's `SpanKind`. `inside` is `SPAN_KIND_INTERNAL`.
     private enum Kind: Int {
         case inside = 1
         case server
@@ -80,6 +81,7 @@ struct TraceSpans: Sendable {
             ("name", .string(name)), ("kind", .integer(kind.rawValue)), ("startTimeUnixNano", .string("\(start)")),
             ("endTimeUnixNano", .string("\(end)")), ("attributes", attributes(fields)),
         ]
+        // 2 is OTLP's `STATUS_CODE_ERROR`.
         if let error { members.append(("status", .object([("code", .integer(2)), ("message", .string(error))]))) }
         return .object(members)
     }

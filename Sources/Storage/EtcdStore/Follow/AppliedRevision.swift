@@ -6,6 +6,7 @@ final class AppliedRevision: Sendable {
     fileprivate struct State {
         var revision: Int64 = 0
         var waiters: [UInt64: (revision: Int64, until: Int64, continuation: CheckedContinuation<Bool, Never>)] = [:]
+        /// The ID of the most recently added waiter.
         var last: UInt64 = 0
     }
 

@@ -86,10 +86,12 @@ struct ClusterMirror: Sendable {
     private enum Difference {
         case missing(Namespace, MirroredValue)
         case different(Entry, MirroredValue)
+        /// The key is in the registry but not in the list.
         case surplus(Entry)
     }
 
-    /// Returns the changes, by namespace, that make the registry match `values`.
+    /// Returns the changes, by namespace, that make the registry match `values`. Differences for which `counts` returns
+    /// false are ignored.
     private func differences(
         to values: [MirroredValue], where counts: (Difference) -> Bool
     ) -> [Namespace: [MirrorChange]] {

@@ -38,6 +38,7 @@ extension FollowerCore {
         return request
     }
 
+    /// Adds a page to the list in progress, then requests the next page or completes the list.
     mutating func take(
         _ page: EtcdRangeResponse, isAudit: Bool, now: Int64, random: inout some RandomNumberGenerator
     ) -> [Effect] {
@@ -56,6 +57,7 @@ extension FollowerCore {
             return [.note(.sizeLimitExceeded)] + fail(status, now: now, random: &random)
         }
         if page.more, let last = page.kvs.last {
+            // Appending a zero byte gives the smallest key after the last one.
             listing.next = last.key + [0]
             self.listing = listing
             return [.list(request(for: listing), isAudit: isAudit, epoch: epoch)]

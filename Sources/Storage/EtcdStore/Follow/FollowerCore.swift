@@ -10,6 +10,9 @@ import RegistryStore
 /// It performs no I/O. It takes inputs, the time and a random number generator, and returns effects. Each input carries
 /// the epoch of the effect that caused it, and inputs from older epochs are ignored. The last listed content stays in
 /// use in every phase.
+///
+/// A *list* is a paginated read of all mirrored keys. An *audit* is a periodic list that runs alongside the watch to
+/// find changes that the watch missed.
 struct FollowerCore {
     enum Phase: String, Sendable {
         case idle, connecting, listing, opening, watching, backingOff
@@ -76,7 +79,9 @@ struct FollowerCore {
     var maxBytes = Int.max
 
     private(set) var phase = Phase.idle
+    /// Incremented whenever pending calls are abandoned: on connecting, on failure and on restarting a list.
     private(set) var epoch = 0
+    /// The index of the current endpoint, below the count in `endpoints`.
     private(set) var endpoint: Int
     /// The last revision whose events have all been applied.
     private(set) var position: Int64 = 0
@@ -293,6 +298,7 @@ struct FollowerCore {
 
     // MARK: Content
 
+    /// Records that the mirror now holds a complete list, read at revision `position`.
     mutating func adopt(_ header: EtcdResponseHeader, position: Int64) {
         clusterID = header.clusterID
         raftTerm = header.raftTerm

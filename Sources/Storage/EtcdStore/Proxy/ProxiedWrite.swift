@@ -75,6 +75,7 @@ struct ProxiedWrite {
     /// Returns the revision in the header of any response. The header is always field 1 and is encoded first.
     static func revision(in answer: ByteBuffer) -> Int64? {
         var answer = answer
+        // 0x0A is the protobuf tag of field 1 with the length-delimited wire type.
         guard answer.readInteger(as: UInt8.self) == 0x0A, let length = answer.readVarint(),
             let header = answer.readSlice(length: Int(clamping: length))
         else { return nil }

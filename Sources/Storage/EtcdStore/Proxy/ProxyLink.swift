@@ -18,6 +18,7 @@ final class ProxyLink: Sendable {
 
     private struct State {
         var phase = Phase.unreachable(GRPCStatus(.unavailable, "etcdserver: the etcd cluster is not connected yet"))
+        /// Numbers the connection attempts, so that the close of an old connection does not drop the current one.
         var epoch = 0
     }
 
@@ -168,6 +169,7 @@ final class ProxyLink: Sendable {
         return try await GRPCClient.connect(host: endpoint.host, port: endpoint.port, configuration: client)
     }
 
+    /// Records the result of a connection attempt and resumes the callers that wait for it.
     private func settle(_ result: Result<GRPCClient, GRPCStatus>) {
         let waiting = state.withLock { state in
             var waiting: [Promise<Result<GRPCClient, GRPCStatus>>] = []

@@ -41,6 +41,7 @@ final class ProxyStream: GRPCStreamHandler {
 
     // MARK: On the event loop
 
+    /// Sends a response to the client, and resumes `carrier` once the client can accept another.
     fileprivate func answer(_ message: ByteBuffer, _ carrier: CheckedContinuation<Void, Never>) {
         guard !isClosed else { return carrier.resume() }
         stream.send(message)

@@ -2,7 +2,7 @@ import EtcdMessages
 import GRPC
 import RegistryStore
 
-/// Applies intents to the etcd cluster.
+/// Applies intents (requested writes) to the etcd cluster.
 ///
 /// A batch is planned against the mirror and sent as one transaction. It completes when the mirror shows it, so that
 /// clients can read their own writes. A conditional intent requires its keys to be unchanged since planning, and is
@@ -73,6 +73,7 @@ final class ClusterWriter: Sendable {
             throw .unavailable(reason: "the initial sync with etcd has not finished", retryAfterSeconds: 1)
         }
         for intent in intents { try check(intent) }
+        // Leases that the mirror still shows but the cluster no longer has. The next plan does not reuse them.
         var distrusted: Set<LeaseID> = []
         for _ in 0..<Self.maxAttempts {
             let plan = WritePlan(try registry.plan(intents), in: registry, keys, distrusting: distrusted)
@@ -344,7 +345,9 @@ final class ClusterWriter: Sendable {
 }
 
 extension RegistryError {
-    /// Converts an etcd error to a registry error. This is the only place that does so.
+    /// Converts an etcd error to a registry error.
+    ///
+    /// Size errors report etcd's default request limit, 1.5 MiB, and a value one byte above it as a placeholder.
     init(_ status: GRPCStatus) {
         switch status.code {
         case .invalidArgument where status.message.contains("too large"):

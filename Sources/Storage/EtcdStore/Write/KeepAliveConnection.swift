@@ -51,7 +51,9 @@ final class KeepAliveConnection: Sendable {
         var isReopening = false
         /// The number of token rejections since the last response.
         var refusals = 0
+        /// The pending renewals by lease ID. Callers that renew the same lease share one request.
         var waiting: [Int64: [Waiter]] = [:]
+        /// The total number of waiters in `waiting`.
         var count = 0
         /// Whether `run` has returned, so that no responses are read.
         var isOver = false
@@ -166,6 +168,7 @@ final class KeepAliveConnection: Sendable {
         }
     }
 
+    /// Removes and returns the waiters of a lease whose response has arrived.
     private func answered(_ lease: Int64) -> [Waiter] {
         state.withLock { state in
             state.refusals = 0

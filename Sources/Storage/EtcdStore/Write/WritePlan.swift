@@ -31,6 +31,7 @@ struct WritePlan {
     private(set) var guards: [[UInt8]: Int64] = [:]
     /// The ranges to delete. No key that `writes` puts is inside one.
     private(set) var ranges: [KeyRange] = []
+    /// The entries whose leases are renewed separately, before the transaction.
     private(set) var renewals: [Entry] = []
     /// The leases that are unused once the transaction commits.
     private(set) var endingLeases: Set<LeaseID> = []

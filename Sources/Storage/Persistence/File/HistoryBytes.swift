@@ -2,6 +2,7 @@ import RegistryStore
 
 /// Encodes the changes of a range of revisions for a row of the `history` table.
 enum HistoryBytes {
+    /// The format version, which is the first byte of the encoding.
     private static let form: UInt8 = 1
 
     private enum Flag {
@@ -9,6 +10,7 @@ enum HistoryBytes {
         static let kind: UInt8 = 3
         static let contentChanged: UInt8 = 4
         static let renewal: UInt8 = 8
+        /// `before`, `after` and `value` mark which of the old state, new revisions and old value are encoded.
         static let before: UInt8 = 16
         static let after: UInt8 = 32
         static let value: UInt8 = 64
@@ -53,6 +55,7 @@ enum HistoryBytes {
         if let value = before.value { writer.string(value) }
     }
 
+    /// Writes the revisions as distances from `revision`, which makes their varints short.
     private static func write(_ revisions: EntryRevisions, at revision: Int64, to writer: inout ByteWriter) {
         writer.signed(Int(revision &- revisions.created))
         writer.signed(Int(revision &- revisions.modified))

@@ -2,7 +2,8 @@ import RegistryStore
 
 /// The `history` table, which holds the changes that the store still retains, with one row per group commit.
 ///
-/// It covers the store's change feed plus up to `pruneThreshold` older changes, so that rows are deleted in batches.
+/// It covers the store's change feed (its in-memory log of recent changes) plus up to `pruneThreshold` older changes,
+/// so that rows are deleted in batches.
 struct HistoryTable: Sendable {
     private let put: SQLiteStatement
     private let read: SQLiteStatement
@@ -13,6 +14,7 @@ struct HistoryTable: Sendable {
     private var changesSincePrune = HistoryTable.pruneThreshold
     private static let pruneThreshold = 4096
 
+    /// A row holds the changes of the revisions above `after`, up to and including `revision`.
     static let schema = """
         CREATE TABLE history(revision INTEGER PRIMARY KEY, after INTEGER NOT NULL, count INTEGER NOT NULL,
           changes BLOB NOT NULL, checksum INTEGER NOT NULL);
@@ -69,6 +71,7 @@ struct HistoryTable: Sendable {
         changes.after == through ? [] : try take(through: .max)
     }
 
+    /// Deletes the rows up to revision `last`, and returns the entries of their unchanged-value puts.
     private func take(through last: Int64) throws(SQLiteError) -> [PrunedEntry] {
         var entries: [PrunedEntry] = []
         try read.bind(1, last)

@@ -2,6 +2,7 @@ import RegistryStore
 
 /// Encodes a registration for the `value` column of an entry row.
 enum RegistrationBytes {
+    /// The format version, which is the first byte of the encoding.
     private static let form: UInt8 = 1
 
     static func encode(_ registration: Registration) -> [UInt8] {

@@ -15,6 +15,7 @@ extension SQLiteDatabase {
                 reading.problems.append("the history up to revision \(revision) is corrupt")
                 return
             }
+            // Only the rows after the last gap form a usable history.
             if after != through { (batches, compacted) = ([], after) }
             batches += decoded
             through = revision

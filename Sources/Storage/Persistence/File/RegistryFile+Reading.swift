@@ -150,6 +150,7 @@ extension SQLiteDatabase {
         if changed > 0 { reading.problems.append("\(changed) entries or tombstones are corrupt") }
     }
 
+    /// Calls `body` with each entry row and whether its checksum matches, until `body` returns false.
     private func forEachRow(_ order: String, _ body: (Row, Bool) -> Bool) throws(SQLiteError) {
         let hasRevisions = try format >= 2
         // Select columns by position, so that the rows are still readable if a column name is corrupt.

@@ -20,6 +20,9 @@ package struct DatabaseMetadata: Hashable, Sendable {
 }
 
 /// Writes the registry to an SQLite database, one transaction per group of changes. It must have a single owner.
+///
+/// In the schema, `home` is the node that owns a lease, `length` is a lease's duration in milliseconds, and `hlc`,
+/// `origin` and `sequence` are parts of an entry's version.
 struct RegistryFile: Sendable {
     /// The SQLite application ID that identifies regdns databases: "regd" in ASCII.
     static let applicationID: Int64 = 0x7265_6764
@@ -51,6 +54,7 @@ struct RegistryFile: Sendable {
     private(set) var history: HistoryTable
     /// The metadata as currently stored in the file.
     private(set) var metadata: DatabaseMetadata
+    /// The replication state that was last written, here and in the next two properties, to skip unchanged rows.
     private var contextOrigins: [UInt64: CausalContext.Origin] = [:]
     private var floors: [UInt64: UInt64] = [:]
     private var clock: DurableClock?
@@ -263,6 +267,7 @@ struct RegistryFile: Sendable {
 
     /// The final state of a key within a group.
     private struct FinalState {
+        /// The key's last journal record. It is unrelated to the `notes` table.
         var note: JournalRecord?
         var tombstone: Tombstone?
     }
@@ -333,6 +338,7 @@ struct RegistryFile: Sendable {
         logGrowth += Self.pageBytes
     }
 
+    /// Deletes a tombstone's row, unless another version of the key has replaced it.
     private mutating func forget(_ tombstone: Tombstone) throws(SQLiteError) {
         try forgetRow.bind(1, tombstone.namespace.text)
         try forgetRow.bind(2, tombstone.key)

@@ -21,6 +21,7 @@ struct Row: Hashable, Sendable {
     var flags: Int64 = 0
     /// Nil in a tombstone.
     var value: [UInt8]?
+    /// The hybrid timestamp. With `kind`, `origin` and `sequence`, it forms the row's `Version`.
     var hlc: UInt64
     var origin: UInt64
     var sequence: UInt64

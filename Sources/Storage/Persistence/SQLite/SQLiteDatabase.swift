@@ -21,7 +21,8 @@ import Files
     /// Whether other connections must not open the file while this one is open.
     let isExclusive: Bool
 
-    /// Opens a database. If `creating` is true, a missing file is created.
+    /// Opens a database. If `creating` is true, a missing file is created. If `isShared` is false, SQLite does not lock
+    /// the connection, so only one thread may use it.
     convenience init(path: String, creating: Bool, isShared: Bool = true) throws(SQLiteError) {
         let mode = SQLITE_OPEN_READWRITE | (isShared ? SQLITE_OPEN_FULLMUTEX : SQLITE_OPEN_NOMUTEX)
         try self.init(path: path, name: path, flags: creating ? mode | SQLITE_OPEN_CREATE : mode, isExclusive: false)

@@ -22,6 +22,8 @@ struct SQLiteError: Error, Hashable, Sendable, CustomStringConvertible {
 
     var kind: Kind {
         if code == Self.indexCannotGrow { return .full }
+        // The low byte is the primary result code. In order: ERROR, CORRUPT, NOTADB; FULL; BUSY, LOCKED; PERM,
+        // READONLY, CANTOPEN, AUTH.
         return switch code & 0xff {
         case 1, 11, 26: .damaged
         case 13: .full

@@ -5,7 +5,7 @@ import Synchronization
 
 /// Tracks the instances in Redis and applies them to the registry. Nothing else modifies the mirrored keys.
 ///
-/// Replies may be processed in a different order than the server sent them. Each carries the serial of its request, and
+/// Replies may be processed out of order. Each carries the serial (the sequence number) of its request, and
 /// one that is older than the latest reply for a key is ignored.
 final class InstanceTable: Sendable {
     /// The state of one key as read from Redis.
@@ -57,6 +57,7 @@ final class InstanceTable: Sendable {
         /// Replies up to this serial are ignored for keys without a row, because `deletedSerials` overflowed.
         var forgotten: UInt64 = 0
         var deadlines = DeadlineBuckets()
+        /// The last lease ID assigned. Redis has only key expiry, so lease IDs are local to this node.
         var lastLease: Int64 = 0
         var refused = 0
     }

@@ -53,6 +53,7 @@ final class RedisFollower: Sendable {
         }
     }
 
+    /// Marks the mirror as out of sync and limits DNS TTLs. `pause` is the delay before the retry, in milliseconds.
     private func lose(_ reason: String, _ pause: Int64) {
         counters.losses.count()
         registry.deadlines.maxAnswerSeconds = configuration.staleAnswerSeconds
@@ -137,6 +138,7 @@ final class RedisFollower: Sendable {
     private func readAll(over connection: RESPConnection) async throws(RESPError) -> Bool {
         counters.scans.count()
         var isComplete = true
+        // An empty request yields a serial that separates earlier replies from those of this scan.
         let start = try await connection.send([]).serial
         var cursor = Array("0".utf8)
         repeat {

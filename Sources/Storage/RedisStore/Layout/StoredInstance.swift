@@ -146,6 +146,7 @@ private struct Extension {
     /// The SkyDNS fields. The host is omitted if it can be derived from the endpoint.
     var plain = Registration(host: .none)
     var extra: [UInt8]?
+    /// The API through which the instance was registered.
     var origin = "amalgam8"
 
     init(_ registration: Registration, _ instance: InstanceAttributes, _ address: StoredInstance.Address) {
@@ -188,6 +189,7 @@ private struct Extension {
         var members: [(String, JSONValue)] = []
         var own: [(String, JSONValue)] = []
         let fields = SkyDNSMessage.encode(plain)
+        // Two bytes are the empty object, `{}`.
         if fields.count > 2, let fields = try? JSONValue.parse(fields) { own.append(("dns", fields)) }
         if let extra, origin != "eureka", let value = try? JSONValue.parse(extra) { own.append(("extra", value)) }
         if !["amalgam8", "eureka"].contains(origin) { own.append(("origin", .string(origin))) }

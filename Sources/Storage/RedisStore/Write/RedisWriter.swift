@@ -1,7 +1,7 @@
 import RESP
 import RegistryStore
 
-/// Applies intents to Redis, and updates the registry before returning.
+/// Applies intents (requested writes) to Redis, and updates the registry before returning.
 struct RedisWriter: Sendable {
     let client: RESPClient
     let table: InstanceTable
@@ -134,6 +134,7 @@ struct RedisWriter: Sendable {
             let (values, serial) = try await transact(
                 [RESPCommand("GET", [key.bytes]), RESPCommand("PTTL", [key.bytes]), write.command], over: connection)
             let before = InstanceTable.Reading(key: key.bytes, value: values[0], lifetime: values[1])
+            // The value that this renewal has just overwritten.
             guard let covered = before.value else { throw notFound(key, serial) }
             // An older value is not a change: another node's renewal wrote it temporarily, and that node restores the
             // newer one.
@@ -147,6 +148,7 @@ struct RedisWriter: Sendable {
         throw .unavailable(reason: "concurrent writes keep changing the instance", retryAfterSeconds: 1)
     }
 
+    /// Removes a key that Redis no longer has from the mirror, and returns the error to throw.
     private func notFound(_ key: RedisKey, _ serial: UInt64) -> RegistryError {
         table.take([.init(key: key.bytes, value: nil, remaining: nil)], serial: serial)
         return .notFound(key: key.bytes)
