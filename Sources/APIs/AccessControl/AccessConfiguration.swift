@@ -57,6 +57,7 @@ package struct AccessConfiguration: Sendable {
 
     // MARK: Warnings
 
+    /// Returns a warning for each authentication setting or mode that has no effect.
     package static func warnings(_ values: SettingValues) -> [String] {
         let modes = values.list(AccessSettings.auth)
         var lines: [String] = []

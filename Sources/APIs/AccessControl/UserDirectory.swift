@@ -8,6 +8,7 @@ import Synchronization
 /// checks are pending, further ones get `busy`. Correct passwords are cached for a few minutes, because etcd v2 clients
 /// send theirs with every request.
 final class UserDirectory: Sendable {
+    /// The identity that a verified password or a session token belongs to.
     enum Holder: Hashable, Sendable {
         case user(String)
         /// A client that presented the operator token.
@@ -25,6 +26,7 @@ final class UserDirectory: Sendable {
         var generation = 0
         var passwords = TokenCache<Holder>(capacity: 16_384)
         var sessions = TokenCache<Holder>()
+        /// The number of password checks that are running or queued.
         var waiting = 0
         var refused = 0
     }

@@ -192,6 +192,7 @@ extension ConsulAgent {
     private var host: String { address.contains(":") ? "[\(address)]" : address }
     var serverAddress: String { "\(host):\(Self.serverPort)" }
 
+    /// This node's entry in `/v1/agent/members`. Status 1 means alive.
     var member: JSONValue {
         .object([
             ("Name", .string(node)), ("Addr", .string(address)), ("Port", .number("\(Self.gossipPort)")),
@@ -206,6 +207,7 @@ extension ConsulAgent {
         ])
     }
 
+    /// The body of `/v1/agent/self`.
     var described: JSONValue {
         .object([
             (

@@ -94,6 +94,7 @@ package struct ConsulAPI: Sendable {
     private func addCatalogRoutes(to routes: inout RouteTable<Operation>) {
         typealias Topic = ChangeIndex.Topic
         let catalog = catalog
+        /// Adds a route that supports blocking queries. `missing` is the error message for an empty name in the path.
         func read(
             _ pattern: String, _ name: String, needing missing: String? = nil,
             _ topics: @escaping @Sendable (ConsulRequest) -> [Topic],

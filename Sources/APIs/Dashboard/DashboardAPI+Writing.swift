@@ -60,6 +60,7 @@ extension DashboardAPI {
         return instance
     }
 
+    /// Returns the confirmation page, or throws if the instance does not allow the requested change.
     private func checked(_ page: ChangePage) throws(APIError) -> ChangePage {
         guard !page.isPossible else { return page }
         throw APIError(

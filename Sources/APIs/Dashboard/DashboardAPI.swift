@@ -106,6 +106,8 @@ package struct DashboardAPI: Sendable {
 
     // MARK: Lists
 
+    /// Returns the layout around a page's content. A page that `isLive` refreshes automatically, and `service` limits
+    /// its event stream to one service.
     func page(
         _ pageRequest: PageRequest, _ title: String, _ destination: Link.Destination, isLive: Bool = true,
         service: String? = nil
@@ -119,6 +121,7 @@ package struct DashboardAPI: Sendable {
             events: events, isLive: isLive)
     }
 
+    /// The namespaces to list: all of them for an operator who has not selected one, and otherwise the request's.
     private func namespaces(_ pageRequest: PageRequest) -> [Namespace] {
         guard pageRequest.visibility == .all, pageRequest.exact("ns").isEmpty else { return [pageRequest.namespace] }
         return registry.namespaces().filter { $0.kind == .registrations }

@@ -24,6 +24,7 @@ package final class RequestQuota: Sendable {
     private struct State {
         var buckets: [Namespace: Bucket] = [:]
         var overflow: Bucket
+        /// The earliest time at which full buckets are evicted again, so that not every request scans the table.
         var nextSweep: Int64 = .min
         var counts = Counts()
     }
@@ -99,6 +100,7 @@ package final class RequestQuota: Sendable {
         return state.buckets.count < maxBuckets ? Bucket(tokens: perSecond * 1_000, refilledAt: now) : nil
     }
 
+    /// The bucket's tokens after refilling it up to `now`. Each millisecond adds `perSecond` thousandths of a request.
     private func filled(_ bucket: Bucket, _ now: Int64) -> Int {
         min(perSecond * 1_000, bucket.tokens + Int(min(max(now - bucket.refilledAt, 0), 1_000)) * perSecond)
     }

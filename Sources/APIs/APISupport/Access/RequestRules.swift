@@ -81,5 +81,6 @@ package struct Operators: Sendable {
 
 extension HeaderName {
     fileprivate static let forwardedProto = HeaderName("X-Forwarded-Proto")
+    /// The header in which IBM WebSphere proxies pass on the client's URL scheme.
     fileprivate static let secureHeader = HeaderName("$WSSC")
 }

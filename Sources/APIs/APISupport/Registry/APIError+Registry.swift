@@ -11,7 +11,7 @@ extension APIError {
         "this instance is managed by the source \(origin.source); change it there"
     }
 
-    /// Maps a store error to Amalgam8's HTTP status.
+    /// Maps a store error to the HTTP status that Amalgam8's registry uses. The native HTTP API is based on that API.
     ///
     /// - Parameter message: The operation's failure message.
     package init(_ error: RegistryError, failing message: String) {

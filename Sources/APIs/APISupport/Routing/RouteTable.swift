@@ -25,8 +25,11 @@ package struct RouteTable<Target: Sendable>: Sendable {
     }
 
     private struct Node: Sendable {
+        /// The children for literal segments. All children are given as indexes into `nodes`.
         var literals: [(segment: [UInt8], node: Int)] = []
+        /// The child for a `{name}` segment.
         var parameter: Int?
+        /// The child for a final `{name...}` segment.
         var rest: Int?
         /// A nil method matches every method that has no target of its own.
         var targets: [(method: RequestMethod?, target: Target)] = []
@@ -34,6 +37,7 @@ package struct RouteTable<Target: Sendable>: Sendable {
 
     private static var slash: UInt8 { UInt8(ascii: "/") }
 
+    /// The nodes of the trie. The root is at index 0.
     private var nodes = [Node()]
     /// All routes, in the order they were added.
     package private(set) var routes: [(method: RequestMethod?, pattern: String, target: Target)] = []
@@ -50,6 +54,7 @@ package struct RouteTable<Target: Sendable>: Sendable {
         routes.append((method, pattern, target))
     }
 
+    /// Returns the index of a node's child for a pattern segment, and creates the child if necessary.
     private mutating func child(of node: Int, _ segment: Substring) -> Int {
         let next = nodes.count
         if segment.hasSuffix("...}") {
@@ -153,6 +158,7 @@ package struct RouteTable<Target: Sendable>: Sendable {
         return rest
     }
 
+    /// Whether `path` contains `segment` at offset `start`. The caller has checked the length.
     private static func has(_ path: Span<UInt8>, _ start: Int, _ segment: [UInt8]) -> Bool {
         for position in segment.indices where path[start + position] != segment[position] { return false }
         return true

@@ -43,6 +43,7 @@ package final class Router: HTTPResponder {
         return .authorization(in: call.headers)
     }
 
+    /// Decides from the request head whether to respond immediately or to read the body and run the operation.
     package func plan(_ head: HTTPCall) -> HTTPPlan {
         let start = RequestStart(trace: tracer?.begin(head))
         switch routes.match(head) {
@@ -126,8 +127,10 @@ package final class Router: HTTPResponder {
         }
     }
 
+    /// Wraps a rejection, so that it can be the failure of a `Result`.
     private struct Refusal: Error { let rejection: RequestRejection }
 
+    /// Returns the namespace that the request acts for, after checking `NamespaceHeader` and the tenant's quota.
     private func namespace(_ verdict: AuthenticationVerdict, _ call: HTTPCall) -> Result<Namespace, Refusal> {
         switch verdict {
         case .operator:
@@ -177,6 +180,7 @@ package final class Router: HTTPResponder {
 
     // MARK: Finishing responses
 
+    /// Converts an outcome to a response in the operation's dialect, and records it in the metrics, log and trace.
     private func finish(
         _ outcome: Operation.Outcome, _ call: HTTPCall, _ operation: Operation, _ start: RequestStart,
         _ namespace: Namespace? = nil

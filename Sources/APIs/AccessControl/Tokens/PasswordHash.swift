@@ -4,6 +4,7 @@ package import Cryptography
 ///
 /// Its text format is `$scrypt$ln=15,r=8,p=1$SALT$KEY`, where the salt and key are in base64url.
 package struct PasswordHash: Sendable, CustomStringConvertible {
+    /// The base-2 logarithm of scrypt's cost parameter N (`ln`). `blockSize` is `r`, and `parallelism` is `p`.
     private let roundsLog: Int
     private let blockSize: Int
     private let parallelism: Int
@@ -23,6 +24,7 @@ package struct PasswordHash: Sendable, CustomStringConvertible {
         func number(_ index: Int, _ name: String) -> Int? {
             numbers[index].hasPrefix(name) ? Int(numbers[index].dropFirst(name.count)) : nil
         }
+        // scrypt uses 128 * r * N bytes of memory.
         guard numbers.count == 3, let roundsLog = number(0, "ln="), let blockSize = number(1, "r="),
             let parallelism = number(2, "p="), (1...24).contains(roundsLog), (1...64).contains(blockSize),
             128 * blockSize << roundsLog <= Self.maxMemoryBytes, (1...Self.maxParallelism).contains(parallelism),

@@ -6,6 +6,7 @@ struct SignedToken {
     /// The `alg` header parameter, if present.
     let algorithm: String?
     let keyID: String?
+    /// Whether the header has a `crit` parameter, which lists extensions that a verifier must understand.
     let hasExtensions: Bool
     let claims: TokenObject
     /// The signing input: the encoded header and payload.

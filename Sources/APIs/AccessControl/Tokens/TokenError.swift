@@ -13,7 +13,9 @@ package enum TokenError: Error, Hashable, Sendable, CustomStringConvertible {
     case signature
     /// The token expired this many seconds ago.
     case expired(Double)
+    /// The token becomes valid in this many seconds (`nbf`).
     case notYetValid(Double)
+    /// The named claim is missing or has the wrong type.
     case claim(String, expected: String)
     /// The claim is missing, or holds none of the accepted values.
     case unexpectedClaim(String, found: [String], accepted: [String])

@@ -75,6 +75,7 @@ extension TokenKeys {
     /// Parses a file of PEM public keys or JSON web keys (RFC 7517). JSON web keys with an unsupported type or use are
     /// skipped.
     package init(file text: [UInt8]) throws(TokenKeyError) {
+        // A JSON file starts with `{`, after optional whitespace.
         let first = text.first { ![0x20, 0x09, 0x0a, 0x0d].contains($0) }
         let keys = first == UInt8(ascii: "{") ? try Self.webKeys(text) : try Self.pemKeys(text)
         guard keys.count <= Self.maxKeys else {

@@ -51,6 +51,7 @@ package struct UserFile: Sendable {
         ([encode(name), password.description, encode(namespace)] + prefixes.map(encode)).joined(separator: " ")
     }
 
+    /// Percent-encodes spaces, control bytes below 0x20, `%` (0x25) and `#` (0x23).
     private static func encode(_ text: String) -> String {
         String(decoding: PercentText.encode(text.utf8) { $0 > 0x20 && $0 != 0x25 && $0 != 0x23 }, as: UTF8.self)
     }

@@ -39,6 +39,7 @@ struct WebKey {
         return [nil, "sig"].contains(members["use"]?.stringValue) && operations?.contains("verify") ?? true
     }
 
+    /// Whether the key's `alg` field is absent or names this algorithm.
     private func signs(by algorithm: String) -> Bool { [nil, algorithm].contains(members["alg"]?.stringValue) }
 
     private func key(_ parts: PublicKeyParts, _ id: String?) throws(TokenKeyError) -> TokenKey {
@@ -46,6 +47,7 @@ struct WebKey {
         return try TokenKey(key, id: id)
     }
 
+    /// Returns an elliptic curve point: the x and y coordinates, of `count` bytes each.
     private func point(_ count: Int) throws(TokenKeyError) -> [UInt8] {
         try decodedField("x", count: count) + decodedField("y", count: count)
     }

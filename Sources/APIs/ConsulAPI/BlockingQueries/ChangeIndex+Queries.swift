@@ -55,6 +55,8 @@ extension ChangeIndex {
     /// and a client that returns with its index gets an immediate response.
     private static let maxEvaluations = 4
 
+    /// Evaluates a query, and repeats that if its topics changed during the evaluation. If `isShared`, the response is
+    /// taken from or added to `SharedResponses`.
     private func stableResult(
         _ query: UInt64, _ topics: () -> [Topic], _ evaluate: () throws(APIError) -> HTTPResponse, isShared: Bool
     ) throws(APIError) -> QueryResult {
@@ -76,7 +78,7 @@ extension ChangeIndex {
         }
     }
 
-    /// Returns false if there are too many blocking queries.
+    /// Waits until a topic changes or the deadline passes. Returns false if there are too many blocking queries.
     private func wait(for topics: [Topic], after revision: Int64, until deadline: ContinuousClock.Instant) async -> Bool
     {
         await withTaskGroup(of: Bool.self) { group in

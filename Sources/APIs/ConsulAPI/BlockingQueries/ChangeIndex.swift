@@ -29,6 +29,7 @@ final class ChangeIndex: Sendable {
     /// unnecessary response.
     static let maxTopics = 131_072
 
+    /// The maximum length of `State.ended`.
     private static let maxEndedEntries = 65_536
 
     fileprivate struct Waiter {
@@ -41,11 +42,14 @@ final class ChangeIndex: Sendable {
         var position: Int64
         /// The revision assumed for every topic that is not in `last`.
         var floor: Int64
+        /// The revision at which each topic last changed.
         var last: [Topic: Int64] = [:]
         var numbers = ResponseIndexes()
         var shared = SharedResponses()
+        /// False until the first query, so that a server without Consul clients records no topics.
         var isTracking = false
         var waiters: [UInt64: Waiter] = [:]
+        /// The IDs in `waiters` of the queries that wait for each topic.
         var waiting: [Topic: Set<UInt64>] = [:]
         var nextWaiter: UInt64 = 0
         /// The number of blocking queries rejected because of the limit.
@@ -55,6 +59,7 @@ final class ChangeIndex: Sendable {
         var needsFullScan = false
         /// Whether a service with active checks has changed since the last call of `takeActiveChecksChanged`.
         var activeChecksChanged = true
+        /// The waiters that `follow` resumes after it has released the lock.
         var woken: [CheckedContinuation<Bool, Never>] = []
 
         func revision(of topics: [Topic]) -> Int64 {
@@ -67,6 +72,7 @@ final class ChangeIndex: Sendable {
     private let state: Mutex<State>
     /// The maximum number of concurrent blocking queries. Further ones are rejected.
     let maxWaiting: Int
+    /// Limits how many of the `maxWaiting` queries one tenant may use.
     private let share: TenantShare
     let hash = ResponseHash()
 
@@ -248,6 +254,7 @@ extension ChangeIndex.State {
         if ended.count < ChangeIndex.maxEndedEntries { ended.append(entry) } else { needsFullScan = true }
     }
 
+    /// Records that a topic changed, and wakes the queries that wait for it.
     private mutating func touch(_ topic: ChangeIndex.Topic, _ revision: Int64) {
         last[topic] = revision
         for id in waiting[topic] ?? [] { if let continuation = remove(id) { woken.append(continuation) } }

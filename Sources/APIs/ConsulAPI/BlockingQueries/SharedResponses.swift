@@ -7,6 +7,7 @@ struct SharedResponses {
         /// The revision of the response's topics.
         let revision: Int64
         let response: HTTPResponse
+        /// The response's `X-Consul-Index`.
         let number: Int64
     }
 
@@ -15,6 +16,7 @@ struct SharedResponses {
     /// The estimated bytes per entry in addition to the body, including headers and the dictionary slot.
     static let overhead = 1_024
 
+    /// The responses by the hash of their query.
     private var known: [UInt64: CachedResponse] = [:]
     private var byteCount = 0
 

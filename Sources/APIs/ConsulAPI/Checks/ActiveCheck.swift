@@ -3,7 +3,8 @@ import HTTPServer
 import JSON
 import RegistryStore
 
-/// The probe that an active check sends to an instance.
+/// The probe of an active check: an HTTP, TCP or gRPC check, which the server runs periodically. In contrast, a TTL
+/// check waits for the client's heartbeats.
 package struct ActiveCheck: Sendable {
     package enum Kind: Sendable {
         case http(url: String, method: String, headers: [(name: String, value: String)], body: String)
@@ -107,6 +108,7 @@ package struct ActiveCheck: Sendable {
 }
 
 extension ServiceHost {
+    /// True for 127.0.0.0/8, `::1` and `localhost`, and for `0.0.0.0` and `::`, which also connect to this machine.
     fileprivate var isLoopback: Bool {
         switch self {
         case .ipv4(let address): address >> 24 == 127 || address == 0
@@ -116,7 +118,8 @@ extension ServiceHost {
         }
     }
 
-    /// Whether the address is link-local. Cloud metadata services, which hand out credentials, use such addresses.
+    /// Whether the address is link-local (169.254.0.0/16 or fe80::/10). Cloud metadata services, which hand out
+    /// credentials, use such addresses.
     fileprivate var isLinkLocal: Bool {
         switch self {
         case .ipv4(let address): address >> 16 == 0xa9fe

@@ -5,7 +5,8 @@ import RegistryStore
 
 /// Parsing of check definitions in request bodies.
 extension Check {
-    /// A shorter time would deregister services that are only restarting.
+    /// The minimum `DeregisterCriticalServiceAfter`, in milliseconds. A shorter time would deregister services that are
+    /// only restarting.
     private static let shortestDeregisterAfter: Int64 = 60_000
 
     /// - Parameters:
@@ -74,6 +75,7 @@ extension Check {
         }
     }
 
+    /// The body field that holds the target of each type of active check, and the type's name.
     private static let targets = [("HTTP", "http"), ("TCP", "tcp"), ("GRPC", "grpc")]
 
     private mutating func readActive(_ body: JSONMembers) throws(APIError) {

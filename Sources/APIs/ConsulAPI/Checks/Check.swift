@@ -78,6 +78,7 @@ struct Check: Sendable {
         return .object(members)
     }
 
+    /// The fields that the stored form and the API form share.
     private var common: [(String, JSONValue)] {
         [
             ("CheckID", .string(id)), ("Name", .string(name)), ("Status", .string(status.rawValue)),

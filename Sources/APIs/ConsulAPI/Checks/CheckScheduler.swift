@@ -15,6 +15,7 @@ final class CheckScheduler: Sendable {
         let check: String
     }
 
+    /// The schedule of one check: when its next probe is due, and whether a probe is running.
     private struct Plan {
         var activeCheck: ActiveCheck
         var next: ContinuousClock.Instant
@@ -95,6 +96,7 @@ final class CheckScheduler: Sendable {
         }
     }
 
+    /// Marks the most overdue checks as running, up to `maxConcurrentProbes` in total, and returns them.
     private func takeDue() -> [(CheckKey, ActiveCheck)] {
         plans.withLock { plans in
             let now = ContinuousClock.now

@@ -76,6 +76,7 @@ struct ServiceRecord: Sendable {
         return instance.extra?.contains(text: #""Interval":"#) ?? false
     }
 
+    /// The field names in `extra`.
     private enum Member: String {
         case node = "Node"
         case nodeAddress = "NodeAddress"
@@ -107,6 +108,7 @@ struct ServiceRecord: Sendable {
             instance: attributes)
     }
 
+    /// The Consul fields that a `Registration` has no property for. They are stored as `InstanceAttributes.extra`.
     var extra: JSONValue {
         var members: [(Member, JSONValue)] = [
             (.node, .string(node)), (.nodeAddress, .string(nodeAddress)), (.id, .string(id)),

@@ -20,6 +20,7 @@ enum UUIDText {
 
     private static func text(_ bytes: [UInt8], version: UInt8) -> String {
         var bytes = bytes
+        // Set the version (section 4.2) and the variant, binary 10 (section 4.1).
         bytes[6] = bytes[6] & 0x0f | version << 4
         bytes[8] = bytes[8] & 0x3f | 0x80
         let digits = HexText.lower(bytes)

@@ -70,7 +70,9 @@ extension ConsulAPI {
 }
 
 extension Check {
+    /// The ID of the check that puts a node into maintenance mode.
     static let nodeMaintenance = "_node_maintenance"
+    /// The prefix of the corresponding check ID for a service. The service ID follows it.
     static let serviceMaintenance = "_service_maintenance:"
 
     /// Whether this check represents maintenance mode for its service or node.

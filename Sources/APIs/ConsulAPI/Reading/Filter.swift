@@ -12,6 +12,7 @@ indirect enum Filter: Sendable {
     case contains(Selector, String)
     case isEmpty(Selector)
 
+    /// The path of field names that leads to a value, such as `["Service", "Meta", "v"]`.
     typealias Selector = [String]
 
     // MARK: Evaluation
@@ -61,7 +62,9 @@ indirect enum Filter: Sendable {
 struct FilterReader {
     private enum Token: Equatable {
         case word(String)
+        /// A quoted string, without its quotes.
         case text(String)
+        /// An operator or a bracket.
         case sign(String)
         case end
     }
@@ -150,18 +153,21 @@ struct FilterReader {
 
     // MARK: Expressions
 
+    /// Reads operands joined by `or`, which has the lowest precedence.
     private mutating func readAny() throws(APIError) -> Filter {
         var filters = [try readAll()]
         while try take(word: "or") { filters.append(try readAll()) }
         return filters.count == 1 ? filters[0] : .any(filters)
     }
 
+    /// Reads operands joined by `and`.
     private mutating func readAll() throws(APIError) -> Filter {
         var filters = [try readOne()]
         while try take(word: "and") { filters.append(try readOne()) }
         return filters.count == 1 ? filters[0] : .all(filters)
     }
 
+    /// Reads a negation, an expression in parentheses or a single comparison.
     private mutating func readOne() throws(APIError) -> Filter {
         depth += 1
         defer { depth -= 1 }
@@ -197,6 +203,7 @@ struct FilterReader {
         throw mismatch("one of ==, !=, in, contains, is empty")
     }
 
+    /// Reads the rest of `VALUE in SELECTOR` or `VALUE not in SELECTOR`.
     private mutating func readIn(_ value: String) throws(APIError) -> Filter {
         let isNot = try take(word: "not")
         guard try take(word: "in") else { throw mismatch("in") }

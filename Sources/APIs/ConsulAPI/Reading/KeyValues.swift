@@ -23,6 +23,7 @@ struct KeyValues: Sendable {
         key.starts(with: start) ? key[start.count...] : nil
     }
 
+    /// Returns the Consul key that an attributes entry belongs to; nil for other store keys.
     static func name(ofAttributes key: [UInt8]) -> ArraySlice<UInt8>? {
         key.starts(with: attributesStart) ? key[attributesStart.count...] : nil
     }
@@ -30,6 +31,7 @@ struct KeyValues: Sendable {
     static func key(of name: some Sequence<UInt8>) -> [UInt8] { start + name }
     static func attributesKey(of name: some Sequence<UInt8>) -> [UInt8] { attributesStart + name }
 
+    /// The store namespace that holds a tenant's values.
     func namespace(of tenant: Namespace) -> Namespace { registry.isMirror ? tenant.with(.consul) : tenant }
 
     // MARK: Reading
@@ -62,6 +64,7 @@ struct KeyValues: Sendable {
         return try .consul(list: values, request)
     }
 
+    /// Responds to a request for a single key.
     private func one(_ request: ConsulRequest) throws(APIError) -> HTTPResponse {
         guard !request.name.isEmpty else { throw Self.missingName }
         guard let entry = entry(request) else { return HTTPResponse(status: .notFound) }

@@ -72,6 +72,7 @@ struct Session: Sendable {
 
     // MARK: API form
 
+    /// The minimum TTL in milliseconds: 10 seconds. The maximum is 24 hours.
     private static let shortestTTL: Int64 = 10_000
     private static let longestTTL: Int64 = 86_400_000
 

@@ -64,6 +64,7 @@ package struct CheckProbe: Sendable {
             let client = try await GRPCClient.connect(host: host, port: port, configuration: configuration)
             // HealthCheckRequest and HealthCheckResponse have one field each (grpc/health/v1/health.proto).
             let name = Array(service.utf8.prefix(127))
+            // 0x0a is the tag of field 1, a string. A length of up to 127 fits into one byte.
             let request = name.isEmpty ? [] : [0x0a, UInt8(name.count)] + name
             let response: Result<ByteBuffer, GRPCStatus>
             do throws(GRPCStatus) {
@@ -73,6 +74,7 @@ package struct CheckProbe: Sendable {
                 response = .failure(error)
             }
             await client.close()
+            // 0x08 is the tag of field 1, the status, and 1 is SERVING.
             let isServing = try response.get().readableBytesView.elementsEqual([0x08, 1])
             return isServing ? .passing("\(what): success") : .critical("\(what): service is not serving")
         } catch {

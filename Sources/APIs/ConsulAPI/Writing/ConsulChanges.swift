@@ -71,6 +71,7 @@ struct ConsulChanges: Sendable {
         if !intents.isEmpty { try await apply(intents) }
     }
 
+    /// Returns the instance with this ID on this node, if it was not registered through the Consul API.
     private func foreign(_ id: String, on node: String, in namespace: Namespace) -> Entry? {
         guard let entry = registry.entry(namespace: namespace, id: id), entry.instance?.origin != ServiceRecord.origin,
             ServiceRecord.node(of: entry) == node
@@ -352,6 +353,7 @@ struct ConsulChanges: Sendable {
         }
     }
 
+    /// Fetches a service from the external store, if there is one, when the local registry does not have it.
     private func seek(_ storeID: String, in namespace: Namespace) async throws(APIError) {
         guard registry.entry(namespace: namespace, id: storeID) == nil else { return }
         try await writer.seek([storeID], in: namespace, failing: Self.failure)

@@ -100,6 +100,7 @@ extension KeyValues {
         }
     }
 
+    /// Returns the intents that delete a key and its attributes. If `revision` is set, the key must still have it.
     private func deletion(
         of name: [UInt8], _ attributes: KeyAttributes, _ revision: Int64?, _ tenant: Namespace
     ) -> [Intent] {
