@@ -6,8 +6,11 @@ package import Replication
 
 /// The replication operations behind the cluster API.
 package protocol ReplicationControl: Sendable {
+    /// Returns this node's replication state: its hashes, peers and queues.
     func sync() async throws(ClusterError) -> ClusterSync
+    /// Compares this node's data with that of each peer.
     func verify() async throws(ClusterError) -> ClusterVerification
+    /// Whether self-preservation (`--preservation`) is enabled. `preserve` turns it on or off.
     func preserves() async throws(ClusterError) -> Bool
     func preserve(_ isOn: Bool) async throws(ClusterError)
 }
@@ -157,6 +160,7 @@ package struct GossipControl: ClusterControl {
 
     // MARK: Gossip node
 
+    /// Returns a fresh snapshot of the gossip node's members, keys and counters. It is unrelated to the DNS view.
     private func view() async throws(ClusterError) -> GossipSnapshot {
         try await perform { node throws(GossipNodeError) in try await node.view() }
     }

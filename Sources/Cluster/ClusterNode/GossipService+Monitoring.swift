@@ -42,6 +42,7 @@ extension GossipService {
         return (try? await Task.sleep(until: end)) != nil
     }
 
+    /// Once a second, takes a snapshot of the gossip node (a "view"), checks the cluster size and refreshes the tags.
     func monitorMembers() async {
         repeat {
             do {
@@ -104,6 +105,7 @@ package final class ClusterMonitor: Sendable {
         set { state.withLock { if $0.size.wanted != newValue { $0.size = ClusterSizeMonitor(wanted: newValue) } } }
     }
 
+    /// Records the latest snapshot.
     package func take(_ view: GossipSnapshot) {
         state.withLock { state in
             state.view = view

@@ -51,6 +51,7 @@ extension GossipService: ServerPart {
 
     package var degradations: [Degradation] {
         let (view, mark) = (view, localTags.current.revisionMark)
+        // A peer that chose the same revision marker (see `RevisionMark`).
         let conflictingNode = view.flatMap { view in peers(view).first { $0.tags.revisionMark == mark }?.member.name }
         var list: [Degradation] = []
         func add(_ why: String) { list.append(.init(what: "cluster", why: why)) }

@@ -13,7 +13,7 @@ extension GossipService: SourceCluster {
         localTags.change { $0.adminPort = port }
     }
 
-    /// Advertises this node's revision marker.
+    /// Advertises the marker that identifies this node in etcd revisions (see `RevisionMark`).
     package func advertise(revisionMark mark: UInt8) async {
         localTags.change { $0.revisionMark = mark }
         do {

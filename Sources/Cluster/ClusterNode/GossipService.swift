@@ -40,11 +40,13 @@ package final class GossipService: Service {
     package let lookup: NameLookup
     package let clock: RegistryClock
     package let replication: ReplicationService
+    /// Detects another node that uses this node's name.
     package let names = NameConflictMonitor()
     let keyManager: GossipKeyManager
     package let readiness: Readiness
     package let dns: DNSView
     package let files: GossipFiles?
+    /// Discovers peers and joins them.
     let joiner: GossipJoiner
     let localTags: LocalTags
     package let monitor: ClusterMonitor
@@ -156,7 +158,7 @@ package final class GossipService: Service {
 
     // MARK: State
 
-    /// Nil until the first sample, at most a second after startup.
+    /// The latest snapshot of the gossip node. Nil until the first sample, at most a second after startup.
     package var view: GossipSnapshot? { monitor.view }
 
     package var phase: MembershipState.Phase { membership.phase }

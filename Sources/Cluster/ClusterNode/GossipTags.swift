@@ -109,12 +109,14 @@ package struct PeerTags: Sendable {
     var mistakesRevisions: Bool { isRegdns && revisionMark == .max && tags?[GossipTags.commonRevisionsTag] == nil }
     /// Returns whether the peer has access to a shared source, or nil if it is not configured with that source.
     func hasSource(_ short: String) -> Bool? { flag(of: short, in: "s") }
-    /// Whether it knows that the source has been loaded once; nil if it does not report that.
+    /// Whether the peer knows that the source has been loaded once; nil if it does not report that.
     func hasLoaded(_ short: String) -> Bool? { flag(of: short, in: "sl") }
+    /// Looks up a source in a tag whose value is a comma-separated list of `+name` (true) and `-name` (false).
     private func flag(of short: String, in tag: String) -> Bool? {
         let marked = tags?[tag]?.split(separator: ",").first { $0.dropFirst() == short }
         return marked.map { $0.first == "+" }
     }
+    /// The shortened fingerprints of the peer's gossip keys, with the primary key first.
     package var keys: [String] { tags?["k"]?.split(separator: ",").map(String.init) ?? [] }
 }
 

@@ -53,6 +53,7 @@ package final class MembershipState: Sendable {
         }
     }
 
+    /// Starts a new period of membership.
     private func begin() {
         let (period, end) = AsyncStream<Void>.makeStream()
         state.withLock { $0.period = end }

@@ -8,7 +8,7 @@ struct ForwardedAnswer: Sendable {
     private struct RecordLayout: Sendable {
         let ttl: Int
         let end: Int
-        /// The range of the record's RDATA.
+        /// The range of the record's RDATA, which follows the TTL (4 bytes) and RDLENGTH (2 bytes).
         var data: Range<Int> { min(ttl + 6, end)..<end }
     }
 
@@ -94,6 +94,7 @@ struct ForwardedAnswer: Sendable {
     func message(for request: ForwardRequest, age: Age) -> [UInt8] {
         var extendedError: ExtendedErrorCode?
         if case .stale = age { extendedError = rcode == .nxDomain ? .staleNXDomain : .staleAnswer }
+        // An extended error option takes 6 bytes: its code, its length and the error code.
         let optLength = request.hasEDNS ? OPTRecord.fixedLength + (extendedError == nil ? 0 : 6) : 0
         let questionEnd = QueryParser.nameOffset + request.questionBytes.count
         let limit = max(request.limit, questionEnd + optLength) - optLength
@@ -108,6 +109,7 @@ struct ForwardedAnswer: Sendable {
         if request.checkingDisabled { flags.insert(.checkingDisabled) }
         if fitting.count < records.count { flags.insert(.truncated) }
         let answers = min(fitting.count, answerCount)
+        // The header: ID, flags, then ANCOUNT, NSCOUNT and ARCOUNT. QDCOUNT stays 1.
         result.put(request.id, at: 0)
         result.put(flags.rawValue, at: 2)
         result.put(UInt16(answers), at: 6)
@@ -168,12 +170,14 @@ extension [UInt8] {
 
     /// Appends an OPT record (RFC 6891 §6.1.2) with an optional extended error (RFC 8914).
     fileprivate mutating func appendOPT(dnssecOK: Bool, extendedError: ExtendedErrorCode?) {
+        // TYPE, the UDP payload size, the extended RCODE and version, and the flags. RDLENGTH and options follow.
         var fields = [RRType.opt.rawValue, ErrorResponse.advertisedPayloadSize, 0, dnssecOK ? 0x8000 : 0]
         if let extendedError {
             fields += [6, EDNSOptionCode.extendedError.rawValue, 2, extendedError.rawValue]
         } else {
             fields.append(0)
         }
+        // The owner is the root name.
         append(0)
         for field in fields { append(contentsOf: [UInt8(field >> 8), UInt8(field & 0xff)]) }
     }

@@ -78,6 +78,7 @@ extension Forwarder {
             order = UpstreamOrder(upstreams, holdDown: configuration.holdDown)
         }
 
+        /// Returns the counters, including the queries that worker threads answered from `sharedCache`.
         func snapshot() -> ForwarderCounters {
             var result = counters
             result.queries += sharedCache.answeredCount

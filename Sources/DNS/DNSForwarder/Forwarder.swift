@@ -131,6 +131,7 @@ package final class Forwarder: QueryForwarder {
         }
     }
 
+    /// Returns the result for a name that must not be forwarded because it is too short or special-use, or else nil.
     private func fixedAnswer(for request: ForwardRequest, _ upstreams: Upstreams) -> Resolution? {
         if isTooShort(request.question) { return .failed(.nxDomain, nil) }
         switch request.specialName {
@@ -215,6 +216,7 @@ package final class Forwarder: QueryForwarder {
         }
     }
 
+    /// Sends the stale response to the clients that are waiting for a slow upstream query.
     private func endWaiting(for flight: Flight) {
         let time = now()
         guard let (result, waiters) = state.withLock({ $0.endWaiting(for: flight, now: time) }) else { return }

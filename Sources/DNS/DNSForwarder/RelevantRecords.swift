@@ -87,6 +87,7 @@ struct RelevantRecords {
         let signer: OwnerName
 
         init?(_ rdata: [UInt8]) {
+            // The signer's name follows 18 bytes of fixed fields, the first two of which are the type covered.
             guard rdata.count > 18 else { return nil }
             covered = RRType(rawValue: UInt16(rdata[0]) << 8 | UInt16(rdata[1]))
             var end = 18

@@ -12,10 +12,13 @@ struct UpstreamRound {
     /// The result and the statistics of a round. Server indices refer to `upstreams`.
     struct Report: Sendable {
         var result: Forwarder.Resolution
+        /// The servers that responded, with any RCODE.
         var answering: Set<Int> = []
         /// The index of the server whose response is the result.
         var answeredLast: Int?
+        /// The servers that timed out or were unreachable.
         var silent: Set<Int> = []
+        /// The number of messages sent. One of the `tries` sends several if it falls back to TCP or drops EDNS.
         var sent = 0
         var tries = 0
         var timeouts = 0
@@ -130,6 +133,7 @@ struct UpstreamRound {
                 message, relevant: relevant, question: request.question, bounds: bounds, preservesAA: isStub)
             return answer.map { .answer($0) } ?? .unusable(.servFail, .other)
         case .servFail: return .failing(reason)
+        // An extended RCODE does not fit in the header's four bits.
         case let rcode where rcode.rawValue > 15: return .unusable(.servFail, reason)
         case let rcode: return .unusable(rcode, reason)
         }

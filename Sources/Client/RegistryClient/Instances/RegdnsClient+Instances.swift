@@ -41,6 +41,8 @@ extension RegdnsClient {
         }
     }
 
+    /// Lists instances through `send`, so that the caller chooses which servers are queried.
+    ///
     /// - Parameter send: Sends a GET to one server, or to the first that responds.
     static func instances(
         of service: String?, tags: [String], status: InstanceStatus?,

@@ -33,6 +33,7 @@ final class CancellablePromise<Value: Sendable>: Sendable {
     nonisolated(nonsending) func value() async -> Value? {
         await withTaskCancellationHandler {
             await withCheckedContinuation { continuation in
+                // The outer nil means that the continuation was stored; `.some(nil)` means cancelled.
                 let ready = state.withLock { state -> Value?? in
                     switch state {
                     case .done(let value): return value

@@ -37,6 +37,7 @@ final class LeaseRenewer: Sendable {
         state = Mutex(State(desired: desired, lease: grant.lease, renewed: result.sent))
     }
 
+    /// The instance as it was last registered, which is what a re-registration sends.
     var desired: NewInstance { state.withLock { $0.desired } }
     var lease: Duration? { state.withLock { $0.lease } }
 
@@ -141,6 +142,7 @@ final class LeaseRenewer: Sendable {
     /// - Parameter asPartOfBatch: Whether it joins another instance's request, which allows it to be sent earlier.
     func begin(at now: Duration, asPartOfBatch: Bool) -> Bool {
         state.withLock { state in
+            // A heartbeat is due after a fifth of the lease, or after an eighth if it can share a request.
             let age = (state.lease ?? Self.permanentLease) / (asPartOfBatch ? 8 : 5)
             guard !state.isHeartbeatInFlight, !state.isStopped, !(asPartOfBatch && state.isUnbatched),
                 now - state.renewed >= age
@@ -152,6 +154,8 @@ final class LeaseRenewer: Sendable {
         }
     }
 
+    /// Marks the heartbeat as no longer in flight.
+    ///
     /// - Parameter sent: When the successful heartbeat was sent, or nil if it failed.
     private func end(_ sent: Duration?) {
         state.withLock { state in
@@ -160,6 +164,7 @@ final class LeaseRenewer: Sendable {
         }
     }
 
+    /// Sends a heartbeat if one is due, batched with those of other instances, and re-registers any that were lost.
     private func renew() async throws(RegdnsError) {
         let sent = client.time.now()
         guard begin(at: sent, asPartOfBatch: false) else { return }

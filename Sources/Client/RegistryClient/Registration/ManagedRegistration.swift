@@ -126,6 +126,7 @@ extension RegdnsClient {
         while !Task.isCancelled {
             do throws(RegdnsError) {
                 let registration = try await registerForScope(instance)
+                // Nothing fulfills this promise, so this waits until the task is cancelled.
                 _ = await CancellablePromise<Void>().value()
                 return await registration.deregisterReportingFailure()
             } catch {

@@ -12,6 +12,7 @@ package struct ServerLink: Sendable {
     package var namespace: String?
 
     private let token: String?
+    /// The `User-Agent` header.
     private let name: String
     private let agent: HTTPAgent
     private let connectionSlots: AsyncSemaphore
@@ -180,6 +181,8 @@ package struct ServerLink: Sendable {
         }
     }
 
+    /// Returns the error for a response whose body is not what the API specifies.
+    ///
     /// - Parameter why: The problem, phrased to follow "the response".
     package func unexpected(_ reply: HTTPReply, _ why: String) -> RegdnsError {
         failure(.refused, "the response (status \(reply.status)) \(why)", status: reply.status)

@@ -52,6 +52,7 @@ package struct ServerLinks: Sendable {
     ) async throws(RegdnsError) -> (reply: HTTPReply, link: ServerLink) {
         let start = first.index.withLock { $0 }
         var failures: [RegdnsError] = []
+        // The first 503 response, which is returned if no server does better.
         var refusal: (reply: HTTPReply, index: Int)?
         for index in Array(links.indices[start...]) + Array(links.indices[..<start]) {
             var link = links[index]

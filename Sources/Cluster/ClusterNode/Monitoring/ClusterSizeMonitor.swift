@@ -3,6 +3,7 @@ package struct ClusterSizeMonitor: Sendable {
     package enum Event: Hashable, Sendable {
         /// The cluster is too small. Reported again whenever the member count changes.
         case missing(present: Int)
+        /// The cluster is back to its expected size.
         case whole
     }
 

@@ -170,6 +170,7 @@ enum ReplicationMetrics {
         ]
     }
 
+    /// Returns the metrics for the node's current state: peers, readiness, clock offset and queues.
     private static func present(_ status: ReplicationStatus) -> [MetricFamily] {
         let offset: Int64 =
             switch status.clock {

@@ -13,7 +13,9 @@ package struct ClusterConfiguration: Sendable {
     let timing: GossipTiming
     package let dialect: Dialect
     package let keys: GossipKeys
+    /// The members to join (`--join`).
     package let seeds: [Seed]
+    /// The DNS names whose records list the members to join (`--join-dns`).
     package let names: [Seed]
     /// The shared directory in which members announce themselves (`--join-dir`).
     package let directory: String?
@@ -92,6 +94,7 @@ package struct ClusterConfiguration: Sendable {
         return address
     }
 
+    /// Throws if gossip would run unencrypted on a public address without `--insecure`.
     private func checkExposure(_ values: SettingValues) throws(UserError) {
         guard keys.isEmpty, !isInsecure else { return }
         do throws(GossipNodeError) {

@@ -7,9 +7,11 @@ package import Settings
 
 /// The gossip keys and passphrase, loaded from the settings and the files that they name.
 package struct GossipKeys: Sendable {
+    /// The keys from `--gossip-key`. They take precedence over those in the key file.
     package let given: [GossipKey]
     /// The flag or variable that supplied `given`, or nil if there are no such keys.
     let explicitSource: String?
+    /// The keys that the key file held when the settings were loaded.
     let fromFile: [GossipKey]
     package let file: GossipKeyFile?
     package let passphrase: String?

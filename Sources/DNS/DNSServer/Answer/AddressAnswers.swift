@@ -20,7 +20,9 @@ extension Resolver {
             mayAlias && (members.count == 1 || (!isQueriedType && members.allSatisfy { $0.registration.host.isName }))
         var sections = Sections()
         sections.answers.reserveCapacity(members.count)
+        // The first member, in `Member.precedes` order, whose host name could not be resolved conclusively.
         var undetermined: (member: Member, alias: PlainRecord, end: ChainEnd)?
+        // Whether any member has an address, or a host name that was resolved conclusively.
         var knowsSome = false
         var isIncomplete = false
         var followed: Set<[UInt8]> = []

@@ -110,6 +110,7 @@ extension AnswerEngine {
         if flags & AnswerBlock.Flag.rotatesAnswers != 0, since == nil || rotatesAddresses {
             rotation = Rotation(block, from: block.firstRotating, end: answers, random: nextRandom())
         }
+        // Whether the client is limited to a classic UDP response, without EDNS.
         let isPlain = !parsed.hasEDNS && output.limit <= WireFormat.maxClassicUDPSize
         let maxAnswers =
             isPlain && flags & AnswerBlock.Flag.limitsAnswerCount != 0 ? AnswerBlock.maxAnswersWithoutEDNS : answers
@@ -204,6 +205,7 @@ extension AnswerEngine {
         return UInt32(truncatingIfNeeded: (left &+ 999) / 1000)
     }
 
+    /// Sets the TTLs of the answer records, limited by their leases. With `uniformTTL`, all get the shortest one.
     private mutating func writeTTLs(
         of block: AnswerBlock, to body: UnsafeMutableRawPointer, answers: Int, rotation: Rotation
     ) {
@@ -326,6 +328,7 @@ extension AnswerEngine {
             let (mname, rname) = (template.mnamePointer, template.rnamePointer)
             if mname > 0 { unsafe body.storeBytes(of: apex, toByteOffset: mname, as: UInt16.self) }
             if rname > 0 { unsafe body.storeBytes(of: apex, toByteOffset: rname, as: UInt16.self) }
+            // The SOA serial is the Unix time, rounded down to the hour.
             if template.serialOffset > 0 {
                 unsafe store(UInt32(truncatingIfNeeded: unixSeconds / 3600 * 3600), in: body, at: template.serialOffset)
             }
@@ -367,6 +370,7 @@ extension AnswerEngine {
         return length &+ WireFormat.optSize
     }
 
+    /// A xorshift64 generator, used only to rotate records.
     @inline(__always)
     private mutating func nextRandom() -> UInt64 {
         random ^= random &<< 13

@@ -11,11 +11,15 @@ import RegistryStore
 struct AnswerEngine: ~Copyable {
     /// The reason a query cannot be answered immediately.
     enum Deferral {
+        /// The name is outside our zones and must be forwarded.
         case forward
+        /// The name is ours, but its response needs upstream answers to these questions.
         case external(Set<ExternalQuestion>)
+        /// The name is in a stub zone, whose servers must be queried.
         case stub
         /// Composing the response would exceed `stepBudget`.
         case slow(SlowQueryQueue.Priority)
+        /// The engine does not support the message, but this handler accepts it.
         case handler(any MessageHandler)
     }
 
@@ -32,9 +36,11 @@ struct AnswerEngine: ~Copyable {
     /// The table of synthesized names.
     private let synthesizedTable: NameTable
     let deadlines: LeaseDeadlines
+    /// This engine's slot in `view.epochs`. While it is entered, the cached responses that it reads are not freed.
     let reader: Int
     /// Reloaded in each epoch.
     var zones: ZoneReader
+    /// One slot for each query of a batch; see `slotStride`.
     let scratch: RawBlock
     /// The offset in `scratch` of the current query's lowercased name.
     var name = 0
@@ -52,6 +58,7 @@ struct AnswerEngine: ~Copyable {
     private(set) var rotatesAddresses: Bool
     /// Whether any domain is restricted to certain clients.
     private let isGuarded: Bool
+    /// The text of the CHAOS `version.bind` record.
     let version: [UInt8]
     /// How many names a query may visit before it is deferred as slow; nil for no limit.
     var stepBudget: Int?
@@ -149,9 +156,11 @@ struct AnswerEngine: ~Copyable {
     /// The size of one scratch slot. It holds the zero-padded lowercased name, its hash, the parsed query and the
     /// likely address of the name's first response.
     static let slotStride = 320
+    /// The offsets within a slot. The name comes first, and takes up to 255 bytes plus padding.
     private static let hashOffset = 272
     private static let parsedOffset = 280
     private static let answersOffset = 304
+    /// The number of scratch slots, which is the largest batch.
     static let slots = 64
 
     /// The part of a scratch slot that holds the folded name and its zero padding.
@@ -203,6 +212,7 @@ struct AnswerEngine: ~Copyable {
         }
     }
 
+    /// Prefetches two 64-byte cache lines, unless `address` is 0.
     @inline(__always)
     private func prefetch(_ address: UInt) {
         guard address != 0 else { return }

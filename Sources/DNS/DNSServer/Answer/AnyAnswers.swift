@@ -7,6 +7,7 @@ extension Resolver {
     /// RRsets after the first are added only while the response stays within this size.
     private static let maxAnyResponseBytes = UDPSizes.maxAnyResponse
 
+    /// Looks up each candidate type in turn and combines the RRsets.
     func findAny(_ lookup: inout Lookup) -> LookupResult {
         defer { lookup.type = .any }
         // Only reverse names are answered outside our zones.
@@ -53,6 +54,7 @@ extension Resolver {
     private static func octets(of answers: [PlainRecord], question: [UInt8]) -> Int {
         var writer = BodyWriter(question: question)
         for record in Set(answers) { writer.append(record) }
+        // An OPT record without options takes 11 bytes.
         return writer.messageBytes + 11
     }
 }

@@ -8,6 +8,7 @@ import RegistryStore
 struct BodyWriter {
     /// The query name in wire format, in the view's letter case. Pointers assume that it is at offset 12.
     private let question: [UInt8]
+    /// The message offset of the body: after the 12-byte header, the query name, QTYPE and QCLASS.
     private let base: Int
     private(set) var body: [UInt8] = []
     private(set) var records: [ComposedAnswer.Record] = []
@@ -32,6 +33,7 @@ struct BodyWriter {
         deadlineSlot: UInt32 = LeaseDeadlines.none
     ) -> Int {
         lastTarget = nil
+        // A compression pointer is two set bits and a 14-bit offset (RFC 1035 section 4.1.4).
         if let known, known < 0x4000 {
             put16(0xC000 | UInt16(known))
         } else {

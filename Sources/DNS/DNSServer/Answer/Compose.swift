@@ -3,6 +3,7 @@ import RegistryStore
 
 /// Encodes records as the body of a response.
 extension Resolver {
+    /// Encodes the three sections. Compression pointers can only reach offsets below 0x4000.
     func compose(_ sections: Sections, _ lookup: inout Lookup) -> ComposedAnswer {
         var answer = ComposedAnswer(type: lookup.type)
         var writer = BodyWriter(question: lookup.question)

@@ -20,6 +20,7 @@ struct EngineCounters {
     /// Responses that the kernel refused to send.
     var unsent: UInt64 = 0
 
+    /// Counts an error response.
     mutating func count(_ rcode: RCODE) {
         switch rcode {
         case .refused: refused &+= 1
