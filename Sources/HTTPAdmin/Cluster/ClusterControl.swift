@@ -142,12 +142,15 @@ package enum ClusterKeyChange: Hashable, Sendable {
     case remove([UInt8])
 }
 
-/// This node's replication state.
+/// This node's replication state. `contextHash` summarizes the operations that the node has applied, and `entriesHash`
+/// the resulting entries.
 package struct ClusterSync: Sendable {
     /// What this node has seen of the operations of one origin, which is one regdns process.
     package struct Origin: Hashable, Sendable {
         package var origin: UInt64
+        /// The highest applied sequence number.
         package var head: UInt64
+        /// Tombstones with sequence numbers up to this may have been discarded.
         package var floor: UInt64
         /// How many operations below the head are missing.
         package var gaps: Int

@@ -5,10 +5,12 @@ final class ConnectionPool: Sendable {
     private struct State {
         /// A stack: the most recently used connection is reused first.
         var connections: [HTTPConnection] = []
+        /// Whether the pool has been closed.
         var isOver = false
     }
 
     let max: Int
+    /// How long a connection may stay idle in the pool.
     let time: Duration
     private let state = Mutex(State())
 

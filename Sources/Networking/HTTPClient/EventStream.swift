@@ -27,6 +27,7 @@ package struct EventStreamParser: Sendable {
     package var lastID: String? { id }
     private var name = ""
     private var data: [String] = []
+    /// The size of the current event so far, without line endings.
     private var bytes = 0
 
     package init() {}

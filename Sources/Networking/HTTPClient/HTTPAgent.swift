@@ -43,6 +43,7 @@ package final class HTTPAgent: Sendable {
     }
 
     package let origin: HTTPOrigin
+    /// The server's address and TLS settings.
     private let way: HTTPDestination
     private let settings: Settings
     private let pool: ConnectionPool
@@ -109,6 +110,7 @@ package final class HTTPAgent: Sendable {
         return HTTPRequestError(transportError, origin, request)
     }
 
+    /// Sends a request and follows its redirects. `end` is the deadline for all of them together.
     private func follow(
         _ request: HTTPRequest, until end: NIODeadline?
     ) async throws(HTTPTransportError) -> (HTTPResponseHead, HTTPBody) {
@@ -131,6 +133,7 @@ package final class HTTPAgent: Sendable {
         }
     }
 
+    /// Sends one request on a pooled or new connection, and waits for the response head.
     private func exchange(
         _ request: HTTPRequest, _ destination: HTTPDestination, until end: NIODeadline?
     ) async throws(HTTPTransportError) -> (HTTPResponseHead, HTTPConnection) {

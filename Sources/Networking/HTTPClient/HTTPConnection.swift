@@ -18,6 +18,7 @@ struct HTTPDestination: Sendable {
 struct HTTPConnection: Sendable {
     let channel: any Channel
     private let handler: NIOLoopBound<ExchangeHandler>
+    /// The handler's generation counter when this handle was created. The handle is inert once they differ.
     private let number: Int
 
     // MARK: Connecting
@@ -117,6 +118,7 @@ struct HTTPConnection: Sendable {
         }
     }
 
+    /// Enables TCP keepalive, so that a dead server is detected.
     private static func watched(_ bootstrap: ClientBootstrap) -> ClientBootstrap {
         TCPKeepAlive.options.reduce(bootstrap.channelOption(.socketOption(.so_keepalive), value: 1)) {
             $0.channelOption(.tcpOption(NIOBSDSocket.Option(rawValue: $1.name)), value: $1.value)
@@ -148,6 +150,7 @@ struct HTTPConnection: Sendable {
         if case .body(let piece) = try await part({ $0.next() }) { piece } else { nil }
     }
 
+    /// Runs `operation` on the event loop and waits for its response part. Throws if the handle is inert.
     private func part(
         _ operation: @escaping @Sendable (ExchangeHandler) -> EventLoopFuture<HTTPClientResponsePart>
     ) async throws(HTTPTransportError) -> HTTPClientResponsePart {

@@ -94,6 +94,7 @@ struct HTTPTransportError: Error, Hashable {
     }
 
     private static func words(_ error: IOError) -> String {
+        // Linux errno values, in order: ENOENT, EACCES, ECONNREFUSED, ECONNRESET, EPIPE, ENETUNREACH, EHOSTUNREACH.
         switch error.errnoCode {
         case 2: "cannot be reached: no such socket"
         case 13: "cannot be reached: permission denied"

@@ -3,6 +3,7 @@ import TLS
 
 /// The follow-up request for a redirect. Only GET and HEAD are redirected, because they have no side effects.
 struct Redirect {
+    /// The server to send `request` to.
     let way: HTTPDestination
     let request: HTTPRequest
 

@@ -43,6 +43,7 @@ class HTTP2Connection: ChannelDuplexHandler {
     /// Whether the next frame must be CONTINUATION.
     final var isInHeaderBlock = false
     private var isReading = false
+    /// Whether a `read` was suppressed for backpressure and must be issued later.
     private var isReadHeldBack = false
     final private(set) var lastRead = NIODeadline.distantPast
     final private(set) var unwritableSince: NIODeadline?

@@ -31,6 +31,7 @@ final class HTTP2Transport: ChannelDuplexHandler {
 
     private var output = ByteBuffer()
     private var outputPromises: [EventLoopPromise<Void>] = []
+    /// The initial capacity of the next output buffer, estimated from the previous write.
     private var expectedOutputBytes = 256
     /// Whether the channel has writes that have not been flushed.
     private(set) var needsFlush = false
@@ -121,7 +122,8 @@ final class HTTP2Transport: ChannelDuplexHandler {
     /// a setting. RFC 9113 §6.5.2 has no initial limit, and gRPC servers often advertise none.
     private func deliverFirstSettings(_ frame: ByteBuffer, context: ChannelHandlerContext) {
         hasPeerSettings = true
-        // The peer's own value, if any, comes later in the frame and overrides this one.
+        // Prepend SETTINGS_MAX_CONCURRENT_STREAMS, whose identifier is 3. The peer's own value, if any, comes later in
+        // the frame and overrides this one.
         let maxConcurrentStreams: UInt16 = 3
         var settings = ByteBuffer()
         settings.writeMultipleIntegers(maxConcurrentStreams, UInt32(Int32.max))

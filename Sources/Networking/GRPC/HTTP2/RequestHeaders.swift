@@ -9,7 +9,7 @@ struct RequestHeaders {
     private(set) var contentType: String?
     private(set) var encoding: String?
     private(set) var timeout: String?
-    /// The header list size as defined by RFC 9113 §6.5.2.
+    /// The header list size as defined by RFC 9113 §6.5.2, which adds 32 bytes for each header.
     private(set) var bytes = 0
 
     /// Reads headers that `NIOHTTP2Handler` has validated. Returns nil if `content-length` is not a plain number: that

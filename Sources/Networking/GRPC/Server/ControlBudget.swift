@@ -26,6 +26,7 @@ struct ControlBudget {
     mutating func spend(now: @autoclosure () -> NIODeadline) -> Bool {
         if credit == 0 {
             let now = now()
+            // Cap the nanoseconds at one hour, so that the multiplication below cannot overflow.
             let elapsed = min((now - refilled).nanoseconds, 3_600_000_000_000)
             let earned = Int(elapsed / 1_000_000) * perSecond / 1000
             guard earned > 0 else { return false }

@@ -5,6 +5,7 @@ package import NIOCore
 package struct GRPCServer: Sendable {
     let routes: GRPCRoutes
     let configuration: GRPCServerConfiguration
+    /// The memory budget for requests and responses, shared by all connections.
     let held: MemoryBudget
     package let metrics = GRPCMetrics()
 

@@ -24,7 +24,9 @@ final class ServerConnection: HTTP2Connection {
     var configuration: GRPCServerConfiguration { server.configuration }
     var metrics: GRPCMetrics { server.metrics }
     let peer: String
+    /// The local address that the client connected to.
     let arrival: SocketAddress?
+    /// Closes the channel gracefully after the last frame has been flushed.
     private let farewell: (any Channel) -> Void
 
     private(set) var phase = Phase.serving
@@ -41,8 +43,11 @@ final class ServerConnection: HTTP2Connection {
     // Work that is discovered during a read or write and deferred to avoid reentrancy.
     /// Calls with a complete request, held until the end of the read because END_STREAM may still follow.
     var ready: [ServerStream] = []
+    /// Calls whose response is complete while the client is still sending.
     private var ended: [ServerStream] = []
+    /// Calls whose handlers are due a `becameWritable` call.
     private var unblocked: [ServerStream] = []
+    /// Handlers that are due a `closed` call.
     private var closing: [any GRPCStreamHandler] = []
 
     // Timeouts; see `ServerConnection+Deadlines`.
@@ -155,6 +160,7 @@ final class ServerConnection: HTTP2Connection {
         spend(isPing ? "too_many_pings" : "too many control frames")
     }
 
+    /// Charges one frame to the flood limit. If the limit is exceeded, fails the connection with `reason`.
     func spend(_ reason: String) {
         guard let context, !budget.spend(now: context.eventLoop.now) else { return }
         goAway(.enhanceYourCalm, reason)

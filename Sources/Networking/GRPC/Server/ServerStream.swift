@@ -38,6 +38,7 @@ final class ServerStream: ConnectionStream, GRPCServerStream {
     /// The response bytes waiting for the client, and the time when it last made progress.
     var unsentBytes = 0
     var unsentSince = NIODeadline.distantPast
+    /// Whether `isWritable` has returned false, so that the handler expects `becameWritable`.
     var isBlocked = false
     /// When the server started waiting for the rest of the current message or request.
     var receivingSince: NIODeadline?

@@ -4,6 +4,7 @@ enum ChunkLine {
     static func size(_ line: Span<UInt8>) throws(RequestError) -> Int {
         var (size, index) = (0, 0)
         while index < line.count, let digit = HeaderBytes.hexValue(line[index]) {
+            // Each digit adds 4 bits, so this limit keeps the size within 60 bits.
             guard size < 1 << 56 else { throw .malformed(expected: "a chunk size of at most 15 significant digits") }
             size = size << 4 | digit
             index += 1

@@ -40,7 +40,9 @@ final class ConnectionGuard: ChannelInboundHandler {
     private(set) var phase = Phase.undecided
     private var context: ChannelHandlerContext?
     private var deadline: NIODeadline?
+    /// The pending timer, which may be earlier than `deadline`.
     private var alarm: (at: NIODeadline, task: Scheduled<Void>)?
+    /// How much more input is discarded during a lingering close before the connection is closed outright.
     private var lingerBytesLeft = 4_194_304
     /// Whether the last response has been completely written to the socket.
     private var isFlushed = false

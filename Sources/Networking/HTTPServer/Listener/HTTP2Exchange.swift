@@ -27,6 +27,7 @@ final class HTTP2Exchanges: HTTP2RequestHandlerFactory {
         return true
     }
 
+    /// Returns bytes to the connection's share only. The caller releases them from the shared budget.
     func forget(ofBody octets: Int) { bodies -= octets }
 
     /// The total bytes of large responses that the client has not read yet.
@@ -71,6 +72,7 @@ final class HTTP2Exchange: HTTP2Request {
     private var bodyByteCount = 0
     /// The size of a buffered response that the client has not read yet.
     private var responseByteCount = 0
+    /// The bytes that this request has reserved from the shared memory budget.
     private var reservedBytes = 0
     /// Whether the server is shutting down, in which case long polls are cancelled immediately.
     private var isStopping = false

@@ -14,7 +14,7 @@ protocol ResponseSink: AnyObject {
     func stream(_ part: HTTPJob.Part, done: @escaping (Bool) -> Void)
 }
 
-/// A sendable handle to an `ResponseSink`. It is a class so that the several copies per request each retain only one
+/// A sendable handle to a `ResponseSink`. It is a class so that the several copies per request each retain only one
 /// reference.
 final class LoopBoundSink: Sendable {
     private let sink: NIOLoopBound<any ResponseSink>
@@ -35,6 +35,7 @@ struct HTTPJob: Sendable {
     let handle: @Sendable (HTTPCall) -> Deferred<HTTPResponse>
     let sink: LoopBoundSink
 
+    /// One step of a streamed response.
     enum Part: Sendable {
         case head(HTTPResponse)
         case piece([UInt8])

@@ -149,7 +149,7 @@ struct HeadReader {
             }
             end &+= 1
         }
-        // `HTTP/1.0` or `HTTP/1.1`.
+        // The last 9 bytes must be a space and `HTTP/1.0` or `HTTP/1.1`.
         guard end > target, line.upperBound - end == 9, Self.isSame(bytes, end + 1, Self.version),
             bytes[end + 8] == 0x30 || bytes[end + 8] == 0x31
         else { throw .malformed(expected: expected) }
@@ -231,6 +231,7 @@ struct HeadReader {
 
     /// Records the headers that affect framing, the connection, and the Origin and Host checks.
     private mutating func note(_ name: Span<UInt8>, _ value: Span<UInt8>) throws(RequestError) {
+        // Each number is the length of the header's name, which rules out most headers without comparing bytes.
         switch name.count {
         case 4 where Self.isNamed(name, "host"):
             head.hosts += 1

@@ -11,6 +11,7 @@ package enum GoText {
         let (hours, minutes, rest) = (value / 3_600_000, value / 60_000 % 60, value % 60_000)
         var seconds = "\(rest / 1000)"
         if rest % 1000 > 0 {
+            // Adding 1000 and dropping the first digit pads the milliseconds to three digits.
             seconds += "." + "\(1000 + rest % 1000)".dropFirst()
             while seconds.hasSuffix("0") { seconds.removeLast() }
         }

@@ -144,6 +144,7 @@ enum HeaderBytes {
         return true
     }
 
+    /// Lowercases an ASCII letter. The wrapping subtraction tests for `A` to `Z` with one comparison.
     static func lower(_ byte: UInt8) -> UInt8 { byte &- 0x41 < 26 ? byte | 0x20 : byte }
 
     /// Returns whether a byte is allowed in a token (RFC 9110 section 5.6.2).

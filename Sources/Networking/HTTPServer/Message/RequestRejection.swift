@@ -26,6 +26,7 @@ package enum RequestRejection: Error {
     case noRoute
     case wrongMethod(allowed: [RequestMethod])
     case malformedPath
+    /// The API does not accept the request's `Content-Type`.
     case contentType
     /// The operation needs the registry, and the node has not loaded its initial state.
     case notReady
