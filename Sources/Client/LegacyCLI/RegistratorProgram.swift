@@ -58,6 +58,7 @@ struct RegistratorProgram {
     private(set) var rules = Publisher.Rules()
     /// How many times to retry the registry at startup, or nil for no limit.
     let attempts: Int?
+    /// The pause between connection retries at startup.
     let interval: Duration
     private let environment: [String: String]
 

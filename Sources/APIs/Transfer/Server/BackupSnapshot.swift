@@ -57,6 +57,7 @@ struct BackupSnapshot: Sendable {
         // The entry written last holds a contested instance ID, so those that lost one come first.
         let entries = permanent(tenant, in: snapshot)
         for entry in entries.filter(\.hasLostItsID) + entries.filter({ !$0.hasLostItsID }) {
+            // Instances have no stored value. Entries that were written as keys do.
             if entry.storedValue == nil {
                 if let instance = try await export.instance(entry) { try await body(instance) }
             } else if !export.isAlias(entry), !ConsulAPI.isKV(entry.key) {

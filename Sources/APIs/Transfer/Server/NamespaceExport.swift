@@ -81,6 +81,7 @@ struct NamespaceExport {
     private func keys(
         _ entries: [Entry], in registry: Registry, _ emit: (TransferEntry) async throws -> Void
     ) async throws {
+        // Only explicitly granted (etcd v3) leases keep their ID in the export.
         let granted = Set(registry.leases(in: namespace))
         for entry in entries {
             let lease = try await Self.lease(of: entry, in: registry)

@@ -135,6 +135,7 @@ struct NamespaceRestorer: Sendable {
         guard let instance = saved.instance else { throw Self.rejected }
         let key = registry.layout.primaryKey(service: instance.service, id: instance.id)
         let current = registry.entry(namespace: tenant, key: key)
+        // The entry that currently owns the instance ID, which may be under another key.
         let holder = registry.entry(namespace: tenant, id: instance.id)
         if let reason = protection(of: current, in: registry) ?? protection(of: holder, in: registry) {
             return .skip(reason)
@@ -285,6 +286,7 @@ struct NamespaceRestorer: Sendable {
         return Location(registry: store.registry, writer: store.writer, namespace: namespace)
     }
 
+    /// Throws with the Redis store, which cannot hold keys, directories or Consul nodes.
     private func requireKeyStore() throws(APIError) {
         guard transfer.writer.takesSingleWrites else { return }
         throw Self.rejected.with(detail: "--store redis holds only instances and definitions")

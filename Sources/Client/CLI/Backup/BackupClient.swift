@@ -14,6 +14,7 @@ struct BackupClient: Sendable {
     init(_ options: ClientOptions) async throws {
         // These routes select a namespace with a query parameter.
         let api = try options.api().selecting(namespace: nil)
+        // This request only selects the first reachable server. Its response is ignored.
         _ = try await api.http.send(.GET, "/api/v1/services/-")
         self.api = api
         server = PinnedServer(api, connections: 1)

@@ -28,6 +28,7 @@ enum ReverseLookupName {
     /// Returns the name that holds the PTR records of an address, or nil if `text` is not an IP address.
     static func of(_ text: String) -> String? {
         if let address = IPAddressText.ipv4(text.utf8) {
+            // Reverse names start with the least significant part: 10.0.0.1 becomes 1.0.0.10.in-addr.arpa.
             let octets = (0..<4).map { String((address >> (8 * UInt32($0))) & 0xFF) }
             return octets.joined(separator: ".") + ".in-addr.arpa."
         }

@@ -37,6 +37,7 @@ struct KeyRotation: Sendable {
 
     let new: GossipKey
     let old: [GossipKey]
+    /// The servers from `--server`, which supply the member list.
     private let entry: APIClient
     private let onStep: @Sendable (String) -> Void
     /// Called with a progress message before each step on each member.
@@ -215,6 +216,7 @@ struct KeyRotation: Sendable {
                 .refused, what: "member \(name)", why: "is not a regdns node, so no keys were changed",
                 remedy: "install, use and remove the key on each node separately, through /api/v1/cluster/keys/")
         }
+        // The gossip tag "a" holds the member's HTTP port.
         guard let text = member.member("address")?.stringValue, case .address(let gossip)? = try? Seed(text),
             let port = member.member("metadata")?.member("a")?.stringValue.flatMap({ UInt16($0) }),
             let address = GossipAddress(ip: gossip.ip, port: port)

@@ -5,7 +5,9 @@ package import Settings
 
 /// The servers that a subcommand can fail over between. All of them serve the same registry.
 package struct ServerPool: Sendable {
+    /// The servers, in the order given.
     let clients: [ServerClient]
+    /// The client library's client for all of `clients`, which performs the failover.
     let client: RegdnsClient
     private let first: ServerClient
 

@@ -66,6 +66,7 @@ struct AddCommand: AsyncParsableCommand {
         }
         let registration = try await api.call { client throws(RegdnsError) in try await client.register(instance) }
         report(registration.grant)
+        // The registration sends heartbeats in the background, so just wait for a signal.
         try await Interruption.run { try await Task.sleep(for: .seconds(1 << 30)) }
         try await api.call { _ throws(RegdnsError) in try await registration.deregister() }
     }

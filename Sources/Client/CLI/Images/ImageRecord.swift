@@ -13,6 +13,7 @@ struct ImageRecord: Sendable {
     /// - Parameter name: The image name, for error messages.
     init(_ name: String, _ json: JSONValue) throws(UserError) {
         let record = json.arrayValue?.first ?? json
+        // An ID is `sha256:` (7 bytes) followed by 64 hexadecimal digits.
         guard let id = record.member("Id")?.stringValue, id.hasPrefix("sha256:"), id.utf8.count == 71 else {
             throw UserError(
                 .refused, what: "image \(name)", why: "the Docker engine did not return its ID",

@@ -18,15 +18,18 @@ struct TarArchive {
             let digits = String(number, radix: 8).utf8
             put([UInt8](repeating: UInt8(ascii: "0"), count: length - 1 - digits.count) + digits, length)
         }
+        // The header fields, in order: name, mode, owner, group, size and modification time.
         put(name, Self.maxNameBytes)
         put(number: isExecutable ? 0o755 : 0o644, 8)
         for _ in ["owner", "group"] { put(number: 0, 8) }
         put(number: content.count, 12)
         put(number: 0, 12)
         let checksum = header.count
+        // The checksum placeholder and the type flag (`0` is a regular file), then the link name, magic and version.
         put(Array("        0".utf8), 8 + 1)
         put([], 100)
         put(Array("ustar\0".utf8) + Array("00".utf8), 8)
+        // The user and group names and the device numbers, then the name prefix and padding to 512 bytes.
         put([], 32 + 32 + 8 + 8)
         put(prefix, 155 + 12)
         // The checksum is computed with its own field filled with spaces.

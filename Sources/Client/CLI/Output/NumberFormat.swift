@@ -14,6 +14,7 @@ enum NumberFormat {
         let scale: Int64 = number >= 100 ? 1 : number >= 10 ? 10 : number >= 1 ? 100 : 1000
         let scaled = Int64(number * Double(scale) + 0.5)
         if scaled == 0, number > 0 { return "<0.001" }
+        // Adding `scale` and dropping the leading 1 preserves the fraction's leading zeros.
         var decimals = String(scaled % scale + scale).dropFirst()
         while decimals.last == "0" { decimals.removeLast() }
         return "\(scaled / scale)" + (decimals.isEmpty ? "" : ".\(decimals)")

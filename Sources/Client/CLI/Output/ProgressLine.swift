@@ -44,5 +44,6 @@ final class ProgressLine: Sendable {
         }
     }
 
+    /// Writes to standard error. Callers start with `\r ESC [K`, which erases the current line.
     private func write(_ text: String) { StandardStreams.error(Array(text.utf8)) }
 }

@@ -28,6 +28,7 @@ struct RegistrationNotes: Sendable {
     /// Returns one line per notice, for standard error.
     func lines(now: Date = .now) -> [String] { [dnsNotice, expiryNotice(now)].compactMap { $0?.description } }
 
+    /// The subject of each notice. Notices use `UserError` only for its message format.
     private var what: String { "\(service)/\(id)" }
     private var scope: String { namespace.map { " --namespace \($0)" } ?? "" }
 

@@ -12,6 +12,7 @@ package struct Screen: Hashable, Sendable {
         /// Secondary text, shown dimmed.
         case faint
 
+        /// The ANSI SGR parameter that selects the style.
         fileprivate var code: String {
             switch self {
             case .down: "31"
@@ -47,6 +48,7 @@ package struct Screen: Hashable, Sendable {
             && !terminal.isEmpty && terminal != "dumb"
     }
 
+    /// Returns `text` in the colour of `tone`, or unchanged if the device has no colours.
     func show(_ text: String, _ tone: Tone?) -> String {
         guard hasColours, let tone, !text.isEmpty else { return text }
         return "\u{1B}[\(tone.code)m\(text)\u{1B}[0m"

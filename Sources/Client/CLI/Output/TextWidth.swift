@@ -33,7 +33,7 @@ package enum TextWidth {
     static func of(_ character: Character) -> Int {
         var columns = 0
         for scalar in character.unicodeScalars {
-            // An emoji sequence is drawn as one glyph, however many scalars it has.
+            // An emoji sequence is drawn as one glyph, however many scalars it has. U+FE0F selects the emoji form.
             if scalar.properties.isEmojiPresentation || scalar.value == 0xFE0F { return 2 }
             columns += of(scalar)
         }

@@ -30,7 +30,7 @@ struct TopPage {
         let members = members(model)
         if model.members.count > 1 { add("Members", members, atMost: rows == nil ? .max : 9) }
         add("Sources", sources(model), atMost: rows == nil ? .max : 7)
-        // Services and changes share the remaining height.
+        // Services and changes share the remaining height, minus the key help. Each section has 3 heading lines.
         let whole = left.map { $0 - 1 }
         let changes = model.changes.isEmpty ? 0 : min(model.changes.count + 3, (whole ?? Self.listed * 2) / 2)
         add("Services", services(model), atMost: whole.map { $0 - changes } ?? Self.listed + 3)

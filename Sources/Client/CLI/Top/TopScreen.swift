@@ -49,6 +49,7 @@ struct TopScreen: Sendable {
                 skipped = max(0, min(skipped, model.services.count - 1))
                 let screen = Screen(columns: size.columns, hasColours: screen.hasColours)
                 let page = TopPage(screen: screen, rows: size.rows, order: order, skipped: skipped)
+                // Move the cursor home, then erase the rest of each line and everything below the page.
                 write("\u{1B}[H" + page.lines(model).map { $0 + "\u{1B}[K" }.joined(separator: "\r\n") + "\u{1B}[J")
                 drawn = (now, size)
             }
@@ -56,6 +57,8 @@ struct TopScreen: Sendable {
                 try? await Task.sleep(for: .milliseconds(Int(Self.pause)))
                 continue
             }
+            // In escape sequences, A and B are up and down, C and D are right and left, and 5~ and 6~ are Page Up and
+            // Page Down.
             switch String(decoding: keys, as: UTF8.self) {
             case "": continue
             case "q", "Q", "\u{1B}": return

@@ -11,6 +11,7 @@ struct ObjectSplitter {
     private let kind: Kind
     /// The number of currently open objects.
     private var depth = 0
+    /// Whether the current byte is inside a string, where braces do not count.
     private var isQuoted = false
     private var isEscaped = false
     /// The bytes of the object being collected, or nil between objects.

@@ -64,6 +64,7 @@ struct RegistryDump {
                 let entry = try? TransferEntry(instance: record, id: id, details: nil, lease: lease)
             else { return }
             known.insert(entry.fingerprint.identity)
+            // The `source` of a discovered instance contains `@`.
             if includesSources || source?.contains("@") != true { try await handle(entry) }
         }
         try await server.objects("/v2/keys/?recursive=true", .innermost) { node in

@@ -64,6 +64,7 @@ struct RegistryImport {
         self.onEntry = onEntry
     }
 
+    /// The result of uploading one entry. `identity` is the entry's identity hash.
     private struct Sent: Sendable {
         let identity: Int
         let line: Int

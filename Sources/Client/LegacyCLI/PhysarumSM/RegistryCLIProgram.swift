@@ -69,6 +69,7 @@ enum RegistryCLIProgram {
             StandardStreams.print(help(subcommand))
             return .done
         }
+        // The usage text determines the number of arguments: every word that is not in brackets is required.
         let count = subcommand.usage.split(separator: " ").count { !$0.hasPrefix("[") }
         guard options.rest.count == count else {
             throw UserError(

@@ -19,8 +19,11 @@ package final class EventReader {
     private var events: ArraySlice<ServerSentEvent> = []
     /// The event ID to resume from. It is valid only on the server that issued it.
     private var lastID: String?
+    /// The delays between reconnection attempts, in milliseconds.
     private var pauses = RetryBackoff(first: 500, longest: 10_000)
+    /// When the most recent stream was opened, on the client's clock.
     private var connected: Duration = .zero
+    /// Whether a stream has ever been opened successfully.
     private var hasBegun = false
     /// The number of consecutive failures.
     private var failures = 0
@@ -117,6 +120,7 @@ package final class EventReader {
             client.report(
                 RegdnsNotice(lastID == nil ? .failedOver : .missedChanges, failure: error, server: client.server))
             lastID = nil
+            // Back off only after every server has been tried.
             if failures % count != 0 { return }
         } else if failures == 1 {
             client.report(RegdnsNotice(.waiting, failure: error, server: client.server))
