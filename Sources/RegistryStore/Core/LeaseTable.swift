@@ -11,6 +11,7 @@ struct LeaseTable {
     /// The lease ID in each slot, or 0 if the slot is free.
     var ids = Column<Int64>()
     private var lengths = Column<Int64>()
+    /// When each lease was last renewed, in Unix milliseconds.
     private var renewals = Column<Int64>()
     private var attachedEntries = Column<LeaseEntries>()
     /// The interned name of the owner node. The top bit marks a granted lease, and the next bit a suspended one.
@@ -43,6 +44,7 @@ struct LeaseTable {
     private static let suspendedMark = UInt16(1) << 14
     /// The owner number of leases that an external store manages.
     private static let mirrorOwner = suspendedMark - 1
+    /// The bit that is set in a lease ID that encodes its slot.
     private static let ownMark = Int64(1) << 62
     private static let serialMask = (UInt64(1) << 38) - 1
     /// The maximum number of leases examined in one expiry pass.
@@ -378,7 +380,7 @@ struct LeaseTable {
     }
 
     /// Records a mirrored lease's duration and remaining time. If that time passes without an update, the lease is
-    /// assumed to have been renewed elsewhere (see `rest`).
+    /// assumed to have been renewed elsewhere (see `markRemote`).
     mutating func setMirrored(_ slot: UInt32, length: Int64, remaining: Int64, now: Moment) {
         let deadline = now.monotonic &+ remaining
         lengths[Int(slot)] = length

@@ -36,6 +36,7 @@ struct LeaseWheel {
         let wanted = min(max(Self.tick(deadline), current), current + Self.lastBucket)
         let slotBucket = slotBuckets[Int(slot)]
         if slotBucket != Self.unlinked {
+            // The next tick at which the slot's present bucket comes due.
             let next = current + ((Int64(slotBucket) - current) & Self.lastBucket)
             if next <= wanted { return }
             cancel(slot)

@@ -89,6 +89,7 @@ enum SimpleValueParser {
         let start = offset
         var number = 0
         while offset < bytes.count, (0x30...0x39).contains(bytes[offset]) {
+            // JSON does not allow leading zeros.
             guard offset - start < 9, offset == start || number > 0 else { return nil }
             number = number * 10 + Int(bytes[offset] - 0x30)
             offset += 1

@@ -20,6 +20,7 @@ extension StoreCore {
         return commit(batch, now: now)
     }
 
+    /// Applies one intent within a batch. `intentIndex` identifies the intent in a `preconditionFailed` error.
     mutating func perform(
         _ intent: Intent, at intentIndex: Int, _ batch: inout Batch, now: Moment
     ) throws(RegistryError) {
@@ -147,6 +148,7 @@ extension StoreCore {
             if loser === neighbor { neighbor = nil }
         }
         let lease = try acquireLease(request, in: namespace, of: previous, isSameValue: draft.isSame, &batch, now: now)
+        // An equal put repeats the entry's current value and lease.
         let isEqual = draft.isSame && lease.isSame && previous != nil
         let version: Version
         if let previous, isEqual, keepsVersion(previous, isRenewal: value == nil, &batch, now: now) {
@@ -219,6 +221,7 @@ extension StoreCore {
 
     // MARK: Leases of puts
 
+    /// Resolves a put's lease request. Returns the lease, its slot, and whether the entry's lease is unchanged.
     private mutating func acquireLease(
         _ request: LeaseRequest, in namespace: Namespace, of previous: Entry?, isSameValue: Bool,
         _ batch: inout Batch, now: Moment
@@ -256,6 +259,7 @@ extension StoreCore {
         return (lease, slot, true)
     }
 
+    /// Restarts the entry's single-entry lease, or allocates one, with this node as its owner.
     private mutating func takeOwnLease(
         _ length: Int64, suspended: Bool, of previous: Entry?, _ batch: inout Batch, now: Moment
     ) throws(RegistryError) -> (id: LeaseID?, slot: UInt32, isSame: Bool) {

@@ -45,6 +45,7 @@ extension StoreCore {
         }
     }
 
+    /// Returns the draft for a put that leaves the entry's value unchanged.
     static func same(_ entry: Entry) -> Draft {
         Draft(content: entry.content, storedValue: entry.storedValue, isSame: true)
     }

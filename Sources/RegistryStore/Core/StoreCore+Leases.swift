@@ -157,6 +157,9 @@ extension StoreCore {
         return slot
     }
 
+    /// Applies heartbeats that another node forwarded, each as of `age` milliseconds ago. Returns the leases that were
+    /// not renewed: those that this node does not own, and those for which `sentUnix` is more than two lease durations
+    /// ago.
     mutating func renewForwarded(
         _ renewals: [(id: LeaseID, age: Int64)], sentUnix: Int64, now: Moment
     ) -> [LeaseID] {
@@ -176,6 +179,7 @@ extension StoreCore {
 
     // MARK: Expiry candidates
 
+    /// Returns a `DueLease` for each of the leases that is running and that the named node owns.
     func describe(_ ids: [LeaseID], ownedBy ownerNode: String) -> [DueLease] {
         ids.compactMap { slot(of: $0, ownedBy: ownerNode) }.map { describe($0) }
     }

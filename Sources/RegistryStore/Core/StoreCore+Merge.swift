@@ -142,6 +142,7 @@ extension StoreCore {
         }
     }
 
+    /// Applies a remote write that has won against its key's current version.
     private mutating func write(
         _ operation: RemoteOperation, _ value: PutValue, over previous: Entry?, in index: NamespaceIndex,
         _ batch: inout Batch, now: Moment
@@ -243,6 +244,7 @@ extension StoreCore {
         return true
     }
 
+    /// Inserts the buffered entries and empties the buffer.
     private mutating func put(_ new: inout NewEntries, _ batch: inout Batch) {
         guard let index = new.index else { return }
         add(all: KeyOrder.sorted(new.entries), to: index, &batch)

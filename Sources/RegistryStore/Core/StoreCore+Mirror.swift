@@ -45,6 +45,7 @@ extension StoreCore {
         let expired: [UInt32: Int64]
     }
 
+    /// Stores a value from the external store, with that store's revisions, unless it exceeds a limit.
     private mutating func put(
         _ value: MirroredValue, in index: NamespaceIndex, _ mirror: inout MirrorBatch, _ batch: inout Batch,
         now: Moment

@@ -54,6 +54,7 @@ extension StoreCore {
     /// A step whose conditions have been evaluated.
     private enum Planned {
         case intent(Intent)
+        /// A read of the current state: the namespace, the lower and upper bounds, and the limit.
         case range(Namespace, [UInt8], [UInt8]?, Int)
         /// A historical read, prepared before the first step runs.
         case past(RangeReading)

@@ -17,7 +17,9 @@ struct StoreCore: ~Copyable {
     private(set) var tenants: [Namespace: Int] = [:]
     var leases: LeaseTable
     var tombstones: TombstoneTable
+    /// The recent changes, from which watches resume.
     var feed: ChangeFeed
+    /// The index of the change feed by key, for reads at earlier revisions.
     var past = HistoryIndex()
     /// The large values of the current write, parsed before the lock was taken.
     var longValues = LongValues()

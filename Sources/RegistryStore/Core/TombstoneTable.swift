@@ -7,7 +7,8 @@ package final class Tombstone: Sendable {
     package let removedAt: Int64
     /// Whether the entry had a lease, which shortens the tombstone's retention.
     package let wasLeased: Bool
-    /// Whether it counts towards the per-namespace limit on deletes of unseen keys.
+    /// Whether it counts towards the per-namespace limit on deletes of unseen keys, which are keys that had no entry on
+    /// this node. Another node may still deliver an older write of such a key.
     fileprivate let isUnseen: Bool
     fileprivate let slot: UInt32
 

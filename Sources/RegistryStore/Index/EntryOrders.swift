@@ -25,6 +25,7 @@ enum ServiceOrder: TreeOrder {
     static func compare(_ probe: [UInt8], with element: Entry, skipping skipped: Int) -> Int {
         // Fast path: the prefix and digest that already matched usually cover the whole service name and its separator.
         let start = (element.indexedService ?? "").utf8.count + 1
+        // The digest covers the eight bytes after the skipped prefix.
         let known = skipped + 8
         let key = element.key
         guard known >= start, probe.count >= known, start + key.count >= known else {

@@ -2,6 +2,7 @@ import Basics
 
 /// The entries of one namespace, indexed by key, by instance ID and by service. Every change costs O(log n).
 final class NamespaceIndex {
+    /// The namespace, as an object that the entries share.
     let space: EntrySpace
     private(set) var byKey = OrderedTree<KeyOrder>()
     private(set) var byID = OrderedTree<IDOrder>()
@@ -111,6 +112,7 @@ final class NamespaceIndex {
     /// An empty bulk addition based on the current indexes.
     var addition: Addition { Addition(byKey: byKey, byID: byID, byService: byService) }
 
+    /// Replaces the three indexes with those of a completed bulk addition.
     func take(_ addition: Addition) {
         (byKey, byID, byService) = (addition.byKey, addition.byID, addition.byService)
         entryBytes += addition.addedBytes
@@ -159,6 +161,7 @@ final class NamespaceIndex {
         return ByteOrder.same(service, otherService) && ByteOrder.same(id, otherID)
     }
 
+    /// Queues the entry for each ID that it would prefer but that another entry holds.
     private func wait(_ entry: Entry) {
         let missed = entry.missedIDs
         guard !missed.isEmpty else { return }
@@ -188,6 +191,7 @@ final class NamespaceIndex {
         waiting.isEmpty ? nil : waiting[Array(id.utf8)]?.first
     }
 
+    /// Adds an instance to the ID and service indexes, and counts its service if that is new.
     private func list(_ entry: Entry, beside neighbor: Entry?) {
         if let service = entry.indexedService,
             !(neighbor?.indexedService.map { ByteOrder.same($0, service) } ?? false), !hasInstance(of: service)
@@ -206,6 +210,7 @@ final class NamespaceIndex {
         byService.insert(entry, probe: probe)
     }
 
+    /// Removes an instance from the ID and service indexes, and its service if no instance remains.
     private func unlist(_ entry: Entry) {
         guard let id = entry.indexedID else { return }
         byID.remove(IDOrder.probe(id))

@@ -28,6 +28,7 @@ struct ServiceSpellings {
     /// The number of names that are not all lowercase.
     var count: Int { byLowerCase.values.reduce(0) { $0 + $1.count } }
 
+    /// Returns the lowercase form of a name, or nil if the name is already lowercase.
     private static func otherLowerCase(of service: String) -> String? {
         guard service.utf8.contains(where: { $0 >= 0x80 || (0x41...0x5a).contains($0) }) else { return nil }
         let lower = service.lowercased()

@@ -1,6 +1,7 @@
 /// Bulk operations on runs of nearby elements, using one tree traversal instead of one per element.
 ///
-/// Nodes that hold part of the run are rebuilt and all others are reused, so snapshots of the tree are unaffected.
+/// Nodes that hold part of the run are rebuilt and all others are reused, so snapshots of the tree are unaffected. A
+/// *row* is a sequence of adjacent nodes at one level of the tree.
 extension OrderedTree {
     /// Builds a tree from sorted, distinct elements.
     init(sorted elements: [Element]) { self.init(over: TreeNode.row(of: elements)) }

@@ -30,6 +30,7 @@ extension NamespaceIndex {
         let numbers =
             ranksByRevision
             ? [UInt64(bitPattern: modRevision)] : [version.hlc, version.origin, version.sequence]
+        // Inverting the big-endian bytes makes greater numbers sort first.
         return numbers.flatMap { number in
             stride(from: 56, through: 0, by: -8).map { ~UInt8(truncatingIfNeeded: number >> UInt64($0)) }
         } + key

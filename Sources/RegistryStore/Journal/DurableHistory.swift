@@ -158,6 +158,7 @@ extension StoreCore {
             isRenewal: persisted.isRenewal)
     }
 
+    /// Reconstructs the entry that a persisted change replaced. An unchanged value is taken from `after`.
     private func entry(before change: DurableChange, _ before: DurableChange.Before, _ after: Entry?) -> Entry {
         let revisions = before.revisions
         var content = after?.content ?? .opaque

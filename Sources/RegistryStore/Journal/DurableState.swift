@@ -129,6 +129,7 @@ package struct DurableEntry: Hashable, Sendable {
         return lease.isSuspended ? [.ownLease, .suspended] : .ownLease
     }
 
+    /// Returns a copy whose value has been interpreted by `reader`.
     func read(by reader: SharedReader) -> DurableEntry {
         DurableEntry(
             namespace: namespace, key: key, value: value, version: version, registeredAt: registeredAt, lease: lease,
@@ -286,7 +287,7 @@ package enum JournalRecord: Sendable {
     }
 }
 
-/// The changes to a store since the previous group, which must be persisted atomically.
+/// The changes to a store since the persister last collected them. They must be written atomically, as one *group*.
 package struct DurableGroup: Sendable {
     /// Whether the group is a full snapshot that replaces everything persisted so far.
     package var isFullSnapshot = false

@@ -7,7 +7,7 @@ extension StoreCore {
             tombstones: tombstones.byKey, repeatedWrites: repeatedWrites.times)
     }
 
-    /// Returns a group with only the store-wide state and no per-key changes.
+    /// Returns a `DurableGroup` with only the store-wide state and no per-key changes.
     func emptyGroup(now: Moment) -> DurableGroup {
         DurableGroup(
             context: context, floors: tombstones.floors,

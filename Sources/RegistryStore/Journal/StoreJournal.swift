@@ -21,6 +21,7 @@ struct StoreJournal {
         self.maxCount = maxCount
     }
 
+    /// Records the changes that have a new version, and advances the position if there are any.
     mutating func note(_ changes: [Change], leases: LeaseTable) {
         var isChanged = false
         for change in changes where change.hasNewVersion {

@@ -10,7 +10,7 @@ package enum DeleteSelector: Hashable, Sendable {
     case idPrefix(String, origin: String)
     case keys(KeyRange)
 
-    /// The first byte of the tombstone's key.
+    /// The first byte of the tombstone's key: the ASCII letter `i`, `n`, `p` or `r`.
     private enum Tag: UInt8 {
         case id = 0x69
         case idPrefix = 0x6e
