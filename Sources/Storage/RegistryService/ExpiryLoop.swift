@@ -9,6 +9,7 @@ import ServiceLifecycle
 package struct ExpiryLoop: Service, ServerPart {
     /// Nil in a cluster, where each lease is expired by its owner node.
     package let registry: Registry?
+    /// The etcd v2 API of each tenant, whose directories can have a TTL.
     package let directories: EtcdTenants
     /// The writer of the external store, if there is one.
     package let writer: (any RegistryWriter)?

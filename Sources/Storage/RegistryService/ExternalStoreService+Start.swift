@@ -76,6 +76,7 @@ extension ExternalStoreService {
         }
     }
 
+    /// The size limits of the mirror that `makeFullKeyspace` creates.
     private static let maxMirroredKeys = 200_000
     private static let maxMirroredBytes = 256 << 20
 }

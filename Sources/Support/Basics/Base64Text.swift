@@ -6,6 +6,7 @@ package enum Base64Text {
         /// With `-` and `_`, which need no escape in a URL or a header, and without padding (section 5).
         case url
 
+        /// The digits for 62 and 63, in which the two alphabets differ.
         fileprivate var last: [UInt8] { Array(self == .padded ? "+/".utf8 : "-_".utf8) }
     }
 
@@ -62,6 +63,7 @@ package enum Base64Text {
         return requiresCanonical && bits & (1 << UInt32(held) - 1) != 0 ? nil : bytes
     }
 
+    /// Returns the six bits of a digit: A-Z, a-z, 0-9, then the two in `last`.
     private static func value(_ letter: UInt8, _ last: [UInt8]) -> UInt32? {
         switch letter {
         case 0x41...0x5a: UInt32(letter - 0x41)

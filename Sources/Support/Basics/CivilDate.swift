@@ -1,6 +1,7 @@
 /// A Gregorian calendar date from 1970 onwards.
 ///
-/// Conversions count in 400-year eras from 1 March of year 0, so that the leap day is the last day of a year.
+/// Conversions count in 400-year eras from 1 March of year 0, so that the leap day is the last day of a year. An era
+/// has 146,097 days, 1970-01-01 is day 719,468, and from March on each run of five months has 153 days.
 package struct CivilDate: Equatable, Sendable {
     package let year: Int
     /// 1 to 12.

@@ -23,6 +23,7 @@ package struct CivilTime: Equatable, Sendable {
         minute = rest / 60_000 % 60
         second = rest / 1000 % 60
         millisecond = rest % 1000
+        // 1970-01-01 was a Thursday.
         weekday = (days + 4) % 7
     }
 

@@ -7,6 +7,7 @@ package final class MemoryBudget: Sendable {
 
     package init(limit: Int) { self.limit = limit }
 
+    /// The number of bytes currently reserved.
     package var count: Int { held.load(ordering: .relaxed) }
 
     /// Reserves `bytes`. Returns false and reserves nothing if that would exceed the limit.

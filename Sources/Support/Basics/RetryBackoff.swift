@@ -3,10 +3,12 @@
 /// Each delay is random, up to a limit that grows by a factor of 1.6. The jitter keeps clients that lost the same
 /// server from reconnecting at the same time.
 package struct RetryBackoff: Sendable {
+    /// The initial limit on the delay. It grows up to `longest`.
     package var first: Int64
     package var longest: Int64
     /// A connection that lasted at least this long resets the backoff.
     package var resetThreshold: Int64
+    /// The current limit on the delay, or 0 before the first retry.
     private var bound: Int64 = 0
 
     package init(first: Int64 = 100, longest: Int64 = 5_000, resetThreshold: Int64 = 10_000) {

@@ -33,6 +33,7 @@ struct DERWriter {
             reversed.append(UInt8(truncatingIfNeeded: rest))
             rest >>= 8
         } while rest > 0
+        // A length above 127 uses the long form, whose first byte is 0x80 plus the number of length bytes.
         if count > 0x7f { reversed.append(0x80 | UInt8(reversed.count - end - count)) }
         reversed.append(tag.rawValue)
     }

@@ -45,16 +45,21 @@ package enum PublicKeyParts: Hashable, Sendable {
                 $0.prepend(integer: exponent)
                 $0.prepend(integer: modulus)
             }
+            // The object identifier rsaEncryption (1.2.840.113549.1.1.1), followed by NULL parameters.
             let type: [UInt8] = [0x06, 0x09, 0x2a, 0x86, 0x48, 0x86, 0xf7, 0x0d, 0x01, 0x01, 0x01, 0x05, 0x00]
             return Self.info(type, key.finish())
+        // The leading 4 marks an uncompressed point.
         case .p256(let point): return Self.info(Self.ecKey + SignatureAlgorithm.ecdsaP256SHA256.curve, [4] + point)
         case .p384(let point): return Self.info(Self.ecKey + SignatureAlgorithm.ecdsaP384SHA384.curve, [4] + point)
+        // The object identifier id-Ed25519 (1.3.101.112).
         case .ed25519(let bytes): return Self.info([0x06, 0x03, 0x2b, 0x65, 0x70], bytes)
         }
     }
 
+    /// The object identifier id-ecPublicKey (1.2.840.10045.2.1).
     private static let ecKey: [UInt8] = [0x06, 0x07, 0x2a, 0x86, 0x48, 0xce, 0x3d, 0x02, 0x01]
 
+    /// Builds a SubjectPublicKeyInfo. `type` is the content of its AlgorithmIdentifier.
     private static func info(_ type: [UInt8], _ key: [UInt8]) -> [UInt8] {
         var info = DERWriter(capacity: type.count + key.count + 32)
         info.prepend(.sequence) {

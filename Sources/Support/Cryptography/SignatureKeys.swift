@@ -88,6 +88,7 @@ package struct PrivateKey: Sendable {
                 privateKind: EVP_PKEY_RSA, capacity: numbers.reduce(64) { $0 + $1.count + 8 }
             ) { key in
                 for number in numbers.reversed() { unsafe number.withBytes { unsafe key.prepend(integer: $0) } }
+                // The version field of RSAPrivateKey (RFC 8017 §A.1.2).
                 key.prepend(integer: [0])
             }
         case .p256(let number): try self.init(.ecdsaP256SHA256, number)
@@ -151,6 +152,7 @@ package struct PrivateKey: Sendable {
         else { throw .library() }
         signature.removeSubrange(count...)
         guard !algorithm.curve.isEmpty, let width = algorithm.coordinateBytes else { return signature }
+        // OpenSSL returns an ECDSA signature as DER. Convert it to fixed-width r and s.
         let numbers = unsafe signature.withUnsafeBufferPointer { der in
             var cursor = der.baseAddress
             return unsafe d2i_ECDSA_SIG(nil, &cursor, der.count)

@@ -46,6 +46,7 @@ package enum DurableFile {
         guard fsync(file) == 0 else { throw failed("sync", leaving: path) }
     }
 
+    /// Captures `errno` as a failure, then deletes the temporary file at `path`.
     private static func failed(_ step: String, leaving path: String) -> Failure {
         let failure = Failure(step)
         _ = unsafe unlink(path)

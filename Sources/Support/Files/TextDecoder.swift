@@ -147,6 +147,7 @@ package struct TextDecoder: Sendable {
     private static func utf8Step(_ input: [UInt8], at index: Int) -> Step {
         let first = input[index]
         if first < 0x80 { return .scalar(Unicode.Scalar(first), length: 1) }
+        // The number of leading 1 bits in the first byte is the length of the sequence.
         let length = (~first).leadingZeroBitCount
         guard (2...4).contains(length) else { return .invalid }
         guard index + length <= input.count else { return .incomplete }

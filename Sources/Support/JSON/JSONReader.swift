@@ -244,6 +244,7 @@ package struct JSONReader {
         }
     }
 
+    /// Reads the digits of a `\u` escape, and a second escape if the two form a UTF-16 surrogate pair.
     private mutating func readCodePoint() throws(JSONError) -> Unicode.Scalar {
         let unit = try readHex()
         if let scalar = Unicode.Scalar(unit) { return scalar }

@@ -10,6 +10,7 @@ package struct XMLReader {
     /// The open elements, outermost first.
     private var open: [XMLElement] = []
     private var root: XMLElement?
+    /// The number of elements read so far.
     private var count = 0
 
     package static func parse(

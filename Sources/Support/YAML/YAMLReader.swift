@@ -19,6 +19,7 @@ package struct YAMLReader {
     private let limits: YAMLLimits
     private var anchors: [String: Part] = [:]
     private var anchorCount = 0
+    /// The number of values read so far, with aliases expanded.
     private var count = 0
 
     private init(_ events: YAMLEvents, _ limits: YAMLLimits) {
@@ -152,6 +153,7 @@ package struct YAMLReader {
         return text
     }
 
+    /// Throws if a map has duplicate keys.
     private static func checkKeys(_ members: [YAMLValue.Member]) throws(YAMLError) {
         var locations: [String: YAMLLocation] = [:]
         var repeated: Set<String> = []

@@ -77,6 +77,7 @@ struct TokenCommand: ParsableCommand {
     /// Only an empty file or an earlier token is replaced, so that a mistyped `--out` cannot destroy a key.
     private static func isReplaceable(_ path: String) -> Bool {
         guard let content = try? TextFile.read(path, maxBytes: 2 * TokenKeys.maxTokenBytes) else { return false }
+        // A JWT starts with "eyJ", the Base64 encoding of the start of its JSON header.
         return content.isEmpty || content.starts(with: "eyJ".utf8) && content.contains(UInt8(ascii: "."))
     }
 

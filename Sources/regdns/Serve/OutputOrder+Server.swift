@@ -9,6 +9,7 @@ import RegistryService
 import ServerRuntime
 import Telemetry
 
+/// The order in which the server's parts appear in the status fields and in the metrics.
 extension OutputOrder {
     static let statusFields = OutputOrder([
         RegistryReport.self, ZoneFiles.self, StandaloneNode.self, GossipService.self, ReplicationPart.self,

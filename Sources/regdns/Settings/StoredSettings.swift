@@ -59,6 +59,7 @@ struct StoredSettings: Sendable {
         ("dnssec", "this version does not sign DNS responses"),
     ]
 
+    /// Converts an integer field. Zero and negative values count as unset.
     private static func number(_ value: JSONValue) -> String? { value.int64Value.map { $0 > 0 ? "\($0)" : "" } }
 
     /// Parses the object. Anything other than a JSON object is ignored with a warning.

@@ -1,7 +1,7 @@
 import RESP
 import RegistryStore
 
-/// Translates a batch of intents into one Redis write per key.
+/// Translates a batch of intents (requested writes) into one Redis write per key.
 struct WriteBatch {
     /// The state that a key must be in for its write to apply.
     enum Condition {
@@ -105,6 +105,7 @@ struct WriteBatch {
         }
     }
 
+    /// Maps a precondition to what Redis can check, which is only whether the key exists.
     private static func condition(
         _ conditions: [Precondition]
     ) throws(RegistryError) -> (condition: Condition?, dependsOnVersion: Bool) {
