@@ -37,6 +37,7 @@ struct ZoneDirectory: Sendable {
             case .zone(let zone, _) where zone.labelCount == 1 && name.hasSuffix(".db") && !containsZone(file(name)):
                 skippedFiles.append(name)
             case .zone(let zone, let second):
+                // `db.NAME.zone` holds the zone `db.NAME` if another file is named after `NAME`.
                 let isSecond = second != nil && firsts.contains(zone)
                 sources.append(ZoneSource(file: file(name), zone: isSecond ? second : zone))
             case .ambiguous: sources.append(ZoneSource(file: file(name), zone: nil))
@@ -107,6 +108,7 @@ struct ZoneDirectory: Sendable {
         return list
     }
 
+    /// Whether a regular file has an SOA record in its first `inspectedBytes` bytes.
     private func containsZone(_ file: String) -> Bool {
         guard FileStatus(file)?.kind == .file, let file = OpenFile(file, creating: false) else { return false }
         var decoder = TextDecoder(invalidBytes: .keep)

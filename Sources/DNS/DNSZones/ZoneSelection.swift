@@ -8,6 +8,7 @@ import Settings
 /// Each zone comes from one file, and an invalid file affects only its own zone. The previous version of that zone is
 /// served if there is one. Otherwise, queries for the zone get SERVFAIL.
 struct ZoneSelection: Sendable {
+    /// Why a file cannot be served as it is.
     struct Problem: Hashable, Sendable, CustomStringConvertible {
         let error: UserError
         /// The consequence for clients.

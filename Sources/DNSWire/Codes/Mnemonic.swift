@@ -14,6 +14,7 @@ struct Mnemonic: Hashable {
 
     /// Packs the octets after a leading 1, so that leading zero octets are significant.
     private static func pack(_ octets: some Collection<UInt8>) -> UInt128 {
+        // Masking with 0xdf uppercases the letters a to z.
         octets.reduce(1) { $0 << 8 | UInt128($1 &- 0x61 < 26 ? $1 & 0xdf : $1) }
     }
 

@@ -17,12 +17,14 @@ public enum ErrorResponse {
         recursionAvailable: Bool = false, into out: inout MutableRawSpan
     ) -> Int {
         let questionEnd = query.questionEnd
+        // An OPT record takes 11 octets, and the extended error option 6 more.
         let optLength = query.hasEDNS ? (extendedError == nil ? 11 : 17) : 0
         guard questionEnd &+ optLength <= out.byteCount, questionEnd <= message.byteCount else { return 0 }
         var flags: MessageFlags = .response
         if query.recursionDesired { flags.insert(.recursionDesired) }
         if recursionAvailable { flags.insert(.recursionAvailable) }
         flags = flags.with(opcode: query.opcode, rcode: rcode)
+        // The header: ID, flags, QDCOUNT, ANCOUNT and NSCOUNT (both 0), and ARCOUNT.
         out.store(uint16: query.id, at: 0)
         out.store(uint16: flags.rawValue, at: 2)
         out.store(uint16: query.hasQuestion ? 1 : 0, at: 4)
@@ -59,6 +61,7 @@ public enum OPTRecord {
     public static func write(
         rcode: RCODE, dnssecOK: Bool, optionsLength: Int, at: Int, into out: inout MutableRawSpan
     ) -> Int {
+        // The root owner, type, payload size (in CLASS), extended RCODE and DO bit (in TTL), and RDLENGTH.
         out.store(octet: 0, at: at)
         out.store(uint16: RRType.opt.rawValue, at: at &+ 1)
         out.store(uint16: ErrorResponse.advertisedPayloadSize, at: at &+ 3)

@@ -65,6 +65,7 @@ struct NameCompressor {
         var left = suffix
         while here < message.count, let wanted = left.first {
             let octet = message[here]
+            // The top two bits mark a compression pointer.
             if octet >= 0xc0 {
                 guard here + 1 < message.count else { return false }
                 let target = Int(octet & 0x3f) << 8 | Int(message[here + 1])

@@ -17,6 +17,7 @@ public struct ResponseWriter: Sendable {
     private var names = NameCompressor()
     private var section = MessageSection.answer
     private var questionCount = 0
+    /// The number of records in each `MessageSection`.
     private var counts = [0, 0, 0]
 
     /// Starts a message of at most `limit` octets. The limit is clamped to the range 512 to 65,535.
@@ -34,6 +35,7 @@ public struct ResponseWriter: Sendable {
         octets = []
         octets.reserveCapacity(min(self.limit, 1232))
         octets.append(contentsOf: [UInt8(id >> 8), UInt8(id & 0xff)])
+        // The rest of the 12-octet header, which `finish` fills in.
         octets.append(contentsOf: [UInt8](repeating: 0, count: 10))
         if let question {
             names.append(question.name.wire[...], compress: true, to: &octets)
@@ -121,6 +123,7 @@ public struct ResponseWriter: Sendable {
         return octets
     }
 
+    /// The offset after the question: the 12-octet header, the name, and 4 octets of type and class.
     private var questionEnd: Int {
         CompressedName.end(in: octets.span.octets, at: 12, limit: octets.count).map { $0 + 4 } ?? 12
     }
@@ -148,6 +151,7 @@ public struct ResponseWriter: Sendable {
         octets.append(0)
         octets.append(bigEndian: RRType.opt.rawValue)
         octets.append(bigEndian: edns.payloadSize)
+        // The TTL field of an OPT record holds the extended RCODE, the version and the flags, with DO first.
         octets.append(contentsOf: [rcode.extendedBits, edns.version, edns.dnssecOK ? 0x80 : 0, 0])
         octets.append(bigEndian: UInt16(edns.wireLength - OPTRecord.fixedLength))
         for option in edns.options {

@@ -143,6 +143,7 @@ public struct Message: Hashable, Sendable {
                     throw .badRDATA(type: .opt, offset: found.rdataRange.lowerBound)
                 }
                 edns = try EDNS(found)
+                // The first octet of the OPT record's TTL holds the upper eight bits of the response code.
                 rcode = RCODE(rawValue: rcode.headerBits | UInt16(found.record.ttl >> 24) << 4)
                 continue
             }
@@ -158,6 +159,7 @@ public struct Message: Hashable, Sendable {
 extension EDNS {
     /// Reads the options of an OPT record.
     init(_ found: MessageReader.LocatedRecord) throws(WireError) {
+        // OPT stores the payload size in CLASS, and the version and the DO bit in TTL.
         let record = found.record
         self.init(
             payloadSize: record.rrClass.rawValue, version: UInt8(truncatingIfNeeded: record.ttl >> 16),

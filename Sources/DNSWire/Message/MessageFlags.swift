@@ -36,6 +36,7 @@ public struct MessageFlags: OptionSet, Hashable, Sendable, BitwiseCopyable {
     /// Returns the flags with the opcode and response code replaced.
     @inlinable
     public func with(opcode: Opcode, rcode: RCODE) -> MessageFlags {
+        // 0x87f0 selects all bits except the opcode and the response code.
         MessageFlags(rawValue: rawValue & 0x87f0 | UInt16(opcode.rawValue & 0x0f) << 11 | rcode.headerBits)
     }
 }

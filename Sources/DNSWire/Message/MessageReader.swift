@@ -24,6 +24,7 @@ public struct MessageReader: Sendable {
     /// QDCOUNT as sent.
     public let questionCount: Int
     private let recordCounts: [Int]
+    /// The offset of the next question or record. The first follows the 12-octet header.
     private var at = 12
     private var questionsRead = 0
     private var section = MessageSection.answer

@@ -62,6 +62,7 @@ public enum QueryParser {
             guard octets <= NameBytes.maxLabelLength else { return false }
             labels &+= 1
         }
+        // QTYPE and QCLASS. See `ParsedQuery` for the layout of the packed words.
         query.packedFields |= UInt64(message.uint32(at: at))
         query.packedOffsets = UInt64(truncatingIfNeeded: (at &+ 4) << 16 | (at &- nameOffset) << 8 | labels)
         return true
@@ -76,6 +77,7 @@ public enum QueryParser {
         // One load covers the payload size, extended RCODE, version, flags (DO is the top bit) and RDLENGTH.
         let fields = message.uint64(at: at &+ 2)
         query.packedOffsets |= fields & 0xffff << 48
+        // The shifts move the version to bits 16 to 23, and DO to `Extra.dnssecOK`.
         query.extras = UInt32(truncatingIfNeeded: fields >> 16 & 0xff_0000 | fields >> 30 & 2) | ParsedQuery.Extra.edns
         let options = Int(truncatingIfNeeded: fields & 0xffff)
         guard options > 0, query.ednsVersion == 0 else { return true }
@@ -114,6 +116,7 @@ public enum QueryParser {
     private static func disposition(of query: ParsedQuery) -> QueryDisposition {
         if query.ednsVersion != 0 { return .badVers }
         let type = query.qtype
+        // Types 249 to 255 (TKEY to ANY) need special handling. Lower types wrap around in the subtraction.
         if query.qclass == .in && type.rawValue &- 249 > 6 && type != .opt && type != .nxname { return .answer }
         return unusualDisposition(of: query)
     }

@@ -16,6 +16,7 @@ struct RecordHeader {
     /// Reads the record at `at`, which must end at or before `length`. Returns nil if it is truncated or its owner name
     /// is malformed.
     init?(_ message: RawSpan, at: Int, length: Int) {
+        // TYPE, CLASS, TTL and RDLENGTH take 10 octets after the owner name.
         guard let nameEnd = CompressedName.end(in: message, at: at, limit: length), nameEnd &+ 10 <= length else {
             return nil
         }

@@ -34,6 +34,7 @@ enum CompressedName {
         while here < bound {
             let octet = Int(message.octet(at: here))
             if octet == 0 { return end ?? here &+ 1 }
+            // The top two bits mark a pointer, and the other 14 bits are its target offset.
             if octet >= 0xc0 {
                 guard pointersAllowed, here &+ 1 < bound else { return nil }
                 let target = (octet & 0x3f) << 8 | Int(message.octet(at: here &+ 1))

@@ -87,7 +87,7 @@ public struct NameLabels: Sequence, Sendable {
         let wire: [UInt8]
         var at = 0
 
-        /// The next label, or nil before the root.
+        /// The next label, or nil once only the root is left.
         public mutating func next() -> ArraySlice<UInt8>? {
             guard at < wire.count, wire[at] != 0 else { return nil }
             let start = at + 1
@@ -96,6 +96,6 @@ public struct NameLabels: Sequence, Sendable {
         }
     }
 
-    /// Starts at the leaf.
+    /// Returns an iterator that starts at the leftmost label.
     public func makeIterator() -> Iterator { Iterator(wire: wire) }
 }

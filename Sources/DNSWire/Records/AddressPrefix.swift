@@ -1,6 +1,8 @@
 /// One prefix of an APL record: the address family, prefix length, negation flag, and address without trailing zeros
 /// (RFC 3123 §4).
 enum AddressPrefix {
+    /// Returns the offset after the prefix at `at`, or nil if it extends past `end`. The fourth octet holds the
+    /// negation flag (top bit) and the address length.
     static func end(in message: RawSpan, at: Int, end: Int) -> Int? {
         guard at &+ 4 <= end else { return nil }
         return RDATAForm.bounded(at &+ 4 &+ Int(message.octet(at: at &+ 3) & 0x7f), end)
@@ -49,6 +51,8 @@ enum AddressPrefix {
 
 /// The RDATA of an A6 record: the prefix length, address suffix and prefix name (RFC 2874 §3.1).
 enum AddressSuffix {
+    /// Returns the offset after the RDATA at `at`, or nil if it is malformed. The suffix omits the address octets that
+    /// the prefix covers completely, and a prefix length of 0 has no name.
     static func end(in message: RawSpan, at: Int, end: Int) -> Int? {
         guard at < end, message.octet(at: at) <= 128 else { return nil }
         let prefix = Int(message.octet(at: at))

@@ -15,6 +15,7 @@ enum Gateway {
         }
     }
 
+    /// Returns the offset after the field, or nil if it is malformed. `isRelay` selects the AMTRELAY layout.
     static func end(in message: RawSpan, at: Int, end: Int, isRelay: Bool) -> Int? {
         guard let host = RDATAForm.bounded(at &+ (isRelay ? 1 : 2), end) else { return nil }
         let type = message.octet(at: at) & (isRelay ? 0x7f : 0xff)

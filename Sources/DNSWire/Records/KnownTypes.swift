@@ -28,6 +28,7 @@ enum KnownTypes {
         for known in all where known.number < 512 { fields[Int(known.number)] = known.fields }
         return fields
     }()
+    /// The layouts of types from 512 on.
     private static let high = Dictionary(
         uniqueKeysWithValues: all.filter { $0.number >= 512 }.map { ($0.number, $0.fields) }
     ).compactMapValues { $0 }
@@ -64,6 +65,7 @@ enum KnownTypes {
         Known(16, "TXT", text),
     ]
 
+    /// Types defined after RFC 1035 that are not in `security` or `services`.
     private static let later: [Known] = [
         Known(17, "RP", [.name, .name]),  // RFC 1183
         Known(18, "AFSDB", [.uint16, .name]),  // RFC 1183

@@ -20,6 +20,7 @@ enum Location {
         let numbers = stride(from: octets.startIndex + 4, to: octets.endIndex, by: 4).map {
             Int(RecordTextFormatter.number(octets[$0..<$0 + 4]))
         }
+        // A size or precision is a digit (high nibble) times a power of ten (low nibble), in centimetres.
         let sizes = octets.dropFirst().prefix(3).map { size in
             let centimetres = (0..<size & 15).reduce(Int(size >> 4)) { value, _ in value * 10 }
             return centimetres % 100 == 0 ? "\(centimetres / 100)m" : metres(centimetres)

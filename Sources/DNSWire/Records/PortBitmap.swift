@@ -9,6 +9,7 @@ enum PlainBitmap {
 
     static func decode(_ octets: ArraySlice<UInt8>) -> [UInt16] {
         var numbers: [UInt16] = []
+        // 8,192 octets have one bit for every 16-bit number.
         for (index, bits) in octets.prefix(8_192).enumerated() {
             for bit in 0..<8 where bits & (UInt8(0x80) >> bit) != 0 { numbers.append(UInt16(index * 8 + bit)) }
         }
@@ -51,6 +52,7 @@ extension RecordTextParser {
         rdata += PlainBitmap.encode(ports)
     }
 
+    /// Reads the type bitmap of an NXT record, which covers the types 1 to 127.
     mutating func readLowTypes() throws(RecordTextError) {
         var types: [UInt16] = []
         while !tokens.isEmpty {

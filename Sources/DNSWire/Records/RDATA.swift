@@ -107,6 +107,7 @@ public struct SOAData: Hashable, Sendable {
     public init(rdata: [UInt8]) throws(WireError) {
         guard RDATAForm.isSound(type: .soa, rdata: rdata) else { throw .badRDATA(type: .soa, offset: 0) }
         let octets = rdata.span.octets
+        // The offset of the five 32-bit numbers that follow the two names.
         let numbers = rdata.count - 20
         // The RDATA was validated above, so the first name is well formed.
         let second = CompressedName.end(in: octets, at: 0, limit: numbers, pointersAllowed: false) ?? 0

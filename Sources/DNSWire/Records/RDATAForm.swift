@@ -102,5 +102,6 @@ enum RDATAForm {
         return bounded(at &+ 1 &+ Int(message.octet(at: at)), end)
     }
 
+    /// Returns the offset `next`, or nil if it is past `end`.
     static func bounded(_ next: Int, _ end: Int) -> Int? { next <= end ? next : nil }
 }

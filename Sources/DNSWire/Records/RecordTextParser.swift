@@ -86,6 +86,7 @@ struct RecordTextParser {
         RecordTextError(field: "\(type) data", value: "", expected: expected)
     }
 
+    /// Returns the error for an invalid token.
     func refused(_ token: TextToken, expected: String) -> RecordTextError {
         RecordTextError(field: "\(type) data", value: token.text, expected: expected)
     }
@@ -95,6 +96,7 @@ struct RecordTextParser {
         return token
     }
 
+    /// Consumes one unquoted token and parses it with `read`. `expected` describes valid input for the error.
     mutating func convert<Value>(
         _ expected: @autoclosure () -> String, _ read: (ArraySlice<UInt8>) -> Value?
     ) throws(RecordTextError) -> Value {
@@ -139,6 +141,7 @@ struct RecordTextParser {
         return octets
     }
 
+    /// Consumes all remaining tokens and decodes their concatenation.
     private mutating func rest(
         _ expected: String, _ decode: ([UInt8]) -> [UInt8]?
     ) throws(RecordTextError) -> [UInt8] {

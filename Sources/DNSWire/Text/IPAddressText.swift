@@ -36,6 +36,7 @@ public enum IPAddressText {
     /// An overload for slices that avoids a copy.
     public static func ipv6(_ text: ArraySlice<UInt8>) -> (high: UInt64, low: UInt64)? {
         var groups: [UInt16] = []
+        // The number of groups before the `::`, if there is one.
         var gap: Int?
         var at = text.startIndex
         if text.starts(with: [colon, colon]) {

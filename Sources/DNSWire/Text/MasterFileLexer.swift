@@ -93,6 +93,7 @@ public struct MasterFileLexer: Sendable {
         while at < octets.count, octets[at] != Self.newline { at += 1 }
     }
 
+    /// Reads an unquoted token.
     private mutating func bare() -> TextToken {
         let start = at
         while at < octets.count {
@@ -101,6 +102,7 @@ public struct MasterFileLexer: Sendable {
                 at += 2
                 continue
             }
+            // No delimiter is greater than `;`, so letters skip the second test.
             if octet <= Self.semicolon, Self.endsBareItem(octet) { break }
             at += 1
         }

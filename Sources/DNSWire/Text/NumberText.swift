@@ -28,6 +28,7 @@ public enum NumberText {
                 continue
             }
             let unit: UInt64
+            // The lowercased unit: w, d, h, m or s.
             switch octet | 0x20 {
             case 0x77: unit = 604_800
             case 0x64: unit = 86_400

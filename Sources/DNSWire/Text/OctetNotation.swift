@@ -41,6 +41,7 @@ enum OctetNotation: Hashable, Sendable {
             guard text.starts(with: "0x".utf8) || text.starts(with: "0X".utf8) else { return nil }
             return Self.dotted(text.dropFirst(2)).flatMap(HexText.decode)
         case .atm:
+            // The first octet is the format: 0 for a hexadecimal address, 1 for an E.164 number.
             guard text.first == UInt8(ascii: "+") else {
                 return Self.dotted(text).flatMap(HexText.decode).map { [0] + $0 }
             }

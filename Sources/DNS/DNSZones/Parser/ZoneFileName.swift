@@ -38,6 +38,7 @@ package enum ZoneFileName: Hashable, Sendable {
         "rpmnew", "rpmorig",
     ]
 
+    /// Parses a zone name. Returns nil if it is invalid or all numbers, like `192.168.1`.
     private static func zone(_ name: Substring) -> OwnerName? {
         name.split(separator: ".").allSatisfy(isNumber) ? nil : try? OwnerName(String(name))
     }

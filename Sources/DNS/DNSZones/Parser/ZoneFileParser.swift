@@ -33,8 +33,10 @@ package struct ZoneFileParser {
     var origin: OwnerName
     /// True until the first `$ORIGIN`, while `origin` comes from the file name or the caller.
     var isDefaultOrigin = true
+    /// The TTL for records without one, from `$TTL` or else from the SOA's MINIMUM.
     var defaultTTL: UInt32?
     private var lastTTL: UInt32?
+    /// The index in `contents.owners` of the previous record's owner, which a blank owner repeats.
     var lastOwner: Int?
     /// The current nesting depth of includes.
     var depth = 0
@@ -162,6 +164,7 @@ package struct ZoneFileParser {
         var ttl: UInt32?
         var hasClass = false
         while let token = tokens.first, !token.isQuoted, let first = token.octets.first {
+            // A token that starts with a digit is a TTL.
             if ttl == nil, first &- 0x30 < 10 {
                 ttl = try readTTL(token, field: "TTL")
             } else if !hasClass, let rrClass = RRClass(octets: token.octets) {
