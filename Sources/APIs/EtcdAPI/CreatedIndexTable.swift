@@ -6,6 +6,7 @@ import RegistryStore
 /// dropped. If that frees no room, new notes are not recorded, and those keys report their `modifiedIndex` as
 /// `createdIndex`. With a data directory, notes are persisted across restarts.
 struct CreatedIndexTable: Sendable {
+    /// The `createdIndex` of one key. It is stale once the key no longer has this `modifiedIndex`.
     struct Note: Sendable {
         let modifiedIndex: Int64
         let createdIndex: Int64

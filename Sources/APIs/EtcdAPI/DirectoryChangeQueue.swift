@@ -9,7 +9,7 @@ final class DirectoryChangeQueue: RegistryObserver {
     enum Item: Sendable {
         /// A directory was created or updated. Its `createdIndex` is at most `index`.
         case put([UInt8], index: Int64, end: DirectoryExpiry?)
-        /// The directory's marker was removed.
+        /// The directory's `DirectoryMarker` was removed.
         case released([UInt8])
         /// The directory was removed with all its contents.
         case taken([UInt8])
@@ -31,7 +31,9 @@ final class DirectoryChangeQueue: RegistryObserver {
 
     private let state = Mutex(State())
     private let namespace: Namespace
+    /// The namespace that holds the tenant's `DirectoryMarker` entries.
     private let markers: Namespace
+    /// Converts a store revision to an etcd v2 index.
     private let index: @Sendable (Int64) -> Int64
     private let clock: RegistryClock
 

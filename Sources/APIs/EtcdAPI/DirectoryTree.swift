@@ -91,6 +91,7 @@ struct DirectoryTree: Sendable {
         ends[path] = expiresLocally ? end : nil
         guard expiresLocally, let end else { return }
         queue.add(path, end: end.monotonic)
+        // Rebuild the queue once most of its items are stale.
         guard queue.count > 2 * ends.count + 64 else { return }
         queue = DirectoryExpiryQueue()
         for (path, end) in ends { queue.add(path, end: end.monotonic) }
@@ -145,7 +146,7 @@ struct DirectoryTree: Sendable {
 /// A recorded directory and its subdirectories.
 struct DirectoryTreeNode: Sendable {
     var createdIndex: Int64
-    /// Whether a client created the directory explicitly, in which case the store has a marker for it.
+    /// Whether a client created the directory explicitly, in which case the store has a `DirectoryMarker` for it.
     var isExplicit = false
     /// When the directory and its contents expire, or nil if it has no TTL.
     var end: DirectoryExpiry?

@@ -12,7 +12,7 @@ package import RegistryStore
 package struct EtcdHTTPHandler: Sendable {
     /// The etcd version reported to clients. The test vectors were recorded from this version.
     package static let version = "3.4.23"
-    /// The maximum request body size in bytes. Larger bodies are rejected with 413.
+    /// The maximum request body size in bytes (1.5 MiB). Larger bodies are rejected with 413.
     package static let maxBodyBytes = 1_572_864
 
     let keyspace: Keyspace

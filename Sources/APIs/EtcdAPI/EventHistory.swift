@@ -43,7 +43,7 @@ final class EventHistory: RegistryObserver {
         var revision: Int64 = 0
         /// The first index that the history covers.
         var begin: Int64 = 0
-        /// The notes of v2 writes in flight to an external cluster.
+        /// The contexts of v2 writes in flight to an external cluster.
         var expected = PendingV2Writes()
         /// A ring buffer whose oldest event is at `start`.
         var ring: [HistoryEvent?] = []
@@ -184,9 +184,9 @@ final class EventHistory: RegistryObserver {
 
     // MARK: Observing the store
 
-    /// Registers the note of a v2 write before it is sent to an external cluster, because its events arrive through the
+    /// Registers a v2 write's context before it is sent to an external cluster, because its events arrive through the
     /// watch and not within the writer's call. Unregister it with `forget`. Another client's concurrent write to the
-    /// same key may be reported with this note's action.
+    /// same key may be reported with this context's action.
     func expect(_ writeContext: V2WriteContext) -> UInt64 { state.withLock { $0.expected.add(writeContext) } }
 
     func forget(_ token: UInt64) { state.withLock { $0.expected.remove(token) } }
@@ -248,6 +248,8 @@ final class EventHistory: RegistryObserver {
         return ended
     }
 
+    /// Converts a batch to events, records them and notifies the watches. `ownContext` is set if the batch comes from a
+    /// v2 write that this node applies directly to the registry.
     private func take(_ batch: ChangeBatch, _ ownContext: V2WriteContext?, _ state: inout State) {
         let index = batch.revision
         // Fast path: most batches are a single write through another API.
@@ -458,6 +460,7 @@ final class EventHistory: RegistryObserver {
         }
     }
 
+    /// Delivers an event to the watches on `path` that `isMeant` selects, and removes those that are finished or full.
     private func wake(
         _ path: [UInt8], for event: HistoryEvent, _ state: inout State, if isMeant: (WatchQueue) -> Bool
     ) {

@@ -40,6 +40,7 @@ package final class FullKeyspace: Sendable {
         package var refused = 0
         /// How often the cluster had too much data to mirror.
         package var overLimit = 0
+        /// Whether the mirror is running.
         package var isFollowed = false
     }
 
@@ -118,6 +119,7 @@ package final class FullKeyspace: Sendable {
         }
     }
 
+    /// Returns the running mirror, starting it if necessary, and restarts its idle timeout.
     private func take() throws(V2Error) -> RunningMirror {
         let now = clock.monotonicMilliseconds()
         return try state.withLock { (state) throws(V2Error) in

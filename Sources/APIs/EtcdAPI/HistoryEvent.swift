@@ -30,6 +30,7 @@ final class HistoryEvent: Sendable {
         self.node = node
         self.previous = previous
         self.isRefresh = isRefresh
+        // 256 bytes is the estimate for the event itself, and for an entry's value that is not stored as bytes.
         bytes = 256 + Self.bytes(of: node) + Self.bytes(of: previous)
         if case .node(let node) = node, case .removed(wasDirectory: true) = node.kind {
             removedDirectory = true

@@ -193,6 +193,7 @@ extension Keyspace {
 
     private func firstExpired(now: Int64) -> [UInt8]? { withDirectoryTree { $0.firstExpired(now: now) } }
 
+    /// Plans the removal of an expired directory.
     private func end(_ path: [UInt8], now: Int64) throws(V2Error) -> PlannedKeyspaceWrite {
         // The directory may have been refreshed or deleted in the meantime.
         guard firstExpired(now: now) == path else { throw V2Error(.keyNotFound, cause: path) }

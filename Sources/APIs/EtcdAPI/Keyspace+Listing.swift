@@ -100,6 +100,7 @@ extension Keyspace {
                 directory: name, nodes: nil, known?.createdIndex ?? index(of: entry.createRevision), expiry(of: known))
         }
         guard entries.count == Self.pageEntries, let last = entries.last else { return [] }
+        // Continue after the last key, or after the skipped directory: `0` is the byte that follows `/`.
         return skipped.isEmpty ? last.key + [0] : skipped.dropLast() + [UInt8(ascii: "0")]
     }
 

@@ -289,6 +289,8 @@ extension Keyspace {
         }
     }
 
+    /// Records a directory and its ancestors in `DirectoryTree`. Their `createdIndex` is taken from `known`, or else is
+    /// `index`.
     func remember(_ path: ArraySlice<UInt8>, _ known: [[UInt8]: Int64], _ index: Int64) {
         withDirectoryTree {
             $0.remember(path, hasKeys: { hasKeys(below: $0) }, createdIndex: { known[Array($0)] ?? index })
@@ -328,6 +330,7 @@ extension Keyspace {
         }
     }
 
+    /// Returns the event for a node that was deleted or expired at `revision`.
     func removal(of before: KeyspaceNode, _ action: KeyspaceEvent.Action, revision: Int64) -> KeyspaceEvent {
         let index = index(of: revision)
         var node = before.removed

@@ -20,7 +20,7 @@ package final class Keyspace: Sendable {
     /// Persists the registry across restarts. Nil without persistence.
     let durability: (any RegistryDurability)?
     let namespace: Namespace
-    /// The namespace that holds the directory markers.
+    /// The namespace that holds a `DirectoryMarker` for each explicitly created directory.
     let markers: Namespace
     /// The prefix of the directories that another key space on this node expires, or nil if this one expires all of
     /// them.
@@ -55,7 +55,7 @@ package final class Keyspace: Sendable {
     /// - Parameters:
     ///   - registry: The store, shared by all APIs.
     ///   - writer: The writer to use if the registry mirrors an etcd cluster. `numbers` must then be
-    ///     `.clusters`, and the store must be configured with the `places` for directories.
+    ///     `.clusters`, and the store must be configured with `keyMappings(below:)` for directories.
     ///   - durability: Persists the registry. If set, responses wait until the write is durable.
     ///   - namespace: The namespace to present.
     ///   - externallyExpiredPrefix: The prefix of the directories that another key space expires.
@@ -152,6 +152,7 @@ package final class Keyspace: Sendable {
         if isStored { durability?.persist(note: note.bytes, of: storageKey(ofNote: key)) }
     }
 
+    /// Removes the recorded `createdIndex` of a key that was recreated or deleted.
     func dropCreation(of key: [UInt8]) {
         let isKnown = creations.table.withLock { $0.drop(key) }
         if isKnown { durability?.persist(note: nil, of: storageKey(ofNote: key)) }
@@ -169,7 +170,7 @@ package final class Keyspace: Sendable {
         return (Namespace(text: String(decoding: text, as: UTF8.self)), Array(storageKey.dropFirst(text.count + 2)))
     }
 
-    /// Loads the persisted notes that are still valid.
+    /// Loads the persisted `CreatedIndexTable` notes that are still valid.
     ///
     /// The default tenant's key space, which is created first, also deletes other tenants' stale notes, because those
     /// tenants may never send another request.

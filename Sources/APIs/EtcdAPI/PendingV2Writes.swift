@@ -1,10 +1,10 @@
 import RegistryStore
 
-/// The notes of v2 writes in flight to an external cluster, used to recognize their events in the cluster's watch
+/// The contexts of v2 writes in flight to an external cluster, used to recognize their events in the cluster's watch
 /// stream.
 struct PendingV2Writes: Sendable {
     private var contexts: [UInt64: V2WriteContext] = [:]
-    /// The token of the latest note for each key.
+    /// The token of the latest write to each key. A token is a key of `contexts`.
     private var byKey: [[UInt8]: UInt64] = [:]
     private var last: UInt64 = 0
 
@@ -22,7 +22,7 @@ struct PendingV2Writes: Sendable {
         byKey[writeContext.key] = nil
     }
 
-    /// Returns the note of the write that caused `change`.
+    /// Returns the context of the write that caused `change`.
     func writeContext(of change: Change) -> V2WriteContext? {
         guard !contexts.isEmpty, let writeContext = byKey[change.key].flatMap({ contexts[$0] }),
             writeContext.directory == nil,
@@ -31,7 +31,7 @@ struct PendingV2Writes: Sendable {
         return writeContext
     }
 
-    /// Returns the note of the directory write that `operation` describes.
+    /// Returns the context of the directory write that `operation` describes.
     func writeContext(of operation: DirectoryOperation) -> V2WriteContext? {
         contexts.values.first { DirectoryOperation($0) == operation }
     }

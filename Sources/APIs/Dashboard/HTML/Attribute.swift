@@ -10,6 +10,7 @@ struct Attribute: Sendable {
         case autocomplete, charset, checked
         case `class`
         case cols, content, d
+        /// The `data-` attributes are hooks for the dashboard's script and style sheet, which are in the `Web` folder.
         case dataFilter = "data-filter"
         case dataKey = "data-key"
         case dataLabel = "data-label"

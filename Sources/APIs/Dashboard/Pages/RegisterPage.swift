@@ -41,6 +41,7 @@ struct RegisterPage {
         }
     }
 
+    /// The value entered for a field, or the default if it is empty.
     private func or(_ name: String, _ defaultValue: String) -> String {
         value(name).isEmpty ? defaultValue : value(name)
     }

@@ -62,7 +62,8 @@ struct TrafficCharts {
         }
     }
 
-    /// - Parameter room: The number of values that fill the width. The newest is at the right edge.
+    /// Returns the SVG path data of one line. `top` is the value at the top edge, and `room` is the number of values
+    /// that fill the width. The newest value is at the right edge.
     static func path(_ values: [Double?], top: Double, room: Int) -> String {
         var path = ""
         var isOpen = false

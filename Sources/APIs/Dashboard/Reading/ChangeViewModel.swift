@@ -23,6 +23,7 @@ struct ChangeViewModel: Sendable {
     let identity: InstanceIdentity
     /// Unix milliseconds.
     let time: Int64
+    /// Identifies the change's row across refreshes of the page (`data-key`).
     private let key: String
 
     /// Returns nil if the change does not affect an instance's content.

@@ -8,6 +8,7 @@ struct InstanceViewModel: Sendable {
     enum Lease: Sendable {
         /// It stays until it is deleted, or as long as its source lists it.
         case none
+        /// The remaining time and the full length of the lease, in milliseconds.
         case runs(left: Int64, length: Int64)
         /// The lease is suspended because the instance was taken out of service.
         case paused
@@ -25,6 +26,7 @@ struct InstanceViewModel: Sendable {
     let lease: Lease
     /// The lease's owner node, or the nodes that see the instance at its source. Empty if no node is specific to it.
     let nodes: String
+    /// The instance as the HTTP API returns it.
     private let document: JSONValue
     /// Changes the status if the instance was registered through a compatible API that supports it.
     private let statusEditor: (any InstanceStatusEditor)?

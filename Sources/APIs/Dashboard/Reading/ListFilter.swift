@@ -10,6 +10,7 @@ struct ListFilter: Sendable {
     let tag: String
     let status: String
     let source: String
+    /// `search` in lower case. `tagNeedle` is the same for `tag`.
     private let needle: [UInt8]
     private let tagNeedle: [UInt8]
 
@@ -58,6 +59,7 @@ struct ListFilter: Sendable {
         return false
     }
 
+    /// Converts the 26 ASCII letters from `A` (0x41) to lower case.
     private static func lower(_ byte: UInt8) -> UInt8 { byte &- 0x41 < 26 ? byte | 0x20 : byte }
 }
 

@@ -39,6 +39,7 @@ struct ServiceSummary: Sendable {
 
 /// The services that a user may see, with totals and filter choices. O(instances).
 struct ServiceList: Sendable {
+    /// The services with an instance that matches the filter. The totals below ignore the filter.
     private(set) var wanted: [ServiceSummary] = []
     private(set) var services = 0
     private(set) var instances = 0

@@ -11,6 +11,7 @@ struct PageRequest: Sendable {
     private let query: [(name: String, value: String)]
     /// The CSRF token for the page's forms.
     let csrfToken: String
+    /// Whether `csrfToken` was generated for this request, because the browser sent none.
     private let isNew: Bool
     /// Whether the browser sent a token, so that the user can sign out.
     let isSignedIn: Bool

@@ -14,6 +14,7 @@ struct AuthorizedRoutes: Sendable {
     /// callers.
     var otherTenantsKeys: KeyRange?
 
+    /// Returns the routes in `open`, which do not check access, with authorization added.
     func guarding(_ open: GRPCRoutes) -> GRPCRoutes {
         var routes = GRPCRoutes()
         for (path, method) in open.methods {
@@ -144,6 +145,8 @@ struct AuthorizedRoutes: Sendable {
         return start.hasPrefix("bearer ") ? String(field.dropFirst("bearer ".count)) : field
     }
 
+    /// Adds the `Authenticate` method, and wraps `status`, the `AuthStatus` method, to report authentication as
+    /// enabled.
     private func addUsers(to routes: inout GRPCRoutes, _ status: GRPCMethod?) {
         routes.add(
             service: "etcdserverpb.Auth", "Authenticate",
