@@ -223,6 +223,7 @@ package final class DNSServerService: Service {
     }
 
     private static func reason(_ error: any Error) -> String {
+        // 98 is EADDRINUSE on Linux.
         if let error = error as? IOError, error.errnoCode == 98 { return "address already in use" }
         return "\(error)"
     }

@@ -16,7 +16,7 @@ struct Member {
         return Member(entry: entry, registration: registration, name: name)
     }
 
-    /// The label count of the name, used by the group rule and for tie-breaking.
+    /// The label count of the name, used by the group rule (`Resolver.grouped`) and for tie-breaking.
     var depth: Int { TreeName.labelCount(name) }
 
     /// The fields that SkyDNS compares to merge duplicates. It ignores the key, TTL, mail flag and group.
@@ -114,6 +114,9 @@ extension Resolver {
 
     /// Applies SkyDNS's group rule: keeps the group of the shortest key and all ungrouped members. If the shortest keys
     /// have different groups, keeps everything.
+    ///
+    /// A group is an optional string in a registration. It keeps unrelated registrations below one name out of the same
+    /// response.
     static func grouped(_ members: [Member]) -> [Member] {
         guard members.contains(where: { !$0.registration.group.isEmpty }) else { return members }
         let sorted = members.map { (depth: $0.depth, member: $0) }

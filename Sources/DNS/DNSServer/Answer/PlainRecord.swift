@@ -8,8 +8,9 @@ struct PlainRecord: Hashable {
         case ipv6(UInt64, UInt64)
         /// A compressible name, for CNAME, NS and PTR.
         case name([UInt8])
+        /// The preference and the exchange.
         case mx(UInt16, [UInt8])
-        /// The target is never compressed (RFC 3597 section 4).
+        /// The priority, weight, port and target. The target is never compressed (RFC 3597 section 4).
         case srv(UInt16, UInt16, UInt16, [UInt8])
         /// Opaque RDATA.
         case bytes([UInt8])

@@ -147,6 +147,7 @@ extension Resolver {
         of zone: ServedZone.Authority, owner: [UInt8], ttl: UInt32, _ lookup: inout Lookup
     ) -> PlainRecord {
         var rdata = zone.mname + zone.rname
+        // Without a serial from a zone file, the serial is the Unix time rounded down to the hour.
         let hour = lookup.unixSeconds / 3600 * 3600
         if zone.serial == nil {
             lookup.validUntil = min(lookup.validUntil, lookup.now + (hour + 3600 - lookup.unixSeconds) * 1000)

@@ -1,7 +1,8 @@
 import DNSWire
 import RegistryStore
 
-/// Reverse names of instances and SkyDNS's reverse keys, inside and outside zone files.
+/// Reverse names of instances and SkyDNS's reverse keys, inside and outside zone files. A reverse key is an etcd key
+/// whose name is a reverse name and whose host is the PTR target.
 ///
 /// A client that may not query a tenant's domains gets the response that it would get without that tenant's
 /// registrations, so these responses are never cached.

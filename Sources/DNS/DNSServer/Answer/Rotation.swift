@@ -57,6 +57,7 @@ struct Rotation {
         return (low, octets(block, answers: low))
     }
 
+    /// Returns the size in bytes of the first `answers` records after rotation.
     private func octets(_ block: AnswerBlock, answers: Int) -> Int {
         answers > 0 ? moved(block.end(record(at: answers &- 1)) &- 1) &+ 1 : 0
     }

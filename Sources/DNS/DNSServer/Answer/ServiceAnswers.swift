@@ -21,6 +21,7 @@ extension Resolver {
     /// The TTL in seconds for target addresses from upstream (SkyDNS's `rcache_ttl`).
     private static let externalTargetTTL: UInt32 = 60
 
+    /// Returns an SRV record for each member that has a host. Weights are computed per priority (see `SRVWeights`).
     func serviceRecords(_ members: [Member], owner: [UInt8], _ lookup: inout Lookup) -> Sections {
         // A registration with only text has no target and must not count toward the weights.
         let members = members.filter { $0.registration.host != .none }
@@ -51,6 +52,7 @@ extension Resolver {
         return sections
     }
 
+    /// Returns an MX record for each member that is registered as a mail server.
     func mailRecords(_ members: [Member], owner: [UInt8], _ lookup: inout Lookup) -> Sections {
         var sections = Sections()
         var seen = Set<[UInt8]>()

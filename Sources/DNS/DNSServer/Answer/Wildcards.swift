@@ -73,6 +73,7 @@ extension Resolver {
         return .sections(sections(of: members, owner: lookup.question, &lookup), isNew ? location : nil)
     }
 
+    /// Walks down from `node` along `descent`, and adds the registrations at or below each match to `members`.
     private func match(
         _ node: NameNode, _ descent: ArraySlice<[UInt8]?>, _ members: inout [Member], _ lookup: inout Lookup
     ) {

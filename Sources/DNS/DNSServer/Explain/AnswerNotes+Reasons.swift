@@ -87,6 +87,7 @@ extension AnswerNotes {
             return "through the subdomain \(text(member.name))"
         }
         let tag = labels.count - domain == 3 ? String(decoding: TreeLabel.original(labels[2]), as: UTF8.self) : nil
+        // The first value is the number of labels that the searched name has below the domain.
         switch (labels.count - domain - depth, tag) {
         case (0, _): return "as an instance in the domain"
         case (1, nil): return "as an instance of the service"
@@ -123,6 +124,8 @@ extension AnswerNotes {
     }
 
     /// Describes why a matching registration has no record in the response.
+    ///
+    /// - Parameter twin: The included registration with the same `Member.Identity`, if any.
     private func absence(
         of candidate: Candidate, twin: Entry?, _ contents: Contents, _ context: Context
     ) -> String {

@@ -15,10 +15,15 @@ final class AnswerNotes: Sendable {
         var use = Use.open
     }
 
+    /// What became of a candidate.
     enum Use: Sendable {
+        /// Not included so far, and no reason for that has been recorded.
         case open
+        /// Included in the response.
         case answered
+        /// Included as an SRV or MX record with this priority. `weights` is nil for MX.
         case served(priority: Int, weights: SRVWeights?)
+        /// Omitted for this reason.
         case leftOut(String)
 
         var isAnswered: Bool {
@@ -35,6 +40,7 @@ final class AnswerNotes: Sendable {
         /// Maps each entry to its index in `candidates`.
         fileprivate var positions: [ObjectIdentifier: Int] = [:]
         var reasons: [AnswerReason] = []
+        /// The texts of `reasons`, so that none is added twice.
         fileprivate var texts: Set<String> = []
         var source: AnswerExplanation.Source?
         /// Whether the query contains SkyDNS wildcards.

@@ -127,6 +127,7 @@ final class Explainer: Sendable {
         return answer
     }
 
+    /// Records where the response came from, given the forwarder's origin before and after the query was forwarded.
     private func noteOrigin(_ before: ForwardOrigin?, _ after: ForwardOrigin?, _ name: String, _ notes: AnswerNotes) {
         switch before {
         case .name(let isShort):

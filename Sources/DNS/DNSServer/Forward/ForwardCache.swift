@@ -70,6 +70,7 @@ package final class ForwardCache: Sendable {
 
     // MARK: Reader side
 
+    /// Returns a pointer to the node's "recently used" flag.
     private static func mark(of node: NameNode) -> UnsafeMutablePointer<Atomic<UInt32>> {
         unsafe node.block.pointer(at: NameNode.Offset.number, count: MemoryLayout<UInt32>.size).assumingMemoryBound(
             to: Atomic<UInt32>.self)
@@ -92,6 +93,7 @@ package final class ForwardCache: Sendable {
 
 /// One thread's state for reading `ForwardCache`.
 struct ForwardCacheReader {
+    /// This reader's slot in `ForwardCache.epochs`.
     private let number: Int
     private var clients: [IPNetwork] = []
     private var clientsCount = UInt64.max

@@ -25,6 +25,7 @@ package struct QuestionKey: Hashable, Sendable {
     /// `question` is one uncompressed question in wire format.
     init(question: [UInt8], dnssecOK: Bool, checkingDisabled: Bool) {
         var octets = question
+        // Lowercase A to Z (0x41 and the next 25), but not in the last four bytes, which are the type and class.
         for index in 0..<max(0, question.count - 4) where octets[index] &- 0x41 < 26 { octets[index] |= 0x20 }
         octets.append(Self.flags(dnssecOK: dnssecOK, checkingDisabled: checkingDisabled))
         self.octets = octets

@@ -20,6 +20,7 @@ package final class QueryRate: Service, ServerPart {
     private struct Sample: Sendable {
         /// The total since startup.
         var queries: UInt64
+        /// The number of responses in each latency bucket since startup.
         var answers: [UInt64]
     }
 

@@ -166,6 +166,7 @@ final class DeferredAnswers: Sendable {
         return first
     }
 
+    /// Passes a query and its response to the query taps.
     private func note(_ query: DeferredQuery, _ answer: [UInt8]) {
         guard isTapped else { return }
         let now = SystemTime.unixNanoseconds()
@@ -299,6 +300,7 @@ final class DeferredAnswers: Sendable {
         return TreeName.folded(Array(query.bytes[name]))
     }
 
+    /// Returns an error response to `query`, without records.
     func failure(_ rcode: RCODE, _ extended: ExtendedErrorCode?, _ query: DeferredQuery) -> [UInt8] {
         var out = [UInt8](repeating: 0, count: ErrorResponse.maxLength + 32)
         let parsed = parsed(query)

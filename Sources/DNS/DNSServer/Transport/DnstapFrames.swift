@@ -25,6 +25,7 @@ package struct DnstapFrames: Sendable {
         var body: [UInt8] = []
         body.append(bigEndian: type.rawValue)
         if type == .ready || type == .accept || type == .start {
+            // Field type 1 is the content type.
             body.append(bigEndian: 1)
             body.append(bigEndian: UInt32(contentType.count))
             body += contentType
@@ -39,6 +40,7 @@ package struct DnstapFrames: Sendable {
     /// Appends a frame for the query and, if it got a response, one for the response.
     package func append(_ tapped: TappedQuery, to frames: inout [UInt8]) {
         let isForwarded = tapped.metadata.isForwarded
+        // CLIENT_QUERY is 5, CLIENT_RESPONSE 6, FORWARDER_QUERY 7 and FORWARDER_RESPONSE 8.
         append(tapped, type: isForwarded ? 7 : 5, to: &frames)
         if !tapped.answer.isEmpty { append(tapped, type: isForwarded ? 8 : 6, to: &frames) }
     }
@@ -47,6 +49,8 @@ package struct DnstapFrames: Sendable {
     private func append(_ tapped: TappedQuery, type: UInt64, to frames: inout [UInt8]) {
         let metadata = tapped.metadata
         let isAnswer = type & 1 == 0
+        // The fields of `Message`: 1 type, 2 address family, 3 protocol, 4 and 5 addresses, 6 and 7 ports, 8 query
+        // time, 10 query, 12 response time, 14 response.
         var message = ProtobufMessage()
         message.add(1, type)
         let peer = metadata.endpoints.client.bits == 0 ? metadata.endpoints.server : metadata.endpoints.client
@@ -63,6 +67,7 @@ package struct DnstapFrames: Sendable {
         } else {
             message.add(10, tapped.query)
         }
+        // The fields of `Dnstap`: 1 identity, 2 version, 14 message, 15 type.
         var whole = ProtobufMessage()
         whole.add(1, identity)
         whole.add(2, version)

@@ -17,6 +17,7 @@ final class EngineBox: @unchecked Sendable {
     let isTapped: Bool
     /// The tap rings, which only this engine's owner writes to.
     private let taps: [TapRing]
+    /// When the last timed batch started, in monotonic milliseconds.
     private var measuredAt = Int64.min
     let scratch = unsafe RawBlock.allocate(scratchSize)
 
@@ -36,6 +37,7 @@ final class EngineBox: @unchecked Sendable {
         return .now
     }
 
+    /// Adds the engine's counters to the totals and resets them.
     func flush(to totals: EngineTotals) {
         totals.add(value.counters)
         value.counters = EngineCounters()

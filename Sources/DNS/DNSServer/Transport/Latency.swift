@@ -7,6 +7,7 @@ package struct LatencyCounts: Sendable {
         [10, 25, 50, 100, 250, 500].map { .microseconds($0) } + [1, 5, 25, 100, 250, 500].map { .milliseconds($0) }
         + [1, 2, 5, 10].map { .seconds($0) }
 
+    /// The number of responses in each bucket, not cumulative.
     package private(set) var answers = [UInt64](repeating: 0, count: bounds.count + 1)
     /// The sum of all latencies.
     package private(set) var seconds = 0.0

@@ -138,6 +138,7 @@ package struct TappedQuery: Sendable {
     /// The number of records in the answer section.
     package var answers: Int { Int(octet(6)) << 8 | Int(octet(7)) }
 
+    /// Returns a byte of the response's header (RFC 1035 §4.1.1), or 0 if the response is too short.
     private func octet(_ offset: Int) -> UInt8 { offset < answer.count ? answer[answer.startIndex + offset] : 0 }
 }
 

@@ -240,6 +240,7 @@ package struct ClientAddress: Hashable, Sendable, BitwiseCopyable {
 
     init(_ storage: sockaddr_storage) {
         bits = unsafe withUnsafeBytes(of: storage) { bytes in
+            // The address is at offset 4 of `sockaddr_in` and at offset 8 of `sockaddr_in6`.
             switch Int32(storage.ss_family) {
             case AF_INET:
                 unsafe Self.mapped | UInt128(UInt32(bigEndian: bytes.loadUnaligned(fromByteOffset: 4, as: UInt32.self)))
@@ -273,6 +274,7 @@ package struct ClientAddress: Hashable, Sendable, BitwiseCopyable {
         stride(from: isIPv4 ? 24 : 120, through: 0, by: -8).map { UInt8(truncatingIfNeeded: bits >> UInt128($0)) }
     }
 
+    /// The prefix of IPv4-mapped addresses, `::ffff:0:0/96`.
     private static let mapped: UInt128 = 0xFFFF << 32
     var isIPv4: Bool { bits >> 32 == 0xFFFF }
 }

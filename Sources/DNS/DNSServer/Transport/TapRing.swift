@@ -10,6 +10,7 @@ final class TapRing: @unchecked Sendable {
     /// The header that precedes each record's bytes.
     private struct Head: BitwiseCopyable {
         var metadata: QueryMetadata
+        /// The number of query bytes that follow, and then the number of response bytes.
         var query: Int
         var answer: Int
     }

@@ -11,7 +11,9 @@ struct ThreadPriority {
     private static let (short, long): (Int64, Int64) = (50, 500)
 
     private(set) var isRaised = false
+    /// False once the kernel has refused a priority change. No further change is attempted.
     private var isPossible = true
+    /// The last measurement: the time in milliseconds and the thread's CPU time in nanoseconds.
     private var last: (now: Int64, ran: Int64)?
 
     /// Reevaluates the priority. Call this for each batch, with the time in monotonic milliseconds.

@@ -22,11 +22,13 @@ final class UDPWorker: @unchecked Sendable {
     private static let maxFailures = 20
     /// The delay in microseconds before a new socket is bound.
     private static let pauseBeforeBinding: UInt32 = 500_000
+    /// The minimum interval between error log lines.
     private static let millisecondsBetweenLines: Int64 = 10_000
 
     /// The listening address, as shown to operators.
     let address: String
     private let bind: Binding
+    /// The socket bound in `init`, until the thread takes it.
     private let first: Mutex<(any DatagramTransport)?>
     private let engine: EngineBox
     private let deferred: DeferredAnswers
@@ -114,6 +116,7 @@ final class UDPWorker: @unchecked Sendable {
 
     /// Serves until the thread is stopped (returning nil) or the socket becomes unusable (returning the error).
     func answer(from socket: some DatagramTransport) -> SystemCallError? {
+        // Whether a `receive` on this socket has succeeded.
         var isProven = false
         var failuresInRow = 0
         while !stopping.load(ordering: .acquiring) {
@@ -163,6 +166,7 @@ final class UDPWorker: @unchecked Sendable {
         logger.error("\(what)", metadata: ["reason": "\(error)"])
     }
 
+    /// Answers a batch of `count` received datagrams and sends the responses together.
     private func serve(_ count: Int, _ socket: some DatagramTransport) {
         var staged = 0
         let now = clock.monotonicMilliseconds()

@@ -17,9 +17,11 @@ final class XDPSocket: DatagramTransport, @unchecked Sendable {
     let sendSize = Int(CXDP_SEND_SIZE)
     private let socket: OpaquePointer
     private let interface: XDPInterface
+    /// The kernel's index of the network interface.
     private let index: UInt32
     private let ordinary: OrdinarySockets
     private var batches = 0
+    /// The kernel's loss counter when it was last read.
     private var lost: UInt64 = 0
 
     /// Takes ownership of the socket.
@@ -49,6 +51,7 @@ final class XDPSocket: DatagramTransport, @unchecked Sendable {
     func receive() throws(SystemCallError) -> Int {
         let result = unsafe cxdp_receive(socket)
         batches &+= 1
+        // Read the loss counter when idle or after an error, and every 1,024 batches under load.
         if result <= 0 || batches & 1023 == 0 { countLosses() }
         if result > 0 { interface.count(taken: Int(result)) }
         if result >= 0 { return Int(result) }

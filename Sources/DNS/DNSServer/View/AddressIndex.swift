@@ -75,6 +75,7 @@ struct IPv4Table {
         if !wasEmpty { shiftBack(slot) }
     }
 
+    /// Hashes by multiplication, then scales the upper 32 bits to the slot count without a division.
     private func homeSlot(of address: UInt32) -> Int {
         Int(((UInt64(address) &* factor) >> 32 &* UInt64(leaves.count)) >> 32)
     }
@@ -94,6 +95,7 @@ struct IPv4Table {
         self = larger
     }
 
+    /// Closes the gap that a removal left at `start`, so that later entries can still be found.
     private mutating func shiftBack(_ start: Int) {
         var (hole, slot) = (start, after(start))
         while !leaves[slot].isEmpty {

@@ -57,12 +57,16 @@ struct AnswerBlock {
     enum Flag {
         static let authoritative: UInt16 = 1
         static let noData: UInt16 = 2
+        /// All answer records get the shortest TTL among them, up to `ttlCap`.
         static let uniformTTL: UInt16 = 4
         /// The answer records are rotated.
         static let rotatesAnswers: UInt16 = 8
+        /// The response is valid only while the view's change count equals `viewStamp`.
         static let stamped: UInt16 = 16
+        /// Records were omitted, so TC is set.
         static let partial: UInt16 = 32
         static let rotatesAdditionals: UInt16 = 64
+        /// UDP clients without EDNS get at most `maxAnswersWithoutEDNS` answers.
         static let limitsAnswerCount: UInt16 = 128
         /// Each record has its own lease slot.
         static let ownLeases: UInt16 = 256
@@ -207,6 +211,7 @@ struct AnswerBlock {
     /// The lease slot shared by all records, unless `Flag.ownLeases` is set.
     @inline(__always) var deadlineSlot: UInt32 { unsafe block.load(Offset.deadlineSlot, as: UInt32.self) }
 
+    /// Reads a field of the extension, or returns nil if the block has none.
     @inline(__always) private func more<T: BitwiseCopyable>(_ offset: Int, as type: T.Type) -> T? {
         unsafe flags & Flag.extended == 0 ? nil : block.load(bodyOffset &- Self.extensionSize &+ offset, as: type)
     }

@@ -10,9 +10,11 @@ extension DNSView {
         /// An uncached response, which the caller must free.
         case composed(AnswerBlock)
         case nxdomain(zone: Int)
+        /// The name is outside our zones.
         case forward
         /// The name is ours, but its data is currently unavailable.
         case failure(ExtendedErrorCode)
+        /// The name is ours, but these questions must be forwarded first.
         case external(Set<ExternalQuestion>)
         /// The response needs more work than the step budget allows.
         case slow(SlowQueryQueue.Priority)
