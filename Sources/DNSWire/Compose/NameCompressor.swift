@@ -2,8 +2,8 @@ import Basics
 
 /// Compresses names by tracking where earlier names were written in the message.
 ///
-/// Matching is case-insensitive (RFC 1035 §4.1.4, RFC 4343 §3): a hash finds a candidate, and comparing octets confirms
-/// it. The table holds at most one entry for each label written below offset 16,384.
+/// Matching is case-insensitive (RFC 1035 §4.1.4, RFC 4343 §3): a hash finds a candidate, and comparing octets
+/// confirms it. The table holds at most one entry for each label written below offset 16,384.
 struct NameCompressor {
     /// The offset of the first occurrence of each name suffix, by hash.
     private var offsets: [UInt64: UInt16] = [:]

@@ -2,8 +2,8 @@ import Basics
 
 /// A host field that is empty, an address or a name, depending on a type code.
 ///
-/// In IPSECKEY it is the gateway, which follows the key's algorithm (RFC 4025 §2.1). In AMTRELAY it is the relay, whose
-/// type shares an octet with a flag (RFC 8777 §4.2).
+/// In IPSECKEY it is the gateway, which follows the key's algorithm (RFC 4025 §2.1). In AMTRELAY it is the relay,
+/// whose type shares an octet with a flag (RFC 8777 §4.2).
 enum Gateway {
     /// Returns the field format for a gateway type, or nil if the type has no host or is unknown.
     static func field(ofType type: UInt8) -> RDATAField? {

@@ -2,7 +2,9 @@ import Basics
 import RegistryStore
 
 /// The state machine that tracks a source and decides what to write. It does no I/O: events, store errors, time and
-/// randomness are inputs.
+/// randomness are inputs. `CatalogFollower` drives it.
+///
+/// The *writer* is the node that writes the source's instances to the registry (see `CatalogScope`).
 struct CatalogCore: Sendable {
     enum Phase: String, Sendable {
         /// The first listing has not arrived yet.
@@ -23,6 +25,7 @@ struct CatalogCore: Sendable {
         var races = 0
     }
 
+    /// An instance that the store rejected. It is retried when it changes, or at `until` (monotonic milliseconds).
     private struct Refusal {
         let item: CatalogItem
         let reason: String
@@ -35,6 +38,7 @@ struct CatalogCore: Sendable {
     private(set) var problem = ""
     /// Why the store rejects writes; empty if it accepts them.
     var storeProblem = ""
+    /// The registrations and warnings of each object of the source, by object ID.
     private(set) var sourceObjects: [String: CatalogReading] = [:]
     /// Unix milliseconds; nil before the first list.
     private(set) var listedAt: Int64?
@@ -50,6 +54,7 @@ struct CatalogCore: Sendable {
     private(set) var taken: [CatalogKey] = []
     private(set) var warnings: [String] = []
     private var refusals: [CatalogKey: Refusal] = [:]
+    /// The delays between attempts to reconnect to the source.
     private var pauses: RetryBackoff
     private var connectedAt: Int64?
     /// When an established connection to the source was last lost.
@@ -86,6 +91,7 @@ struct CatalogCore: Sendable {
 
     // MARK: The source
 
+    /// Applies a full listing or a change from the source.
     mutating func take(_ event: CatalogEvent<CatalogReading>, now: Moment) {
         switch event {
         case .all(let all):
@@ -170,7 +176,7 @@ struct CatalogCore: Sendable {
     /// Allows only renewals until the source has been listed again. A list that is being fetched is not interrupted.
     mutating func markListOutdated() { if wanted != nil { foreignSession = max(foreignSession, listedSession) } }
 
-    /// Whether this member list changes this node's writer role.
+    /// Whether this node gains or loses the writer role if `members` are the nodes that can reach the source.
     func isChange(_ members: [String]) -> Bool { isWriter != rules.scope.isWriter(rules.node, among: members) }
 
     /// Updates the writer role from the nodes that can reach the source.
@@ -191,6 +197,7 @@ struct CatalogCore: Sendable {
     /// Whether a new listing is needed immediately.
     var needsList: Bool { isWriter == true && session <= foreignSession }
 
+    /// Recomputes `wanted`, the warnings and the pending changes from `sourceObjects`.
     private mutating func settleWanted() {
         eventCount += 1
         let before = wanted ?? [:]

@@ -2,6 +2,9 @@ import RegistryStore
 
 /// Computes the writes that make the registry match a source's listing. It does no I/O. Each intent is conditional on
 /// the revision of the entry that it was computed from.
+///
+/// An entry records its *witnesses*: the nodes that see the instance or, for a shared source, that source's name. The
+/// entry is deleted when its last witness no longer lists it.
 struct CatalogDifference {
     /// The intents for one registration, which are applied together.
     struct Change {
@@ -166,6 +169,7 @@ extension Registration {
         return SkyDNSMessage.encode(from("")) == SkyDNSMessage.encode(other.from(""))
     }
 
+    /// Returns a copy whose instance has the given origin (`CatalogOrigin.text`).
     fileprivate func from(_ origin: String) -> Registration {
         var copy = self
         copy.instance = instance.map {

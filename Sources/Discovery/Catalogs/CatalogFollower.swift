@@ -45,6 +45,7 @@ package final class CatalogFollower: Sendable {
     private let time: Time
     private let logger: Logger
     private let core: Mutex<CatalogCore>
+    /// Whether startup can stop waiting for this source. See `CatalogStatus.isSettled`.
     private let isSettled = Atomic<Bool>(false)
     /// When the registry first finished its initial sync; `Int64.min` before that.
     private let completeAt = Atomic<Int64>(.min)
@@ -324,6 +325,7 @@ package final class CatalogFollower: Sendable {
         }
     }
 
+    /// Returns the entry that has an item's ID or its store key.
     private func find(_ item: CatalogItem) -> Entry? {
         registry.entry(namespace: item.namespace, id: item.id)
             ?? registry.entry(
@@ -338,6 +340,8 @@ package final class CatalogFollower: Sendable {
         case unavailable
     }
 
+    /// Writes a difference in batches.
+    ///
     /// - Parameter size: The number of changes per batch. Retries use 1, so a change that keeps failing does not block
     ///   others.
     private func write(_ difference: CatalogDifference, _ core: CatalogCore, size: Int) async -> Outcome {
@@ -369,6 +373,7 @@ package final class CatalogFollower: Sendable {
         return .done
     }
 
+    /// Handles a batch that the store rejected: as a conflict, as an outage, or by isolating the rejected changes.
     private func refuse(
         _ group: ArraySlice<CatalogDifference.Change>, _ error: RegistryError, _ core: CatalogCore
     ) async -> Outcome {

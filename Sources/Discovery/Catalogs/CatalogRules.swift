@@ -23,6 +23,7 @@ package struct CatalogRules: Sendable {
     package var startupStallTime: Int64 = 10_000
     /// A node that cannot reach the source for this long hands the writer role to a node that can.
     package var breakTime: Int64 = 5_000
+    /// The delays between attempts to reconnect to the source.
     package var pauses = RetryBackoff(first: 250, longest: 30_000, resetThreshold: 60_000)
     /// The maximum number of registrations from one source. The excess, in object ID order, is skipped with a warning.
     package var maxItems = 100_000

@@ -89,7 +89,7 @@ package struct CatalogReading: Hashable, Sendable {
 }
 
 extension CatalogReading {
-    /// The same instances as `retainedIDs` ones: existing entries are retained, and no entry is created or changed.
+    /// A reading with the items' IDs moved to `retainedIDs`: their entries stay, but none is created or changed.
     package var retainingOnly: CatalogReading { CatalogReading(retainedIDs: retainedIDs.union(items.map(\.id))) }
 }
 

@@ -15,7 +15,7 @@ package struct CatalogStatus: Sendable {
     package var sourceObjects: Int
     /// The number of registrations derived from those objects.
     package var registrations: Int
-    /// The number of registry entries from this source that have this node as a witness.
+    /// The number of registry entries from this source that have this node as a witness (`CatalogDifference`).
     package var entries: Int
     /// Warnings about instances that were skipped, rejected or overridden.
     package var warnings: [String]

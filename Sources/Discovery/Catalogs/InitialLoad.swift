@@ -5,6 +5,7 @@ import Synchronization
 package final class InitialLoad: Sendable {
     /// The most advanced state among the other nodes that follow the source.
     package enum PeerState: Comparable, Sendable {
+        /// No other node has listed the source.
         case unread
         /// A node has listed the source, and the registry may hold only part of the list.
         case writing
@@ -28,7 +29,7 @@ package final class InitialLoad: Sendable {
 
     var isDone: Bool { state.withLock { $0.isDone } }
 
-    /// This node has written a complete list.
+    /// Records that this node has written a complete listing.
     func finish() { state.withLock { finish(&$0) } }
 
     /// Looks for evidence that the source has been loaded by another node, or before a restart. The first call must

@@ -22,6 +22,7 @@ package struct ServiceCheck: Hashable, Sendable {
     package var initialStatus: String
     /// How long an instance may be unhealthy before it is deregistered. Empty means never.
     package var deregisterAfter: String
+    /// Whether the probe accepts any TLS certificate.
     package var skipsVerification: Bool
 
     package init(
@@ -39,7 +40,9 @@ package struct ServiceCheck: Hashable, Sendable {
     /// Reads Registrator's check settings, such as `check_http`. If several kinds are set, the first in Registrator's
     /// order wins. Returns nil if there is no check or it is a script.
     ///
-    /// - Parameter address: The instance's `HOST:PORT`.
+    /// - Parameters:
+    ///   - words: The `SERVICE_*` variables, by lowercased name without that prefix.
+    ///   - address: The instance's `HOST:PORT`.
     package init?(words: [String: String], at address: String) {
         func word(_ name: String) -> String { words["check_" + name] ?? "" }
         guard let kind = Self.kind(words) else { return nil }

@@ -7,6 +7,7 @@ package struct TextLocation {
 
     package init(_ bytes: [UInt8]) { self.bytes = bytes }
 
+    /// The current position as `LINE:COLUMN`, both 1-based.
     package var text: String { "\(line):\(column)" }
 
     /// - Parameter next: A byte offset that is not before the previous one.

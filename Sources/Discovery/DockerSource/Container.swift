@@ -100,7 +100,7 @@ struct Container: Hashable, Sendable {
         networkMode.hasPrefix("container:") ? String(networkMode.dropFirst("container:".count)) : nil
     }
 
-    /// Whether it exited with an error code rather than because of a signal.
+    /// Whether it exited with an error code rather than because of a signal, which gives 128 plus its number.
     var hasFailed: Bool { !isRunning && exitCode != 0 && exitCode & 128 == 0 }
 }
 

@@ -47,6 +47,7 @@ package final class ContainerChecks: Sendable {
 
     /// The maximum number of concurrent probes. Other due checks wait.
     private static let maxConcurrentRequests = 64
+    /// The interval at which due checks are started.
     private static let step: Duration = .milliseconds(250)
     /// New checks start at a random time within this period, so that checks added together do not all probe at once.
     private static let spread: Duration = .seconds(1)
@@ -98,6 +99,7 @@ package final class ContainerChecks: Sendable {
 
     func forget(_ container: String) { take([], of: container) }
 
+    /// Returns the initial state of a check. An unusable check counts as healthy and carries a warning.
     private func make(_ definition: ServiceCheck, of service: PublishedService, _ predatesStartup: Bool) -> CheckState {
         let now = now()
         do throws(APIError) {
@@ -213,6 +215,7 @@ package final class ContainerChecks: Sendable {
         change(key, &state)
     }
 
+    /// Queues a container for reporting, because its results have changed.
     private func change(_ key: CheckKey, _ state: inout State) {
         state.changed.insert(key.container)
         state.signal?.yield()

@@ -167,6 +167,7 @@ package struct ContainerRules: Hashable, Sendable {
     private func container(ofID id: String) -> String? {
         guard id.hasPrefix(hostName + ":") else { return nil }
         var parts = id.dropFirst(hostName.count + 1).split(separator: ":", omittingEmptySubsequences: false)
+        // A generated ID is `HOST:CONTAINER:PORT`, optionally followed by `:udp`.
         if parts.count == 3, parts[2] == "udp" { parts.removeLast() }
         guard parts.count == 2, parts[0].utf8.count > 1, !parts[1].isEmpty, parts[1].utf8.allSatisfy({ 48...57 ~= $0 })
         else { return nil }

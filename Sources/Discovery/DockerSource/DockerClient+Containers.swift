@@ -21,6 +21,7 @@ extension DockerClient {
     private static let events = [
         "start", "die", "pause", "unpause", "rename", "health_status", "destroy", "connect", "disconnect",
     ]
+    /// The maximum length of one line of the event stream.
     private static let maxEventBytes = 1 << 20
 
     // MARK: Containers

@@ -65,6 +65,7 @@ extension DockerClient {
 
     /// How long a pull may make no progress.
     private static let pullTimeout: Duration = .seconds(300)
+    /// How much of the end of a pull's progress stream is retained to find its last line.
     private static let pullTailBytes = 16 << 10
 
     private func unreachable(_ failure: HTTPRequestError) -> UserError {

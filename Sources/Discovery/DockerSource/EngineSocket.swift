@@ -21,6 +21,7 @@ package struct EngineSocket {
     }
 
     package static func refusal(_ path: String, owner: UInt64, group: UInt64, mode: UInt64, user: UInt64) -> UserError {
+        // Whether the socket's group has read and write permission.
         let isForGroup = mode & 0o060 == 0o060
         let asOwner = "'docker run --user \(owner)'"
         return UserError(

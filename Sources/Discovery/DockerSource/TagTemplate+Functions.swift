@@ -93,6 +93,7 @@ extension TagTemplate {
             return try text(given[3]).replacing(old, with: new, maxReplacements: count < 0 ? .max : count)
         }
 
+        /// Returns the elements of the list `given[1]` that match the regular expression `given[0]`.
         private func matches(_ given: [JSONValue]) throws(Problem) -> [String] {
             let pattern = try text(given[0])
             guard let expression = try? Regex(pattern) else { throw argumentError("an invalid regular expression") }

@@ -42,6 +42,7 @@ final class CatalogDirectory: CatalogSource {
         var known: [String: TrackedFile] = [:]
         /// The identity of the directory, after resolving symbolic links.
         var directoryStatus: FileStatus?
+        /// The poller of the current call of `follow`.
         var follower: FilePoller?
         /// Whether the current call of `follow` has reported a full listing yet.
         var hasReported = false
@@ -158,7 +159,7 @@ final class CatalogDirectory: CatalogSource {
     }
 
     /// Scans the directory and reads the changed files, or all files if a reload is pending. Only called on the
-    /// follower's thread.
+    /// poller's thread, or by `check`.
     ///
     /// - Returns: Whether the listing changed, and whether another scan is needed soon.
     private func scan() throws(CatalogError) -> (hasChanges: Bool, needsRescan: Bool) {
@@ -220,6 +221,7 @@ final class CatalogDirectory: CatalogSource {
 
     private func filePath(of name: String) -> String { path.hasSuffix("/") ? path + name : "\(path)/\(name)" }
 
+    /// Parses a file if it is new, if it has changed and then stayed the same for one scan, or if `all` is set.
     private func read(
         _ name: String, _ kind: (namespace: Namespace, format: CatalogFile.Format), after before: TrackedFile?,
         all: Bool

@@ -108,6 +108,7 @@ struct CatalogFile: Hashable, Sendable {
                 if hasList { ignored.add(name, .duplicate, at: location.text) }
                 hasList = true
                 entries = []
+                // `null` is an empty list.
                 if reader.peek() == UInt8(ascii: "n") {
                     _ = try reader.readValue()
                     return

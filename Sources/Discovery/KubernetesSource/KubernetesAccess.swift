@@ -44,6 +44,7 @@ struct KubernetesAccess: Sendable {
 
     private enum Location: Sendable {
         case server(String)
+        /// The path of a kubeconfig.
         case config(String)
     }
 
@@ -161,6 +162,7 @@ struct KubernetesAccess: Sendable {
     }
 
     /// Returns bytes that identify the cluster regardless of how it is reached: its CA bundle, or else its address.
+    /// Whitespace and control characters are removed.
     func identity() throws(UserError) -> [UInt8] { try identifyingText().filter { $0 > 0x20 } }
 
     private func identifyingText() throws(UserError) -> [UInt8] {
@@ -236,6 +238,7 @@ struct KubernetesAccess: Sendable {
         }
     }
 
+    /// Resolves a path relative to the directory of the kubeconfig at `config`.
     private static func path(_ path: String, besides config: String) -> String {
         if path.hasPrefix("/") { return path }
         guard let slash = config.lastIndex(of: "/") else { return path }

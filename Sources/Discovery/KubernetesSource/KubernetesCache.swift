@@ -11,6 +11,7 @@ struct KubernetesCache: Sendable {
         case services, pods
     }
 
+    /// One Endpoints or EndpointSlice object. A service can have several.
     fileprivate struct Part: Sendable {
         let service: ObjectName
         let groups: [EndpointGroup]
@@ -36,6 +37,7 @@ struct KubernetesCache: Sendable {
     private var parts: [ObjectName: Part] = [:]
     /// The names of each service's Endpoints or EndpointSlice objects.
     private var partsOfServices: [ObjectName: Set<ObjectName>] = [:]
+    /// The services with `publishNotReadyAddresses`.
     private var openServices: Set<ObjectName> = []
     private var pods: [ObjectName: KubernetesRules.Pod] = [:]
     /// The last reported reading of each service, by name.
