@@ -10,10 +10,19 @@ extension AnswerEngine {
     mutating func write(
         _ block: AnswerBlock, for parsed: ParsedQuery, query: UnsafeRawPointer, to output: ResponseBuffer
     ) -> AnswerResult {
-        let out = unsafe output.bytes
         if block.flags & AnswerBlock.Flag.sole != 0 {
             return unsafe write(sole: block, for: parsed, query: query, to: output)
         }
+        return unsafe write(records: block, for: parsed, query: query, to: output)
+    }
+
+    /// Writes a response that is stored as records. It is a separate function, so that the more frequent `write(sole:)`
+    /// has the registers to itself.
+    @inline(never)
+    private mutating func write(
+        records block: AnswerBlock, for parsed: ParsedQuery, query: UnsafeRawPointer, to output: ResponseBuffer
+    ) -> AnswerResult {
+        let out = unsafe output.bytes
         let base = parsed.bodyOffset
         let bytes = block.bodyBytes
         let length = base &+ bytes &+ parsed.optSize
