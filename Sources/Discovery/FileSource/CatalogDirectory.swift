@@ -43,7 +43,7 @@ final class CatalogDirectory: CatalogSource {
         /// The identity of the directory, after resolving symbolic links.
         var directoryStatus: FileStatus?
         /// The poller of the current call of `follow`.
-        var follower: FilePoller?
+        var poller: FilePoller?
         /// Whether the current call of `follow` has reported a full listing yet.
         var hasReported = false
         /// Whether a reload of all files has been requested and is still pending.
@@ -90,11 +90,11 @@ final class CatalogDirectory: CatalogSource {
 
     /// Requests a reload of all files. This also accepts a directory that has been replaced by an empty one.
     func reload() {
-        let follower = state.withLock { state in
+        let poller = state.withLock { state in
             state.wantsAll = true
-            return state.follower
+            return state.poller
         }
-        follower?.pollNow(all: false)
+        poller?.pollNow(all: false)
     }
 
     /// Warnings about files whose instances are not served because of the file name.
@@ -121,26 +121,26 @@ final class CatalogDirectory: CatalogSource {
     // MARK: Watching the directory
 
     func follow(_ emit: @escaping @Sendable (CatalogEvent<FileState>) -> Void) async throws(CatalogError) {
-        let follower = FilePoller()
-        state.withLock { ($0.follower, $0.hasReported) = (follower, false) }
-        let (failures, parseError) = AsyncStream<CatalogError>.makeStream(bufferingPolicy: .bufferingOldest(1))
+        let poller = FilePoller()
+        state.withLock { ($0.poller, $0.hasReported) = (poller, false) }
+        let (failures, failureContinuation) = AsyncStream<CatalogError>.makeStream(bufferingPolicy: .bufferingOldest(1))
         let end = await withTaskGroup(of: CatalogError?.self) { group in
             group.addTask {
                 // `run` only throws on cancellation, which is how this task is stopped.
-                try? await follower.run { _ in
+                try? await poller.run { _ in
                     do throws(CatalogError) {
                         let (hasChanges, needsRescan) = try self.scan()
                         if let listing = self.listingToReport(hasChanges) { emit(.all(listing)) }
                         return needsRescan
                     } catch {
-                        parseError.yield(error)
+                        failureContinuation.yield(error)
                         return false
                     }
                 }
                 return nil
             }
             group.addTask { await failures.first { _ in true } }
-            follower.pollNow(all: false)
+            poller.pollNow(all: false)
             let end = await group.next() ?? nil
             group.cancelAll()
             return end

@@ -143,8 +143,8 @@ final class NamespaceIndex {
         byID.remove(scattered: shown)
         byService.remove(all: isInOrder ? shown : ServiceOrder.sorted(shown))
         if !isInOrder { services = services.sorted { ByteOrder.compare($0, $1) < 0 } }
-        for (insertIntoLookups, service) in services.enumerated() where !hasInstance(of: service) {
-            if insertIntoLookups == 0 || !ByteOrder.same(services[insertIntoLookups - 1], service) {
+        for (position, service) in services.enumerated() where !hasInstance(of: service) {
+            if position == 0 || !ByteOrder.same(services[position - 1], service) {
                 endService(service)
             }
         }
