@@ -53,7 +53,7 @@ SWIFT
 build() { swift build --package-path "$work/web" ${JOBS:+--jobs "$JOBS"} "$@"; }
 run() {
     "$work/web/.build/debug/web" "http://$server_http" >"$work/said" && cat "$work/said" &&
-        grep -q 'the DNS answers \["web.skydns.local"' "$work/said" && grep -qx '0 places' "$work/said"
+        grep -q 'resolves as \["web.skydns.local"' "$work/said" && grep -qx '0 places' "$work/said"
 }
 # A warning of ours would be one for all who depend on this package.
 quiet() { ! grep 'warning:' "$work/build.log"; }
