@@ -23,6 +23,8 @@ enum DiscoverySources: SettingSection {
     static let settings = all.flatMap { $0.settings }
 }
 
+/// Lets sources report to the DNS server which services exist without instances, and whether they have loaded. Only the
+/// Kubernetes source does either.
 extension DNSView: SourceNameView {
     package func setSourceService(_ name: String, namespace: String, exists: Bool) {
         setKubernetesService(name, namespace: namespace, exists: exists)
