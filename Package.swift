@@ -430,7 +430,7 @@ enum CompilerSettings {
         .unsafeFlags(["-enforce-exclusivity=unchecked"], .when(configuration: .release))
     ]
 
-    /// For code that serves no requests, where `-Osize` shortens the build and shrinks the binary.
+    /// For code that serves few or no requests, where size matters more than speed.
     static let sizeOptimized = standard + [.unsafeFlags(["-Osize"], .when(configuration: .release))]
 
     static let sizeOptimizedPaths = [
