@@ -42,7 +42,7 @@ private struct Flags: OptionSet {
         if registration.instance != nil { insert(.instance) }
         guard form == .frame else { return }
         if registration.instance?.metadata != nil { insert(.metadata) }
-        if registration.instance?.extra != nil { insert(.extra) }
+        if registration.instance?.storedExtra != nil { insert(.extra) }
     }
 }
 
@@ -84,7 +84,7 @@ extension ByteWriter {
         case .origin: text(instance.origin)
         case .documents:
             document(instance.metadata, form)
-            document(instance.extra, form)
+            document(instance.storedExtra, form)
         case .flags, .host, .numbers, .texts: break
         }
     }
@@ -157,7 +157,7 @@ extension ByteReader {
         guard flags.contains(.instance) else { return registration }
         registration.instance = InstanceAttributes(
             service: service, id: id, tags: tags, status: status, endpointType: endpointType, endpoint: endpoint,
-            metadata: metadata, extra: extra, origin: origin, beside: neighbor)
+            metadata: metadata, storedExtra: extra, origin: origin, beside: neighbor)
         return registration
     }
 

@@ -44,7 +44,7 @@ package enum SkyDNSMessage {
             json.member("endpoint", instance.endpoint)
         }
         json.member("metadata", verbatim: instance.metadata)
-        json.member("extra", verbatim: instance.extra)
+        json.member("extra", verbatim: instance.storedExtra)
         json.member("origin", instance.origin)
     }
 
@@ -192,7 +192,7 @@ private struct InstanceFields {
             service: service, id: texts[.id] ?? "", tags: tags, status: texts[.status] ?? "UP",
             endpointType: texts[.type] ?? "tcp",
             endpoint: texts[.endpoint] ?? SkyDNSMessage.defaultEndpoint(registration.host, registration.port),
-            metadata: metadata, extra: extra, origin: texts[.origin] ?? SkyDNSMessage.etcdOrigin)
+            metadata: metadata, storedExtra: extra, origin: texts[.origin] ?? SkyDNSMessage.etcdOrigin)
     }
 }
 

@@ -27,6 +27,12 @@ extension StoreCore {
         switch intent {
         case .put(let namespace, let key, let value, let lease, let preconditions):
             try put(namespace, key, value, lease, preconditions, at: intentIndex, &batch, now: now)
+        case .amend(let namespace, let key, let value, let modRevision, let lease):
+            try put(namespace, key, value, lease, [.modRevision(modRevision)], at: intentIndex, &batch, now: now)
+        case .expire(let namespace, let key, let modRevision):
+            let entry = namespaces[namespace]?.byKey.find(key)
+            try check([.modRevision(modRevision)], entry, at: intentIndex)
+            if let entry { delete(entry, &batch, now: now) }
         case .renew(let namespace, let key):
             guard let entry = namespaces[namespace]?.byKey.find(key) else { throw .notFound(key: key) }
             try renew(entry, &batch, now: now)
@@ -291,7 +297,8 @@ extension Intent {
     var namespace: Namespace {
         switch self {
         case .put(let namespace, _, _, _, _), .renew(let namespace, _), .delete(let namespace, _, _),
-            .deleteRange(let namespace, _, _, _), .reassert(let namespace, _):
+            .deleteRange(let namespace, _, _, _), .reassert(let namespace, _), .amend(let namespace, _, _, _, _),
+            .expire(let namespace, _, _):
             return namespace
         }
     }

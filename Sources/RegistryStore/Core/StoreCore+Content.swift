@@ -95,7 +95,8 @@ extension InstanceAttributes {
     func hasSameBytes(as other: InstanceAttributes) -> Bool {
         record === other.record
             || (record.common.hasSameBytes(as: other.record.common) && ByteOrder.same(id, other.id)
-                && ByteOrder.same(endpoint, other.endpoint) && metadata == other.metadata && extra == other.extra)
+                && ByteOrder.same(endpoint, other.endpoint) && metadata == other.metadata
+                && storedExtra == other.storedExtra)
     }
 
     /// Returns whether the service, ID and tags are bytewise equal.

@@ -226,6 +226,7 @@ extension StoreCore {
             guard let entry = namespaces[namespace]?.byKey.find(key) else { throw .notFound(key: key) }
             return [.renew(entry)]
         case .reassert: return []
+        case .amend, .expire: throw .registrationsOnly("etcd")
         case .deleteRange(let namespace, let lower, let upper, _):
             let entries = range(namespace, lower: lower, upper: upper, limit: .max).entries
             try perform(intent, at: intentIndex, &batch, now: now)

@@ -19,6 +19,9 @@ enum Validation {
                 field: "id", value: String(instance.id.prefix(64)), expected: "an ID that is not reserved for etcd keys"
             )
         }
+        if let extra = instance.extra, StoredHealth.isPresent(in: extra) {
+            throw .invalid(field: "extra", value: "_regdns", expected: "a field name that is not reserved")
+        }
         try checkNoZero("service", instance.service)
         try checkLimit("tags", instance.tags.count, limits.maxTags)
         try checkLimit("registration_bytes", registration.textBytes, limits.maxRegistrationBytes)

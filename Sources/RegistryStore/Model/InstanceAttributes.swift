@@ -11,16 +11,49 @@ package struct InstanceAttributes: Hashable, Sendable {
         metadata: [UInt8]? = nil, extra: [UInt8]? = nil, origin: String = "amalgam8",
         beside neighbor: InstanceAttributes? = nil
     ) {
+        self.init(
+            service: service, id: id, tags: tags, status: status, endpointType: endpointType, endpoint: endpoint,
+            metadata: metadata, extra: extra, health: nil, origin: origin, beside: neighbor)
+    }
+
+    /// Decodes an instance from storage or from another node. Unlike `extra`, `storedExtra` may include health.
+    package init(
+        service: String, id: String, tags: [String], status: String, endpointType: String, endpoint: String,
+        metadata: [UInt8]?, storedExtra: [UInt8]?, origin: String, beside neighbor: InstanceAttributes? = nil
+    ) {
+        let parts = storedExtra.flatMap { StoredHealth.split($0, status: status) }
+        self.init(
+            service: service, id: id, tags: tags, status: status, endpointType: endpointType, endpoint: endpoint,
+            metadata: metadata, extra: parts == nil ? storedExtra : parts?.extra, health: parts?.health, origin: origin,
+            beside: neighbor)
+    }
+
+    private init(
+        service: String, id: String, tags: [String], status: String, endpointType: String, endpoint: String,
+        metadata: [UInt8]?, extra: [UInt8]?, health: StoredHealth?, origin: String, beside neighbor: InstanceAttributes?
+    ) {
         let common =
             (neighbor?.record.common).flatMap { $0.matches(service, tags, status, endpointType, origin) ? $0 : nil }
             ?? CommonAttributes(
                 service: service, tags: tags, status: status, endpointType: endpointType, origin: origin)
         let address = PackedAddress(endpoint)
-        let hasTexts = address == nil || metadata != nil || extra != nil
+        let hasTexts = address == nil || metadata != nil || extra != nil || health != nil
         record = InstanceRecord(
             common: common, id: id, address: address ?? .absent,
             rare: hasTexts
-                ? RareFields(endpoint: address == nil ? endpoint : nil, metadata: metadata, extra: extra) : nil)
+                ? RareFields(
+                    endpoint: address == nil ? endpoint : nil, metadata: metadata, extra: extra, health: health)
+                : nil)
+    }
+
+    /// Returns a copy with other health, and with the status that results from it and the owner's status.
+    package func withHealth(_ health: InstanceHealth?) -> InstanceAttributes {
+        let stored = health.flatMap { $0.isEmpty ? nil : StoredHealth($0, ownerStatus: ownerStatus, extra: extra) }
+        if stored == nil, record.rare?.health == nil { return self }
+        return InstanceAttributes(
+            service: service, id: id, tags: tags,
+            status: stored?.value.effectiveStatus(ownerStatus: ownerStatus) ?? ownerStatus, endpointType: endpointType,
+            endpoint: endpoint, metadata: metadata, extra: extra, health: stored, origin: origin, beside: self)
     }
 
     /// The service name as registered, before conversion to a DNS label.
@@ -28,8 +61,13 @@ package struct InstanceAttributes: Hashable, Sendable {
     /// The instance ID, which is unique within a namespace.
     package var id: String { record.instanceID }
     package var tags: [String] { record.common.tags }
-    /// The status as stored. May be empty if the API that wrote it allows that.
+    /// The status that the APIs show: the owner's, unless the instance is critical or drained. May be empty if the API
+    /// that wrote it allows that.
     package var status: String { record.common.status }
+    /// The status that the instance's owner set.
+    package var ownerStatus: String { record.rare?.health?.ownerStatus ?? status }
+    /// The checks, their results and the drain. Nil if there are none.
+    package var health: InstanceHealth? { record.rare?.health?.value }
     /// The endpoint type: `tcp`, `udp`, `http`, `https`, `user`, or a source-specific value.
     package var endpointType: String { record.common.endpointType }
     /// The endpoint exactly as registered. Amalgam8 treats it as an opaque string.
@@ -38,6 +76,8 @@ package struct InstanceAttributes: Hashable, Sendable {
     package var metadata: [UInt8]? { record.rare?.metadata }
     /// API-specific fields as a compact JSON object, such as Eureka's instance data or Consul's checks.
     package var extra: [UInt8]? { record.rare?.extra }
+    /// `extra` as it is stored and replicated, including health.
+    package var storedExtra: [UInt8]? { record.rare?.health?.document ?? extra }
     /// The API or source that wrote the instance, such as `amalgam8`, `eureka`, `consul` or `docker`.
     package var origin: String { record.common.origin }
 
@@ -64,7 +104,7 @@ package struct InstanceAttributes: Hashable, Sendable {
         a.record === b.record
             || (a.service == b.service && a.id == b.id && a.tags == b.tags && a.status == b.status
                 && a.endpointType == b.endpointType && a.endpoint == b.endpoint && a.metadata == b.metadata
-                && a.extra == b.extra && a.origin == b.origin)
+                && a.storedExtra == b.storedExtra && a.origin == b.origin)
     }
 
     package func hash(into hasher: inout Hasher) {

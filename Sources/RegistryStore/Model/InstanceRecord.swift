@@ -39,11 +39,14 @@ final class CommonAttributes: Sendable {
         self.status = status
         self.endpointType = endpointType
         self.origin = origin
-        isAnswering = status.isEmpty || status == "UP" || status.lowercased() == "up"
+        isAnswering = Self.isUp(status)
         textBytes =
             service.utf8.count + status.utf8.count + endpointType.utf8.count + origin.utf8.count
             + tags.reduce(0) { $0 + $1.utf8.count + 16 }
     }
+
+    /// Returns whether a status lets an instance resolve: it is `UP` in any case, or empty.
+    static func isUp(_ status: String) -> Bool { status.isEmpty || status == "UP" || status.lowercased() == "up" }
 
     /// Returns `other` if it is equal. Otherwise returns these attributes, sharing the storage of `other`'s service
     /// name and tags where they match and are heap-allocated.
@@ -78,6 +81,7 @@ final class RareFields: Sendable {
     let endpoint: String?
     let metadata: [UInt8]?
     let extra: [UInt8]?
+    let health: StoredHealth?
     // The remaining fields belong to the entry, not to the instance.
     let storedValue: [UInt8]?
     let derivedIdentity: InstanceIdentity?
@@ -85,12 +89,13 @@ final class RareFields: Sendable {
     let registration: PlainRegistration?
 
     init(
-        endpoint: String? = nil, metadata: [UInt8]? = nil, extra: [UInt8]? = nil, storedValue: [UInt8]? = nil,
-        derivedIdentity: InstanceIdentity? = nil, registration: PlainRegistration? = nil
+        endpoint: String? = nil, metadata: [UInt8]? = nil, extra: [UInt8]? = nil, health: StoredHealth? = nil,
+        storedValue: [UInt8]? = nil, derivedIdentity: InstanceIdentity? = nil, registration: PlainRegistration? = nil
     ) {
         self.endpoint = endpoint
         self.metadata = metadata
         self.extra = extra
+        self.health = health
         self.storedValue = storedValue
         self.derivedIdentity = derivedIdentity
         self.registration = registration
@@ -104,16 +109,21 @@ final class RareFields: Sendable {
         let isPlain = storedValue == nil && derivedIdentity == nil && registration == nil
         // The instance's box may hold another entry's fields. Reuse it only if it does not.
         if isPlain, instance.map({ !$0.hasEntryFields }) ?? true { return instance }
-        if isPlain, instance?.endpoint == nil, instance?.metadata == nil, instance?.extra == nil { return nil }
+        if isPlain, instance?.hasInstanceFields != true { return nil }
         return RareFields(
             endpoint: instance?.endpoint, metadata: instance?.metadata, extra: instance?.extra,
+            health: instance?.health,
             storedValue: storedValue, derivedIdentity: derivedIdentity, registration: registration)
     }
+
+    var hasInstanceFields: Bool { endpoint != nil || metadata != nil || extra != nil || health != nil }
 
     private var hasEntryFields: Bool { storedValue != nil || derivedIdentity != nil || registration != nil }
 
     /// The size of the instance's strings, in bytes.
-    var textBytes: Int { (endpoint?.utf8.count ?? 0) + (metadata?.count ?? 0) + (extra?.count ?? 0) }
+    var textBytes: Int {
+        (endpoint?.utf8.count ?? 0) + (metadata?.count ?? 0) + ((health?.document ?? extra)?.count ?? 0)
+    }
 }
 
 /// A boxed registration without its instance attributes, for one that has more than an IPv4 address and a port.

@@ -42,6 +42,14 @@ package enum Intent: Sendable {
     /// Writes a key. With a nil value, the key must exist (or the put throws `notFound`) and retains its value.
     case put(
         namespace: Namespace, key: [UInt8], value: PutValue?, lease: LeaseRequest, preconditions: [Precondition] = [])
+    /// Replaces an entry's value on regdns's own initiative, such as after a health check. It fails with
+    /// `preconditionFailed` unless the entry still has `modRevision`.
+    ///
+    /// Unlike a put, it stores the health in the value as given, is accepted while the disk is full, and loses to every
+    /// later write or delete by a client, on any node.
+    case amend(namespace: Namespace, key: [UInt8], value: PutValue, modRevision: Int64, lease: LeaseRequest = .keep)
+    /// Removes an entry on regdns's own initiative, with the same precondition and precedence as `amend`.
+    case expire(namespace: Namespace, key: [UInt8], modRevision: Int64)
     /// Renews the lease of one entry without publishing a change.
     case renew(namespace: Namespace, key: [UInt8])
     /// Counts as a write of the entry's current value, without a revision or a watch event. In a cluster the entry then

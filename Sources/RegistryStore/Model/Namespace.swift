@@ -16,6 +16,10 @@ package struct Namespace: Hashable, Comparable, Sendable, CustomStringConvertibl
         case settings = 0x6f
         /// The store IDs of etcd leases whose usual ID was already taken by another tenant.
         case leaseAliases = 0x6c
+        /// Drains, the reports of TTL checks, and the presence of nodes that share an external store.
+        case health = 0x68
+        /// Routing policies, keyed by service name.
+        case policies = 0x70
     }
 
     /// The unique encoding of the namespace on disk and between nodes.
@@ -41,7 +45,7 @@ package struct Namespace: Hashable, Comparable, Sendable, CustomStringConvertibl
                 return
             }
             needsMark = true
-        case .definitions, .consul, .settings, .leaseAliases: needsMark = true
+        case .definitions, .consul, .settings, .leaseAliases, .health, .policies: needsMark = true
         }
         text = needsMark ? String(decoding: [Self.mark, kind.rawValue], as: UTF8.self) + tenant : tenant
     }

@@ -102,7 +102,7 @@ final class ClusterWriter: Sendable {
                 expected: "a namespace that can be stored in etcd")
         }
         switch intent {
-        case .put, .renew, .reassert: if keys.remote(namespace, key) != nil { return }
+        case .put, .amend, .expire, .renew, .reassert: if keys.remote(namespace, key) != nil { return }
         // In other namespaces, a key that cannot be stored does not exist, so deleting it is harmless.
         case .delete, .deleteRange: if namespace != .default || keys.range.contains(key) { return }
         }
@@ -382,7 +382,8 @@ extension Intent {
     fileprivate var target: (Namespace, [UInt8]) {
         switch self {
         case .put(let namespace, let key, _, _, _), .renew(let namespace, let key), .delete(let namespace, let key, _),
-            .reassert(let namespace, let key):
+            .reassert(let namespace, let key), .amend(let namespace, let key, _, _, _),
+            .expire(let namespace, let key, _):
             return (namespace, key)
         case .deleteRange(let namespace, let lower, _, _): return (namespace, lower)
         }

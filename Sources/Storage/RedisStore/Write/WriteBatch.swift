@@ -63,7 +63,7 @@ struct WriteBatch {
                 guard let key = Self.key(of: key, in: namespace, registry) else { continue }
                 add(Write(key: key, condition: condition, dependsOnVersion: dependsOnVersion, index: index))
             case .put: throw .notForRedis
-            case .renew, .reassert: throw .notForRedis
+            case .renew, .reassert, .amend, .expire: throw .notForRedis
             case .deleteRange: throw .notForRedis
             }
         }

@@ -1,0 +1,73 @@
+/// An instance's checks, their results and its drain. It is separate from the status that the instance's owner sets.
+package struct InstanceHealth: Hashable, Sendable {
+    /// The check definitions. Empty for a Consul service, which stores them in Consul's format.
+    package var checks: [HealthCheck]
+    /// The result of each check, and of the node if it has failed.
+    package var results: [CheckResult]
+    /// The node that runs the checks. Empty in a put, which lets the store choose.
+    package var node: String
+    /// Proof that a client on the machine of `node` registered the checks, which lets them probe loopback addresses.
+    /// Such checks never move to another node.
+    package var localRegistrant: String?
+    /// The drain that applies to the instance. The store sets it from the drain records on every put.
+    package var drain: Drain?
+
+    package init(
+        checks: [HealthCheck] = [], results: [CheckResult] = [], node: String = "", localRegistrant: String? = nil,
+        drain: Drain? = nil
+    ) {
+        self.checks = checks
+        self.results = results
+        self.node = node
+        self.localRegistrant = localRegistrant
+        self.drain = drain
+    }
+
+    /// Whether there is nothing to store.
+    package var isEmpty: Bool { checks.isEmpty && results.isEmpty && drain == nil }
+
+    /// `maintenance` while the instance is drained, and otherwise the worst state among the results.
+    package var state: HealthState { drain == nil ? worstResult?.state ?? .passing : .maintenance }
+
+    /// Why the state is not `passing`, or empty if it is.
+    package var reason: String {
+        if let drain { return drain.reason.isEmpty ? "drained" : drain.reason }
+        return worstResult.flatMap { $0.state == .passing ? nil : $0.reason } ?? ""
+    }
+
+    /// When the state began, in Unix milliseconds, or 0 if that is unknown.
+    package var since: Int64 {
+        if let drain { return drain.since }
+        let state = state
+        let times = results.filter { $0.state == state }.map(\.since)
+        return (state == .passing ? times.max() : times.min()) ?? 0
+    }
+
+    /// Whether the instance is critical only because of checks that have passed before, which fail-open may ignore.
+    package var allowsFailOpen: Bool { state == .critical && !results.contains(where: \.isPending) }
+
+    /// Returns the status that the APIs show. Health can take an instance out of service but never puts it in.
+    package func effectiveStatus(ownerStatus: String) -> String {
+        guard CommonAttributes.isUp(ownerStatus), !state.isHealthy else { return ownerStatus }
+        return drain == nil ? "DOWN" : "OUT_OF_SERVICE"
+    }
+
+    private var worstResult: CheckResult? { results.max { $0.state < $1.state } }
+}
+
+extension Registration {
+    /// Returns the registration with other health, and with the status that results from it.
+    package func withHealth(_ health: InstanceHealth?) -> Registration {
+        var registration = self
+        registration.instance = instance?.withHealth(health)
+        return registration
+    }
+}
+
+extension Entry {
+    /// The entry's health, or nil if it has no checks and is not drained.
+    package var health: InstanceHealth? { rare?.health?.value }
+
+    /// The status that the APIs show, which includes the effect of health.
+    package var status: String { instance?.status ?? "UP" }
+}
