@@ -85,6 +85,14 @@ package enum PlannedWrite: Sendable {
 }
 
 extension Entry {
+    /// Returns a planned entry under the key that the external store uses for it.
+    package func stored(at key: [UInt8]) -> Entry {
+        Entry(
+            in: space, key: key, content: content, storedValue: storedValue, lease: lease, deadlineSlot: deadlineSlot,
+            version: version, createRevision: createRevision, modRevision: modRevision, putCount: putCount,
+            registeredAt: registeredAt, derivedIdentity: derivedIdentity)
+    }
+
     /// Returns the entry as the external store holds it after accepting the write at `revision`.
     package func written(over previous: Entry?, at revision: Int64, lease: LeaseID?) -> Entry {
         Entry(
