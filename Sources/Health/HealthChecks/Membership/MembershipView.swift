@@ -1,0 +1,66 @@
+import Basics
+
+/// What this node knows about another node.
+package enum NodeStatus: Hashable, Sendable {
+    case alive
+    /// The node stopped responding. `since` is when this node noticed, in Unix milliseconds.
+    case failed(since: Int64)
+    /// The node announced that it was leaving the cluster.
+    case left
+    /// The node is not a member, and this process has never seen it.
+    case absent
+    /// The name that this node had before it restarted.
+    case formerSelf
+    /// This node cannot tell, because it has just started or is out of contact. Callers must not act on it.
+    case unknown
+
+    /// Whether the node has failed, has left or is absent, so that a successor must act for it.
+    package var isGone: Bool {
+        switch self {
+        case .failed, .left, .absent: true
+        case .alive, .formerSelf, .unknown: false
+        }
+    }
+}
+
+/// The membership at one point in time, as one node sees it.
+package struct MembershipView: Hashable, Sendable {
+    package var localNode: String
+    /// Whether this node has joined and has the cluster's data. Until then, all other nodes are `unknown`.
+    package var isSettled = true
+    /// The other nodes, by name.
+    package var nodes: [String: NodeStatus]
+    /// The status of a name that is not in `nodes`.
+    package var unlisted: NodeStatus
+    /// The live nodes that can take over work, including this one. If empty, this node is always the successor.
+    package var successors: [String]
+    /// The live nodes of releases that cannot run the checks in `InstanceHealth`.
+    package var legacyNodes: Set<String> = []
+
+    package init(
+        localNode: String, nodes: [String: NodeStatus] = [:], unlisted: NodeStatus = .absent, successors: [String] = []
+    ) {
+        self.localNode = localNode
+        self.nodes = nodes
+        self.unlisted = unlisted
+        self.successors = successors
+    }
+
+    package func state(of node: String) -> NodeStatus {
+        if node == localNode { return .alive }
+        return isSettled ? nodes[node] ?? unlisted : .unknown
+    }
+
+    /// Returns whether this node acts for `key`. Nodes with the same view choose the same one, by rendezvous hashing.
+    package func isSuccessor(for key: String) -> Bool {
+        guard isSettled else { return false }
+        let prefix = FNV1a(key.utf8)
+        func rank(_ node: String) -> (UInt64, String) {
+            var hash = prefix
+            hash.add(node.utf8)
+            var random = SplitMix64(seed: hash.value)
+            return (random.next(), node)
+        }
+        return (successors.max { rank($0) < rank($1) } ?? localNode) == localNode
+    }
+}

@@ -1,0 +1,84 @@
+import RegistryStore
+
+/// Detects node failure among nodes that share an external store and do not gossip. Each node that runs checks renews
+/// a leased record, and a node whose record expires has failed.
+struct PresenceMonitor {
+    static let leaseMilliseconds: Int64 = 10_000
+    static let renewalMilliseconds: Int64 = 3_000
+    /// How long the store must be reachable before a missing record counts. After an outage, all records may have
+    /// expired, and the other nodes need this time to write theirs again.
+    static let settlingMilliseconds: Int64 = 8_000
+
+    private static let namespace = Namespace.default.with(.health)
+    private static let keyPrefix = Array("node/".utf8)
+
+    let registry: Registry
+    let writer: any RegistryWriter
+    let membership: NodeMembership
+    let clock: RegistryClock
+    /// Whether the mirror is up to date.
+    let isStoreCurrent: @Sendable () -> Bool
+    let onFailure: @Sendable (RegistryError) -> Void
+
+    /// The monotonic time since which this node has been in contact with the store.
+    var reachableSince: Int64?
+    /// The monotonic time of the last renewal, or nil if this node has no record.
+    var renewedAt: Int64?
+
+    /// Runs until the task is cancelled. The record is left to expire, so that a quick restart moves no checks.
+    mutating func run() async {
+        for await _ in membership.demandChanges {
+            while membership.isInUse || membership.needsPresence {
+                await step()
+                guard (try? await Task.sleep(for: .seconds(1))) != nil else { return }
+            }
+            (reachableSince, renewedAt) = (nil, nil)
+        }
+    }
+
+    /// Renews this node's record if that is due, and updates the membership.
+    mutating func step() async {
+        let key = Self.keyPrefix + KeyLayout.definitionKey(of: membership.localNode)
+        var isReachable = isStoreCurrent()
+        if !membership.needsPresence {
+            renewedAt = nil
+        } else if isReachable {
+            let exists = registry.entry(namespace: Self.namespace, key: key) != nil
+            // If this node's record was lost, those of other live nodes may have been lost too.
+            if !exists, renewedAt != nil { reachableSince = nil }
+            let now = clock.monotonicMilliseconds()
+            if !exists || renewedAt.map({ now - $0 >= Self.renewalMilliseconds }) ?? true {
+                isReachable = await renew(key, exists: exists && renewedAt != nil)
+                if isReachable { renewedAt = now }
+            }
+        }
+        let now = clock.now
+        reachableSince = isReachable ? reachableSince ?? now.monotonic : nil
+        let isSettled = now.monotonic - (reachableSince ?? now.monotonic) >= Self.settlingMilliseconds
+        membership.update(isSettled ? memberList : nil, now: now)
+    }
+
+    private func renew(_ key: [UInt8], exists: Bool) async -> Bool {
+        // A renewal adds no revision to the store's history, unlike a put.
+        if exists, (try? await writer.apply([.renew(namespace: Self.namespace, key: key)])) != nil { return true }
+        do {
+            try await writer.apply([
+                .put(
+                    namespace: Self.namespace, key: key, value: .bytes(Array("{}".utf8)),
+                    lease: .own(milliseconds: Self.leaseMilliseconds))
+            ])
+            return true
+        } catch {
+            onFailure(error)
+            return false
+        }
+    }
+
+    private var memberList: MemberList {
+        let range = KeyRange(prefix: Self.keyPrefix)
+        let records = registry.range(
+            namespace: Self.namespace, lower: range.lower, upper: range.upper, limit: MembershipTracker.maxNodes)
+        let names = records.entries.map { KeyLayout.decode($0.key.dropFirst(Self.keyPrefix.count)) }
+        return MemberList(nodes: Dictionary(names.map { ($0, .alive) }) { first, _ in first }, successors: names)
+    }
+}
