@@ -76,6 +76,19 @@ struct InstanceChanges: Sendable {
         return exists ? service : nil
     }
 
+    /// Returns the service to register an instance under. The service is part of the ID that a drain names, so a drained
+    /// instance retains its spelling until it is undrained.
+    private func service(for instance: EurekaInstance, replacing known: EurekaView?, _ request: EurekaRequest) -> String
+    {
+        let spellings = (known.map { [$0.service] } ?? []) + [instance.app, instance.app.lowercased()]
+        return spellings.first { hasDrain(id: "\($0):\(instance.instanceID)", request) }
+            ?? serviceToJoin(instance.app, request) ?? instance.app
+    }
+
+    private func hasDrain(id: String, _ request: EurekaRequest) -> Bool {
+        registry.entry(namespace: request.namespace.with(.health), key: DrainRecord.Target.instance(id: id).key) != nil
+    }
+
     // MARK: Leases
 
     func register(_ request: EurekaRequest) async throws(APIError) {
@@ -97,7 +110,7 @@ struct InstanceChanges: Sendable {
             }
         } by: { known in
             var instance = instance
-            if let service = serviceToJoin(instance.app, request) { instance.app = service }
+            instance.app = service(for: instance, replacing: known, request)
             // A status override survives re-registration.
             if let known = known?.entry.instance {
                 instance.override(by: InstanceFields(of: known).text(.overriddenStatus))
@@ -116,7 +129,8 @@ struct InstanceChanges: Sendable {
         if request.dialect == .netflix, instance?.origin == EurekaInstance.origin {
             // Make the client register again, to report its status after an override was removed or to join a lowercase
             // service.
-            if instance?.status == "UNKNOWN" || serviceToJoin(view.service, request) != nil { throw Self.gone(request) }
+            let mustJoin = serviceToJoin(view.service, request) != nil && !hasDrain(id: id, request)
+            if instance?.ownerStatus == "UNKNOWN" || mustJoin { throw Self.gone(request) }
         }
         do throws(RegistryError) {
             try await writer.renew(namespace: request.namespace, id: id)
@@ -156,7 +170,7 @@ struct InstanceChanges: Sendable {
         let lastDirty = try request.lastDirty()
         try await edit(request) { instance, fields in
             // As in Netflix's server, setting the current status creates no override.
-            if request.dialect == .netflix, instance.status == value { return instance }
+            if request.dialect == .netflix, instance.ownerStatus == value { return instance }
             fields[.overriddenStatus] = value == "UNKNOWN" ? nil : .string(value)
             fields.noteChange(lastDirty)
             return instance.replacing(status: value)
@@ -240,7 +254,7 @@ struct InstanceChanges: Sendable {
             known?.lengthMilliseconds
             ?? leases.milliseconds(requestedSeconds: EurekaInstance.defaultLeaseSeconds)
         // Amalgam8 suspends the lease of an out-of-service instance. Netflix leaves it unchanged.
-        let isOutOfService = instance.status.uppercased() == Self.outOfService
+        let isOutOfService = instance.ownerStatus.uppercased() == Self.outOfService
         return Self.lease(length, isSuspended: isOutOfService && (dialect == .amalgam8 || known?.isSuspended ?? true))
     }
 

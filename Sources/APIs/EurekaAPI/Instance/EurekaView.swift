@@ -28,12 +28,8 @@ struct EurekaView: Sendable {
         return String(decoding: identity.id.utf8.dropFirst(prefix.utf8.count), as: UTF8.self)
     }
 
-    /// Returns the stored status. A plain SkyDNS value has none and always resolves, so it counts as `UP`.
-    static func storedStatus(of entry: Entry) -> String { entry.instance?.status ?? "UP" }
-
     private func status(in dialect: Dialect) -> String {
-        let stored = Self.storedStatus(of: entry)
-        return dialect == .netflix ? EurekaInstance.known(status: stored) : stored
+        dialect == .netflix ? EurekaInstance.known(status: entry.status) : entry.status
     }
 
     /// Whether the instance has a VIP address. It may have a comma-separated list, and the default is its service name.

@@ -94,17 +94,19 @@ extension InstanceAttributes {
     /// Whether a Eureka client registered the instance, here or at a mirrored server.
     var isOfEureka: Bool { origin == EurekaInstance.origin || origin.hasPrefix("\(EurekaInstance.origin)@") }
 
-    /// Returns a copy with the non-nil arguments replaced.
+    /// Returns a copy with the non-nil arguments replaced, and with the same health. `status` is the owner's status.
     func replacing(status: String? = nil, tags: [String]? = nil, metadata: [UInt8]? = nil) -> InstanceAttributes {
         InstanceAttributes(
-            service: service, id: id, tags: tags ?? self.tags, status: status ?? self.status,
+            service: service, id: id, tags: tags ?? self.tags, status: status ?? ownerStatus,
             endpointType: endpointType, endpoint: endpoint, metadata: metadata ?? self.metadata, extra: extra,
-            origin: origin)
+            origin: origin
+        ).withHealth(health)
     }
 
     func replacing(extra: [UInt8]?) -> InstanceAttributes {
         InstanceAttributes(
-            service: service, id: id, tags: tags, status: status, endpointType: endpointType, endpoint: endpoint,
-            metadata: metadata, extra: extra, origin: origin)
+            service: service, id: id, tags: tags, status: ownerStatus, endpointType: endpointType, endpoint: endpoint,
+            metadata: metadata, extra: extra, origin: origin
+        ).withHealth(health)
     }
 }

@@ -124,7 +124,7 @@ struct EurekaLists: Sendable {
     /// Returns Eureka's hash code of a list: the number of instances per status, such as `DOWN_1_UP_2_`.
     static func hash(of entries: some Sequence<Entry>) -> String {
         var stored: [String: Int] = [:]
-        for entry in entries { stored[EurekaView.storedStatus(of: entry), default: 0] += 1 }
+        for entry in entries { stored[entry.status, default: 0] += 1 }
         var counts: [String: Int] = [:]
         for (status, count) in stored { counts[EurekaInstance.known(status: status), default: 0] += count }
         return hash(counts)
