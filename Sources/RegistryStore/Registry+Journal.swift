@@ -99,10 +99,15 @@ extension Registry {
     /// Rejects writes that need persisting with `error`, or accepts them again if it is nil. Heartbeats and equal puts
     /// change no persisted content and are still accepted.
     ///
-    /// - Parameter equalPutsThrough: The highest revision that an equal put may use. Later revisions are reserved for
-    ///   expiries and remote operations, which cannot be rejected.
-    package func setPersistenceFailure(_ error: RegistryError?, equalPutsThrough: Int64 = .max) {
+    /// - Parameters:
+    ///   - equalPutsThrough: The highest revision that an equal put may use. Later revisions are reserved for expiries,
+    ///     health updates and remote operations.
+    ///   - acceptsHealthUpdates: Whether a batch that `isHealthUpdate` is accepted, to be persisted later.
+    package func setPersistenceFailure(
+        _ error: RegistryError?, equalPutsThrough: Int64 = .max, acceptsHealthUpdates: Bool = true
+    ) {
         locked { state in
+            state.core.acceptsHealthUpdates = acceptsHealthUpdates
             state.core.persistenceFailure = error
             state.core.equalPutsThrough = equalPutsThrough
         }

@@ -59,6 +59,7 @@ package final class Registry: Sendable {
         var journal: StoreJournal?
         var discardHandler: DiscardHandler?
         var lockSteps = LockSteps()
+        var formerNode: String?
     }
 
     /// - Parameters:

@@ -12,7 +12,10 @@ package struct RegistryLimits: Sendable {
     /// `value_bytes`: the size of a raw value. The default of 1.5 MiB matches etcd's request limit.
     package var maxValueBytes = 1_572_864
     /// `registration_bytes`: the total size of the strings in a registration from an HTTP API or a source.
+    /// Check definitions count, but check results and the drain do not.
     package var maxRegistrationBytes = 65_536
+    /// `health_bytes`: how far check results and the drain may take a registration beyond `maxRegistrationBytes`.
+    package var maxHealthBytes = 131_072
     /// `tags`: the number of tags of one registration. An etcd value with more is treated as a plain SkyDNS value.
     package var maxTags = 64
     /// `namespace_bytes`: the length of `Namespace.text`, which is the tenant name plus up to two bytes.

@@ -130,13 +130,13 @@ struct DirectoryOperation: Sendable, Hashable {
     init?(in batch: ChangeBatch, of namespace: Namespace) {
         // Fast path: most batches write a single key.
         if batch.changes.count == 1, batch.concerns(namespace) { return nil }
-        guard let last = batch.changes.last(where: { !$0.isIDReassignment }),
+        guard let last = batch.changes.last(where: { !$0.isSideEffect }),
             last.namespace.isDirectories(of: namespace),
             last.key.starts(with: DirectoryMarker.operationKey), let entry = last.current,
             entry.modRevision == batch.revision,
             let value = entry.storedValue, let operation = DirectoryOperation(value),
             batch.changes.allSatisfy({
-                $0.namespace != namespace || $0.isIDReassignment || $0.key == operation.path
+                $0.namespace != namespace || $0.isSideEffect || $0.key == operation.path
                     || EventHistory.isBelow($0.key, operation.path)
             })
         else { return nil }

@@ -255,7 +255,7 @@ final class EventHistory: RegistryObserver {
         // Fast path: most batches are a single write through another API.
         if ownContext == nil, batch.changes.count == 1, state.expected.isEmpty, batch.concerns(views.namespace) {
             let change = batch.changes[0]
-            guard !change.isIDReassignment, Self.isPath(change.key) else { return }
+            guard !change.isSideEffect, Self.isPath(change.key) else { return }
             let event = event(of: change, index)
             append(event, to: &state)
             return notify(event, &state)
@@ -289,7 +289,7 @@ final class EventHistory: RegistryObserver {
     }
 
     private func isShown(_ change: Change) -> Bool {
-        change.namespace == views.namespace && !change.isIDReassignment && Self.isPath(change.key)
+        change.namespace == views.namespace && !change.isSideEffect && Self.isPath(change.key)
     }
 
     /// Skips `changes` without creating events, and clears the history because it now has a gap.

@@ -1,13 +1,13 @@
 extension StoreCore {
     /// Applies a batch of intents atomically. O(log n) per intent and per deleted key.
     mutating func apply(_ intents: [Intent], now: Moment) throws(RegistryError) -> Outcome {
-        var batch = beginBatch()
+        var batch = beginBatch(of: intents)
         do throws(RegistryError) {
             try Validation.checkLimit("intents", intents.count, limits.maxIntentsPerBatch)
             // Use a span, because copying an intent would retain every reference in it.
             let intents = intents.span
             for index in intents.indices { try perform(intents[index], at: index, &batch, now: now) }
-            if fence != nil, batch.changes.contains(where: \.contentChanged) { try checkFence() }
+            try checkFence(batch)
             try checkPersistence(batch)
         } catch {
             rollBack(batch, now: now)
@@ -28,11 +28,13 @@ extension StoreCore {
         case .put(let namespace, let key, let value, let lease, let preconditions):
             try put(namespace, key, value, lease, preconditions, at: intentIndex, &batch, now: now)
         case .amend(let namespace, let key, let value, let modRevision, let lease):
-            try put(namespace, key, value, lease, [.modRevision(modRevision)], at: intentIndex, &batch, now: now)
+            let entry = namespaces[namespace]?.byKey.find(key)
+            try check([.modRevision(modRevision)], entry, at: intentIndex)
+            if let entry { try amend(entry, to: value, lease: lease, &batch, now: now) }
         case .expire(let namespace, let key, let modRevision):
             let entry = namespaces[namespace]?.byKey.find(key)
             try check([.modRevision(modRevision)], entry, at: intentIndex)
-            if let entry { delete(entry, &batch, now: now) }
+            if let entry { expire(entry, &batch, now: now) }
         case .renew(let namespace, let key):
             guard let entry = namespaces[namespace]?.byKey.find(key) else { throw .notFound(key: key) }
             try renew(entry, &batch, now: now)
@@ -142,7 +144,10 @@ extension StoreCore {
         let previous = neighbor?.key == key ? neighbor : nil
         try check(preconditions, previous, at: intentIndex)
         var draft: Draft
-        if let value {
+        if case .registration(let given)? = value, !drains.isEmpty || given.instance?.hasHealth == true {
+            let resolved = resolvingHealth(of: given, over: previous, in: namespace, after: batch.changes, now: now)
+            draft = try self.draft(.registration(resolved), key: key, over: previous, in: index)
+        } else if let value {
             draft = try self.draft(value, key: key, over: previous, in: index)
         } else if let previous {
             draft = Self.same(previous)
@@ -213,7 +218,7 @@ extension StoreCore {
     {
         if let previous { return previous.version.hlc }
         let deletedAt = tombstones.find(namespace, key)?.version.hlc
-        return batch.hasRemovals ? max(clock.last, deletedAt ?? 0) : deletedAt
+        return batch.hasRemovals ? max(clock.last, batch.latestExpiry, deletedAt ?? 0) : deletedAt
     }
 
     private func checkRoom(
@@ -228,7 +233,7 @@ extension StoreCore {
     // MARK: Leases of puts
 
     /// Resolves a put's lease request. Returns the lease, its slot, and whether the entry's lease is unchanged.
-    private mutating func acquireLease(
+    mutating func acquireLease(
         _ request: LeaseRequest, in namespace: Namespace, of previous: Entry?, isSameValue: Bool,
         _ batch: inout Batch, now: Moment
     ) throws(RegistryError) -> (id: LeaseID?, slot: UInt32, isSame: Bool) {

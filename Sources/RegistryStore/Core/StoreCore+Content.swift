@@ -32,6 +32,7 @@ extension StoreCore {
             try Validation.check(registration, limits: limits)
             var registration = registration
             registration.host = registration.host.canonical
+            registration.overlay = nil
             // An entry that has lost its ID is not treated as unchanged, so that this put reclaims the ID.
             if let previous, previous.storedValue == nil, previous.derivedIdentity == nil,
                 previous.registration?.hasSameBytes(as: registration) == true

@@ -75,11 +75,14 @@ extension StoreCore {
         var problem: String?
         index.byKey.forEach { entry in
             if !hasExpectedIdentity(entry, in: index) {
-                problem = "\(entry.indexedID ?? "nothing") is not the identity that is its key's due"
+                problem = "\(entry.indexedID ?? "nothing") is not the expected identity for its key"
                 return false
             }
             guard let id = entry.indexedID else { return true }
             visible += 1
+            if entry.overlaidDrain != (entry.isRawInstance ? drains.drain(for: entry) : nil) {
+                problem = "the drain overlay of \(id) is outdated"
+            }
             if index.find(id: id) !== entry { problem = "id \(id) does not lead to its entry" }
             return problem == nil
         }

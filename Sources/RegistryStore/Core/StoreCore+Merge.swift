@@ -43,6 +43,7 @@ extension StoreCore {
                 continue
             }
             if overrule(operation, over: current, &batch, now: now) { continue }
+            if current == nil, let known, expireLateAmendment(operation, after: known, now: now) { continue }
             fresh.append(operation)
             if known == nil, new.hasRoom, bufferNewEntry(operation, in: index, &new, &batch, now: now) { continue }
             if let value = operation.value {
@@ -147,18 +148,22 @@ extension StoreCore {
         _ operation: RemoteOperation, _ value: PutValue, over previous: Entry?, in index: NamespaceIndex,
         _ batch: inout Batch, now: Moment
     ) {
+        let keepsLease = previous.map { self.keepsLease(operation, of: $0) } ?? false
         if let previous, isRestamp(operation, of: previous) {
-            _ = acquireRemoteLease(operation, of: previous, &batch, now: now)
+            // Two amendments that cancel out look like a restamp. They must not extend a deadline that is tracked here.
+            let keepsDeadline = keepsLease && leases.isOwnedLocally(previous.deadlineSlot)
+            _ = acquireRemoteLease(operation, of: previous, restarts: !keepsDeadline, &batch, now: now)
             return restamp(previous, as: operation.version, &batch)
         }
         var draft = draft(of: value, key: operation.key, in: index)
         draft.shareStrings(in: index)
-        let lease = acquireRemoteLease(operation, of: previous, &batch, now: now)
+        let lease = acquireRemoteLease(operation, of: previous, restarts: !keepsLease, &batch, now: now)
+        let amended = previous.flatMap { operation.version.isSameClientWrite(as: $0.version) ? $0 : nil }
         let current = Entry(
             in: index.space, key: previous?.key ?? operation.key, content: draft.content,
             storedValue: draft.storedValue, lease: lease.id, deadlineSlot: lease.slot, version: operation.version,
             createRevision: previous?.createRevision ?? batch.revision, modRevision: batch.revision,
-            putCount: (previous?.putCount ?? 0) &+ 1, registeredAt: now.unix,
+            putCount: (previous?.putCount ?? 0) &+ 1, registeredAt: amended?.registeredAt ?? now.unix,
             derivedIdentity: identity(
                 of: draft.content, key: operation.key, version: operation.version, modRevision: batch.revision,
                 over: previous, in: index))
@@ -209,7 +214,8 @@ extension StoreCore {
     /// Returns whether the batch is large enough for bulk insertion to pay off, and fits within the limits even in the
     /// worst case.
     private func hasRoom(for operations: [RemoteOperation]) -> Bool {
-        let maxCost = limits.maxKeyBytes + 2 * max(limits.maxRegistrationBytes, Self.maxBufferedValueBytes) + 1_024
+        let maxValueCost = max(limits.maxRegistrationBytes + limits.maxHealthBytes, 2 * Self.maxBufferedValueBytes)
+        let maxCost = limits.maxKeyBytes + maxValueCost + 1_024
         return operations.count >= limits.minBulkInsertCount && operations.count <= limits.remoteEntries - entryCount
             && operations.count <= (limits.remoteMemoryBytes - entryBytes) / maxCost
     }
@@ -252,8 +258,10 @@ extension StoreCore {
     }
 
     /// Creates or updates the lease that a remote operation names, and returns its ID and slot.
+    ///
+    /// - Parameter restarts: Whether an existing lease starts again with its full duration.
     private mutating func acquireRemoteLease(
-        _ operation: RemoteOperation, of previous: Entry?, _ batch: inout Batch, now: Moment
+        _ operation: RemoteOperation, of previous: Entry?, restarts: Bool = true, _ batch: inout Batch, now: Moment
     ) -> (id: LeaseID?, slot: UInt32) {
         let (lease, version) = (operation.lease, operation.version)
         if let previous, let old = previous.lease, old != lease?.id, !leases.isShared(previous.deadlineSlot) {
@@ -271,7 +279,7 @@ extension StoreCore {
                 : previous?.lease == lease.id || leases.attached(slot).isEmpty
             guard isFree else { return (nil, LeaseDeadlines.none) }
             batch.slotsToRelease.removeAll { $0 == slot }
-            guard leases.claimOwnership(slot, of: version) else { return (lease.id, slot) }
+            guard leases.claimOwnership(slot, of: version), restarts else { return (lease.id, slot) }
             leases.setOwnerNode(slot, ownerNode)
             leases.start(slot, length: lease.milliseconds, suspended: lease.isSuspended, now: now)
             return (lease.id, slot)
@@ -308,7 +316,7 @@ extension RegistryLimits {
         case .bytes(let bytes): return bytes.count <= maxValueBytes
         case .registration(let registration):
             guard let instance = registration.instance, !instance.service.utf8.contains(0) else { return false }
-            return registration.textBytes <= maxRegistrationBytes
+            return registration.textBytes - maxRegistrationBytes <= (instance.hasHealth ? maxHealthBytes : 0)
         case nil: return true
         }
     }

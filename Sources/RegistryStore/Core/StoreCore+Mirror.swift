@@ -65,11 +65,15 @@ extension StoreCore {
         } else {
             version = clock.next(.write, over: previous?.version.hlc ?? clock.last, now: now)
         }
+        var keepsTime = draft.isSame
+        if !keepsTime, let previous, case .service(let registration) = draft.content {
+            keepsTime = registration.differsOnlyInHealth(from: previous.registration)
+        }
         let current = Entry(
             in: index.space, key: previous?.key ?? value.key, content: draft.content,
             storedValue: draft.storedValue, lease: lease.id, deadlineSlot: lease.slot, version: version,
             createRevision: value.createRevision, modRevision: value.modRevision, putCount: value.putCount,
-            registeredAt: draft.isSame ? previous?.registeredAt ?? now.unix : now.unix,
+            registeredAt: keepsTime ? previous?.registeredAt ?? now.unix : now.unix,
             derivedIdentity: identity(
                 of: draft.content, key: value.key, version: version, modRevision: value.modRevision, over: previous,
                 in: index))
@@ -226,7 +230,19 @@ extension StoreCore {
             guard let entry = namespaces[namespace]?.byKey.find(key) else { throw .notFound(key: key) }
             return [.renew(entry)]
         case .reassert: return []
-        case .amend, .expire: throw .registrationsOnly("etcd")
+        case .amend(let namespace, let key, _, _, let lease):
+            let previous = entry(namespace, key: key)
+            try perform(intent, at: intentIndex, &batch, now: now)
+            guard let planned = entry(namespace, key: key), planned !== previous else { return [] }
+            return [
+                .put(
+                    key: key, value: Self.value(of: planned), lease: lease, previous: previous, planned: planned,
+                    isGuarded: true)
+            ]
+        case .expire(let namespace, let key, _):
+            let entry = self.entry(namespace, key: key)
+            try perform(intent, at: intentIndex, &batch, now: now)
+            return entry.map { [.delete($0, isGuarded: true)] } ?? []
         case .deleteRange(let namespace, let lower, let upper, _):
             let entries = range(namespace, lower: lower, upper: upper, limit: .max).entries
             try perform(intent, at: intentIndex, &batch, now: now)

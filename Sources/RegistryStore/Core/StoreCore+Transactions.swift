@@ -34,12 +34,12 @@ extension StoreCore {
             return (sums.isHistoryIndexBehind ? .again : .evaluate(conditionSnapshot(at: steps)), nil)
         }
         let intents = Self.intents(of: plan)
-        var batch = beginBatch()
+        var batch = beginBatch(of: intents)
         let results: [StepReading]
         do throws(RegistryError) {
             var intentIndex = 0
             results = try run(plan, &intentIndex, &sums, &batch, now: now)
-            if batch.changes.contains(where: \.contentChanged) { try checkFence() }
+            try checkFence(batch)
             try checkPersistence(batch)
         } catch {
             rollBack(batch, now: now)

@@ -33,6 +33,8 @@ struct StoreCore: ~Copyable {
     var persistenceFailure: RegistryError?
     /// While persistence is failing, the highest revision that an equal put may still use.
     var equalPutsThrough = Int64.max
+    /// Whether health updates are accepted while persistence is failing.
+    var acceptsHealthUpdates = true
     /// For each origin in the context that has no entries or tombstones, since when, in monotonic milliseconds.
     var idleOrigins: [UInt64: Int64] = [:]
     /// The time of the last scan for idle origins, in monotonic milliseconds.
@@ -50,6 +52,7 @@ struct StoreCore: ~Copyable {
     /// The index of entries by dot. Nil until replication starts.
     var replica: ReplicaIndex?
     private(set) var catalogs = CatalogIndex()
+    var drains = DrainIndex()
     /// The queue of heartbeats for leases that other nodes own. If nil, such a heartbeat makes this node take
     /// ownership.
     var forwarding: HeartbeatQueue?
@@ -65,6 +68,8 @@ struct StoreCore: ~Copyable {
     private(set) var entryCount = 0
     private(set) var entryBytes = 0
     private(set) var instanceCount = 0
+    /// The number of instances that etcd clients wrote.
+    private(set) var rawInstanceCount = 0
     var serviceCount = 0
     var counters = Counters()
 
@@ -80,7 +85,7 @@ struct StoreCore: ~Copyable {
 
         /// Counts changes by kind. Takes a span, because copying a change would retain its entries.
         fileprivate mutating func note(_ changes: Span<Change>) {
-            for index in changes.indices where !changes[index].isIDReassignment {
+            for index in changes.indices where !changes[index].isSideEffect {
                 if changes[index].current != nil {
                     puts += 1
                 } else if changes[index].kind == .expiry {
@@ -142,6 +147,12 @@ struct StoreCore: ~Copyable {
         var garbage: [any Sendable] = []
         /// Whether this is a dry run, which is always rolled back.
         var isDryRun = false
+        /// Whether this is a health update that is accepted although persistence is failing.
+        var ignoresPersistenceFailure = false
+        /// The number of changes made by `Intent.amend` and `Intent.expire`, whose versions do not use the clock.
+        var clocklessChanges = 0
+        /// The greatest timestamp of an `Intent.expire`, which a later put of the same key must exceed.
+        var latestExpiry: UInt64 = 0
     }
 
     /// The effects of a call, for `Registry` to publish.
@@ -164,6 +175,12 @@ struct StoreCore: ~Copyable {
 
     func beginBatch() -> Batch { Batch(revision: nextRevision, clockBefore: clock) }
 
+    func beginBatch(of intents: [Intent]) -> Batch {
+        var batch = beginBatch()
+        batch.ignoresPersistenceFailure = persistenceFailure != nil && acceptsHealthUpdates && intents.isHealthUpdate
+        return batch
+    }
+
     var nextRevision: Int64 { row.next(after: revision) }
 
     /// Begins a batch in a mirror, whose revisions come from the external store.
@@ -176,6 +193,7 @@ struct StoreCore: ~Copyable {
     mutating func commit(_ batch: consuming Batch, now: Moment) -> Outcome {
         for key in batch.reasserted { reassert(key, &batch, now: now) }
         assignFreedIDs(&batch)
+        updateOverlays(&batch)
         for slot in batch.slotsToRelease { leases.release(slot) }
         releaseEmptyRemoteLeases(batch.emptiedSlots)
         counters.renewals += batch.renewals
@@ -206,7 +224,7 @@ struct StoreCore: ~Copyable {
         guard !skipped.isEmpty || !batch.skipped.isEmpty else { return [] }
         var notices: [SkippedValue] = []
         for (index, change) in batch.changes.enumerated() {
-            if change.contentChanged, !change.isIDReassignment { skipped.remove(change.namespace, change.key) }
+            if change.contentChanged, !change.isSideEffect { skipped.remove(change.namespace, change.key) }
             if let notice = batch.skipped[index] {
                 skipped.add(notice)
                 notices.append(notice)
@@ -235,10 +253,10 @@ struct StoreCore: ~Copyable {
         }
     }
 
-    /// Returns the changes that were requested, omitting ID reassignments that were only side effects.
+    /// Returns the changes that were requested, omitting their side effects on other entries.
     static func requestedChanges(_ changes: [Change]) -> [Change] {
         let span = changes.span
-        return span.indices.contains { span[$0].isIDReassignment } ? changes.filter { !$0.isIDReassignment } : changes
+        return span.indices.contains { span[$0].isSideEffect } ? changes.filter { !$0.isSideEffect } : changes
     }
 
     /// Undoes all of the batch's changes.
@@ -302,7 +320,7 @@ struct StoreCore: ~Copyable {
         for entry in entries { count(entry, for: nil) }
     }
 
-    /// Updates the totals and the replica and catalog indexes for the replacement of `previous` with `current`.
+    /// Updates the totals and the replica, catalog and drain indexes when `current` replaces `previous`.
     mutating func count(_ previous: Entry?, for current: Entry?) {
         steps.add()
         if let replica { Self.note(previous, current, in: replica) }
@@ -310,12 +328,14 @@ struct StoreCore: ~Copyable {
         if let previous {
             entryCount -= 1
             entryBytes -= previous.cost
-            if previous.isVisibleInstance { instanceCount -= 1 }
+            if previous.isVisibleInstance { instanceCount -= 1 } else { drains.remove(previous) }
+            if previous.isRawInstance { rawInstanceCount -= 1 }
         }
         if let current {
             entryCount += 1
             entryBytes += current.cost
-            if current.isVisibleInstance { instanceCount += 1 }
+            if current.isVisibleInstance { instanceCount += 1 } else { drains.insert(current) }
+            if current.isRawInstance { rawInstanceCount += 1 }
         }
     }
 

@@ -24,7 +24,16 @@ enum Validation {
         }
         try checkNoZero("service", instance.service)
         try checkLimit("tags", instance.tags.count, limits.maxTags)
-        try checkLimit("registration_bytes", registration.textBytes, limits.maxRegistrationBytes)
+        try checkSize(of: registration, limits: limits)
+    }
+
+    /// Limits what the owner wrote separately from health, so that the outcome does not depend on the current health.
+    private static func checkSize(of registration: Registration, limits: RegistryLimits) throws(RegistryError) {
+        let excess = registration.textBytes - limits.maxRegistrationBytes
+        guard excess > 0 else { return }
+        let written = registration.withHealth(InstanceHealth(checks: registration.instance?.health?.checks ?? []))
+        try checkLimit("registration_bytes", written.textBytes, limits.maxRegistrationBytes)
+        try checkLimit("health_bytes", excess, limits.maxHealthBytes)
     }
 
     static func check(lease request: LeaseRequest, limits: RegistryLimits) throws(RegistryError) {

@@ -8,10 +8,15 @@ package struct WriteFence: Hashable, Sendable {
 }
 
 extension StoreCore {
+    /// Throws while the node is fenced, if the batch has a change whose version comes from the clock.
+    func checkFence(_ batch: Batch) throws(RegistryError) {
+        if fence != nil, batch.changes.count(where: \.contentChanged) > batch.clocklessChanges { try checkFence() }
+    }
+
     /// Throws while the node is fenced.
     ///
-    /// The fence does not block reads, merges, expiries or heartbeats for this node's own leases, including puts that
-    /// repeat the existing entry.
+    /// The fence does not block reads, merges, amendments, expiries or heartbeats for this node's own leases, including
+    /// puts that repeat the existing entry.
     func checkFence() throws(RegistryError) {
         guard let fence else { return }
         let seconds = fence.offsetMilliseconds.magnitude / 1000

@@ -66,8 +66,8 @@ extension Registration {
 
 extension Entry {
     /// The entry's health, or nil if it has no checks and is not drained.
-    package var health: InstanceHealth? { rare?.health?.value }
+    package var health: InstanceHealth? { rare?.health?.value ?? overlaidDrain.map { InstanceHealth(drain: $0) } }
 
     /// The status that the APIs show, which includes the effect of health.
-    package var status: String { instance?.status ?? "UP" }
+    package var status: String { instance?.status ?? health?.effectiveStatus(ownerStatus: "UP") ?? "UP" }
 }

@@ -87,10 +87,10 @@ package struct DurableBatch: Hashable, Sendable {
         self.changes = changes
     }
 
-    /// Omits ID reassignments, which can be derived from the other changes.
+    /// Omits side effects, which can be derived from the other changes.
     package init(_ batch: ChangeBatch) {
         self.init(
-            revision: batch.revision, changes: batch.changes.filter { !$0.isIDReassignment }.map { DurableChange($0) })
+            revision: batch.revision, changes: batch.changes.filter { !$0.isSideEffect }.map { DurableChange($0) })
     }
 }
 

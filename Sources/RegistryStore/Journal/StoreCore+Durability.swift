@@ -19,9 +19,9 @@ extension StoreCore {
     }
 
     /// While persistence is failing, throws if the batch changes content or needs a revision that has not been reserved
-    /// on disk.
+    /// on disk. Health updates are exempt, like expiries.
     func checkPersistence(_ batch: Batch) throws(RegistryError) {
-        guard let persistenceFailure, !batch.changes.isEmpty else { return }
+        guard let persistenceFailure, !batch.changes.isEmpty, !batch.ignoresPersistenceFailure else { return }
         if batch.revision > equalPutsThrough || batch.changes.contains(where: \.contentChanged) {
             throw persistenceFailure
         }

@@ -27,6 +27,7 @@ extension StoreCore {
         }
         leases.endRestoring()
         assignFreedIDs(&batch)
+        updateOverlays(&batch)
         for (key, time) in content.repeatedWrites where self.entry(key.namespace, key: key.key) != nil {
             repeatedWrites.observe(key, at: time)
         }

@@ -33,9 +33,12 @@ package struct Change: Sendable {
         self.version = version
     }
 
-    /// Whether the entry is unchanged except for its instance ID, which another change in the batch caused to be
-    /// reassigned.
-    package var isIDReassignment: Bool { contentChanged && current != nil && previous?.version == current?.version }
+    /// Whether the entry's value, version and revisions are unchanged, but another change in the batch reassigned its
+    /// instance ID or changed the drain that is overlaid on it. etcd clients must not see such a change.
+    package var isSideEffect: Bool { contentChanged && current != nil && previous?.version == current?.version }
+
+    /// Whether the change is a side effect that only reassigned the instance ID.
+    package var isIDReassignment: Bool { isRenewal && isSideEffect }
 
     /// Whether the change is a new operation, which has to be persisted and replicated.
     package var hasNewVersion: Bool { current == nil || previous?.version != current?.version }
@@ -102,7 +105,7 @@ package struct ChangeBatch: Sendable {
 package struct Receipt: Sendable {
     /// The store's revision after the batch. Unchanged if the batch wrote nothing.
     package let revision: Int64
-    /// The changes, in the order of the intents. Renewals and ID reassignments are not included.
+    /// The changes, in the order of the intents. Renewals and side effects are not included.
     package let changes: [Change]
 
     package init(revision: Int64, changes: [Change]) {

@@ -215,6 +215,7 @@ extension Registration {
     /// Whether every field except host, port and instance has its default value.
     fileprivate var isPlain: Bool {
         priority == 0 && weight == 0 && ttl == 0 && targetStrip == 0 && !mail && text.isEmpty && group.isEmpty
+            && overlay == nil
     }
 }
 

@@ -68,6 +68,8 @@ package struct InstanceAttributes: Hashable, Sendable {
     package var ownerStatus: String { record.rare?.health?.ownerStatus ?? status }
     /// The checks, their results and the drain. Nil if there are none.
     package var health: InstanceHealth? { record.rare?.health?.value }
+    /// Whether `health` is set. Cheaper than reading it.
+    var hasHealth: Bool { record.rare?.health != nil }
     /// The endpoint type: `tcp`, `udp`, `http`, `https`, `user`, or a source-specific value.
     package var endpointType: String { record.common.endpointType }
     /// The endpoint exactly as registered. Amalgam8 treats it as an opaque string.

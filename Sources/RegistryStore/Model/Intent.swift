@@ -45,10 +45,12 @@ package enum Intent: Sendable {
     /// Replaces an entry's value on regdns's own initiative, such as after a health check. It fails with
     /// `preconditionFailed` unless the entry still has `modRevision`.
     ///
-    /// Unlike a put, it stores the health in the value as given, is accepted while the disk is full, and loses to every
-    /// later write or delete by a client, on any node.
+    /// Unlike a put, it stores the health in the value as given, is accepted while the disk is full or the clock is
+    /// wrong, ignores quotas, and loses to every later write or delete by a client, on any node. An amendment that
+    /// changes nothing is not written. A value that an etcd client wrote cannot be amended to a registration.
     case amend(namespace: Namespace, key: [UInt8], value: PutValue, modRevision: Int64, lease: LeaseRequest = .keep)
-    /// Removes an entry on regdns's own initiative, with the same precondition and precedence as `amend`.
+    /// Removes an entry on regdns's own initiative, with the same precondition and precedence as `amend`. It is an
+    /// expiry even for a permanent entry, so another node that owns a running lease of the entry overrides it.
     case expire(namespace: Namespace, key: [UInt8], modRevision: Int64)
     /// Renews the lease of one entry without publishing a change.
     case renew(namespace: Namespace, key: [UInt8])

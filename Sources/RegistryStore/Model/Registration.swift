@@ -23,6 +23,8 @@ package struct Registration: Hashable, Sendable {
     package var group: String
     /// The registry attributes; nil for a plain SkyDNS value.
     package var instance: InstanceAttributes?
+    /// Set while a value that an etcd client wrote is drained.
+    var overlay: DrainOverlay?
 
     package init(
         host: ServiceHost, port: Int = 0, priority: Int = 0, weight: Int = 0, text: String = "", mail: Bool = false,
@@ -42,6 +44,6 @@ package struct Registration: Hashable, Sendable {
 
     /// Whether the registration produces any DNS records.
     package var isAnswered: Bool {
-        (host != .none || !text.isEmpty) && instance?.isAnswering != false
+        (host != .none || !text.isEmpty) && instance?.isAnswering != false && overlay == nil
     }
 }

@@ -58,6 +58,11 @@ extension StoreCore {
         case .registration(let registration):
             guard entry.storedValue == nil, registration.hasSameBytes(as: entry.registration) else { return false }
         }
+        return hasSameLeaseTerms(operation, as: entry)
+    }
+
+    /// Whether a peer's write has the same kind of lease as the entry, whichever node owns that lease.
+    func hasSameLeaseTerms(_ operation: RemoteOperation, as entry: Entry) -> Bool {
         guard let lease = operation.lease, let id = entry.lease else {
             return operation.lease == nil && entry.lease == nil
         }
@@ -76,7 +81,8 @@ extension StoreCore {
 
     /// Whether an entry's repeated write conflicts with a peer's operation and is later than it.
     func beats(_ operation: RemoteOperation, repeatedWriteAt time: UInt64, of entry: Entry, now: Moment) -> Bool {
-        guard time > operation.version.hlc, !isEquivalent(operation, to: entry) else { return false }
+        guard time > operation.version.hlc, !isEquivalent(operation, to: entry), !amendsOnlyHealth(operation, of: entry)
+        else { return false }
         guard operation.version.kind == .expiry, entry.lease != nil else { return true }
         // The expiry of this very write is decided by the lease (`end`). The expiry of another write loses only while
         // this entry's client is still there.

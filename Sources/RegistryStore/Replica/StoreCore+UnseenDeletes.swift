@@ -7,6 +7,8 @@ extension StoreCore {
     ) throws(RegistryError) {
         // No node can have a key that peers would refuse.
         guard replica != nil, limits.accept(key: key, in: namespace) else { return }
+        // A health update is not a client's delete, so it can do without a tombstone that could not be persisted.
+        if batch.ignoresPersistenceFailure { return }
         try checkFence()
         if let persistenceFailure { throw persistenceFailure }
         let version = clock.next(.delete, over: tombstones.find(namespace, key)?.version.hlc, now: now)

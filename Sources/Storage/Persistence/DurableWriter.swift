@@ -2,7 +2,8 @@ package import RegistryStore
 
 /// A writer for a persistent registry. Each write returns only after it has been persisted.
 ///
-/// Heartbeats change no persisted state, so they never wait and still succeed while the disk is failing.
+/// Heartbeats change no persisted state, so they never wait and still succeed while the disk is failing. Health
+/// updates do not wait either: they are persisted with the next group, and repeated if a crash loses them.
 package struct DurableWriter: RegistryWriter {
     private let registry: Registry
     private let durability: any RegistryDurability
@@ -14,6 +15,7 @@ package struct DurableWriter: RegistryWriter {
 
     @discardableResult
     package func apply(_ intents: [Intent]) async throws(RegistryError) -> Receipt {
+        if intents.isHealthUpdate { return try registry.apply(intents) }
         try await durability.waitForRoom()
         let receipt = try registry.apply(intents)
         // Wait even if the put changed nothing, because the existing value may not be persisted yet.

@@ -14,8 +14,8 @@ import Synchronization
 /// arrive during a commit form the next group, so a slower disk leads to larger groups.
 ///
 /// If the disk fails, the registry rejects writes that need persisting with `unavailable`. Reads, DNS, heartbeats,
-/// unchanged-value puts and expiry continue. The failed group, which contains no acknowledged write, is retried every
-/// second. The SQLite codes used below are 14 (SQLITE_CANTOPEN) and 1034 (SQLITE_IOERR_FSYNC).
+/// unchanged-value puts, health updates and expiry continue. The failed group, which has no acknowledged client write, is
+/// retried every second. The SQLite codes used below are 14 (SQLITE_CANTOPEN) and 1034 (SQLITE_IOERR_FSYNC).
 package final class RegistryPersister: Sendable {
     /// When the log is synced, relative to the reply.
     package enum Sync: String, Sendable {
@@ -130,6 +130,7 @@ package final class RegistryPersister: Sendable {
         let (file, reading, damage, outOfSpace) = try directory.openOrRead(for: registry.reader)
         let isSound = damage == nil && reading.problems.isEmpty
         let isRenamed = reading.metadata.node.map { $0 != registry.node } ?? false
+        if isRenamed { registry.setFormerNode(reading.metadata.node) }
         // After a crash, clients may have seen revisions that were not persisted: unchanged-value puts, and recent
         // changes that no caller waited for. All of them are within the reserved range, so skip past it.
         let refused = registry.restore(
@@ -471,7 +472,8 @@ package final class RegistryPersister: Sendable {
         // From here on, clients must not see any revision that will not be in the file.
         state.withLock { state in
             state.isClosing = true
-            registry.setPersistenceFailure(Self.stopping, equalPutsThrough: registry.revision)
+            registry.setPersistenceFailure(
+                Self.stopping, equalPutsThrough: registry.revision, acceptsHealthUpdates: false)
         }
         writing.sync { writeGroups() }
         let late = state.withLock { state in

@@ -153,7 +153,7 @@ final class WatchHub {
     }
 
     private func isWatched(_ change: Change) -> Bool {
-        !change.isRenewal && change.namespace == context.namespace
+        !change.isRenewal && !change.isSideEffect && change.namespace == context.namespace
     }
 
     /// The streams to flush and the counts of one `distribute` call.

@@ -1,0 +1,134 @@
+/// Writes that regdns makes on its own initiative: `Intent.amend` and `Intent.expire`.
+///
+/// Their versions derive from the entry's version and not from the clock. They therefore lose to any later write or
+/// delete by a client, and they are safe while the clock is wrong.
+extension StoreCore {
+    /// Replaces the value of an entry. Does nothing if the value and the lease are unchanged.
+    mutating func amend(
+        _ previous: Entry, to value: PutValue, lease request: LeaseRequest, _ batch: inout Batch, now: Moment
+    ) throws(RegistryError) {
+        try Validation.check(lease: request, limits: limits)
+        let (index, key) = (space(previous.namespace), previous.key)
+        var draft = try draft(amending: previous, to: value, in: index)
+        let lease = try acquireLease(request, in: index.namespace, of: previous, isSameValue: false, &batch, now: now)
+        guard !draft.isSame || !lease.isSame else { return }
+        if !draft.isSame { draft.shareStrings(in: index, beside: previous) }
+        let version = clock.successor(.write, over: previous.version.hlc)
+        let current = Entry(
+            in: index.space, key: key, content: draft.content, storedValue: draft.storedValue, lease: lease.id,
+            deadlineSlot: lease.slot, version: version, createRevision: previous.createRevision,
+            modRevision: batch.revision, putCount: previous.putCount &+ 1, registeredAt: previous.registeredAt,
+            derivedIdentity: identity(
+                of: draft.content, key: key, version: version, modRevision: batch.revision, over: previous, in: index))
+        // Quotas do not apply. The only limit is the one beyond which peers, or a mirror, would reject the result.
+        let growth = current.cost - previous.cost
+        let maxBytes = isMirror ? limits.maxMemoryBytes : limits.remoteMemoryBytes
+        if growth > 0 { try Validation.checkLimit("memory_bytes", entryBytes + growth, maxBytes) }
+        let before = batch.changes.count
+        replace(previous, by: current, in: index, &batch)
+        if let reason = draft.skipReason {
+            batch.skipped[batch.changes.count] = SkippedValue(namespace: index.namespace, key: key, reason: reason)
+        }
+        batch.changes.append(
+            Change(kind: .write, previous: previous, current: current, contentChanged: true, version: version))
+        batch.clocklessChanges += batch.changes.count - before
+    }
+
+    /// Removes an entry as the expiry of its lease would.
+    mutating func expire(_ entry: Entry, _ batch: inout Batch, now: Moment) {
+        let version = clock.expiry(of: entry.version, now: now)
+        remove(entry, version: version, in: space(entry.namespace), &batch)
+        batch.clocklessChanges += 1
+        batch.latestExpiry = max(batch.latestExpiry, version.hlc)
+    }
+
+    /// Unlike a put's draft, this one stores the health as given and never displaces another holder of the ID.
+    private func draft(
+        amending previous: Entry, to value: PutValue, in index: NamespaceIndex
+    ) throws(RegistryError) -> Draft {
+        guard case .registration(var registration) = value else {
+            return try draft(value, key: previous.key, over: previous, in: index)
+        }
+        guard previous.storedValue == nil else {
+            throw .invalid(
+                field: "key", value: String(decoding: previous.key.prefix(64), as: UTF8.self),
+                expected: "the key of a registration, not of a value that an etcd client wrote")
+        }
+        try Validation.check(registration, limits: limits)
+        registration.host = registration.host.canonical
+        registration.overlay = nil
+        if registration.hasSameBytes(as: previous.registration) { return Self.same(previous) }
+        return Draft(content: .service(registration), storedValue: nil)
+    }
+
+    // MARK: Amendments by other nodes
+
+    /// Returns whether a peer's write amends the entry and leaves its lease as it is. That is not a sign of life from
+    /// the client, so it must not restart the lease.
+    func keepsLease(_ operation: RemoteOperation, of entry: Entry) -> Bool {
+        guard operation.version.isSameClientWrite(as: entry.version), let lease = operation.lease,
+            lease.id == entry.lease
+        else { return false }
+        return hasSameLeaseTerms(operation, as: entry)
+            && ByteOrder.same(lease.ownerNode, leases.ownerNodeName(entry.deadlineSlot))
+    }
+
+    /// Returns whether a peer's write amends only the entry's health, which a repeated registration would inherit.
+    func amendsOnlyHealth(_ operation: RemoteOperation, of entry: Entry) -> Bool {
+        guard operation.version.isSameClientWrite(as: entry.version), entry.storedValue == nil,
+            case .registration(let registration)? = operation.value
+        else { return false }
+        return hasSameLeaseTerms(operation, as: entry) && registration.differsOnlyInHealth(from: entry.registration)
+    }
+
+    /// Expires a peer's amendment of an instance whose lease had already expired on this node, its owner. A client that
+    /// dies stops its heartbeats and fails its checks together, so the two operations often cross.
+    ///
+    /// - Parameter known: The version of the key's tombstone.
+    /// - Returns: False if the operation is not such an amendment.
+    mutating func expireLateAmendment(_ operation: RemoteOperation, after known: Version, now: Moment) -> Bool {
+        guard known.kind == .expiry, operation.version.isSameClientWrite(as: known), let lease = operation.lease,
+            !lease.isShared, !lease.isSuspended, ByteOrder.same(lease.ownerNode, leases.node), replica != nil
+        else { return false }
+        let version = clock.stamp(.expiry, hlc: operation.version.hlc)
+        tombstones.insert(operation.namespace, operation.key, version, at: now.monotonic, wasLeased: true)
+        silentOperations.add(EntryKey(operation.namespace, operation.key), version)
+        return true
+    }
+}
+
+extension [Intent] {
+    /// Whether the batch only records health, which regdns can determine again after a crash. Such a batch is accepted
+    /// while persistence is failing, and its writer need not wait for the disk.
+    ///
+    /// It may have amendments, expiries, and writes in `Namespace.Kind.health` other than drains. Along with an
+    /// amendment or expiry, it may also write Consul's records.
+    package var isHealthUpdate: Bool {
+        var (amends, reports, writesConsulRecords) = (false, false, false)
+        for intent in self {
+            switch intent {
+            case .amend, .expire: amends = true
+            case .renew, .reassert: break
+            case .put, .delete, .deleteRange:
+                switch intent.namespace.kind {
+                case .consul: writesConsulRecords = true
+                case .health where !intent.mayWriteDrainKey: reports = true
+                default: return false
+                }
+            }
+        }
+        return amends || reports && !writesConsulRecords
+    }
+}
+
+extension Intent {
+    fileprivate var mayWriteDrainKey: Bool {
+        switch self {
+        case .put(_, let key, _, _, _), .delete(_, let key, _), .amend(_, let key, _, _, _), .expire(_, let key, _):
+            key.starts(with: DrainRecord.keyPrefix)
+        case .deleteRange(_, let lower, let upper, _):
+            KeyRange(lower: lower, upper: upper).common(with: KeyRange(prefix: DrainRecord.keyPrefix)) != nil
+        case .renew, .reassert: false
+        }
+    }
+}

@@ -1,0 +1,18 @@
+/// Health and drains, for the components that maintain them.
+extension Registry {
+    /// Returns the registration as a put would store it now (`Registration.resolvingHealth`). `apply` and `plan` do
+    /// this themselves; it is for external stores that encode their writes without a plan.
+    package func resolvingHealth(of registration: Registration, in namespace: Namespace) -> Registration {
+        locked { $0.core.resolvingHealth(of: registration, over: nil, in: namespace, now: clock.now) }
+    }
+
+    /// Returns the drain that applies to an instance according to the drain records: its own, or else its host's. It
+    /// differs from the drain in `entry.health` until a registration has been amended.
+    package func drain(for entry: Entry) -> Drain? { locked { $0.core.drains.drain(for: entry) } }
+
+    /// The node name in the data directory at startup, if it differs from `node`.
+    package var formerNode: String? { locked { $0.formerNode } }
+
+    /// Sets `formerNode`. The persistence layer calls this before it restores the content.
+    package func setFormerNode(_ name: String?) { locked { $0.formerNode = name } }
+}
