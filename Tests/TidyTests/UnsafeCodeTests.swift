@@ -47,6 +47,7 @@ struct UnsafeCodeTests {
         "StreamFile.swift",
         "SynthesizedNames.swift",
         "Syscalls.swift",
+        "SystemResolver.swift",
         "SystemTime.swift",
         "TCPConnection.swift",
         "TLSContext.swift",

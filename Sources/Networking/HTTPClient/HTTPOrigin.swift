@@ -27,6 +27,11 @@ package struct HTTPOrigin: Hashable, Sendable, CustomStringConvertible {
     /// The path of a unix socket; nil for a host.
     package var socketPath: String? { if case .socket(let path) = address { path } else { nil } }
 
+    /// The host, without brackets, and the port; nil for a Unix socket.
+    package var endpoint: (host: String, port: Int)? {
+        if case .network(let host, let port) = address { (host, port) } else { nil }
+    }
+
     /// The value for the `Host` header.
     package var authority: String {
         switch address {
@@ -75,7 +80,7 @@ package struct HTTPURL: Hashable, Sendable {
     }
 
     /// The request target: path and query.
-    var target: String { (path.isEmpty ? "/" : path) + (query.map { "?\($0)" } ?? "") }
+    package var target: String { (path.isEmpty ? "/" : path) + (query.map { "?\($0)" } ?? "") }
 
     private static func hostAndPort(_ authority: Substring) -> (host: String, port: Int?)? {
         var host = authority

@@ -5,7 +5,8 @@ package struct HTTPRequest: Sendable {
     package var method: HTTPMethod
     /// Path and query, percent-encoded.
     package var target: String
-    /// The request headers. `Host`, `Content-Length` and `Connection` are added automatically.
+    /// The request headers. `Content-Length` and `Connection` are added automatically, and so is `Host` unless it
+    /// is set here.
     package var headers: HTTPHeaders
     /// Headers that are dropped when a redirect leads to another origin.
     package var credentials: HTTPHeaders = [:]
@@ -24,6 +25,15 @@ package struct HTTPRequest: Sendable {
     /// Whether the request is safe to retry (RFC 9110 §9.2.2).
     var isIdempotent: Bool { isRepeatable || [.GET, .HEAD, .PUT, .DELETE, .OPTIONS, .TRACE].contains(method) }
 
+    /// Returns the validated head of a request that the caller sends on a connection of its own, and then closes.
+    package func singleUseHead(for origin: HTTPOrigin) throws(HTTPRequestError) -> HTTPRequestHead {
+        do {
+            return try head(for: origin, keepAlive: false)
+        } catch {
+            throw HTTPRequestError(error, origin, self)
+        }
+    }
+
     /// Returns the request head, after checking that nothing in it allows header injection.
     func head(for origin: HTTPOrigin, keepAlive: Bool) throws(HTTPTransportError) -> HTTPRequestHead {
         guard !target.isEmpty, target.utf8.allSatisfy({ 0x21...0x7e ~= $0 }) else {
@@ -33,9 +43,9 @@ package struct HTTPRequest: Sendable {
             throw HTTPTransportError(.request, "was not contacted: the request method is invalid")
         }
         var head = HTTPRequestHead(version: .http1_1, method: method, uri: target)
-        head.headers.add(name: "Host", value: origin.authority)
+        head.headers.add(name: "Host", value: headers.first(name: "Host") ?? origin.authority)
         if !keepAlive { head.headers.add(name: "Connection", value: "close") }
-        head.headers.add(contentsOf: headers)
+        head.headers.add(contentsOf: headers.filter { $0.name.lowercased() != "host" })
         head.headers.add(contentsOf: credentials)
         for (name, value) in head.headers where !Self.isToken(name) || value.utf8.contains(where: Self.isControl) {
             throw HTTPTransportError(

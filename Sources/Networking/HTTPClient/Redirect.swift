@@ -17,7 +17,7 @@ struct Redirect {
             let location = head.headers.first(name: "Location")
         else { return nil }
         var request = request
-        guard let url = Self.url(location, of: request.target, at: way.origin) else {
+        guard let url = HTTPURL.resolving(location, against: request.target, at: way.origin) else {
             throw HTTPTransportError(.reply, "redirects to an invalid HTTP URL")
         }
         request.target = url.target
@@ -34,13 +34,15 @@ struct Redirect {
             throw HTTPTransportError(.reply, "redirects to \(url.origin), which would receive the client certificate")
         }
         request.credentials = [:]
-        for name in Self.credentials { request.headers.remove(name: name) }
+        for name in Self.credentials + ["Host"] { request.headers.remove(name: name) }
         self.way = HTTPDestination(origin: url.origin, tls: way.tls, serverName: nil)
         self.request = request
     }
+}
 
+extension HTTPURL {
     /// Resolves a `Location` against the request target (RFC 3986 §5.2). `..` segments are left to the server.
-    private static func url(_ location: String, of target: String, at origin: HTTPOrigin) -> HTTPURL? {
+    package static func resolving(_ location: String, against target: String, at origin: HTTPOrigin) -> HTTPURL? {
         let reference = location.prefix { $0 != "#" }
         if reference.prefix(while: { !"/?".contains($0) }).contains(":") { return HTTPURL(String(reference)) }
         if reference.hasPrefix("//") { return HTTPURL((origin.isSecure ? "https:" : "http:") + reference) }

@@ -5,12 +5,16 @@ import Synchronization
 /// verifies the server's host name.
 package final class ClientTLS: Sendable {
     private let protocols: [String]
+    private let verifiesServer: Bool
     private let context: Mutex<TLSContext>
 
-    /// - Parameter protocols: The application protocols to offer through ALPN (RFC 7301).
-    package init(_ parts: TLSMaterial, protocols: [String]) throws(TLSMaterialError) {
+    /// - Parameters:
+    ///   - protocols: The application protocols to offer through ALPN (RFC 7301).
+    ///   - verifiesServer: If false, any certificate is accepted. Only health checks that request it use this.
+    package init(_ parts: TLSMaterial, protocols: [String], verifiesServer: Bool = true) throws(TLSMaterialError) {
         self.protocols = protocols
-        context = Mutex(try TLSContext(.client, parts, protocols: protocols))
+        self.verifiesServer = verifiesServer
+        context = Mutex(try TLSContext(.client, parts, protocols: protocols, verifiesPeer: verifiesServer))
     }
 
     /// Whether a client certificate is configured.
@@ -19,7 +23,7 @@ package final class ClientTLS: Sendable {
     /// Replaces the certificates for new connections. Existing connections are unaffected. If this throws, nothing
     /// changes.
     package func renew(_ parts: TLSMaterial) throws(TLSMaterialError) {
-        let new = try TLSContext(.client, parts, protocols: protocols)
+        let new = try TLSContext(.client, parts, protocols: protocols, verifiesPeer: verifiesServer)
         context.withLock { $0 = new }
     }
 

@@ -28,7 +28,9 @@ import NIOCore
     /// The ALPN list: length-prefixed names (RFC 7301 §3.1) with a terminating zero.
     private let protocols: UnsafeMutableBufferPointer<CChar>
 
-    init(_ side: Side, _ parts: TLSMaterial, protocols names: [String]) throws(TLSMaterialError) {
+    init(
+        _ side: Side, _ parts: TLSMaterial, protocols names: [String], verifiesPeer: Bool = true
+    ) throws(TLSMaterialError) {
         self.side = side
         hasAuthorities = parts.authorities != nil
         hasCertificate = parts.certificate != nil
@@ -48,7 +50,7 @@ import NIOCore
         unsafe copenssl_set_mode(context, Int(SSL_MODE_RELEASE_BUFFERS))
         unsafe copenssl_set_session_cache(context, Int(SSL_SESS_CACHE_OFF))
         if !side.isClient { unsafe copenssl_take_names(context) }
-        try setAuthorities(parts)
+        if verifiesPeer { try setAuthorities(parts) }
         try setIdentity(parts)
         if !names.isEmpty { unsafe setProtocols(count: list.count - 1) }
     }

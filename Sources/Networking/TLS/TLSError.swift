@@ -2,8 +2,8 @@ import COpenSSL
 
 /// A TLS connection error, described for the operator who manages the certificates. OpenSSL's own messages are cryptic
 /// and use one text for many causes.
-struct TLSError: Error, CustomStringConvertible {
-    let description: String
+package struct TLSError: Error, CustomStringConvertible {
+    package let description: String
     private(set) var cause: TLSFailureCause?
 
     init(_ description: String) { self.description = description }

@@ -1,0 +1,166 @@
+import Basics
+import NIOCore
+import NIOPosix
+import RegistryStore
+
+/// One run of a check: its timeout, the verification of its target, and its connection. Confined to the environment's
+/// event loop. It uses callbacks rather than a task, because a node runs thousands of probes a second.
+final class Probe {
+    /// Adds a protocol's handlers to a channel before it connects.
+    typealias ChannelSetup = (any Channel) throws -> Void
+
+    /// The most addresses of one name that a probe tries.
+    private static let maxAddresses = 4
+
+    let target: ProbeTarget
+    let environment: ProbeEnvironment
+    /// What the probe does, such as `TCP connect 10.0.0.1:80`. It starts the output.
+    var summary = ""
+
+    private let namespace: Namespace
+    private let deadline: NIODeadline
+    /// Nil once the probe has finished or was cancelled.
+    private var completion: ((ProbeOutcome) -> Void)?
+    private var timer: Scheduled<Void>?
+    /// Returns the outcome when `timer` fires, if it is not a timeout.
+    private var outcomeAtDeadline: (() -> ProbeOutcome)?
+    private var channel: (any Channel)?
+    private var isConnected = false
+    /// The name that is being resolved.
+    private var pendingName: String?
+
+    init(
+        _ target: ProbeTarget, in namespace: Namespace, environment: ProbeEnvironment,
+        completion: @escaping (ProbeOutcome) -> Void
+    ) {
+        self.target = target
+        self.namespace = namespace
+        self.environment = environment
+        self.completion = completion
+        deadline = environment.loop.now + TimeAmount(target.timeout)
+    }
+
+    /// Starts the probe. The completion handler may be called before this returns.
+    func start() {
+        setTimer(deadline)
+        switch target.check.kind {
+        case .tcp:
+            summary = "TCP connect \(HostPort.text(target.host.text, target.port))"
+            connect(port: target.port, setup: nil) { _ in self.finish(ProbeOutcome(.passing, "Success")) }
+        case .http, .https: HTTPExchange(self).start()
+        case .grpc: GRPCExchange(self).start()
+        case .ttl: finish(ProbeOutcome(.skipped, "a TTL check is not probed"))
+        }
+    }
+
+    /// Stops the probe and closes its connection, without calling the completion handler.
+    func cancel() {
+        completion = nil
+        outcomeAtDeadline = nil
+        timer?.cancel()
+        timer = nil
+        if let pendingName { environment.resolver.cancel(pendingName, in: namespace, for: ObjectIdentifier(self)) }
+        pendingName = nil
+        disconnect()
+    }
+
+    /// Ends the probe. Only the first call has an effect.
+    func finish(_ outcome: ProbeOutcome) {
+        guard let completion else { return }
+        cancel()
+        let prefix = outcome.kind == .blocked ? "Not probed" : summary
+        completion(ProbeOutcome(outcome.kind, "\(prefix): \(outcome.output)"))
+    }
+
+    /// Ends the probe with `outcome` after `delay` or at its deadline, unless it has finished by then.
+    func finish(within delay: TimeAmount, with outcome: @escaping () -> ProbeOutcome) {
+        guard completion != nil else { return }
+        outcomeAtDeadline = outcome
+        setTimer(min(deadline, environment.loop.now + delay))
+    }
+
+    /// Returns whether `channel` is the probe's established connection. Events of any other channel are stale.
+    func isUsing(_ channel: any Channel) -> Bool { isConnected && self.channel === channel }
+
+    // MARK: Connecting
+
+    /// Closes any previous connection, resolves and verifies the target's host, and connects to a verified address.
+    /// Finishes the probe if that fails.
+    func connect(port: Int, setup: ChannelSetup?, then connected: @escaping (any Channel) -> Void) {
+        disconnect()
+        let host = target.host
+        if let refusal = environment.policy.refusalWithoutResolving(target) {
+            return finish(ProbeOutcome(.blocked, "\(host.text) \(refusal.explanation)"))
+        }
+        guard case .name(let name) = host else { return connect(to: [host], port: port, setup: setup, then: connected) }
+        pendingName = name
+        environment.resolver.resolve(name, in: namespace, for: ObjectIdentifier(self)) { [self] result in
+            pendingName = nil
+            switch result {
+            case .failed(let outcome): finish(outcome)
+            case .addresses(let addresses):
+                let refusals = addresses.map { environment.policy.refusal(of: $0, for: target) }
+                let allowed = zip(addresses, refusals).filter { $1 == nil }.map(\.0)
+                if allowed.isEmpty, let address = addresses.first, case let refusal?? = refusals.first {
+                    let reason = "\(name) resolves to \(address.text), which \(refusal.explanation)"
+                    return finish(ProbeOutcome(.blocked, reason))
+                }
+                connect(to: allowed.prefix(Self.maxAddresses), port: port, setup: setup, then: connected)
+            }
+        }
+    }
+
+    /// Tries the addresses in order. Each gets an equal share of the remaining time.
+    private func connect(
+        to addresses: ArraySlice<ServiceHost>, port: Int, setup: ChannelSetup?,
+        then connected: @escaping (any Channel) -> Void
+    ) {
+        guard completion != nil else { return }
+        guard let address = addresses.first?.socketAddress(port: port) else {
+            return finish(ProbeOutcome(.critical, "there is no address and port to connect to"))
+        }
+        let loop = environment.loop
+        let initialize = NIOLoopBound<ChannelSetup>(
+            { channel in
+                guard self.completion != nil else { throw ChannelError.alreadyClosed }
+                self.channel = channel
+                try setup?(channel)
+            }, eventLoop: loop)
+        let bootstrap = ClientBootstrap(group: loop)
+            .connectTimeout(.nanoseconds((deadline - loop.now).nanoseconds / Int64(addresses.count)))
+            .channelInitializer { channel in channel.eventLoop.makeCompletedFuture { try initialize.value(channel) } }
+        environment.network.connect(bootstrap, address).assumeIsolated().whenComplete { [self] result in
+            switch result {
+            case .success(let channel):
+                guard completion != nil else { return channel.close(promise: nil) }
+                isConnected = true
+                connected(channel)
+            case .failure(let error):
+                channel = nil
+                guard addresses.count > 1 else { return finish(ProbeOutcome(error)) }
+                connect(to: addresses.dropFirst(), port: port, setup: setup, then: connected)
+            }
+        }
+    }
+
+    private func disconnect() {
+        let channel = channel
+        (self.channel, isConnected) = (nil, false)
+        channel?.close(promise: nil)
+    }
+
+    // MARK: Timeout
+
+    private func setTimer(_ time: NIODeadline) {
+        timer?.cancel()
+        timer = environment.loop.assumeIsolated().scheduleTask(deadline: time) { [self] in
+            finish(outcomeAtDeadline?() ?? timeoutOutcome)
+        }
+    }
+
+    private var timeoutOutcome: ProbeOutcome {
+        if let pendingName { return ProbeOutcome(.timeout, "cannot resolve \(pendingName): the lookup timed out") }
+        let reason = isConnected ? "no response within \(DurationText.format(target.timeout))" : "connection timed out"
+        return ProbeOutcome(.timeout, reason)
+    }
+}

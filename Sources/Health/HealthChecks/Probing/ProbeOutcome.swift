@@ -1,0 +1,80 @@
+import Glibc
+import NIOCore
+import NIOHTTP1
+import RegistryStore
+import TLS
+
+/// The result of one probe.
+struct ProbeOutcome: Hashable, Sendable {
+    /// The raw values are the `result` label of the probe counter.
+    enum Kind: String, CaseIterable, Sendable {
+        case passing, warning, critical
+        /// The target did not respond in time.
+        case timeout
+        /// The target policy does not allow the address, so nothing was sent.
+        case blocked
+        /// The server ran out of file descriptors or memory, which says nothing about the target.
+        case skipped
+    }
+
+    var kind: Kind
+    var output: String
+
+    init(_ kind: Kind, _ output: String) {
+        self.kind = kind
+        self.output = output
+    }
+
+    /// Describes a network, TLS or protocol error in words that an operator can act on.
+    init(_ error: any Error) {
+        switch error {
+        case let error as IOError: self.init(errno: error.errnoCode)
+        case let error as TLSError: self.init(.critical, error.description)
+        case let error as TLSMaterialError: self.init(.critical, "the system trust store \(error.why)")
+        case ChannelError.connectTimeout: self.init(.timeout, "connection timed out")
+        case is ChannelError, HTTPParserError.invalidEOFState: self = .closed
+        case HTTPParserError.headerOverflow: self.init(.critical, "the response headers are too large")
+        case is HTTPParserError, is NIOHTTPDecoderError: self.init(.critical, "the response is not valid HTTP")
+        default: self.init(.critical, "the connection failed")
+        }
+    }
+
+    private init(errno code: Int32) {
+        switch code {
+        case ECONNREFUSED: self.init(.critical, "connection refused")
+        case ECONNRESET, EPIPE: self.init(.critical, "connection reset")
+        case ETIMEDOUT: self.init(.timeout, "connection timed out")
+        case EHOSTUNREACH, EHOSTDOWN: self.init(.critical, "no route to host")
+        case ENETUNREACH, ENETDOWN, EAFNOSUPPORT: self.init(.critical, "network is unreachable")
+        case EADDRNOTAVAIL: self.init(.critical, "no local address or port is available")
+        case EACCES, EPERM: self.init(.critical, "permission denied")
+        case EMFILE, ENFILE, ENOBUFS, ENOMEM: self = .outOfResources
+        default: self.init(.critical, "the connection failed (errno \(code))")
+        }
+    }
+
+    static let closed = ProbeOutcome(.critical, "connection closed without a response")
+    static let outOfResources = ProbeOutcome(.skipped, "the server is out of file descriptors or memory")
+
+    /// The state that the probe observed, or nil if it observed nothing.
+    var state: HealthState? {
+        switch kind {
+        case .passing: .passing
+        case .warning: .warning
+        case .critical, .timeout, .blocked: .critical
+        case .skipped: nil
+        }
+    }
+
+    /// Returns the output cut to `limit` bytes, with control characters other than newlines replaced by spaces.
+    func printableOutput(limit: Int) -> String {
+        var (text, bytes) = ("", 0)
+        for scalar in output.unicodeScalars where scalar != "\r" {
+            let isControl = scalar.value < 0x20 && scalar != "\n" || 0x7f...0x9f ~= scalar.value
+            bytes += isControl ? 1 : UTF8.width(scalar)
+            guard bytes <= limit else { break }
+            text.unicodeScalars.append(isControl ? " " : scalar)
+        }
+        return text
+    }
+}

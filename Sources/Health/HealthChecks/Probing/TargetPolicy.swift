@@ -1,0 +1,83 @@
+package import DNSWire
+package import RegistryStore
+
+/// Decides which addresses a check may probe, so that a registration cannot use the server to reach other systems.
+///
+/// A probe may go to the instance's own address, to an allowed network, and to loopback if a client on this machine
+/// registered the check. It never goes to one of the `ExcludedAddresses`.
+package struct TargetPolicy: Hashable, Sendable {
+    /// Why an address may not be probed.
+    enum Refusal: Hashable {
+        case excluded, loopback, foreign
+
+        /// Completes a sentence whose subject is the address.
+        var explanation: String {
+            switch self {
+            case .excluded: "is a link-local, multicast or cloud metadata address"
+            case .loopback: "is a loopback address, and the check was not registered from the server's machine"
+            case .foreign: "is neither the instance's own address nor in --check-targets"
+            }
+        }
+    }
+
+    /// The networks of `--check-targets`.
+    package let allowedNetworks: [IPNetwork]
+
+    package init(allowedNetworks: [IPNetwork] = []) { self.allowedNetworks = allowedNetworks }
+
+    /// Rejects a check that could never be probed. Names are not resolved: each probe verifies their addresses.
+    package func validate(_ target: ProbeTarget) throws(RegistryError) {
+        guard target.check.isActive else { return }
+        let (host, field) = (target.host, "target of check \(target.check.id.prefix(128))")
+        guard host != .none else {
+            throw .invalid(field: field, value: "", expected: "a host in the check or in the instance's endpoint")
+        }
+        if let refusal = refusalWithoutResolving(target) {
+            throw .invalid(field: field, value: String(host.text.prefix(64)), expected: expectation(refusal, target))
+        }
+        guard 1...65_535 ~= target.port else {
+            throw .invalid(
+                field: field, value: String(host.text.prefix(64)),
+                expected: "a port in the check or in the instance's endpoint")
+        }
+    }
+
+    /// Returns why the check may not connect to `address`, which is its host or an address that its host resolved to.
+    func refusal(of address: ServiceHost, for target: ProbeTarget) -> Refusal? {
+        if ExcludedAddresses.contains(address) { return .excluded }
+        if isInAllowedNetwork(address) { return nil }
+        if address.isLoopback { return target.hasLocalRegistrant ? nil : .loopback }
+        if target.owns(address) { return nil }
+        // The addresses of the instance's own name are its own addresses.
+        let host = target.host
+        return host.isName && !host.isLoopback && target.owns(host) ? nil : .foreign
+    }
+
+    /// Returns why no probe of the check can be allowed, whatever its host resolves to.
+    func refusalWithoutResolving(_ target: ProbeTarget) -> Refusal? {
+        let host = target.host
+        guard host.isName else { return refusal(of: host, for: target) }
+        if host.isLoopback {
+            return refusal(of: .ipv6(0, 1), for: target).flatMap { _ in refusal(of: .ipv4(0x7f00_0001), for: target) }
+        }
+        let hasOwnAddress = ([target.instanceHost] + target.otherOwnHosts).contains { $0.addressNumber != nil }
+        let mayResolveToAllowedAddress = hasOwnAddress || target.hasLocalRegistrant || !allowedNetworks.isEmpty
+        return target.owns(host) || mayResolveToAllowedAddress ? nil : .foreign
+    }
+
+    private func isInAllowedNetwork(_ address: ServiceHost) -> Bool {
+        guard !allowedNetworks.isEmpty, let number = address.addressNumber else { return false }
+        let isIPv4 = number >> 32 == 0xffff
+        return allowedNetworks.contains { $0.isIPv4 == isIPv4 && $0.matchesPrefix(of: number) }
+    }
+
+    private func expectation(_ refusal: Refusal, _ target: ProbeTarget) -> String {
+        switch refusal {
+        case .excluded: "an address that is not link-local, multicast or a cloud metadata service"
+        case .loopback:
+            "an address other than loopback, unless the client is on the server's machine or --check-targets allows it"
+        case .foreign:
+            "the instance's own address (\(target.instanceHost.text.prefix(64))) or an address in --check-targets"
+        }
+    }
+}

@@ -1,0 +1,33 @@
+package import RegistryStore
+
+/// Identifies a check in the scheduler.
+package struct CheckKey: Hashable, Sendable {
+    package var namespace: Namespace
+    /// The ID of the instance.
+    package var instance: String
+    /// The ID of the check within the instance.
+    package var check: String
+
+    package init(namespace: Namespace, instance: String, check: String) {
+        self.namespace = namespace
+        self.instance = instance
+        self.check = check
+    }
+}
+
+/// A change of a check's state, or the first output of a check that had none.
+package struct CheckTransition: Hashable, Sendable {
+    package var key: CheckKey
+    package var state: HealthState
+    /// The output of the probe that caused the transition.
+    package var output: String
+    /// Whether the check has never passed.
+    package var isPending: Bool
+
+    package init(key: CheckKey, state: HealthState, output: String, isPending: Bool) {
+        self.key = key
+        self.state = state
+        self.output = output
+        self.isPending = isPending
+    }
+}
