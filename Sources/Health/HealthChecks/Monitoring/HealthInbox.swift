@@ -1,0 +1,145 @@
+import RegistryStore
+import Synchronization
+
+/// Collects the work for `HealthMonitor`: changed entries, check transitions and membership changes.
+///
+/// It runs under the store's lock, and ignores instances that are neither checked nor drained.
+final class HealthInbox: RegistryObserver {
+    /// A transition of a check, with the run that produced it. Transitions of a replaced check are discarded.
+    struct Transition {
+        let run: UInt64
+        let value: CheckTransition
+    }
+
+    struct Work {
+        var keys: Set<EntryKey> = []
+        /// The latest transition of each check, by instance and check ID.
+        var transitions: [EntryKey: [String: Transition]] = [:]
+        var needsFullScan = false
+        var hasMembershipChanged = false
+    }
+
+    private struct State {
+        var work = Work(needsFullScan: true)
+        /// The targets of the drain records, by registrations namespace.
+        var drained: [Namespace: Set<DrainRecord.Target>] = [:]
+        var overflows = 0
+
+        mutating func enqueue(_ key: EntryKey) {
+            if work.keys.count < HealthInbox.maxKeys {
+                work.keys.insert(key)
+            } else if !work.needsFullScan {
+                work.needsFullScan = true
+                overflows += 1
+            }
+        }
+
+        func isRelevant(_ entry: Entry) -> Bool {
+            if entry.health != nil { return true }
+            guard !drained.isEmpty, let targets = drained[entry.namespace], let id = entry.identity?.id else {
+                return false
+            }
+            return targets.contains(.instance(id: id)) || entry.host.map { targets.contains(.host($0.folded)) } == true
+        }
+    }
+
+    /// The most changed keys to queue. Beyond it, the monitor scans the store instead.
+    static let maxKeys = 65_536
+
+    /// Yields when there is new work.
+    let signals: AsyncStream<Void>
+    private let continuation: AsyncStream<Void>.Continuation
+    private let state = Mutex(State())
+
+    init() { (signals, continuation) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1)) }
+
+    var readsContent: Bool { false }
+
+    /// How often the queue was full.
+    var overflows: Int { state.withLock { $0.overflows } }
+
+    func registryDidChange(_ batch: ChangeBatch) {
+        let hasWork = state.withLock { state in
+            var hasWork = batch.restarts
+            if batch.restarts { state.work.needsFullScan = true }
+            for change in batch.changes where change.contentChanged {
+                let isRelevant =
+                    change.current.map(state.isRelevant) == true || change.previous.map(state.isRelevant) == true
+                guard isRelevant || change.namespace.kind == .health else { continue }
+                hasWork = true
+                state.enqueue(EntryKey(change.namespace, change.key))
+                // The drain of an instance records whether the instance exists.
+                guard let targets = state.drained[change.namespace] else { continue }
+                let ids = [change.previous?.identity?.id, change.current?.identity?.id]
+                for case let id? in ids where ids[0] != ids[1] && targets.contains(.instance(id: id)) {
+                    state.enqueue(EntryKey(change.namespace.with(.health), DrainRecord.Target.instance(id: id).key))
+                }
+            }
+            return hasWork
+        }
+        if hasWork { wake() }
+    }
+
+    func add(_ transition: Transition, of key: EntryKey) {
+        state.withLock { state in
+            let check = transition.value.key.check
+            guard state.work.transitions[key]?[check]?.run ?? 0 <= transition.run else { return }
+            state.work.transitions[key, default: [:]][check] = transition
+        }
+        wake()
+    }
+
+    func membershipDidChange() {
+        state.withLock { $0.work.hasMembershipChanged = true }
+        wake()
+    }
+
+    func wake() { continuation.yield() }
+
+    func take() -> Work {
+        state.withLock { state in
+            defer { state.work = Work() }
+            return state.work
+        }
+    }
+
+    /// Sets whether changes to the instances that a drain target matches are queued.
+    func setDrained(_ isDrained: Bool, _ target: DrainRecord.Target, in namespace: Namespace) {
+        state.withLock { state in
+            if isDrained {
+                state.drained[namespace, default: []].insert(target)
+            } else {
+                state.drained[namespace]?.remove(target)
+                if state.drained[namespace]?.isEmpty == true { state.drained[namespace] = nil }
+            }
+        }
+    }
+
+    /// Returns the entries that have health or match a drain.
+    func relevant(among entries: [Entry]) -> [Entry] {
+        let drained = state.withLock { $0.drained }
+        return entries.filter(State(drained: drained).isRelevant)
+    }
+}
+
+extension ServiceHost {
+    /// The host as the key of a drain spells it.
+    var folded: ServiceHost {
+        guard case .name(let name) = self else { return canonical }
+        return .name(name.lowercased())
+    }
+}
+
+extension Registry {
+    /// Passes the entries of a namespace to `body` in chunks, and lets other tasks run between them.
+    func scan(_ namespace: Namespace, _ body: ([Entry]) -> Void) async {
+        var lower: [UInt8] = []
+        while true {
+            let chunk = range(namespace: namespace, lower: lower, upper: nil, limit: 1_024)
+            body(chunk.entries)
+            guard chunk.more, let last = chunk.entries.last else { return }
+            lower = last.key + [0]
+            await Task.yield()
+        }
+    }
+}

@@ -1,0 +1,268 @@
+import Basics
+import RegistryStore
+
+/// Follows the store, runs this node's checks, and writes what `HealthPlanner` decides.
+///
+/// One task owns it. Its tables have at most one row for each instance with health and each drain.
+struct HealthMonitor {
+    private struct Write {
+        let key: EntryKey
+        let intent: Intent
+        var isTakeover = false
+    }
+
+    /// The most entries that are examined before their writes are applied.
+    private static let batchSize = 256
+    /// The delay after a write that the store rejected, as opposed to one that it could not process.
+    private static let rejectionDelay: Int64 = 10_000
+    /// Long waits are split, so that they follow changes of the wall clock.
+    private static let longestWait: Int64 = 3_600_000
+
+    private let service: HealthService
+    private var registry: Registry { service.registry }
+    private var checks: RunningChecks
+    private var schedule = WriteSchedule()
+    /// The last seen state of each instance that has health.
+    private var states: [EntryKey: HealthState] = [:]
+    private var drainRecords: Set<EntryKey> = []
+    /// The instances with checks in `InstanceHealth`, whichever node runs them.
+    private var checked: Set<EntryKey> = []
+    /// The instances with a new result, which is written without delay.
+    private var urgent: Set<EntryKey> = []
+    /// The monotonic time since which an instance's drain has differed from the records.
+    private var staleDrains: [EntryKey: Int64] = [:]
+    private var backoff = RetryBackoff(longest: 2_000)
+    /// Set while the store is unavailable. No write is attempted before this monotonic time.
+    private var retryAt: Int64?
+    private var hasLoaded = false
+
+    init(_ service: HealthService) {
+        self.service = service
+        checks = RunningChecks(scheduler: service.scheduler, inbox: service.inbox, registrants: service.registrants)
+        service.registry.addObserver(service.inbox)
+        service.membership.onChange { [inbox = service.inbox] in inbox.membershipDidChange() }
+    }
+
+    /// Runs until the task is cancelled.
+    mutating func run() async {
+        let inbox = service.inbox
+        var timer: (deadline: Int64, task: Task<Void, Never>)?
+        defer { timer?.task.cancel() }
+        inbox.wake()
+        for await _ in inbox.signals {
+            await step()
+            let now = service.clock.monotonicMilliseconds()
+            guard let deadline = schedule.nextDeadline, deadline != timer?.deadline || deadline <= now else { continue }
+            timer?.task.cancel()
+            let task = Task {
+                // One more millisecond covers the rounding of `now`.
+                if (try? await Task.sleep(for: .milliseconds(deadline - now + 1))) != nil { inbox.wake() }
+            }
+            timer = (deadline, task)
+        }
+    }
+
+    /// Handles everything that has changed or come due since the last call.
+    mutating func step() async {
+        let work = service.inbox.take()
+        let now = service.clock.now
+        var keys = work.keys.union(schedule.takeDue(now: now.monotonic))
+        for (key, transitions) in work.transitions {
+            for transition in transitions.values { checks.record(transition, of: key, now: now.unix) }
+            urgent.insert(key)
+            keys.insert(key)
+        }
+        var scans: Set<Namespace> = []
+        if work.needsFullScan || work.hasMembershipChanged {
+            keys.formUnion(states.keys)
+            keys.formUnion(drainRecords)
+        }
+        if work.needsFullScan {
+            for namespace in registry.namespaces() {
+                if namespace.kind == .registrations { scans.insert(namespace) }
+                guard namespace.kind == .health else { continue }
+                await registry.scan(namespace) { keys.formUnion($0.map { EntryKey(namespace, $0.key) }) }
+            }
+        }
+        for key in keys.filter({ $0.namespace.kind == .health }) { expand(record: key, into: &keys, scans: &scans) }
+        for namespace in scans {
+            await registry.scan(namespace) { [inbox = service.inbox] in
+                keys.formUnion(inbox.relevant(among: $0).map { EntryKey(namespace, $0.key) })
+            }
+        }
+        await process(Array(keys))
+        hasLoaded = service.writer.hasContent
+        service.membership.setNeedsPresence(!checked.isEmpty, for: "checks")
+        service.statistics.setDrainCount(drainRecords.count)
+    }
+
+    /// Adds the instances that a record in the health namespace affects.
+    private mutating func expand(record key: EntryKey, into keys: inout Set<EntryKey>, scans: inout Set<Namespace>) {
+        let namespace = key.namespace.with(.registrations)
+        func instance(_ id: String) -> EntryKey? {
+            registry.entry(namespace: namespace, id: id).map { EntryKey(namespace, $0.key) }
+        }
+        guard let target = DrainRecord.Target(key: key.key) else {
+            keys.remove(key)
+            guard let reported = CheckReport.instance(ofKey: key.key).flatMap(instance) else { return }
+            keys.insert(reported)
+            urgent.insert(reported)
+            return
+        }
+        let exists = registry.entry(namespace: key.namespace, key: key.key) != nil
+        if exists { drainRecords.insert(key) } else { drainRecords.remove(key) }
+        // Set this first, so that the inbox queues every change that the lookup or the scan below misses.
+        service.inbox.setDrained(exists, target, in: namespace)
+        switch target {
+        case .instance(let id): if let drained = instance(id) { keys.insert(drained) }
+        case .host: scans.insert(namespace)
+        }
+    }
+
+    private mutating func process(_ keys: [EntryKey]) async {
+        for start in stride(from: 0, to: keys.count, by: Self.batchSize) where !Task.isCancelled {
+            let now = service.clock.now
+            let planner = HealthPlanner(view: service.membership.view, now: now.unix)
+            var writes: [Write] = []
+            for key in keys[start...].prefix(Self.batchSize) {
+                let write =
+                    key.namespace.kind == .health
+                    ? examine(drainRecord: key, planner, now: now) : examine(instance: key, planner, now: now)
+                let isUrgent = urgent.remove(key) != nil
+                guard let write else { continue }
+                if let retryAt, now.monotonic < retryAt {
+                    retry(key, at: retryAt)
+                } else if isUrgent || schedule.admitCorrection(of: key, now: now.monotonic) {
+                    writes.append(write)
+                }
+            }
+            await apply(writes)
+            await Task.yield()
+        }
+    }
+
+    // MARK: Deciding
+
+    private mutating func examine(instance key: EntryKey, _ planner: HealthPlanner, now: Moment) -> Write? {
+        let entry = registry.entry(namespace: key.namespace, key: key.key)
+        recordState(of: key, entry)
+        let (health, drain) = (entry?.health, entry.flatMap(registry.drain))
+        if let health, !health.checks.isEmpty, entry?.storedValue == nil {
+            checked.insert(key)
+            // The lookup starts the wait after which a node that was never seen is absent.
+            _ = service.membership.state(of: health.node)
+        } else {
+            checked.remove(key)
+        }
+        guard let entry, health != nil || drain != nil else {
+            checks.remove(key)
+            schedule.remove(key)
+            staleDrains[key] = nil
+            return nil
+        }
+        let role = planner.role(for: entry)
+        var results: [String: CheckResult] = [:]
+        if role == .runner {
+            checks.update(key, to: entry, now: now.unix)
+            let hasAllRecords = registry.isMirror ? service.writer.hasContent : planner.view.isSettled
+            results = CheckReport.results(of: entry, in: registry, detectsExpiry: hasAllRecords, now: now.unix)
+            results.merge(checks.results(of: key)) { $1 }
+        } else {
+            checks.remove(key)
+        }
+        if health?.drain != nil { service.membership.markInUse() }
+        let dueDrain = self.drain(of: key, stored: health?.drain, recorded: drain, now: now.monotonic)
+        return planner.amend(entry, drain: dueDrain, results: results).map {
+            Write(key: key, intent: $0, isTakeover: role == .takingOver)
+        }
+    }
+
+    /// Returns the drain to store. A new drain applies immediately, but an existing one changes only after a delay.
+    private mutating func drain(of key: EntryKey, stored: Drain?, recorded: Drain?, now: Int64) -> Drain? {
+        guard stored != nil, stored != recorded else {
+            staleDrains[key] = nil
+            return recorded
+        }
+        let since = staleDrains[key] ?? now
+        staleDrains[key] = since
+        guard now < since + HealthPlanner.drainDelayMilliseconds else { return recorded }
+        schedule.revisit(key, at: since + HealthPlanner.drainDelayMilliseconds)
+        return stored
+    }
+
+    private mutating func examine(drainRecord key: EntryKey, _ planner: HealthPlanner, now: Moment) -> Write? {
+        guard let entry = registry.entry(namespace: key.namespace, key: key.key), let record = DrainRecord(entry) else {
+            schedule.remove(key)
+            return nil
+        }
+        service.membership.markInUse()
+        guard case .instance(let id) = record.target else { return nil }
+        if let remaining = record.millisecondsUntilExpiry(now: now.unix), remaining > 0 {
+            schedule.revisit(key, at: now.monotonic + min(remaining, Self.longestWait))
+        }
+        let exists = registry.entry(namespace: key.namespace.with(.registrations), id: id) != nil
+        return planner.amend(drainRecord: entry, instanceExists: exists).map { Write(key: key, intent: $0) }
+    }
+
+    /// Counts and logs a change of an instance's health state.
+    private mutating func recordState(of key: EntryKey, _ entry: Entry?) {
+        let (previous, current) = (states[key], entry?.health?.state)
+        guard previous != current else { return }
+        states[key] = current
+        service.statistics.moveInstance(from: previous, to: current)
+        guard let entry, hasLoaded, previous ?? .passing != current ?? .passing else { return }
+        // An instance that arrives with health has no earlier state, unless it has just been drained.
+        guard previous != nil || current == .maintenance && entry.putCount > 1 else { return }
+        service.statistics.recordTransition(of: entry, from: previous ?? .passing, to: current ?? .passing)
+    }
+
+    // MARK: Writing
+
+    private mutating func apply(_ writes: [Write]) async {
+        guard !writes.isEmpty else { return }
+        if writes.count > 1, service.writer.takesSingleWrites || registry.isMirror {
+            let (writer, intents) = (service.writer, writes.map(\.intent))
+            for (write, error) in zip(writes, await writer.applySeparately(intents)) { finish([write], error) }
+            return
+        }
+        let error = await service.writer.failure(applying: writes.map(\.intent))
+        switch error {
+        case nil, .unavailable?: finish(writes, error)
+        case _ where writes.count == 1: finish(writes, error)
+        default:
+            // One write failed the whole batch.
+            await apply(Array(writes[..<(writes.count / 2)]))
+            await apply(Array(writes[(writes.count / 2)...]))
+        }
+    }
+
+    private mutating func finish(_ writes: [Write], _ error: RegistryError?) {
+        let now = service.clock.monotonicMilliseconds()
+        let time: Int64
+        switch error {
+        case nil:
+            (retryAt, backoff) = (nil, RetryBackoff(longest: backoff.longest))
+            return service.statistics.recordWrites(takeovers: writes.count(where: \.isTakeover))
+        case .preconditionFailed?, .notFound?:
+            // The entry has changed. A mirror may not have received the change yet, so do not rely on its event.
+            time = now + WriteSchedule.shortestHold
+        case .unavailable?:
+            if retryAt ?? now <= now {
+                var random = SystemRandomNumberGenerator()
+                retryAt = now + backoff.first + backoff.next(afterUse: 0, random: &random)
+            }
+            time = retryAt ?? now
+            if let error { service.statistics.recordFailure(error) }
+        case let error?:
+            time = now + Self.rejectionDelay
+            service.statistics.recordFailure(error)
+        }
+        for write in writes { retry(write.key, at: time) }
+    }
+
+    private mutating func retry(_ key: EntryKey, at time: Int64) {
+        schedule.revisit(key, at: time)
+        // A write that was not applied does not count as a repeated correction.
+        urgent.insert(key)
+    }
+}

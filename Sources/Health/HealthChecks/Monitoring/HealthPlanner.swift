@@ -1,0 +1,156 @@
+package import RegistryStore
+
+/// Decides what this node must write so that an instance's stored health is true. It has no state and does no I/O.
+///
+/// Decisions depend only on the current state, never on events. After a lost write or a healed partition, planning
+/// again therefore converges on one node that runs the checks, and on that node's results.
+package struct HealthPlanner: Sendable {
+    /// This node's responsibility for an instance.
+    package enum Role: Hashable, Sendable {
+        /// Another node is responsible, or this node cannot tell yet.
+        case observer
+        /// This node runs the checks and applies the drain.
+        case runner
+        /// This node must become the runner, because the previous one is gone or was this node under another name.
+        case takingOver
+        /// The checks cannot move and their node is gone. This node reports that, and applies the drain.
+        case reportingNodeFailure
+        /// The instance has no checks of its own, and this node applies the drain.
+        case applyingDrain
+    }
+
+    /// How long an instance's drain must differ from the records before it is removed or replaced. Records and
+    /// instances replicate separately, so the record may still be on its way.
+    package static let drainDelayMilliseconds: Int64 = 3_000
+    /// How long a drain outlives its instance.
+    package static let drainRetentionMilliseconds: Int64 = 24 * 3_600_000
+
+    package let view: MembershipView
+    /// The current time in Unix milliseconds.
+    package let now: Int64
+
+    package init(view: MembershipView, now: Int64) {
+        self.view = view
+        self.now = now
+    }
+
+    package func role(for entry: Entry) -> Role {
+        // Raw etcd values belong to their writer.
+        guard entry.storedValue == nil, entry.instance != nil else { return .observer }
+        guard let health = entry.health, !health.checks.isEmpty else {
+            return isSuccessor(for: entry) ? .applyingDrain : .observer
+        }
+        if health.node == view.localNode { return .runner }
+        let status = view.state(of: health.node)
+        if status == .formerSelf { return .takingOver }
+        guard status.isGone || view.legacyNodes.contains(health.node), isSuccessor(for: entry) else { return .observer }
+        let probesLoopback = entry.registration.map(health.checks.probeLoopback) ?? false
+        return health.localRegistrant != nil || probesLoopback ? .reportingNodeFailure : .takingOver
+    }
+
+    /// Returns the write that corrects an instance's health, or nil if there is nothing for this node to write.
+    ///
+    /// - Parameters:
+    ///   - drain: The drain that the instance should have. See `drainDelayMilliseconds`.
+    ///   - results: The latest results that this node knows, by check ID. Other checks retain their stored result.
+    package func amend(_ entry: Entry, drain: Drain?, results: [String: CheckResult]) -> Intent? {
+        var health = entry.health ?? InstanceHealth()
+        switch role(for: entry) {
+        case .observer: return nil
+        case .runner, .takingOver:
+            health.node = view.localNode
+            health.results = health.checks.map { check in
+                let stored = health.result(of: check) ?? .pending(check, since: now)
+                return results[check.id].map(stored.updated) ?? stored
+            }
+        case .reportingNodeFailure:
+            if !health.results.contains(where: { $0.type == CheckResult.nodeType }) {
+                health.results.append(failure(of: health.node))
+            }
+        case .applyingDrain:
+            // Any results are those of another API, which maintains them itself.
+            if health.drain == nil, drain == nil { return nil }
+        }
+        // A node that has not synced may lack the records.
+        if view.isSettled { health.drain = drain }
+        return entry.amend(to: health)
+    }
+
+    /// Returns the write that records whether a drained instance exists, or removes a drain that has outlived it.
+    package func amend(drainRecord entry: Entry, instanceExists: Bool) -> Intent? {
+        guard var record = DrainRecord(entry), case .instance = record.target, isSuccessor(for: entry) else {
+            return nil
+        }
+        switch (instanceExists, record.millisecondsUntilExpiry(now: now)) {
+        case (true, nil): return nil
+        case (true, _): record.absentSince = nil
+        case (false, nil): record.absentSince = now
+        case (false, let remaining?):
+            guard remaining <= 0 else { return nil }
+            return .expire(namespace: entry.namespace, key: entry.key, modRevision: entry.modRevision)
+        }
+        return .amend(
+            namespace: entry.namespace, key: entry.key, value: .bytes(record.value), modRevision: entry.modRevision)
+    }
+
+    private func isSuccessor(for entry: Entry) -> Bool {
+        view.isSuccessor(for: entry.namespace.text + "\n" + String(decoding: entry.key, as: UTF8.self))
+    }
+
+    private func failure(of node: String) -> CheckResult {
+        let what =
+            switch view.state(of: node) {
+            case .failed: "has failed"
+            case .left: "has left the cluster"
+            case .alive: "runs a release without health checks"
+            case .absent, .formerSelf, .unknown: "is not in the cluster"
+            }
+        return CheckResult(
+            id: CheckResult.nodeType, type: CheckResult.nodeType, state: .critical,
+            output: "\(node), the only node that can run the checks, \(what)", since: now)
+    }
+}
+
+extension InstanceHealth {
+    /// Returns the stored result of a check.
+    func result(of check: HealthCheck) -> CheckResult? {
+        results.first { $0.id == check.id && $0.type != CheckResult.nodeType }
+    }
+}
+
+extension [HealthCheck] {
+    /// Returns whether any of the checks probes a loopback address, which means something else on every machine.
+    func probeLoopback(of registration: Registration) -> Bool {
+        contains { ProbeTarget($0, of: registration, hasLocalRegistrant: false).needsLocalRegistrant }
+    }
+}
+
+extension CheckResult {
+    /// Returns the newer result, with this one's time if the state is the same.
+    func updated(to newer: CheckResult) -> CheckResult {
+        var result = newer
+        if state == newer.state, isPending == newer.isPending { result.since = since }
+        return result
+    }
+}
+
+extension DrainRecord {
+    /// Returns how long the drain still lasts, or nil while its instance exists.
+    func millisecondsUntilExpiry(now: Int64) -> Int64? {
+        // The stored time can be anything, so clamp it before subtracting.
+        absentSince.map { HealthPlanner.drainRetentionMilliseconds - (now - min(max($0, 0), now)) }
+    }
+}
+
+extension Entry {
+    /// Returns the write that stores `health` and the status that it implies, or nil if the entry already has both.
+    func amend(to health: InstanceHealth) -> Intent? {
+        guard let instance, storedValue == nil else { return nil }
+        let isStored = self.health.map { $0 == health } ?? health.isEmpty
+        if isStored, status == health.effectiveStatus(ownerStatus: instance.ownerStatus) { return nil }
+        return registration.map {
+            .amend(
+                namespace: namespace, key: key, value: .registration($0.withHealth(health)), modRevision: modRevision)
+        }
+    }
+}

@@ -1,0 +1,140 @@
+import Basics
+import Logging
+import Metrics
+import RegistryStore
+import Synchronization
+
+/// Counts and logs what `HealthMonitor` observes and writes.
+final class HealthStatistics: Sendable {
+    private struct State {
+        var instances: [HealthState: Int] = [:]
+        var transitions: [HealthState: Int] = [:]
+        var drains = 0
+        var takeovers = 0
+        var writeFailures = 0
+        /// The last failed write, until a later one succeeds.
+        var lastFailure: (reason: String, at: Int64)?
+        var failureLoggedAt: Int64?
+        /// The current second of the log's rate limit, and the transitions logged in it.
+        var logWindow: (second: Int64, lines: Int) = (0, 0)
+        var unloggedTotal = 0
+        var unloggedSinceLastLine = 0
+    }
+
+    /// The most transitions that are logged per second.
+    static let maxLinesPerSecond = 50
+    private static let failureLogMilliseconds: Int64 = 10_000
+    /// A failing write is retried sooner than this, so an older failure is no longer a problem.
+    private static let failureRelevanceMilliseconds: Int64 = 30_000
+
+    private let state = Mutex(State())
+    private let clock: RegistryClock
+    private let logger: Logger
+
+    init(clock: RegistryClock, logger: Logger) {
+        self.clock = clock
+        self.logger = logger
+    }
+
+    /// Updates the number of instances by state. Nil stands for an instance without health.
+    func moveInstance(from previous: HealthState?, to current: HealthState?) {
+        state.withLock { state in
+            if let previous { state.instances[previous, default: 0] -= 1 }
+            if let current { state.instances[current, default: 0] += 1 }
+        }
+    }
+
+    func setDrainCount(_ count: Int) { state.withLock { $0.drains = count } }
+
+    func recordTransition(of entry: Entry, from previous: HealthState, to current: HealthState) {
+        let second = clock.monotonicMilliseconds() / 1_000
+        let suppressed = state.withLock { state -> Int? in
+            state.transitions[current, default: 0] += 1
+            state.logWindow = (second, state.logWindow.second == second ? state.logWindow.lines + 1 : 1)
+            guard state.logWindow.lines <= Self.maxLinesPerSecond else {
+                state.unloggedTotal += 1
+                state.unloggedSinceLastLine += 1
+                return nil
+            }
+            defer { state.unloggedSinceLastLine = 0 }
+            return state.unloggedSinceLastLine
+        }
+        guard let suppressed else { return }
+        var metadata: Logger.Metadata = [
+            "namespace": "\(entry.namespace.tenant)", "service": "\(entry.identity?.service ?? "")",
+            "instance": "\(entry.identity?.id ?? "")", "state": "\(current.rawValue)",
+            "previous": "\(previous.rawValue)",
+        ]
+        if let reason = entry.health?.reason, !reason.isEmpty { metadata["reason"] = "\(PlainText.oneLine(reason))" }
+        if suppressed > 0 { metadata["suppressed"] = "\(suppressed)" }
+        logger.log(level: current == .critical ? .warning : .notice, "instance health changed", metadata: metadata)
+    }
+
+    /// Records a successful batch of writes.
+    func recordWrites(takeovers: Int) {
+        state.withLock { state in
+            state.takeovers += takeovers
+            state.lastFailure = nil
+        }
+    }
+
+    func recordFailure(_ error: RegistryError) {
+        let now = clock.monotonicMilliseconds()
+        let reason =
+            switch error {
+            case .unavailable(let reason, _): reason
+            case .limitExceeded(let limit, let value, let maximum):
+                "\(limit) would be \(value); the limit is \(maximum)"
+            case .invalid(let field, let value, let expected): "\(field) is \"\(value)\"; expected \(expected)"
+            default: "\(error)"
+            }
+        let shouldLog = state.withLock { state in
+            state.writeFailures += 1
+            state.lastFailure = (reason, now)
+            if let last = state.failureLoggedAt, now - last < Self.failureLogMilliseconds { return false }
+            state.failureLoggedAt = now
+            return true
+        }
+        if shouldLog { logger.warning("failed to store health; retrying", metadata: ["reason": "\(reason)"]) }
+    }
+
+    /// Why health cannot be written, or nil if it can.
+    var writeProblem: String? {
+        let oldest = clock.monotonicMilliseconds() - Self.failureRelevanceMilliseconds
+        return state.withLock { $0.lastFailure }.flatMap { $0.at > oldest ? $0.reason : nil }
+    }
+
+    /// The instance counts for `regdns status`, or nil if no instance has health.
+    var summary: String? {
+        let instances = state.withLock { $0.instances }
+        let counts = HealthState.allCases.compactMap { state in
+            instances[state].flatMap { $0 > 0 ? "\($0) \(state.rawValue)" : nil }
+        }
+        return counts.isEmpty ? nil : counts.joined(separator: ", ")
+    }
+
+    func metrics() -> [MetricFamily] {
+        let state = state.withLock { $0 }
+        func samples(_ counts: [HealthState: Int]) -> [MetricSample] {
+            HealthState.allCases.map { MetricSample(counts[$0] ?? 0, labels: [("state", $0.rawValue)]) }
+        }
+        return [
+            MetricFamily(
+                "regdns_health_instances", .gauge, help: "Checked or drained instances, by health state.",
+                samples: samples(state.instances)),
+            MetricFamily(
+                "regdns_health_transitions_total", .counter,
+                help: "Changes of an instance's health state, by new state.", samples: samples(state.transitions)),
+            .counter(
+                "regdns_health_transitions_unlogged_total", "Health transitions that the log's rate limit omitted.",
+                state.unloggedTotal),
+            .gauge("regdns_health_drains", "Instance and host drains.", state.drains),
+            .counter(
+                "regdns_health_takeovers_total", "Instances whose checks this node took over from another node.",
+                state.takeovers),
+            .counter(
+                "regdns_health_write_failures_total", "Health and presence writes that failed and are retried.",
+                state.writeFailures),
+        ]
+    }
+}

@@ -1,0 +1,44 @@
+import Basics
+package import RegistryStore
+
+/// Accepting the reports of TTL checks.
+extension HealthService {
+    /// Records a report of a TTL check, which is valid for the check's TTL. Long output is truncated.
+    ///
+    /// If this node runs the instance's checks, the result is stored when the call returns. Otherwise the node that
+    /// does stores it as soon as the report has replicated.
+    ///
+    /// - Throws: `notFound` for an unknown instance, and `invalid` if it has no such TTL check.
+    package func report(
+        check checkID: String, of instanceID: String, in namespace: Namespace, state: HealthState, output: String
+    ) async throws(RegistryError) {
+        guard state != .maintenance else {
+            throw .invalid(field: "state", value: state.rawValue, expected: "passing, warning or critical")
+        }
+        let entry = try await instance(instanceID, in: namespace)
+        let checks = entry.storedValue == nil ? entry.health?.checks.filter { !$0.isActive } ?? [] : []
+        guard let check = checks.first(where: { $0.id == checkID }) else {
+            let ids = checks.isEmpty ? "it has none" : checks.map(\.id).joined(separator: ", ")
+            throw .invalid(
+                field: "check", value: String(checkID.prefix(64)),
+                expected: "the ID of one of the instance's TTL checks (\(ids))")
+        }
+        let report = CheckReport(
+            state: state, output: String(decoding: output.utf8.prefix(CheckReport.maxOutputBytes), as: UTF8.self),
+            pendingSince: entry.health?.result(of: check).flatMap { $0.isPending ? $0.since : nil })
+        // Like a heartbeat, a report does not wait for the disk and is accepted while it is full.
+        try await (registry.isMirror ? writer : registry).apply([
+            .put(
+                namespace: namespace.with(.health), key: CheckReport.key(instance: instanceID, check: checkID),
+                value: .bytes(report.value), lease: .own(milliseconds: check.ttl.wholeMilliseconds))
+        ])
+        try await amend([entry.key], in: namespace) { entry, health in
+            guard health.node == membership.localNode else { return }
+            let results = CheckReport.results(
+                of: entry, in: registry, detectsExpiry: false, now: clock.unixMilliseconds())
+            health.results = health.results.map { stored in
+                stored.type == CheckResult.nodeType ? stored : results[stored.id].map(stored.updated) ?? stored
+            }
+        }
+    }
+}

@@ -1,0 +1,122 @@
+import Basics
+package import Logging
+package import Metrics
+package import RegistryStore
+package import ServerRuntime
+import ServiceLifecycle
+
+/// The server part that runs the checks of all instances that have `health.checks`, and applies drains to all
+/// instances.
+///
+/// `admit`, `report`, `drain` and `undrain` also work while `run` is not running.
+package final class HealthService: Service, ServerPart {
+    /// Returns a signature that only this machine can make.
+    package typealias Signer = @Sendable ([UInt8]) -> String
+
+    /// Runs the probes of the whole server, including those of the Consul API.
+    package let scheduler: CheckScheduler
+    package let targetPolicy: TargetPolicy
+    package let membership: NodeMembership
+    /// Nil unless clients can write the store directly, as with etcd.
+    package let signer: Signer?
+
+    let registry: Registry
+    let writer: any RegistryWriter
+    let clock: RegistryClock
+    let registrants: LocalRegistrants
+    let inbox = HealthInbox()
+    let statistics: HealthStatistics
+    private let defaultTTL: UInt32
+    private let isStoreCurrent: (@Sendable () -> Bool)?
+
+    /// The defaults are those of a standalone node.
+    ///
+    /// - Parameters:
+    ///   - defaultTTL: The DNS TTL, in seconds, of a registration that sets none.
+    ///   - isStoreCurrent: With an external store, returns whether the mirror is up to date. The service then updates
+    ///     `membership` from presence records.
+    package init(
+        registry: Registry, writer: any RegistryWriter, clock: RegistryClock = .system,
+        targetPolicy: TargetPolicy = TargetPolicy(), scheduler: CheckScheduler? = nil,
+        membership: NodeMembership? = nil, signer: Signer? = nil, defaultTTL: UInt32 = 3_600,
+        isStoreCurrent: (@Sendable () -> Bool)? = nil,
+        logger: Logger = Logger(label: "health") { _ in SwiftLogNoOpLogHandler() }
+    ) {
+        self.registry = registry
+        self.writer = writer
+        self.clock = clock
+        self.targetPolicy = targetPolicy
+        self.scheduler = scheduler ?? CheckScheduler(policy: targetPolicy)
+        self.membership = membership ?? .standalone(registry.node)
+        self.signer = signer
+        self.defaultTTL = defaultTTL
+        self.isStoreCurrent = isStoreCurrent
+        registrants = LocalRegistrants(sign: signer)
+        statistics = HealthStatistics(clock: clock, logger: logger)
+    }
+
+    /// Validates the targets of `checks` and returns the registration with those checks, ready for a put.
+    ///
+    /// Unless the registration has a DNS TTL, it gets one no longer than the shortest check period, so that resolvers
+    /// notice a failure about as soon as regdns does.
+    ///
+    /// - Parameter isLocalClient: Whether the client is on this machine, which lets checks probe loopback addresses.
+    /// - Throws: `invalid` if a check's target is not allowed.
+    package func admit(
+        _ checks: [HealthCheck], for registration: Registration, in namespace: Namespace, isLocalClient: Bool
+    ) throws(RegistryError) -> Registration {
+        var health = InstanceHealth(checks: checks)
+        if checks.probeLoopback(of: registration) {
+            health.node = membership.localNode
+            if isLocalClient { health.localRegistrant = registrants.mark(checks, of: registration, in: namespace) }
+        }
+        for check in checks {
+            try targetPolicy.validate(
+                ProbeTarget(check, of: registration, hasLocalRegistrant: health.localRegistrant != nil))
+        }
+        var admitted = registration.withHealth(health)
+        if admitted.ttl == 0, let period = checks.map(\.period).min() {
+            admitted.ttl = min(UInt32(clamping: max(1, period.components.seconds)), defaultTTL)
+        }
+        return admitted
+    }
+
+    /// Returns whether a client on this machine registered the checks of a stored instance.
+    package func hasLocalRegistrant(_ entry: Entry) -> Bool {
+        guard entry.storedValue == nil, entry.health?.node == membership.localNode else { return false }
+        return entry.registration.map { registrants.isLocal($0, in: entry.namespace) } ?? false
+    }
+
+    package func run() async throws {
+        await cancelWhenGracefulShutdown {
+            await withDiscardingTaskGroup { group in
+                group.addTask { await self.scheduler.run() }
+                group.addTask { await self.monitorPresence() }
+                var monitor = HealthMonitor(self)
+                await monitor.run()
+            }
+        }
+    }
+
+    private func monitorPresence() async {
+        guard let isStoreCurrent else { return }
+        var monitor = PresenceMonitor(
+            registry: registry, writer: writer, membership: membership, clock: clock, isStoreCurrent: isStoreCurrent,
+            onFailure: statistics.recordFailure)
+        await monitor.run()
+    }
+
+    package var statusFields: [StatusField] { statistics.summary.map { [(name: "instance_health", value: $0)] } ?? [] }
+
+    package var degradations: [Degradation] {
+        statistics.writeProblem.map { [Degradation(what: "health checks", why: "cannot store results: \($0)")] } ?? []
+    }
+
+    package func metrics() -> [MetricFamily] {
+        let overflows = MetricFamily.counter(
+            "regdns_health_queue_overflows_total",
+            "Times that the queue of changed instances was full, so that the store was scanned instead.",
+            inbox.overflows)
+        return statistics.metrics() + [overflows] + scheduler.metrics()
+    }
+}
