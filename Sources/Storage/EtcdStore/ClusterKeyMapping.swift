@@ -14,8 +14,12 @@ struct ClusterKeyMapping: Sendable {
     let tenants: [UInt8]?
 
     private static let slash = UInt8(ascii: "/")
-    /// The `<kind>` path component of each namespace kind.
+    /// The `<kind>` part of the path for each namespace kind. The first match applies.
+    ///
+    /// Health records and policies are below `settings`, where earlier versions ignore unknown keys. They would treat
+    /// keys of an unknown kind as the default namespace's, and serve them to its clients.
     private static let kinds: [(kind: Namespace.Kind, name: [UInt8])] = [
+        (.health, Array("settings/health".utf8)), (.policies, Array("settings/policies".utf8)),
         (.registrations, Array("keys".utf8)), (.directories, Array("directories".utf8)),
         (.definitions, Array("definitions".utf8)), (.consul, Array("consul".utf8)),
         (.settings, Array("settings".utf8)),
@@ -59,14 +63,19 @@ struct ClusterKeyMapping: Sendable {
     /// Returns the tenant range that contains a cluster key, if any.
     private func tenantMapping(of key: [UInt8]) -> MirrorKeyMapping? {
         guard let tenants, key.starts(with: tenants) else { return nil }
-        let parts = key[tenants.count...].split(separator: Self.slash, maxSplits: 2, omittingEmptySubsequences: false)
-        guard parts.count == 3, !parts[2].isEmpty,
-            let kind = Self.kinds.first(where: { $0.name.elementsEqual(parts[1]) })?.kind
-        else { return nil }
+        let parts = key[tenants.count...].split(separator: Self.slash, maxSplits: 1, omittingEmptySubsequences: false)
+        guard parts.count == 2, let kind = Self.kind(ofPath: parts[1]) else { return nil }
         // Accept only names that regdns would write itself, so that two cluster keys never map to one registry key.
         let namespace = Namespace(KeyLayout.decode(parts[0]), kind)
         guard (try? namespace.checkName()) != nil else { return nil }
         return mappings(of: namespace).first { key.starts(with: $0.storePrefix) }
+    }
+
+    /// Returns the kind of a path `<kind>/<key>`, or nil if the kind is unknown or the key is empty.
+    private static func kind(ofPath path: ArraySlice<UInt8>) -> Namespace.Kind? {
+        kinds.first { _, name in
+            path.count > name.count + 1 && path.starts(with: name) && path.dropFirst(name.count).first == slash
+        }?.kind
     }
 
     /// Returns the registry namespace and key for a cluster key.

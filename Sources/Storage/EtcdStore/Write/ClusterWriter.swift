@@ -67,8 +67,7 @@ final class ClusterWriter: Sendable {
         }
     }
 
-    private func tryApply(_ requested: [Intent]) async throws(RegistryError) -> Receipt {
-        let intents = requested.flatMap { $0.placed(by: registry.layout) }
+    private func tryApply(_ intents: [Intent]) async throws(RegistryError) -> Receipt {
         guard hasContent() else {
             throw .unavailable(reason: "the initial sync with etcd has not finished", retryAfterSeconds: 1)
         }
@@ -76,7 +75,8 @@ final class ClusterWriter: Sendable {
         // Leases that the mirror still shows but the cluster no longer has. The next plan does not reuse them.
         var distrusted: Set<LeaseID> = []
         for _ in 0..<Self.maxAttempts {
-            let plan = WritePlan(try registry.plan(intents), in: registry, keys, distrusting: distrusted)
+            let steps = try registry.plan(intents.map { $0.addressingCurrentKey(in: registry) })
+            let plan = try WritePlan(steps, in: registry, keys, distrusting: distrusted)
             guard plan.operationCount <= WritePlan.maxOperations else {
                 throw .limitExceeded(limit: "intents", value: plan.operationCount, bound: WritePlan.maxOperations)
             }
@@ -123,6 +123,9 @@ final class ClusterWriter: Sendable {
     }
 
     private func run(_ plan: WritePlan) async throws(RegistryError) -> Attempt {
+        for lease in plan.repeatedLeases {
+            guard try await renewLease(lease) != nil else { return .leaseNotFound(lease) }
+        }
         for write in plan.writes.values {
             // Registering again with the existing lease renews that lease.
             guard case .put(_, .present(let lease, let key)) = write,
@@ -141,7 +144,7 @@ final class ClusterWriter: Sendable {
         }
         guard answer.succeeded else {
             revokeLater(leases.values.map(\.id))
-            return .conflict(Self.greatestRevision(in: answer))
+            return .conflict(Self.conflictRevision(in: answer, plan))
         }
         await waitForMirror(answer, leases)
         revokeLater(Array(plan.endingLeases))
@@ -165,11 +168,13 @@ final class ClusterWriter: Sendable {
         throw RegistryError(status)
     }
 
-    /// Returns the latest modification revision of the guarded keys, for the mirror to wait for. Returns `.max` if a
-    /// key was deleted, because that revision is unknown and the caller can only wait a fixed time.
-    private static func greatestRevision(in answer: EtcdTxnResponse) -> Int64 {
-        let kvs = answer.responses.map { $0.responseRange.kvs.first }
-        return kvs.contains { $0 == nil } ? .max : kvs.compactMap { $0?.modRevision }.max() ?? .max
+    /// Returns the latest revision at which a guarded key changed, for the mirror to wait for. Returns `.max` if keys
+    /// were only deleted, because that revision is unknown and the caller can only wait a fixed time.
+    private static func conflictRevision(in answer: EtcdTxnResponse, _ plan: WritePlan) -> Int64 {
+        let changed = answer.responses.compactMap(\.responseRange.kvs.first).filter {
+            plan.guards[Array($0.key)] != $0.modRevision
+        }
+        return changed.map(\.modRevision).max() ?? .max
     }
 
     /// Waits until the mirror shows a transaction.
@@ -387,23 +392,6 @@ extension Intent {
             return (namespace, key)
         case .deleteRange(let namespace, let lower, _, _): return (namespace, lower)
         }
-    }
-}
-
-extension Intent {
-    /// Adapts the intent for a cluster that SkyDNS and CoreDNS also read. They ignore the status, so an instance that
-    /// must not resolve is stored under a hidden key. The store removes the instance's previous key.
-    fileprivate func placed(by layout: KeyLayout) -> [Intent] {
-        guard case .put(let namespace, let key, .registration(let registration), let lease, let preconditions) = self,
-            namespace == .default, let instance = registration.instance,
-            key == layout.primaryKey(service: instance.service, id: instance.id),
-            !registration.isAnswered
-        else { return [self] }
-        let put = Intent.put(
-            namespace: namespace, key: layout.hiddenKey(service: instance.service, id: instance.id),
-            value: .registration(registration), lease: lease)
-        return preconditions.isEmpty
-            ? [put] : [.delete(namespace: namespace, key: key, preconditions: preconditions), put]
     }
 }
 

@@ -33,6 +33,8 @@ struct WritePlan {
     private(set) var ranges: [KeyRange] = []
     /// The entries whose leases are renewed separately, before the transaction.
     private(set) var renewals: [Entry] = []
+    /// The leases of health records that are put again unchanged. They are renewed, and their keys are only guarded.
+    private(set) var repeatedLeases: [LeaseID] = []
     /// The leases that are unused once the transaction commits.
     private(set) var endingLeases: Set<LeaseID> = []
     /// The changes to report in the receipt, which excludes alias keys.
@@ -52,7 +54,7 @@ struct WritePlan {
     init(
         _ plan: [PlannedWrite], in registry: Registry, _ keys: ClusterKeyMapping,
         distrusting distrusted: Set<LeaseID> = []
-    ) {
+    ) throws(RegistryError) {
         self.keys = keys
         // etcd rejects a transaction that puts a key inside a range that it deletes.
         let puts = plan.compactMap { step -> [UInt8]? in
@@ -78,32 +80,93 @@ struct WritePlan {
             case .put(let key, let value, let lease, let previous, let planned, let isGuarded):
                 let key = keys.remote(planned.namespace, key) ?? key
                 let life = Self.life(lease, of: key, over: previous, in: registry, keys, distrusted)
-                write(key, .put(value: value, life), guarded: isGuarded ? previous?.modRevision ?? 0 : nil)
-                changes.append(Planned(previous: previous, current: planned))
-                writeAliases(of: planned, over: previous, life, in: registry)
+                if case .present(let lease, _) = life, planned.namespace.kind == .health, writes[key] == nil,
+                    let previous, previous.storedValue == value
+                {
+                    repeatedLeases.append(lease)
+                    require(key, toHave: previous.modRevision)
+                    continue
+                }
+                if isGuarded { require(key, toHave: previous?.modRevision ?? 0) }
+                if let value, let target = destination(of: planned, in: registry) {
+                    try move(planned, to: target, value: value, life, over: previous, in: registry)
+                } else {
+                    put(planned, value: value, life, over: previous, in: registry)
+                }
             }
         }
         findEndingLeases(in: registry)
     }
 
-    var operationCount: Int { order.count + ranges.count }
+    /// The length of the transaction's longest list, which etcd limits.
+    var operationCount: Int { max(order.count + ranges.count, guards.count) }
 
-    private mutating func write(_ key: [UInt8], _ write: Write, guarded: Int64?) {
-        if writes.updateValue(write, forKey: key) == nil {
-            order.append(key)
-            // Guard only a key's first write, because later intents see state that is not in the cluster yet.
-            if let guarded { guards[key] = guarded }
-        }
+    /// Makes the transaction conditional on a key's modification revision, where 0 means absent.
+    private mutating func require(_ key: [UInt8], toHave revision: Int64) {
+        // Guard a key only before its first write, because later intents see state that is not in the cluster yet.
+        if writes[key] == nil, guards[key] == nil { guards[key] = revision }
+    }
+
+    private mutating func put(
+        _ planned: Entry, value: [UInt8]?, _ life: Life, over previous: Entry?, in registry: Registry
+    ) {
+        write(keys.remote(planned), .put(value: value, life))
+        changes.append(Planned(previous: previous, current: planned))
+        writeAliases(of: planned, over: previous, life, in: registry)
+        excludeOtherKey(of: planned, in: registry)
+    }
+
+    private mutating func write(_ key: [UInt8], _ write: Write) {
+        if writes.updateValue(write, forKey: key) == nil { order.append(key) }
     }
 
     private mutating func delete(_ entry: Entry, isGuarded: Bool, in registry: Registry) {
         let key = keys.remote(entry)
-        // A key inside a deleted range needs its own operation only to carry a condition.
-        if isGuarded || !ranges.contains(where: { $0.contains(key) }) {
-            write(key, .delete, guarded: isGuarded ? entry.modRevision : nil)
-        }
+        if isGuarded { require(key, toHave: entry.modRevision) }
+        if !ranges.contains(where: { $0.contains(key) }) { write(key, .delete) }
         changes.append(Planned(previous: entry, current: nil))
         deleteAliases(of: entry, in: registry)
+        excludeOtherKey(of: entry, in: registry)
+    }
+
+    // MARK: Hidden keys
+
+    /// Returns the key that an instance must move to, or nil if it stays at the key that it was planned for.
+    private func destination(of planned: Entry, in registry: Registry) -> [UInt8]? {
+        guard let pair = InstanceKeys(of: planned, registry.layout) else { return nil }
+        let target = planned.isAnswered ? pair.primary : pair.hidden
+        guard target != planned.key else { return nil }
+        // A recovering instance must not overwrite a value that an etcd client has put at its primary key.
+        let isTaken = target == pair.primary && registry.entry(namespace: .default, key: target)?.storedValue != nil
+        return isTaken ? nil : target
+    }
+
+    /// Writes an instance to its other key, with the lease that it would have had at the planned key.
+    private mutating func move(
+        _ planned: Entry, to target: [UInt8], value: [UInt8], _ life: Life, over previous: Entry?, in registry: Registry
+    ) throws(RegistryError) {
+        guard target.count <= registry.limits.maxKeyBytes else {
+            throw .limitExceeded(limit: "key_bytes", value: target.count, bound: registry.limits.maxKeyBytes)
+        }
+        let movedLife: Life =
+            switch life {
+            case .keep: previous?.lease.map { .shared($0) } ?? .permanent
+            case .present(let lease, _): .present(lease, of: target)
+            case .permanent, .shared, .own: life
+            }
+        let occupant = registry.entry(namespace: .default, key: target)
+        require(target, toHave: occupant?.modRevision ?? 0)
+        if let previous { delete(previous, isGuarded: true, in: registry) }
+        put(planned.stored(at: target), value: value, movedLife, over: occupant, in: registry)
+    }
+
+    /// Ensures that an instance that is written or deleted does not remain at its other key, because a write that the
+    /// mirror does not show yet has moved it there.
+    private mutating func excludeOtherKey(of entry: Entry, in registry: Registry) {
+        guard let other = InstanceKeys(of: entry, registry.layout)?.other(than: entry.key),
+            registry.entry(namespace: .default, key: other) == nil
+        else { return }
+        if case .put? = writes[other] { write(other, .delete) } else { require(other, toHave: 0) }
     }
 
     // MARK: Leases
@@ -178,11 +241,11 @@ struct WritePlan {
                 guard let existing = registry.entry(namespace: .default, key: key) else {
                     // A new alias has no lease to keep, so it takes its registration's lease.
                     let previousLife = previous?.lease.map { Life.shared($0) } ?? .permanent
-                    write(key, .put(value: value, life == .keep ? previousLife : life), guarded: nil)
+                    write(key, .put(value: value, life == .keep ? previousLife : life))
                     continue
                 }
                 if Self.isAlias(existing, of: planned.key, in: registry) {
-                    write(key, .put(value: value, life), guarded: nil)
+                    write(key, .put(value: value, life))
                 }
             }
         }
@@ -194,7 +257,7 @@ struct WritePlan {
             guard let existing = registry.entry(namespace: .default, key: key),
                 Self.isAlias(existing, of: entry.key, in: registry)
             else { continue }
-            write(key, .delete, guarded: nil)
+            write(key, .delete)
         }
     }
 
@@ -214,11 +277,11 @@ struct WritePlan {
         var request = EtcdTxnRequest()
         // Range deletes come first, so that their events arrive first and in key order.
         request.success = ranges.map(Self.deletion)
+        for (key, revision) in guards {
+            request.compare.append(Self.compare(key, revision))
+            request.failure.append(Self.rangeOperation(key))
+        }
         for key in order {
-            if let revision = guards[key] {
-                request.compare.append(Self.compare(key, revision))
-                request.failure.append(Self.rangeOperation(key))
-            }
             guard let write = writes[key] else { continue }
             var operation = EtcdRequestOp()
             switch write {
