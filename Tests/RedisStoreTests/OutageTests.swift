@@ -55,8 +55,8 @@ import Testing
 
     /// The user of docs/guides/external-stores.md.
     private static let user =
-        "user regdns on >s3cret ~reg:ns:* resetchannels &__keyevent@0__:* -@all +get +set +del +mget +scan +pttl "
-        + "+multi +exec +subscribe +hello +auth"
+        "user regdns on >s3cret ~reg:ns:* ~regdns:* resetchannels &__keyevent@0__:* -@all +get +set +del +mget +scan "
+        + "+pttl +multi +exec +watch +subscribe +hello +auth"
 
     @Test func aUserNeedsFewRights() async throws {
         let redis = try await RedisProcess(["requirepass other", "notify-keyspace-events Exg$", Self.user])

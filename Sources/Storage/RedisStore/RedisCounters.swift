@@ -11,6 +11,8 @@ final class RedisCounters: Sendable {
     let failedWrites = Atomic<Int>(0)
     let renewals = Atomic<Int>(0)
     let restoredWrites = Atomic<Int>(0)
+    let abortedWrites = Atomic<Int>(0)
+    let droppedWrites = Atomic<Int>(0)
 
     /// The counters with their metric names and help texts.
     var values: [(name: String, value: Int, help: String)] {
@@ -27,6 +29,8 @@ final class RedisCounters: Sendable {
                 "restored_writes", read(restoredWrites),
                 "Concurrent changes that a lease renewal overwrote and this node wrote back."
             ),
+            ("aborted_writes", read(abortedWrites), "Compare-and-set attempts that a concurrent write aborted."),
+            ("dropped_writes", read(droppedWrites), "Compare-and-set writes refused because too many were waiting."),
         ]
     }
 }

@@ -28,11 +28,15 @@ package final class RedisStore: Sendable {
             logger: logger)
         self.follower = follower
         writer = RedisWriter(
-            client: client, table: table, registry: registry, address: configuration.address, counters: counters,
+            client: client, watcher: WatchConnection(client: client, counters: counters, logger: logger), table: table,
+            registry: registry, address: configuration.address, counters: counters,
             clock: clock, hasContent: { follower.currentStatus.hasContent })
     }
 
-    package func run() async { await follower.run() }
+    package func run() async {
+        await follower.run()
+        await writer.watcher.close()
+    }
 
     // MARK: Status
 

@@ -168,7 +168,7 @@ final class InstanceTable: Sendable {
         guard let key else { return }
         if row.entryKey?.key != content.key { remove(row, reading.key, &batch) }
         row.entryKey = (key.namespace, content.key)
-        row.lease = content.instance.flatMap { lease(of: $0, reading.remaining, &state, over: row.lease) }
+        row.lease = lease(of: content, reading.remaining, &state, over: row.lease)
         let previous = registry.entry(namespace: key.namespace, key: content.key)
         // A renewal alone is not a change.
         if let previous, previous.lease == row.lease?.id, registry.value(of: previous) == content.value { return }
@@ -183,17 +183,24 @@ final class InstanceTable: Sendable {
     private struct Content {
         let key: [UInt8]
         let value: [UInt8]
-        /// Nil for a definition.
-        var instance: StoredInstance?
+        /// The lease length, or 0 for none.
+        var leaseMilliseconds: Int64 = 0
+        /// For an instance that its owner has taken out of service, the time of its last renewal in Unix milliseconds.
+        var outOfServiceRenewal: Int64?
     }
 
     private func content(_ value: [UInt8], at key: RedisKey) throws(UnusableValueError) -> Content {
         if key.namespace.kind == .definitions { return Content(key: Array(key.id.utf8), value: value) }
+        if RedisKey.holdsRecords(key.namespace) {
+            let record = try StoredRecord(value)
+            return Content(key: Array(key.id.utf8), value: record.value, leaseMilliseconds: record.leaseMilliseconds)
+        }
         let instance = try StoredInstance(value, id: key.id, address: address)
         let service = instance.registration.instance?.service ?? ""
         return Content(
             key: registry.layout.primaryKey(service: service, id: key.id),
-            value: SkyDNSMessage.encode(instance.registration), instance: instance)
+            value: SkyDNSMessage.encode(instance.registration), leaseMilliseconds: instance.leaseMilliseconds,
+            outOfServiceRenewal: instance.isOutOfService ? instance.lastRenewal : nil)
     }
 
     private func remove(_ row: Row, _ key: [UInt8], _ batch: inout PendingBatch) {
@@ -207,14 +214,14 @@ final class InstanceTable: Sendable {
     // MARK: Leases
 
     private func lease(
-        of instance: StoredInstance, _ remaining: Int64?, _ state: inout State, over known: Lease?
+        of content: Content, _ remaining: Int64?, _ state: inout State, over known: Lease?
     ) -> Lease? {
-        let milliseconds = max(instance.leaseMilliseconds, remaining ?? 0)
+        let milliseconds = max(content.leaseMilliseconds, remaining ?? 0)
         guard milliseconds > 0 else { return nil }
         if known == nil { state.lastLease += 1 }
         return Lease(
             id: known?.id ?? LeaseID(state.lastLease), milliseconds: milliseconds,
-            suspendedSince: instance.isOutOfService && remaining == nil ? instance.lastRenewal : nil)
+            suspendedSince: remaining == nil ? content.outOfServiceRenewal : nil)
     }
 
     private func updateLease(_ lease: Lease, _ remaining: Int64) {

@@ -24,6 +24,7 @@ final class RedisFollower: Sendable {
     private let logger: Logger
     private let hints = KeyspaceEventBuffer()
     private let status: Mutex<Status>
+    private let hasLoggedDeniedRecords = Atomic(false)
 
     private static let pageKeys = 500
 
@@ -162,7 +163,23 @@ final class RedisFollower: Sendable {
         return true
     }
 
+    /// Reads keys into the table. A user that may not read records, as set up for an earlier version, still mirrors
+    /// the instances.
     private func read(_ keys: [[UInt8]], over connection: RESPConnection) async throws(RESPError) {
+        do throws(RESPError) {
+            try await readPages(keys.filter { RedisKey.hasRecordPrefix($0) && RedisKey($0) != nil }, over: connection)
+        } catch {
+            guard case .refused(let refusal) = error, refusal.code == "NOPERM" else { throw error }
+            if !hasLoggedDeniedRecords.exchange(true, ordering: .relaxed) {
+                logger.warning(
+                    "cannot read drains and routing policies; give the Redis user access to ~regdns:*",
+                    metadata: ["reason": "\(refusal)"])
+            }
+        }
+        try await readPages(keys.filter { !RedisKey.hasRecordPrefix($0) }, over: connection)
+    }
+
+    private func readPages(_ keys: [[UInt8]], over connection: RESPConnection) async throws(RESPError) {
         for start in stride(from: 0, to: keys.count, by: Self.pageKeys) {
             let page = Array(keys[start..<min(start + Self.pageKeys, keys.count)])
             let answers = try await connection.send(

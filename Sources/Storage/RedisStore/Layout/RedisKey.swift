@@ -2,9 +2,12 @@ import RegistryStore
 
 /// A Redis key: `reg:ns:<tenant>:inst:<id>` for an instance, as in Amalgam8, or `reg:ns:<tenant>:def:<registry key>`
 /// for a service definition, which Amalgam8 ignores.
+///
+/// A record is at `regdns:<tenant>:health:<registry key>` or `regdns:<tenant>:policies:<registry key>`, with the tenant
+/// percent-encoded. Amalgam8 and earlier versions of regdns do not read those keys.
 struct RedisKey: Hashable, Sendable {
-    /// A registrations or definitions namespace.
     let namespace: Namespace
+    /// The instance ID, or the registry key for other kinds.
     let id: String
     /// The key in Redis.
     let bytes: [UInt8]
@@ -13,8 +16,16 @@ struct RedisKey: Hashable, Sendable {
     private static let instances = Array(":inst:".utf8)
     private static let definitions = Array(":def:".utf8)
 
-    /// The pattern that all keys match.
-    static let pattern = start + Array("*".utf8)
+    private static let recordStart = Array("regdns:".utf8)
+    private static let recordKinds: [Namespace.Kind: String] = [.health: "health", .policies: "policies"]
+
+    /// The pattern that matches both `reg:ns:*` and `regdns:*`.
+    static let pattern = Array("reg[:d]ns:*".utf8)
+
+    /// Returns whether a namespace holds records: health records or routing policies.
+    static func holdsRecords(_ namespace: Namespace) -> Bool { namespace.kind.flatMap { recordKinds[$0] } != nil }
+
+    static func hasRecordPrefix(_ bytes: [UInt8]) -> Bool { bytes.starts(with: recordStart) }
 
     /// Whether keys of this namespace parse back to it, which fails if its name contains the separator.
     static func canHold(_ namespace: Namespace) -> Bool {
@@ -24,6 +35,10 @@ struct RedisKey: Hashable, Sendable {
     init(_ namespace: Namespace, id: String) {
         self.namespace = namespace
         self.id = id
+        if let kind = namespace.kind.flatMap({ Self.recordKinds[$0] }) {
+            bytes = Self.recordStart + KeyLayout.definitionKey(of: namespace.tenant) + Array(":\(kind):\(id)".utf8)
+            return
+        }
         let separator = namespace.kind == .definitions ? Self.definitions : Self.instances
         bytes = Self.start + Array(namespace.tenant.utf8) + separator + Array(id.utf8)
     }
@@ -33,8 +48,21 @@ struct RedisKey: Hashable, Sendable {
         self.init(namespace, id: String(decoding: key, as: UTF8.self))
     }
 
-    /// Parses a Redis key. Returns nil if it is not an instance or definition key.
+    /// Returns nil if the namespace does not hold records, or if the key is not UTF-8.
+    init?(ofRecord key: [UInt8], in namespace: Namespace) {
+        guard Self.holdsRecords(namespace), !key.isEmpty, let id = String(validating: key, as: UTF8.self) else {
+            return nil
+        }
+        self.init(namespace, id: id)
+    }
+
+    /// Parses a Redis key. Returns nil if it is not the key of an instance, a definition or a record.
     init?(_ bytes: [UInt8]) {
+        if Self.hasRecordPrefix(bytes) {
+            guard let key = Self.parseRecord(bytes) else { return nil }
+            self = key
+            return
+        }
         // Search bytes, not characters: a combining mark at the start of the ID would merge with the separator's last
         // character.
         let rest = bytes.dropFirst(Self.start.count)
@@ -46,6 +74,15 @@ struct RedisKey: Hashable, Sendable {
         namespace = Namespace(tenant, kind)
         self.id = id
         self.bytes = bytes
+    }
+
+    private static func parseRecord(_ bytes: [UInt8]) -> RedisKey? {
+        let parts = bytes.split(separator: UInt8(ascii: ":"), maxSplits: 3, omittingEmptySubsequences: false)
+        guard parts.count == 4, let kind = recordKinds.first(where: { $0.value.utf8.elementsEqual(parts[2]) })?.key,
+            let key = RedisKey(ofRecord: Array(parts[3]), in: Namespace(KeyLayout.decode(parts[1]), kind))
+        else { return nil }
+        // Accept only the encoding that regdns writes, so that two Redis keys never map to one registry key.
+        return key.bytes == bytes ? key : nil
     }
 
     /// Finds the first instance separator, as Amalgam8 does, or else the last definition separator, because definition

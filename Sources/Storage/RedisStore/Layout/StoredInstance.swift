@@ -13,8 +13,9 @@ struct StoredInstance {
     /// The time of the last renewal in Unix milliseconds.
     var lastRenewal: Int64
 
-    /// Whether the instance is out of service, in which case its lease does not expire.
-    var isOutOfService: Bool { registration.instance?.status == "OUT_OF_SERVICE" }
+    /// Whether the owner has taken the instance out of service, in which case its lease does not expire. A drained
+    /// instance shows the same status, but its lease keeps running.
+    var isOutOfService: Bool { registration.instance?.ownerStatus == "OUT_OF_SERVICE" }
 
     /// Derives the DNS host and port from an endpoint.
     typealias Address = @Sendable (_ endpoint: String) -> (host: ServiceHost, port: Int)
@@ -41,7 +42,7 @@ extension StoredInstance {
         let instance = InstanceAttributes(
             service: service, id: id, tags: try value.texts("Tags"), status: try value.text("Status"),
             endpointType: try endpoint.text("Type"), endpoint: endpointText, metadata: try Self.metadata(value),
-            extra: further.extra, origin: further.origin)
+            storedExtra: further.extra, origin: further.origin)
         registration = further.plain
         if registration.host == .none {
             (registration.host, registration.port) = further.address(of: endpointText, address)
@@ -130,12 +131,14 @@ extension StoredInstance {
 
     /// Whether `a` has an earlier `RegistrationTime` than `b`. Every regdns write except a renewal updates that time.
     static func isOlder(_ a: [UInt8], than b: [UInt8]) -> Bool {
-        func time(_ bytes: [UInt8]) -> Int64? {
-            guard let value = try? JSONValue.parse(bytes) else { return nil }
-            return value.member("RegistrationTime")?.stringValue.flatMap { CivilTime.unixMilliseconds(rfc3339: $0) }
-        }
-        guard let a = time(a), let b = time(b) else { return false }
+        guard let a = registrationTime(of: a), let b = registrationTime(of: b) else { return false }
         return a < b
+    }
+
+    /// Returns a value's `RegistrationTime` in Unix milliseconds.
+    static func registrationTime(of bytes: [UInt8]) -> Int64? {
+        guard let value = try? JSONValue.parse(bytes) else { return nil }
+        return value.member("RegistrationTime")?.stringValue.flatMap { CivilTime.unixMilliseconds(rfc3339: $0) }
     }
 }
 
@@ -152,7 +155,7 @@ private struct Extension {
     init(_ registration: Registration, _ instance: InstanceAttributes, _ address: StoredInstance.Address) {
         plain = registration
         plain.instance = nil
-        extra = instance.extra
+        extra = instance.storedExtra
         origin = instance.origin
         let (host, port) = self.address(of: instance.endpoint, address)
         if host == plain.host, port == plain.port { (plain.host, plain.port) = (.none, 0) }

@@ -4,6 +4,7 @@ import RegistryStore
 /// Applies intents (requested writes) to Redis, and updates the registry before returning.
 struct RedisWriter: Sendable {
     let client: RESPClient
+    let watcher: WatchConnection
     let table: InstanceTable
     let registry: Registry
     let address: StoredInstance.Address
@@ -11,7 +12,7 @@ struct RedisWriter: Sendable {
     let clock: RegistryClock
     let hasContent: @Sendable () -> Bool
 
-    /// The maximum number of attempts to renew an instance that other clients keep changing.
+    /// The maximum number of attempts to write a key that other clients keep changing.
     private static let maxAttempts = 8
 
     private func connection() throws(RegistryError) -> RESPConnection {
@@ -56,8 +57,12 @@ struct RedisWriter: Sendable {
         counters.writes.count()
         do throws(RegistryError) {
             let connection = try connection()
-            let batch = try WriteBatch(intents, in: registry, now: clock.unixMilliseconds(), address: address)
-            for write in batch.writes where write.dependsOnVersion { try await read(write.key) }
+            if intents.contains(where: \.needsCompareAndSet) { return try await compareAndSet(intents, connection) }
+            var batch = try translate(intents)
+            try batch.checkSingleCondition()
+            let keysToRead = batch.writes.filter(\.dependsOnVersion).map(\.key)
+            for key in keysToRead { try await read(key) }
+            if !keysToRead.isEmpty { batch = try translate(intents) }
             // Apply the built-in store's validation, as far as the mirror allows.
             _ = try registry.plan(intents)
             return try await write(batch.writes, over: connection)
@@ -65,6 +70,12 @@ struct RedisWriter: Sendable {
             counters.failedWrites.count()
             throw error
         }
+    }
+
+    private func translate(
+        _ intents: [Intent], current: [RedisKey: InstanceTable.Reading] = [:]
+    ) throws(RegistryError) -> WriteBatch {
+        try WriteBatch(intents, in: registry, current: current, now: clock.unixMilliseconds(), address: address)
     }
 
     private func write(
@@ -107,6 +118,62 @@ struct RedisWriter: Sendable {
         return (.init(key: key.bytes, value: value, lifetime: answers.values[1]), answers.serial)
     }
 
+    // MARK: Compare-and-set
+
+    /// Applies a batch only if none of its keys changes between reading and writing them.
+    ///
+    /// A heartbeat rewrites an instance without changing its revision, so an aborted attempt is repeated. After any
+    /// other change, the next attempt fails its precondition.
+    private func compareAndSet(_ intents: [Intent], _ connection: RESPConnection) async throws(RegistryError) -> Receipt
+    {
+        for _ in 0..<Self.maxAttempts {
+            let keys = try translate(intents).writes.map(\.key)
+            var plan: [PlannedWrite] = []
+            let isCommitted = try await watcher.transact(watching: keys, beside: connection) {
+                () throws(RegistryError) in
+                let current = try await refresh(keys, over: connection)
+                plan = try registry.plan(intents)
+                let writes = try translate(intents, current: current).writes
+                return writes.map(\.key) == keys ? writes.map(\.command) : nil
+            }
+            if isCommitted {
+                // Serials order only the replies of one connection, so read the result through the main one.
+                _ = try await refresh(keys, over: connection)
+                return Receipt(revision: registry.revision, changes: plan.compactMap(change))
+            }
+            counters.abortedWrites.count()
+        }
+        throw .unavailable(reason: "concurrent writes keep changing the keys", retryAfterSeconds: 1)
+    }
+
+    /// Reads keys from Redis into the mirror.
+    private func refresh(
+        _ keys: [RedisKey], over connection: RESPConnection
+    ) async throws(RegistryError) -> [RedisKey: InstanceTable.Reading] {
+        var readings: [RedisKey: InstanceTable.Reading] = [:]
+        for key in keys {
+            let (found, serial) = try await fetch(at: key, over: connection)
+            table.take([found], serial: serial)
+            readings[key] = found
+        }
+        return readings
+    }
+
+    /// Returns the change that a committed write made. The table cannot report it, because the follower may have read
+    /// the key first.
+    private func change(_ write: PlannedWrite) -> Change? {
+        switch write {
+        case .put(let key, _, _, let previous, let planned, _):
+            let current = registry.entry(namespace: planned.namespace, key: key) ?? planned
+            return Change(
+                kind: .write, previous: previous, current: current, contentChanged: current !== previous,
+                version: current.version)
+        case .delete(let entry, _):
+            return Change(kind: .delete, previous: entry, current: nil, contentChanged: true, version: entry.version)
+        case .renew, .deleteRange: return nil
+        }
+    }
+
     // MARK: Renewals
 
     /// Handles a heartbeat. It reads Redis directly, because the mirror may not yet have an instance registered on
@@ -130,7 +197,7 @@ struct RedisWriter: Sendable {
             // An instance that was deliberately taken out of service does not expire.
             let isSuspended = instance.isOutOfService && remaining == nil
             let expiry = isSuspended || instance.leaseMilliseconds == 0 ? nil : instance.leaseMilliseconds
-            let write = WriteBatch.Write(key: key, value: renewed, expiry: expiry, condition: .exists, index: 0)
+            let write = WriteBatch.Write(key: key, value: renewed, expiry: expiry, condition: .exists)
             let (values, serial) = try await transact(
                 [RESPCommand("GET", [key.bytes]), RESPCommand("PTTL", [key.bytes]), write.command], over: connection)
             let before = InstanceTable.Reading(key: key.bytes, value: values[0], lifetime: values[1])
@@ -152,5 +219,19 @@ struct RedisWriter: Sendable {
     private func notFound(_ key: RedisKey, _ serial: UInt64) -> RegistryError {
         table.take([.init(key: key.bytes, value: nil, remaining: nil)], serial: serial)
         return .notFound(key: key.bytes)
+    }
+}
+
+extension Intent {
+    /// Whether the intent is written with `WATCH`. Clients' writes of instances and definitions are not, because they
+    /// must not wait for each other.
+    fileprivate var needsCompareAndSet: Bool {
+        switch self {
+        case .amend, .expire, .renew: true
+        case .put(let namespace, _, _, let lease, let conditions):
+            RedisKey.holdsRecords(namespace) && (lease == .keep || !conditions.isEmpty)
+        case .delete(let namespace, _, let conditions): RedisKey.holdsRecords(namespace) && !conditions.isEmpty
+        case .reassert, .deleteRange: false
+        }
     }
 }

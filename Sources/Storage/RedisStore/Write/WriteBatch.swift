@@ -14,15 +14,18 @@ struct WriteBatch {
         var value: [UInt8]?
         /// The expiry in milliseconds, or nil for none.
         var expiry: Int64?
+        /// Whether the key retains its current expiry instead.
+        var keepsExpiry = false
         var condition: Condition?
-        /// Whether the intent depends on a specific version, so that the key must be read again before the write.
+        /// Whether the write depends on the stored value, so that the key must be read again first.
         var dependsOnVersion = false
         /// The index of the intent that has the condition.
-        var index: Int
+        var index = 0
 
         var command: RESPCommand {
             guard let value else { return RESPCommand("DEL", [key.bytes]) }
-            let options = (expiry.map { " PX \($0)" } ?? "") + (condition.map { $0 == .exists ? " XX" : " NX" } ?? "")
+            let expiryOption = keepsExpiry ? " KEEPTTL" : expiry.map { " PX \($0)" } ?? ""
+            let options = expiryOption + (condition.map { $0 == .exists ? " XX" : " NX" } ?? "")
             return RESPCommand("SET", [key.bytes, value], options)
         }
     }
@@ -30,52 +33,136 @@ struct WriteBatch {
     /// The writes, in the order of the intents.
     private(set) var writes: [Write] = []
 
-    /// Throws for anything that Redis cannot store, which is everything except HTTP registrations and service
-    /// definitions.
+    private let registry: Registry
+    private let current: [RedisKey: InstanceTable.Reading]
+    private let now: Int64
+    private let address: StoredInstance.Address
+
+    /// Throws for anything that Redis cannot store, which is everything except HTTP registrations, service definitions
+    /// and records.
+    ///
+    /// - Parameter current: The keys as just read from Redis, which amendments and renewals are based on. Without it,
+    ///   only the keys of their writes are meaningful.
     init(
-        _ intents: [Intent], in registry: Registry, now: Int64, address: StoredInstance.Address
+        _ intents: [Intent], in registry: Registry, current: [RedisKey: InstanceTable.Reading] = [:], now: Int64,
+        address: @escaping StoredInstance.Address
     ) throws(RegistryError) {
+        self.registry = registry
+        self.current = current
+        self.now = now
+        self.address = address
         for (index, intent) in intents.enumerated() {
-            switch intent {
-            case .put(let namespace, _, .registration(let registration), let lease, let conditions):
-                guard let instance = registration.instance, !instance.id.isEmpty else { throw .notForRedis }
-                guard RedisKey.canHold(namespace) else { throw .separatorInName(namespace) }
-                let key = RedisKey(namespace, id: instance.id)
-                let life = try Self.life(lease, over: registry.entry(namespace: namespace, id: key.id), in: registry)
-                let stored = StoredInstance(
-                    registration: registration, leaseMilliseconds: life.milliseconds, lastRenewal: now)
-                let (condition, dependsOnVersion) = try Self.condition(conditions)
-                add(
-                    Write(
-                        key: key, value: stored.encoded(registeredAt: now, address: address),
-                        expiry: life.isRunning ? life.milliseconds : nil, condition: condition,
-                        dependsOnVersion: dependsOnVersion, index: index))
-            case .put(let namespace, let key, .bytes(let value), .permanent, let conditions)
-            where namespace.kind == .definitions:
-                guard RedisKey.canHold(namespace) else { throw .separatorInName(namespace) }
-                let (condition, dependsOnVersion) = try Self.condition(conditions)
-                add(
-                    Write(
-                        key: RedisKey(ofDefinition: key, in: namespace), value: value, condition: condition,
-                        dependsOnVersion: dependsOnVersion, index: index))
-            case .delete(let namespace, let key, let conditions):
-                let (condition, dependsOnVersion) = try Self.condition(conditions)
-                guard let key = Self.key(of: key, in: namespace, registry) else { continue }
-                add(Write(key: key, condition: condition, dependsOnVersion: dependsOnVersion, index: index))
-            case .put: throw .notForRedis
-            case .renew, .reassert, .amend, .expire: throw .notForRedis
-            case .deleteRange: throw .notForRedis
-            }
-        }
-        guard writes.count < 2 || writes.allSatisfy({ $0.condition == nil }) else {
-            throw .notForRedis
+            guard var write = try write(for: intent) else { continue }
+            write.index = index
+            add(write)
         }
     }
 
+    /// Throws if a batch of several writes has a condition, which Redis can check only with `WATCH`.
+    func checkSingleCondition() throws(RegistryError) {
+        guard writes.count < 2 || writes.allSatisfy({ $0.condition == nil }) else { throw .notForRedis }
+    }
+
+    /// Returns nil if the intent removes an instance that does not exist.
+    private func write(for intent: Intent) throws(RegistryError) -> Write? {
+        switch intent {
+        case .put(let namespace, _, .registration(let registration)?, let lease, let conditions):
+            let key = try Self.key(of: registration, in: namespace)
+            var write = try put(registry.resolvingHealth(of: registration, in: namespace), at: key, lease)
+            // The checks inherit the stored results, which the mirror may not show yet.
+            write.dependsOnVersion = registration.instance?.health != nil
+            return try write.requiring(conditions)
+        case .put(let namespace, let key, .bytes(let value)?, .permanent, let conditions)
+        where namespace.kind == .definitions:
+            guard RedisKey.canHold(namespace) else { throw .separatorInName(namespace) }
+            return try Write(key: RedisKey(ofDefinition: key, in: namespace), value: value).requiring(conditions)
+        case .put(let namespace, let key, .bytes(let value)?, let lease, let conditions):
+            return try putRecord(value, at: key, in: namespace, lease).requiring(conditions)
+        case .amend(let namespace, _, .registration(let registration), _, let lease):
+            return try amend(registration, in: namespace, lease).requiring([.exists])
+        case .amend(let namespace, let key, .bytes(let value), _, let lease):
+            return try putRecord(value, at: key, in: namespace, lease).requiring([.exists])
+        case .renew(let namespace, let key):
+            guard let key = RedisKey(ofRecord: key, in: namespace) else { throw .notForRedis }
+            let record = record(at: key)
+            return Write(key: key, value: record?.encoded, expiry: record?.expiry, condition: .exists)
+        case .delete(let namespace, let key, let conditions):
+            return try self.key(of: key, in: namespace).map { Write(key: $0) }?.requiring(conditions)
+        case .expire(let namespace, let key, _): return self.key(of: key, in: namespace).map { Write(key: $0) }
+        case .put, .reassert, .deleteRange: throw .notForRedis
+        }
+    }
+
+    // MARK: Instances
+
+    /// - Parameter registeredAt: The registration time in Unix milliseconds, or nil for the current time.
+    private func put(
+        _ registration: Registration, at key: RedisKey, _ lease: LeaseRequest, registeredAt: Int64? = nil
+    ) throws(RegistryError) -> Write {
+        let life = try Self.life(lease, over: registry.entry(namespace: key.namespace, id: key.id), in: registry)
+        let stored = StoredInstance(registration: registration, leaseMilliseconds: life.milliseconds, lastRenewal: now)
+        return Write(
+            key: key, value: stored.encoded(registeredAt: registeredAt ?? now, address: address),
+            expiry: life.isRunning ? life.milliseconds : nil)
+    }
+
+    /// Returns the write of a health change, which is not a renewal unless it requests a new lease.
+    private func amend(
+        _ registration: Registration, in namespace: Namespace, _ lease: LeaseRequest
+    ) throws(RegistryError) -> Write {
+        let key = try Self.key(of: registration, in: namespace)
+        guard let reading = current[key], let value = reading.value,
+            var stored = try? StoredInstance(value, id: key.id, address: address)
+        else { return try put(registration, at: key, lease) }
+        // Concurrent renewals restore the value with the later registration time. The smallest step makes this write
+        // win over the value that it replaces, and lose to a client's later write.
+        let registeredAt = (StoredInstance.registrationTime(of: value) ?? now) + 1
+        guard lease == .keep else { return try put(registration, at: key, lease, registeredAt: registeredAt) }
+        stored.registration = registration
+        var write = Write(key: key, value: stored.encoded(registeredAt: registeredAt, address: address))
+        if reading.remaining == nil, stored.leaseMilliseconds > 0, !stored.isOutOfService {
+            // Amalgam8 sets the expiry with a second command, and not at all while the status is OUT_OF_SERVICE.
+            write.expiry = stored.leaseMilliseconds
+        } else {
+            write.keepsExpiry = true
+        }
+        return write
+    }
+
+    // MARK: Records
+
+    private func record(at key: RedisKey) -> StoredRecord? { current[key]?.value.flatMap { try? StoredRecord($0) } }
+
+    private func putRecord(
+        _ value: [UInt8], at key: [UInt8], in namespace: Namespace, _ lease: LeaseRequest
+    ) throws(RegistryError) -> Write {
+        guard let key = RedisKey(ofRecord: key, in: namespace) else { throw .notForRedis }
+        let milliseconds: Int64 =
+            switch lease {
+            case .permanent: 0
+            case .own(let milliseconds): milliseconds
+            case .keep: record(at: key)?.leaseMilliseconds ?? 0
+            case .suspended, .shared: throw .notForRedis
+            }
+        let record = StoredRecord(value: value, leaseMilliseconds: milliseconds)
+        return Write(
+            key: key, value: record.encoded, expiry: record.expiry,
+            keepsExpiry: lease == .keep && current[key]?.remaining != nil)
+    }
+
+    // MARK: Keys and conditions
+
+    private static func key(of registration: Registration, in namespace: Namespace) throws(RegistryError) -> RedisKey {
+        guard let id = registration.instance?.id, !id.isEmpty else { throw .notForRedis }
+        guard RedisKey.canHold(namespace) else { throw .separatorInName(namespace) }
+        return RedisKey(namespace, id: id)
+    }
+
     /// Returns the Redis key for a registry key, or nil if there is no such instance.
-    private static func key(of key: [UInt8], in namespace: Namespace, _ registry: Registry) -> RedisKey? {
+    private func key(of key: [UInt8], in namespace: Namespace) -> RedisKey? {
         if namespace.kind == .definitions { return RedisKey(ofDefinition: key, in: namespace) }
-        return registry.entry(namespace: namespace, key: key)?.identity.map { RedisKey(namespace, id: $0.id) }
+        return RedisKey(ofRecord: key, in: namespace)
+            ?? registry.entry(namespace: namespace, key: key)?.identity.map { RedisKey(namespace, id: $0.id) }
     }
 
     /// Adds a write, merging it with an earlier one for the same key. Moving an instance to another service is a delete
@@ -84,9 +171,9 @@ struct WriteBatch {
         guard let index = writes.firstIndex(where: { $0.key == write.key }) else { return writes.append(write) }
         let earlier = writes[index]
         writes[index] = write
+        writes[index].dependsOnVersion = earlier.dependsOnVersion || write.dependsOnVersion
         guard let condition = earlier.condition else { return }
         writes[index].condition = condition
-        writes[index].dependsOnVersion = earlier.dependsOnVersion
         writes[index].index = earlier.index
     }
 
@@ -104,18 +191,20 @@ struct WriteBatch {
         case .shared: throw .notForRedis
         }
     }
+}
 
-    /// Maps a precondition to what Redis can check, which is only whether the key exists.
-    private static func condition(
-        _ conditions: [Precondition]
-    ) throws(RegistryError) -> (condition: Condition?, dependsOnVersion: Bool) {
+extension WriteBatch.Write {
+    /// Adds a precondition in the form that Redis can check, which is only whether the key exists.
+    fileprivate func requiring(_ conditions: [Precondition]) throws(RegistryError) -> Self {
         guard conditions.count < 2 else { throw .notForRedis }
-        return switch conditions.first {
-        case nil: (nil, false)
-        case .exists?: (.exists, false)
-        case .absent?: (.absent, false)
-        case .modRevision?, .value?: (.exists, true)
+        var write = self
+        switch conditions.first {
+        case nil: break
+        case .exists?: write.condition = .exists
+        case .absent?: write.condition = .absent
+        case .modRevision?, .value?: (write.condition, write.dependsOnVersion) = (.exists, true)
         }
+        return write
     }
 }
 
