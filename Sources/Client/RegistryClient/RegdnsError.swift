@@ -35,6 +35,8 @@ public struct RegdnsError: Error, Hashable, Sendable, CustomStringConvertible {
     public let status: Int?
     /// Set if the client and the server disagree about TLS.
     package var tlsCause: TLSFailureCause?
+    /// Whether the server runs an earlier release that lacks the requested feature.
+    package var needsServerUpgrade = false
 
     package init(_ code: Code, servers: [String], why: String, status: Int? = nil) {
         self.code = code

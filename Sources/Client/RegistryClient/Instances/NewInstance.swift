@@ -2,7 +2,8 @@
 public struct NewInstance: Hashable, Sendable {
     /// How long a registration lives without a heartbeat.
     public enum Lease: Hashable, Sendable {
-        /// The server's default lease.
+        /// The server's default lease. An instance with an HTTP, TCP or gRPC check gets no lease, unless it is
+        /// registered with automatic heartbeats.
         case usual
         /// A specific length, rounded up to whole seconds and clamped to the server's limits.
         case time(Duration)
@@ -38,6 +39,8 @@ public struct NewInstance: Hashable, Sendable {
     public var text = ""
     /// Arbitrary JSON stored with the instance, at most 1,024 bytes.
     public var metadata: JSONValue?
+    /// The health checks. With checks, the instance resolves only after each has passed once.
+    public var checks: [InstanceCheck] = []
     /// Fields that this version of the library does not know, preserved for the server.
     private var others: [(String, JSONValue)] = []
 
@@ -56,7 +59,8 @@ public struct NewInstance: Hashable, Sendable {
         self.init(instance.service, at: instance.endpoint)
         type = instance.type
         id = instance.id
-        status = instance.status
+        status = instance.ownerStatus
+        checks = instance.checks
         tags = instance.tags
         lease = instance.lease.map { .time($0) } ?? .never
         answerTTL = instance.answerTTL
@@ -70,7 +74,8 @@ public struct NewInstance: Hashable, Sendable {
     /// Fields that have a property here or that the server generates.
     private static let known: Set<String> = [
         "id", "instance_id", "service_name", "endpoint", "status", "tags", "ttl", "lease", "ttl_answer", "priority",
-        "weight", "text", "metadata", "last_heartbeat", "links", "key", "dns", "dns_names", "dns_reason",
+        "weight", "text", "metadata", "last_heartbeat", "links", "key", "dns", "dns_names", "dns_reason", "checks",
+        "health", "owner_status",
     ]
 
     /// The registration as a request body.
@@ -92,6 +97,7 @@ public struct NewInstance: Hashable, Sendable {
         if weight != 0 { members.append(("weight", .number("\(weight)"))) }
         if !text.isEmpty { members.append(("text", .string(text))) }
         if let metadata { members.append(("metadata", metadata)) }
+        if !checks.isEmpty { members.append(("checks", .array(checks.map(\.json)))) }
         return .object(members + others)
     }
 

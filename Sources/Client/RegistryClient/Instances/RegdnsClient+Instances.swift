@@ -12,6 +12,8 @@ extension RegdnsClient {
         public let names: [String]
         /// The reason that the instance does not resolve in DNS, if the server reported one.
         public let dnsReason: String?
+        /// The instance's health, or nil if it has no checks and is not drained.
+        public let health: ServiceHealth?
     }
 
     private func path(_ id: String) -> String { "/api/v1/instances/\(PercentEncoding.part(id))" }
@@ -56,8 +58,9 @@ extension RegdnsClient {
         let path =
             "/api/v1/instances?" + query.joined(separator: "&") + "&fields=service_name,ttl,status,metadata,"
             + "last_heartbeat,tags,priority,weight,text,ttl_answer,dns,dns_reason"
-        var (reply, link) = try await send(path + ",dns_names")
-        // Older servers reject the unknown `dns_names` field, and some nodes may not have been upgraded.
+        var (reply, link) = try await send(path + ",dns_names,checks,health,owner_status")
+        // Older servers reject the fields that they do not know, and some nodes may not have been upgraded.
+        if reply.status == 400 { (reply, link) = try await send(path + ",dns_names") }
         if reply.status == 400 { (reply, link) = try await send(path) }
         guard let list = try link.document(reply).member("instances")?.arrayValue else {
             throw link.unexpected(reply, "has no \"instances\" field")
@@ -80,9 +83,16 @@ extension RegdnsClient {
     // MARK: Registration
 
     /// Registers an instance without sending heartbeats for it. Use ``register(_:)`` for automatic heartbeats.
+    ///
+    /// - Throws: `refused` if the instance has checks and the server is too old to run them. The instance is then
+    ///   deregistered.
     public func registerOnce(_ instance: NewInstance) async throws(RegdnsError) -> Grant {
         let (reply, link) = try await servers.send(.POST, "/api/v1/instances", json: instance.json.serialized())
-        return try Self.grant(reply, link)
+        let grant = try Self.grant(reply, link)
+        if !instance.checks.isEmpty {
+            try await confirmChecks(of: grant.id, reply: reply, link: link, deregistersOnFailure: true)
+        }
+        return grant
     }
 
     private static func grant(_ reply: HTTPReply, _ link: ServerLink) throws(RegdnsError) -> Grant {
@@ -91,7 +101,8 @@ extension RegdnsClient {
         return Grant(
             id: id, lease: json.member("ttl")?.int64Value.map { .seconds($0) },
             names: json.member("dns_names")?.arrayValue?.compactMap(\.stringValue) ?? [],
-            dnsReason: json.member("dns_reason")?.stringValue)
+            dnsReason: json.member("dns_reason")?.stringValue,
+            health: json.member("health").flatMap { ServiceHealth($0, of: id) })
     }
 
     /// Sends a heartbeat, which resets the lease to its full length.
@@ -164,7 +175,11 @@ extension RegdnsClient {
         var instance = instance
         instance.id = id
         let (reply, link) = try await servers.send(.PUT, path(id), json: instance.json.serialized())
-        return try Self.grant(reply, link)
+        let grant = try Self.grant(reply, link)
+        if !instance.checks.isEmpty {
+            try await confirmChecks(of: id, reply: reply, link: link, deregistersOnFailure: false)
+        }
+        return grant
     }
 
     /// Changes the status of any instance. For an instance held by a ``ManagedRegistration``, set the status there so
@@ -190,5 +205,5 @@ extension RegdnsClient {
         return true
     }
 
-    private static func isGone(_ reply: HTTPReply) -> Bool { reply.status == 404 || reply.status == 410 }
+    static func isGone(_ reply: HTTPReply) -> Bool { reply.status == 404 || reply.status == 410 }
 }

@@ -23,8 +23,15 @@ public struct ServiceInstance: Hashable, Identifiable, Sendable {
     public var endpoint: String { json.member("endpoint")?.member("value")?.stringValue ?? "" }
     /// The endpoint's protocol.
     public var type: EndpointType { EndpointType(rawValue: json.member("endpoint")?.member("type")?.stringValue ?? "") }
-    /// The status as it was registered.
+    /// The effective status: `DOWN` while a check is critical, `OUT_OF_SERVICE` while the instance is drained, and
+    /// otherwise the status as it was registered.
     public var status: InstanceStatus { InstanceStatus(rawValue: string("status") ?? "") }
+    /// The status as it was registered, which applies while the instance is healthy.
+    public var ownerStatus: InstanceStatus { string("owner_status").map(InstanceStatus.init) ?? status }
+    /// The results of the instance's checks and its drain, or nil if it has no checks and is not drained.
+    public var health: ServiceHealth? { json.member("health").flatMap { ServiceHealth($0, of: id) } }
+    /// The definitions of the instance's checks.
+    public var checks: [InstanceCheck] { json.member("checks")?.arrayValue?.compactMap(InstanceCheck.init(_:)) ?? [] }
     /// Whether the status is `UP` in any letter case, or empty. Only such instances resolve in DNS.
     public var isUp: Bool { status.rawValue.isEmpty || status.rawValue.uppercased() == "UP" }
     /// The instance's tags.
@@ -67,6 +74,8 @@ public struct InstanceStatus: RawRepresentable, Hashable, Sendable {
     public static let up = InstanceStatus(rawValue: "UP")
     /// The instance is not ready for traffic yet.
     public static let starting = InstanceStatus(rawValue: "STARTING")
+    /// A health check of the instance is critical. The server sets this status, and it cannot be registered.
+    public static let down = InstanceStatus(rawValue: "DOWN")
     /// The instance was taken out of service. It stays registered without heartbeats.
     public static let outOfService = InstanceStatus(rawValue: "OUT_OF_SERVICE")
 }

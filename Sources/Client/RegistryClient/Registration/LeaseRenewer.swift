@@ -27,6 +27,8 @@ final class LeaseRenewer: Sendable {
 
     /// The assumed lease of a permanent instance, whose heartbeats only detect that it was lost.
     private static let permanentLease: Duration = .seconds(30)
+    /// The lease to request instead of the server's default, which is no lease for an actively checked instance.
+    private static let checkedInstanceLease: Duration = .seconds(30)
 
     private init(_ client: RegdnsClient, _ desired: NewInstance, _ result: RegistrationResult) {
         self.client = client
@@ -60,6 +62,10 @@ final class LeaseRenewer: Sendable {
     private static func register(_ desired: NewInstance, _ client: RegdnsClient) async throws(RegdnsError)
         -> RegistrationResult
     {
+        var desired = desired
+        if desired.lease == .usual, desired.checks.contains(where: \.isActive) {
+            desired.lease = .time(checkedInstanceLease)
+        }
         let sent = client.time.now()
         let grant = try await client.registerOnce(desired)
         let roundTrip = client.time.now() - sent

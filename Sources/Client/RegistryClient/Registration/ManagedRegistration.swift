@@ -93,7 +93,7 @@ extension RegdnsClient {
 
     /// Registers an instance. If the task is cancelled meanwhile, deregisters it before returning, because the process
     /// may be about to exit.
-    private func registerForScope(_ instance: NewInstance) async throws(RegdnsError) -> ManagedRegistration {
+    package func registerForScope(_ instance: NewInstance) async throws(RegdnsError) -> ManagedRegistration {
         let client = withTotalTimeout(ServerLinks.failoverTimeout * 2)
         let registration = try await Task { await client.attempt(instance) }.value.get()
         guard Task.isCancelled else { return registration }

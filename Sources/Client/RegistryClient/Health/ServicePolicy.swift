@@ -1,0 +1,39 @@
+/// A routing policy, which selects and orders the instances of a service in DNS responses.
+///
+/// The options apply in the order fail-open, failover, weights, maximum number of answers.
+public struct ServicePolicy: Hashable, Sendable {
+    /// Failed checks are ignored while fewer than this percentage of the instances are healthy, from 1 to 100.
+    public var failOpenPercent: Int?
+    /// Whether to return only the best priority that has a healthy instance.
+    public var failover: Bool
+    /// Whether to order A and AAAA records by weight.
+    public var weighted: Bool
+    /// The most addresses in one response.
+    public var maxAnswers: Int?
+
+    /// Creates a policy. Every option is off by default.
+    public init(failOpenPercent: Int? = nil, failover: Bool = false, weighted: Bool = false, maxAnswers: Int? = nil) {
+        self.failOpenPercent = failOpenPercent
+        self.failover = failover
+        self.weighted = weighted
+        self.maxAnswers = maxAnswers
+    }
+
+    init(_ json: JSONValue) {
+        self.init(
+            failOpenPercent: json.member("fail_open")?.int64Value.map { Int($0) },
+            failover: json.member("failover")?.boolValue ?? false,
+            weighted: json.member("weighted")?.boolValue ?? false,
+            maxAnswers: json.member("max_answers")?.int64Value.map { Int($0) })
+    }
+
+    /// The fields of a request body. Options that are off are omitted.
+    package var fields: [(String, JSONValue)] {
+        var fields: [(String, JSONValue)] = []
+        if let failOpenPercent { fields.append(("fail_open", .integer(failOpenPercent))) }
+        if failover { fields.append(("failover", .bool(true))) }
+        if weighted { fields.append(("weighted", .bool(true))) }
+        if let maxAnswers { fields.append(("max_answers", .integer(maxAnswers))) }
+        return fields
+    }
+}
