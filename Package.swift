@@ -117,8 +117,8 @@ let cluster: [Target] = [
     module(
         "Cluster/ClusterNode",
         [
-            "Basics", "Catalogs", "DNSServer", "Files", "HTTPAdmin", "HTTPServer", "Memberlist", "Metrics",
-            "Persistence", "RegistryStore", "Replication", "ServerRuntime", "Settings", "Logging", "NIOCore",
+            "Basics", "Catalogs", "DNSServer", "Files", "HTTPAdmin", "HTTPServer", "HealthChecks", "Memberlist",
+            "Metrics", "Persistence", "RegistryStore", "Replication", "ServerRuntime", "Settings", "Logging", "NIOCore",
             "ServiceLifecycle",
         ])
 ]
@@ -239,9 +239,9 @@ let executable = Target.executableTarget(
         [
             "APISupport", "AccessControl", "Basics", "CLI", "ClusterNode", "ConsulAPI", "Cryptography", "DNSForwarder",
             "DNSServer", "DNSWire", "DNSZones", "Dashboard", "EtcdAPI", "EtcdStore", "EurekaAPI", "Files", "GRPC",
-            "HTTPAdmin", "HTTPClient", "HTTPServer", "JSON", "LegacyCLI", "Persistence", "RegistryService",
-            "RegistryStore", "ServerRuntime", "Settings", "Telemetry", "Transfer", "ArgumentParser", "Logging",
-            "NIOCore", "NIOHTTP1", "NIOPosix", "UnixSignals",
+            "HTTPAdmin", "HTTPClient", "HTTPServer", "HealthChecks", "JSON", "LegacyCLI", "Persistence",
+            "RegistryService", "RegistryStore", "ServerRuntime", "Settings", "Telemetry", "Transfer", "ArgumentParser",
+            "Logging", "NIOCore", "NIOHTTP1", "NIOPosix", "UnixSignals",
         ] + discovery.map(\.name)),
     swiftSettings: CompilerSettings.sizeOptimized)
 

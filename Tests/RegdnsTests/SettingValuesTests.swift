@@ -57,7 +57,7 @@ struct SettingValuesTests {
             catalog-ssdp-urns catalog-ssdp-search sync gossip-profile gossip-dialect consul-domain consul-datacenter
             trusted-proxies insecure log-level log-format lame-duck cluster-name min-peers allow-skew preservation
             gossip-epoch etcd-advertise etcd-compare join-timeout cluster-size udp-size udp-size-local
-            query-log query-log-file zone metrics dnstap
+            query-log query-log-file zone metrics dnstap check-targets check-concurrency
             traces traces-ca traces-cert traces-key traces-service traces-sample
             """.split { $0 == " " || $0 == "\n" }.map(String.init)
         #expect(SettingTable.server.all.map(\.name).sorted() == promised.sorted())

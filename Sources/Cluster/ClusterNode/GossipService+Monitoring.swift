@@ -51,6 +51,7 @@ extension GossipService {
                 let isReady = notReady == nil
                 let view = try await node.view()
                 monitor.take(view)
+                updateNodeMembership(view, isReady: isReady)
                 if isReady { reportSize(view.members.count { !$0.state.isDeadOrLeft }) }
                 try await follow(view)
             } catch {

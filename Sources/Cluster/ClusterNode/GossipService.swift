@@ -1,6 +1,7 @@
 import Basics
 package import DNSServer
 package import HTTPAdmin
+package import HealthChecks
 package import Logging
 import Memberlist
 package import RegistryStore
@@ -51,6 +52,8 @@ package final class GossipService: Service {
     let localTags: LocalTags
     package let monitor: ClusterMonitor
     package let membership = MembershipState()
+    /// The status of the other nodes, for health checks.
+    package let nodeMembership: NodeMembership
     /// Yields whenever the node must become ready: at startup and after each rejoin.
     let (joinEvents, joinContinuation) = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
 
@@ -97,6 +100,7 @@ package final class GossipService: Service {
         logger = dependencies.logger
         lookup = dependencies.lookup
         clock = dependencies.clock
+        nodeMembership = .shared(dependencies.registry.node, formerNode: dependencies.registry.formerNode)
         let isolation = IsolationMonitor(
             hasPeerDiscovery: dependencies.configuration.hasPeerDiscovery, persistsPeers: files != nil,
             knewPeers: files?.knowsPeers ?? false)

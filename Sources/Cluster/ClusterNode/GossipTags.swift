@@ -45,12 +45,15 @@ struct GossipTags: Hashable, Sendable {
 
     /// The tag that marks a node whose revisions follow the cluster-wide sequence. The first release does not send it.
     fileprivate static let commonRevisionsTag = "c"
+    /// The tag that marks a node that runs the checks in `InstanceHealth`. Earlier releases do not send it.
+    fileprivate static let healthChecksTag = "h"
 
-    /// The encoded metadata: about 85 bytes, plus 9 per key and 10 per source.
+    /// The encoded metadata: about 90 bytes, plus 9 per key and 10 per source.
     var meta: [UInt8] {
         var tags = ReplicationTags.tags(origin: origin)
         tags["v"] = version
         tags[Self.commonRevisionsTag] = "1"
+        tags[Self.healthChecksTag] = "1"
         tags[ReplicationTags.readyTag] = isReady ? "1" : "0"
         if let adminPort { tags["a"] = "\(adminPort)" }
         if let epoch { tags["e"] = "\(epoch)" }
@@ -102,6 +105,7 @@ package struct PeerTags: Sendable {
 
     package var isRegdns: Bool { tags?["role"] == "regdns" }
     package var isReady: Bool? { tags?[ReplicationTags.readyTag].map { $0 == "1" } }
+    var runsHealthChecks: Bool { isRegdns && tags?[GossipTags.healthChecksTag] != nil }
     package var version: String { tags?["v"] ?? "" }
     package var epoch: UInt32? { tags?["e"].flatMap { UInt32($0) } }
     package var revisionMark: UInt8? { tags?["m"].flatMap { UInt8($0) } }

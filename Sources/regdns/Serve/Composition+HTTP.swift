@@ -10,6 +10,7 @@ import EtcdAPI
 import EurekaAPI
 import HTTPAdmin
 import HTTPServer
+import HealthChecks
 import RegistryStore
 import ServerRuntime
 import Transfer
@@ -21,7 +22,7 @@ extension Composition {
     ///   - whenListening: Called with the bound addresses, including the actual port numbers.
     func makeHTTP(
         _ registry: Registry, writer: any RegistryWriter, _ dns: DNSServerService, _ etcd: EtcdTenants,
-        _ gossip: GossipService?, _ access: AccessControl, _ consul: ConsulPart,
+        _ gossip: GossipService?, _ access: AccessControl, _ health: HealthService, _ consul: ConsulPart,
         _ discovery: CatalogsPart?, _ rate: QueryRate, _ revisions: RevisionSampler, _ guards: ListenerGuards,
         whenListening: @escaping @Sendable ([String]) -> Void
     ) -> HTTPPart {

@@ -7,6 +7,7 @@ import DNSServer
 import DNSWire
 import EtcdAPI
 import HTTPAdmin
+import HealthChecks
 import Logging
 import NIOCore
 import Persistence
@@ -53,6 +54,17 @@ extension Composition {
             settings.http, context: context, advertisedHosts: settings.etcd.advertisedHosts,
             domains: domains.map(\.textWithoutFinalDot), clock: clock, hasInitialState: { view.isFilled },
             verifiesSecret: { access.verifiesSecret($0) })
+    }
+
+    func makeHealth(
+        _ registry: Registry, _ writer: any RegistryWriter, _ gossip: GossipService?, _ store: ExternalStoreService?
+    ) -> HealthService {
+        let sharing: HealthService.Sharing =
+            store.map { .externalStore($0.store, isWritableByClients: settings.store.isEtcd) }
+            ?? gossip.map { .gossip($0.nodeMembership) } ?? .standalone
+        return HealthService(
+            settings.health, context: context, registry: registry, writer: writer, sharing: sharing,
+            defaultTTL: settings.dns.ttl, clock: clock)
     }
 
     func makeConsul(_ registry: Registry, _ writer: any RegistryWriter, _ gossip: GossipService?) -> ConsulPart {

@@ -9,6 +9,7 @@ import Dashboard
 import EtcdAPI
 import HTTPAdmin
 import HTTPServer
+import HealthChecks
 import Logging
 import NIOCore
 import NIOPosix
@@ -108,6 +109,7 @@ struct Composition: Sendable {
         let announcement = makeAnnouncer(logger: log)
         let untraced: any RegistryWriter = store?.store ?? data?.writer(registry) ?? registry
         let writer = traces == nil ? untraced : TracedWriter(writer: untraced)
+        let health = makeHealth(registry, writer, gossip, store)
         let discovery = try CatalogsPart(
             settings.discovery,
             context: SourceContext(
@@ -117,8 +119,8 @@ struct Composition: Sendable {
         let rate = QueryRate(dns.server, historyPoints: TrafficSample.maxCount)
         let revisions = RevisionSampler(registry: registry)
         let http = makeHTTP(
-            registry, writer: writer, dns.server, etcd.tenants, gossip, access, consul, discovery, rate, revisions,
-            guards
+            registry, writer: writer, dns.server, etcd.tenants, gossip, access, health, consul, discovery, rate,
+            revisions, guards
         ) {
             gossip?.listening($0)
             announcement.listening()
@@ -156,6 +158,8 @@ struct Composition: Sendable {
         parts.add(zones)
         parts.add(store)
         parts.add(store?.etcdAccess?.fullKeyspace.map(FullKeyspacePart.init))
+        // Stops before the external store and the cluster, which its writes need.
+        parts.add(health)
         parts.add(discovery)
         parts.add(etcd)
         parts.add(metrics)

@@ -8,6 +8,7 @@ import DNSForwarder
 import DNSServer
 import DNSZones
 import EtcdAPI
+import HealthChecks
 import Logging
 import Persistence
 import RegistryService
@@ -23,6 +24,7 @@ struct ServeSettings: Sendable {
     let zones: ZoneLocations
     let forwarding: ForwardingConfiguration
     let registry: RegistryConfiguration
+    let health: HealthConfiguration
     let access: AccessConfiguration
     let store: StoreConfiguration
     /// Nil if the registry is not persisted to a data directory.
@@ -51,6 +53,7 @@ struct ServeSettings: Sendable {
         zones = try ZoneLocations(values)
         forwarding = try ForwardingConfiguration(values)
         registry = try RegistryConfiguration(values)
+        health = HealthConfiguration(values)
         access = try AccessConfiguration(values)
         store = try StoreConfiguration(values)
         data = store.kind.isExternal ? nil : try DataConfiguration(values)

@@ -5,6 +5,7 @@ import DNSForwarder
 import DNSServer
 import DNSZones
 import EtcdAPI
+import HealthChecks
 import Persistence
 import RegistryService
 import ServerRuntime
@@ -16,8 +17,8 @@ import Telemetry
 extension SettingTable {
     /// All settings of `regdns serve`.
     static let server = SettingTable([
-        ListenerSection.self, DNSSection.self, ForwardingSection.self, RegistrySection.self, AccessSection.self,
-        StorageSection.self, ClusterSection.self, DiscoverySources.self, OperationSection.self,
+        ListenerSection.self, DNSSection.self, ForwardingSection.self, RegistrySection.self, HealthSection.self,
+        AccessSection.self, StorageSection.self, ClusterSection.self, DiscoverySources.self, OperationSection.self,
     ])
 }
 
@@ -46,6 +47,11 @@ enum RegistrySection: SettingSection {
     static let title = "Leases and namespaces"
     static let settings: [SettingSpec] =
         RegistrySettings.all + [AccessSettings.namespaceRate.spec] + DNSSettings.namespaces
+}
+
+enum HealthSection: SettingSection {
+    static let title = "Health checks"
+    static let settings: [SettingSpec] = HealthSettings.all
 }
 
 enum AccessSection: SettingSection {

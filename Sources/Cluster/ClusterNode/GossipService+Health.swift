@@ -1,0 +1,37 @@
+import HealthChecks
+import Memberlist
+import RegistryStore
+import Replication
+
+/// Reports the member list to the health checks, which move or turn critical when their node is gone.
+extension GossipService {
+    func updateNodeMembership(_ view: GossipSnapshot, isReady: Bool) {
+        nodeMembership.update(isReady ? memberList(view) : nil, now: clock.now)
+    }
+
+    /// Returns nil while this node is leaving or rejoining.
+    private func memberList(_ view: GossipSnapshot) -> MemberList? {
+        var list = MemberList(successors: [nodeMembership.localNode])
+        switch membership.phase {
+        case .leaving, .rejoining: return nil
+        // A node that has left runs standalone, and no longer learns what happens to the others.
+        case .left: return list
+        case .joined: break
+        }
+        for member in view.members where member.name != node.name {
+            let name = String(decoding: member.name.bytes, as: UTF8.self)
+            guard !member.state.isDeadOrLeft else {
+                list.nodes[name] = member.state == .left ? .left : .failed
+                continue
+            }
+            list.nodes[name] = .alive
+            let tags = PeerTags(member)
+            if !tags.runsHealthChecks {
+                list.legacyNodes.insert(name)
+            } else if tags.isReady == true {
+                list.successors.append(name)
+            }
+        }
+        return list
+    }
+}
