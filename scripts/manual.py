@@ -22,6 +22,8 @@ The command line or the configuration is invalid.
 .TP
 .B 3
 The server is unreachable.
+.PP
+\fBregdns run\fR exits with the status of its program.
 .SH ENVIRONMENT
 .TP
 .B REGDNS_SERVER
@@ -120,8 +122,8 @@ def leaves(command, path=()):
 
 
 def is_setting(argument):
-    """Whether it stands in a section of settings. Flags of commands that talk to a server have a section "Server"."""
-    return argument.get("sectionTitle") not in (None, "Server")
+    """Whether the argument is a server setting. Client commands have only the sections named here."""
+    return argument.get("sectionTitle") not in (None, "Server", "Health checks")
 
 
 def own_flags(command):

@@ -10,9 +10,11 @@ package enum ClientCommands {
             CommandGroup(
                 name: "Service",
                 subcommands: [
-                    AddCommand.self, GetCommand.self, ListCommand.self, DeleteCommand.self, WatchCommand.self,
+                    AddCommand.self, RunCommand.self, GetCommand.self, ListCommand.self, DeleteCommand.self,
+                    WatchCommand.self,
                     LookupCommand.self,
                 ]),
+            CommandGroup(name: "Traffic", subcommands: [DrainCommand.self, UndrainCommand.self, PolicyCommand.self]),
             CommandGroup(
                 name: "Definition",
                 subcommands: [DefineCommand.self, DescribeCommand.self, DefinitionsCommand.self, UndefineCommand.self]),

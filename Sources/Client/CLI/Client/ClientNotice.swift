@@ -7,7 +7,10 @@ extension UserError {
     /// Converts a client library error and adds advice on how to fix it.
     init(_ error: RegdnsError) {
         let hasResponse = error.status != nil
-        let remedy = error.tlsCause.map(Self.remedy(for:)) ?? Self.remedy(status: error.status, servers: error.servers)
+        let remedy =
+            error.needsServerUpgrade
+            ? "upgrade the server, or select an upgraded node with --server"
+            : error.tlsCause.map(Self.remedy(for:)) ?? Self.remedy(status: error.status, servers: error.servers)
         self.init(hasResponse ? .refused : .unreachable, what: error.subject, why: error.why, remedy: remedy)
     }
 

@@ -1,5 +1,6 @@
 import JSON
 import RegistryClient
+import RegistryStore
 
 /// An instance as returned by the HTTP API.
 struct ListedInstance: Sendable {
@@ -18,6 +19,8 @@ struct ListedInstance: Sendable {
     let dnsReason: String?
     /// The DNS names that resolve to the instance.
     let names: [String]
+    /// Nil if the instance has no checks and is not drained.
+    let health: ServiceHealth?
     /// The JSON object that the record was parsed from.
     let json: JSONValue
 
@@ -38,6 +41,23 @@ struct ListedInstance: Sendable {
         lastHeartbeat = instance.lastHeartbeat ?? ""
         dnsReason = instance.dnsReason
         names = instance.names
+        health = instance.health
         json = instance.json
+    }
+
+    /// Returns whether a drain of `host` applies to the instance.
+    func isOn(host: String) -> Bool {
+        if let drained = health?.drain?.host, Self.isSameHost(drained, host) { return true }
+        guard case .parsed(let own, _) = EndpointAddress(endpoint) else { return false }
+        return Self.isSameHost(own.text, host)
+    }
+
+    /// Compares two IP addresses or host names as the server does for drains, ignoring differences in notation.
+    private static func isSameHost(_ one: String, _ other: String) -> Bool {
+        func key(_ text: String) -> [UInt8] {
+            let address = text.hasPrefix("[") && text.hasSuffix("]") ? String(text.dropFirst().dropLast()) : text
+            return DrainRecord.Target.host(ServiceHost(text: address)).key
+        }
+        return key(one) == key(other)
     }
 }

@@ -9,6 +9,9 @@ struct GetCommand: AsyncParsableCommand {
         usage: "regdns get [<options>] <SERVICE>",
         discussion: CommandHelp.discussion(
             """
+            If instances have health checks or are drained, a second table shows each check with its output, and each \
+            drain with its reason.
+
             Exits with status 1 if no instance matches.
             """,
             examples: "regdns get web", "regdns get web --tag v2 --status UP"))
@@ -23,7 +26,7 @@ struct GetCommand: AsyncParsableCommand {
 
     @Option(
         help: ArgumentHelp("Show only instances with this status (default: ALL).", valueName: "STATUS"),
-        completion: .list(["ALL", "UP", "STARTING", "OUT_OF_SERVICE"]))
+        completion: .list(["ALL", "UP", "DOWN", "STARTING", "OUT_OF_SERVICE"]))
     var status: String?
 
     @OptionGroup(title: "Server") var client: ClientOptions

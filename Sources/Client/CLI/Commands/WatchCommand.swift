@@ -53,9 +53,13 @@ enum WatchReport {
             let time = now.formatted(Date.ISO8601FormatStyle())
             let fields = [
                 time, event.name, "\(instance.service)/\(instance.id)", instance.endpoint, instance.status,
-                instance.tags.joined(separator: ","),
+                instance.tags.joined(separator: ","), instance.health.map(Self.text) ?? "",
             ]
             return PlainText.oneLine(fields.filter { !$0.isEmpty }.joined(separator: "  "))
         }
+    }
+
+    private static func text(_ health: ServiceHealth) -> String {
+        health.reason.isEmpty ? health.state.rawValue : "\(health.state.rawValue): \(health.reason)"
     }
 }

@@ -1,10 +1,11 @@
 import Basics
 import FoundationEssentials
 import HTTPAdmin
+import RegistryClient
 import RegistryStore
 import Settings
 
-/// The notices that `regdns add` prints after registering: when the instance expires, and why it may not resolve.
+/// The notices that `regdns add` and `regdns run` print after registering: when the instance expires, and why it may not resolve.
 struct RegistrationNotes: Sendable {
     let service: String
     let id: String
@@ -16,6 +17,7 @@ struct RegistrationNotes: Sendable {
     /// Whether the instance has a TXT record, which resolves regardless of the endpoint.
     var hasText = false
     var isOutOfService = false
+    var health: ServiceHealth?
     /// Whether the command keeps running and sends heartbeats (`--keep`).
     var sendsHeartbeats = false
     /// The requested lease in seconds, or nil if none was requested.
@@ -26,7 +28,16 @@ struct RegistrationNotes: Sendable {
     var namespace: String?
 
     /// Returns one line per notice, for standard error.
-    func lines(now: Date = .now) -> [String] { [dnsNotice, expiryNotice(now)].compactMap { $0?.description } }
+    func lines(now: Date = .now) -> [String] {
+        [dnsNotice, healthNotice, expiryNotice(now)].compactMap { $0?.description }
+    }
+
+    /// The notices of `regdns run`.
+    var runLines: [String] {
+        let registered = UserError(
+            what: what, why: "stays registered while the program runs", remedy: "send SIGTERM to drain and stop it")
+        return [dnsNotice, healthNotice, registered].compactMap { $0?.description }
+    }
 
     /// The subject of each notice. Notices use `UserError` only for its message format.
     private var what: String { "\(service)/\(id)" }
@@ -35,7 +46,7 @@ struct RegistrationNotes: Sendable {
     /// A notice that the instance does not resolve or resolves under an unexpected name. Nil if neither applies.
     private var dnsNotice: UserError? {
         guard case .unusable(let reason) = EndpointAddress(endpoint) else {
-            if let dnsReason {
+            if let dnsReason, healthNotice == nil {
                 return UserError(
                     what: what, why: "does not resolve in DNS: \(dnsReason)",
                     remedy: "it is still listed by the HTTP API")
@@ -50,6 +61,23 @@ struct RegistrationNotes: Sendable {
             what: what,
             why: "\(answer), because \(PlainText.quoted(endpoint, limit: 128)) contains no address: \(reason)",
             remedy: "run 'regdns delete \(what)\(scope)' and register a HOST:PORT such as 10.0.0.8:8000")
+    }
+
+    /// A notice that a drain or a check keeps the instance out of DNS.
+    private var healthNotice: UserError? {
+        guard let health, !health.state.isHealthy else { return nil }
+        if let drain = health.drain {
+            let target = drain.host.map { "--host \($0)" } ?? what
+            return UserError(
+                what: what,
+                why: "does not resolve, because it is drained" + (drain.reason.isEmpty ? "" : ": \(drain.reason)"),
+                remedy: "run 'regdns undrain \(target)\(scope)' to put it in service")
+        }
+        return UserError(
+            what: what,
+            why: health.checks.count == 1
+                ? "resolves after its first successful check" : "resolves after the first success of each check",
+            remedy: "run 'regdns get \(service)\(scope)' to see its health")
     }
 
     private func expiryNotice(_ now: Date) -> UserError {
@@ -71,5 +99,17 @@ struct RegistrationNotes: Sendable {
             what: what,
             why: "expires at \(end) without a heartbeat (the lease is \(lease)\(adjustment ?? ""))",
             remedy: "use --keep to renew it, or --lease never to make it permanent")
+    }
+}
+
+extension RegistrationNotes {
+    /// Creates the notices for a registration that the server accepted.
+    init(_ instance: NewInstance, _ grant: RegdnsClient.Grant) {
+        self.init(
+            service: instance.service, id: grant.id, endpoint: instance.endpoint, names: grant.names,
+            dnsReason: grant.dnsReason, hasText: !instance.text.isEmpty,
+            isOutOfService: instance.status.rawValue.uppercased() == "OUT_OF_SERVICE", health: grant.health,
+            leaseSeconds: grant.lease?.components.seconds)
+        if case .time(let lease) = instance.lease { requestedSeconds = lease.components.seconds }
     }
 }

@@ -1,4 +1,5 @@
 import JSON
+import RegistryClient
 import ServerRuntime
 
 /// Formats service summaries.
@@ -10,15 +11,19 @@ enum ServiceReport {
         let up: Int
         /// The DNS name that resolves to all instances of the service.
         let dnsName: String?
+        /// Nil if no instance has checks or a drain.
+        let health: HealthSummary?
     }
 
     static func services(of instances: [ListedInstance]) -> [Service] {
         Dictionary(grouping: instances, by: \.service).map { name, members in
-            Service(
+            var health: [String: ServiceHealth] = [:]
+            for member in members { health[member.id] = member.health }
+            return Service(
                 name: name, tags: Set(members.flatMap(\.tags)).sorted(), instances: members.count,
                 up: members.count { $0.status.isEmpty || $0.status.uppercased() == "UP" },
                 // An instance's first name is the one that all instances of the service share.
-                dnsName: members.lazy.compactMap(\.names.first).first)
+                dnsName: members.lazy.compactMap(\.names.first).first, health: HealthSummary(health))
         }.sorted { $0.name < $1.name }
     }
 
@@ -27,18 +32,19 @@ enum ServiceReport {
         case .table: StandardStreams.print(table(services).text(on: .standardOutput))
         case .json:
             let rows = services.map { service in
-                JSONValue.object(
-                    [
-                        ("service_name", .string(service.name)), ("instances", .integer(service.instances)),
-                        ("up", .integer(service.up)), ("tags", .texts(service.tags)),
-                    ] + (service.dnsName.map { [("dns_name", .string($0))] } ?? []))
+                var fields: [(String, JSONValue)] = [
+                    ("service_name", .string(service.name)), ("instances", .integer(service.instances)),
+                    ("up", .integer(service.up)), ("tags", .texts(service.tags)),
+                ]
+                if let dnsName = service.dnsName { fields.append(("dns_name", .string(dnsName))) }
+                return JSONValue.object(fields + (service.health?.fields ?? []))
             }
             StandardStreams.print(JSONValue.array(rows).line)
         }
     }
 
     static func table(_ services: [Service]) -> TextTable {
-        TextTable(
+        var table = TextTable(
             columns: [
                 .init(title: "SERVICE", cut: .end), .init(title: "INSTANCES", isNumber: true),
                 .init(title: "UP", isNumber: true), .init(title: "TAGS", cut: .end, dropPriority: 2, defaultValue: "-"),
@@ -52,6 +58,10 @@ enum ServiceReport {
                     .init(service.dnsName ?? "-"),
                 ]
             })
+        if services.contains(where: { $0.health != nil }) {
+            table.append(HealthReport.columns, cells: services.map { HealthReport.cells($0.health) })
+        }
+        return table
     }
 
     static func tone(up: Int, of instances: Int) -> Screen.Tone? {

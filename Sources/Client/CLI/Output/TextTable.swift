@@ -46,6 +46,12 @@ package struct TextTable: Sendable {
         self.rows = rows
     }
 
+    /// Adds columns on the right, with one list of cells for each row.
+    mutating func append(_ columns: [Column], cells: [[Cell]]) {
+        self.columns += columns
+        rows = zip(rows, cells).map { $0 + $1 }
+    }
+
     /// The minimum column widths while a column can still be dropped.
     private static let narrowest = (droppable: 12, permanent: 36)
     private static let gap = 2

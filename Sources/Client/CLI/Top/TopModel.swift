@@ -1,4 +1,5 @@
 import JSON
+import RegistryClient
 import RegistryStore
 
 /// The state that `regdns top` displays.
@@ -6,6 +7,8 @@ struct TopModel: Sendable {
     struct Service: Sendable {
         /// Whether each instance is up, keyed by ID.
         var instances: [String: Bool] = [:]
+        /// The health of each instance that has checks or a drain, keyed by ID.
+        var health: [String: ServiceHealth] = [:]
         /// The number of changes since `top` started, including the backlog.
         var changes = 0
     }
@@ -15,6 +18,7 @@ struct TopModel: Sendable {
         let service: String
         let id: String
         let endpoint: String
+        let health: ServiceHealth?
     }
 
     /// The status document. It, `members` and `sources` stay empty if the token may not read them.
@@ -30,9 +34,15 @@ struct TopModel: Sendable {
     static let maxChanges = 100
 
     /// Replaces all instances, preserving each service's change count.
-    mutating func list(_ instances: [(service: String, id: String, isUp: Bool)]) {
+    ///
+    /// - Parameter health: The health of the instances that have any, keyed by ID.
+    mutating func list(_ instances: [(service: String, id: String, isUp: Bool)], health: [String: ServiceHealth] = [:])
+    {
         var new: [String: Service] = [:]
-        for instance in instances { new[instance.service, default: Service()].instances[instance.id] = instance.isUp }
+        for instance in instances {
+            new[instance.service, default: Service()].instances[instance.id] = instance.isUp
+            new[instance.service]?.health[instance.id] = health[instance.id]
+        }
         for (name, service) in services where service.changes > 0 {
             new[name, default: Service()].changes = service.changes
         }
@@ -44,8 +54,10 @@ struct TopModel: Sendable {
         guard let record = ListedInstance(instance) else { return }
         let isGone = event == "deregistered" || event == "expired"
         services[record.service, default: Service()].instances[record.id] = isGone ? nil : Self.isUp(record.status)
+        services[record.service]?.health[record.id] = isGone ? nil : record.health
         services[record.service]?.changes += 1
-        let change = Change(event: event, service: record.service, id: record.id, endpoint: record.endpoint)
+        let change = Change(
+            event: event, service: record.service, id: record.id, endpoint: record.endpoint, health: record.health)
         changes.insert(change, at: 0)
         if changes.count > Self.maxChanges { changes.removeLast() }
     }
@@ -64,6 +76,7 @@ struct TopModel: Sendable {
         let instances: Int
         let up: Int
         let changes: Int
+        let health: HealthSummary?
     }
 
     /// Returns the services in descending order of instance count or change count.
@@ -71,7 +84,7 @@ struct TopModel: Sendable {
         services.map { name, service in
             Row(
                 name: name, instances: service.instances.count, up: service.instances.values.count { $0 },
-                changes: service.changes)
+                changes: service.changes, health: HealthSummary(service.health))
         }
         .filter { $0.instances > 0 || $0.changes > 0 }
         .sorted { a, b in
@@ -83,26 +96,26 @@ struct TopModel: Sendable {
     var json: JSONValue {
         .object([
             ("status", status ?? .null), ("members", .array(members)), ("sources", .array(sources)),
-            (
-                "services",
-                .array(
-                    rows(by: .instances).map { row in
-                        .object([
-                            ("service_name", .string(row.name)), ("instances", .integer(row.instances)),
-                            ("up", .integer(row.up)), ("changes", .integer(row.changes)),
-                        ])
-                    })
-            ),
-            (
-                "changes",
-                .array(
-                    changes.map { change in
-                        .object([
-                            ("event", .string(change.event)), ("service_name", .string(change.service)),
-                            ("id", .string(change.id)), ("endpoint", .string(change.endpoint)),
-                        ])
-                    })
-            ),
+            ("services", .array(rows(by: .instances).map(Self.json))), ("changes", .array(changes.map(Self.json))),
         ])
+    }
+
+    private static func json(_ row: Row) -> JSONValue {
+        let fields: [(String, JSONValue)] = [
+            ("service_name", .string(row.name)), ("instances", .integer(row.instances)), ("up", .integer(row.up)),
+            ("changes", .integer(row.changes)),
+        ]
+        return .object(fields + (row.health?.fields ?? []))
+    }
+
+    private static func json(_ change: Change) -> JSONValue {
+        var fields: [(String, JSONValue)] = [
+            ("event", .string(change.event)), ("service_name", .string(change.service)), ("id", .string(change.id)),
+            ("endpoint", .string(change.endpoint)),
+        ]
+        if let health = change.health {
+            fields += [("health", .string(health.state.rawValue)), ("reason", .string(health.reason))]
+        }
+        return .object(fields)
     }
 }

@@ -98,31 +98,41 @@ struct TopPage {
     }
 
     private func services(_ model: TopModel) -> TextTable {
-        TextTable(
+        let shown = model.rows(by: order).dropFirst(skipped).prefix(rows ?? Self.listed)
+        var table = TextTable(
             columns: [
                 .init(title: "SERVICE", cut: .middle), .init(title: "INSTANCES", isNumber: true),
                 .init(title: "UP", isNumber: true), .init(title: "CHANGES", isNumber: true, dropPriority: 1),
             ],
-            rows: model.rows(by: order).dropFirst(skipped).prefix(rows ?? Self.listed).map { row in
+            rows: shown.map { row in
                 [
                     .init(row.name), .init("\(row.instances)"),
                     .init("\(row.up)", row.instances == 0 ? nil : ServiceReport.tone(up: row.up, of: row.instances)),
                     .init("\(row.changes)"),
                 ]
             })
+        if shown.contains(where: { $0.health != nil }) {
+            table.append(HealthReport.columns, cells: shown.map { HealthReport.cells($0.health) })
+        }
+        return table
     }
 
     private func changes(_ model: TopModel) -> TextTable {
-        TextTable(
+        let shown = model.changes.prefix(rows ?? Self.listed)
+        var table = TextTable(
             columns: [
                 .init(title: "CHANGE"), .init(title: "SERVICE", cut: .middle), .init(title: "ID", cut: .middle),
                 .init(title: "ENDPOINT", cut: .middle, dropPriority: 1),
             ],
-            rows: model.changes.prefix(rows ?? Self.listed).map { change in
+            rows: shown.map { change in
                 [
                     .init(change.event, change.event == "expired" ? .suspect : nil), .init(change.service),
                     .init(change.id), .init(change.endpoint),
                 ]
             })
+        if shown.contains(where: { $0.health != nil }) {
+            table.append(HealthReport.columns, cells: shown.map { HealthReport.cells($0.health) })
+        }
+        return table
     }
 }

@@ -63,15 +63,24 @@ final class TopWatcher: Sendable {
 
     /// Reloads the list of instances.
     func list() async throws {
-        var instances: [(service: String, id: String, isUp: Bool)] = []
-        let path = "/api/v1/instances?status=ALL&fields=service_name,status"
-        try await PinnedServer(api, connections: 0).objects(path, .within(1)) { record in
-            guard let service = record.member("service_name")?.stringValue, let id = record.member("id")?.stringValue
-            else { return }
-            instances.append((service, id, TopModel.isUp(record.member("status")?.stringValue ?? "")))
+        do {
+            try await list(fields: "service_name,status,health")
+        } catch let error as UserError where error.status == .refused {
+            // Older servers reject the `health` field.
+            try await list(fields: "service_name,status")
         }
-        let all = instances
-        state.withLock { $0.list(all) }
+    }
+
+    private func list(fields: String) async throws {
+        var instances: [(service: String, id: String, isUp: Bool)] = []
+        var health: [String: ServiceHealth] = [:]
+        let path = "/api/v1/instances?status=ALL&fields=\(fields)"
+        try await PinnedServer(api, connections: 0).objects(path, .within(1)) { record in
+            guard let instance = ServiceInstance(record) else { return }
+            instances.append((instance.service, instance.id, instance.isUp))
+            health[instance.id] = instance.health
+        }
+        state.withLock { [instances, health] in $0.list(instances, health: health) }
     }
 
     /// Follows the event stream until the task is cancelled, and reloads the instance list after a disconnect.

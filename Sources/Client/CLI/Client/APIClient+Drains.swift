@@ -1,0 +1,33 @@
+import RegistryClient
+import Settings
+
+extension APIClient {
+    /// Drains an instance. Returns false if it is not registered.
+    func drain(_ id: String, reason: String) async throws(UserError) -> Bool {
+        do throws(RegdnsError) {
+            try await http.client.drain(.instance(id), reason: reason)
+            return true
+        } catch {
+            guard error.code == .gone else { throw UserError(error) }
+            return false
+        }
+    }
+
+    /// Removes a drain. Returns false if there was none.
+    func undrain(_ target: ServiceDrain.Target) async throws(UserError) -> Bool {
+        try await call { client throws(RegdnsError) in try await client.undrain(target) }
+    }
+
+    /// All drains in the namespace.
+    func drains() async throws(UserError) -> [ServiceDrain] {
+        try await call { client throws(RegdnsError) in try await client.drains() }
+    }
+}
+
+extension ServiceDrain {
+    /// The drained host, or nil if an instance is drained.
+    var host: String? {
+        guard case .host(let host) = target else { return nil }
+        return host
+    }
+}

@@ -1,0 +1,124 @@
+import ArgumentParser
+import Basics
+import JSON
+import RegistryClient
+import ServerRuntime
+import Settings
+
+/// `regdns policy`: shows, changes or deletes the routing policy of a service, or lists all policies.
+struct PolicyCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "policy", abstract: "Show or change how DNS responses select instances.",
+        usage: "regdns policy [<options>] [<SERVICE>]",
+        discussion: CommandHelp.discussion(
+            """
+            The given options change the service's routing policy, and the others keep their values. They apply in \
+            the order fail-open, failover, weighted, max-answers. Turning off the last option deletes the policy.
+
+            Without options, the command shows the policy, and exits with status 1 if there is none. Without \
+            SERVICE, it lists all policies.
+            """,
+            examples: "regdns policy web --weighted --max-answers 2", "regdns policy web --no-weighted --fail-open 50",
+            "regdns policy web --max-answers off", "regdns policy web --delete", "regdns policy"))
+
+    @Argument(help: ArgumentHelp("Name of the service.", valueName: "SERVICE"))
+    var service: String?
+
+    @Option(
+        help: ArgumentHelp(
+            "Ignore failed checks while fewer than this share of the instances are healthy, or 'off'.",
+            valueName: "PERCENT"))
+    var failOpen: String?
+
+    @Flag(
+        inversion: .prefixedNo, exclusivity: .exclusive,
+        help: "Return only the best priority that has a healthy instance.")
+    var failover: Bool?
+
+    @Flag(inversion: .prefixedNo, exclusivity: .exclusive, help: "Order A and AAAA records by weight.")
+    var weighted: Bool?
+
+    @Option(help: ArgumentHelp("Return at most this many addresses, or 'off'.", valueName: "N"))
+    var maxAnswers: String?
+
+    @Flag(help: "Delete the policy.") var delete = false
+
+    @OptionGroup(title: "Server") var client: ClientOptions
+
+    private var hasChanges: Bool { failOpen != nil || failover != nil || weighted != nil || maxAnswers != nil }
+
+    func run() async throws {
+        if delete, hasChanges {
+            throw UserError(what: "--delete", why: "cannot be combined with policy options", remedy: "remove them")
+        }
+        guard let service, !service.isEmpty else {
+            guard service == nil, !delete, !hasChanges else {
+                throw UserError(what: "command line", why: "names no service", remedy: "see 'regdns policy --help'")
+            }
+            return try await list(client.api())
+        }
+        // Report invalid values before contacting the server.
+        _ = try changed(ServicePolicy())
+        let api = try client.api()
+        if delete { return try await delete(service, api) }
+        let stored = try await api.call { client throws(RegdnsError) in try await client.policy(of: service) }
+        guard hasChanges || stored != nil else { throw Self.missing(service) }
+        let policy = try changed(stored ?? ServicePolicy())
+        if hasChanges {
+            try await api.call { client throws(RegdnsError) in
+                if policy == ServicePolicy() {
+                    try await client.deletePolicy(of: service)
+                } else {
+                    try await client.setPolicy(policy, of: service)
+                }
+            }
+        }
+        PolicyReport.print(policy, of: service, client.format)
+    }
+
+    private func list(_ api: APIClient) async throws(UserError) {
+        let policies = try await api.call { client throws(RegdnsError) in try await client.policies() }
+        PolicyReport.print(policies, client.format)
+        if policies.isEmpty, client.format == .table {
+            StandardStreams.printError("regdns: no service has a routing policy; see 'regdns policy --help'")
+        }
+    }
+
+    private func delete(_ service: String, _ api: APIClient) async throws(UserError) {
+        let existed = try await api.call { client throws(RegdnsError) in try await client.deletePolicy(of: service) }
+        guard existed else { throw Self.missing(service) }
+        switch client.format {
+        case .table: StandardStreams.print("deleted the policy of \(PlainText.oneLine(service))")
+        case .json: StandardStreams.print(JSONValue.object([("deleted", .texts([service]))]).line)
+        }
+    }
+
+    /// Returns the policy with the given options applied.
+    private func changed(_ policy: ServicePolicy) throws(UserError) -> ServicePolicy {
+        var policy = policy
+        if let failOpen {
+            let percent = failOpen.hasSuffix("%") ? String(failOpen.dropLast()) : failOpen
+            policy.failOpenPercent = try Self.number(percent, in: 1...100, flag: "--fail-open")
+        }
+        if let maxAnswers { policy.maxAnswers = try Self.number(maxAnswers, in: 1...1_000, flag: "--max-answers") }
+        policy.failover = failover ?? policy.failover
+        policy.weighted = weighted ?? policy.weighted
+        return policy
+    }
+
+    /// Returns nil for `off`.
+    private static func number(_ text: String, in range: ClosedRange<Int>, flag: String) throws(UserError) -> Int? {
+        if text == "off" { return nil }
+        guard let number = Int(text), range.contains(number) else {
+            throw UserError(
+                what: flag, why: "\(PlainText.quoted(text)) is not valid",
+                remedy: "use a number from \(range.lowerBound) to \(range.upperBound), or 'off'")
+        }
+        return number
+    }
+
+    private static func missing(_ service: String) -> UserError {
+        UserError(
+            .refused, what: service, why: "has no routing policy", remedy: "run 'regdns policy' to list the policies")
+    }
+}

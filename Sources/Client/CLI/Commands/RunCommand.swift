@@ -1,0 +1,89 @@
+import ArgumentParser
+import Basics
+import Glibc
+import RegistryClient
+import Settings
+
+/// `regdns run`: starts a program and registers it while it runs.
+struct RunCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "run", abstract: "Start a program and register it while it runs.",
+        usage: "regdns run [<options>] <SERVICE> <ENDPOINT> -- <COMMAND> ...",
+        discussion: CommandHelp.discussion(
+            """
+            On SIGTERM or SIGINT, the command deregisters the instance, waits until cached DNS responses have expired \
+            (--ttl), and then stops the program. A second signal skips the wait, and a third kills the program. \
+            SIGHUP, SIGQUIT, SIGUSR1, SIGUSR2 and SIGWINCH are passed on.
+
+            The program keeps running while the registry is unreachable. Add a check, so that the instance resolves \
+            only once the program is ready.
+
+            The exit status is the program's, or 128 plus the signal that killed it. It is 127 if the program is not \
+            found, and 126 if it cannot be started.
+            """,
+            examples: "regdns run web 10.0.0.8:8000 --check tcp -- python3 -m http.server",
+            "regdns run api 10.0.0.8:9000 --check http:/healthz --ttl 10 -- ./api"))
+
+    @OptionGroup var options: InstanceOptions
+
+    @Argument(parsing: .postTerminator, help: ArgumentHelp("The program and its arguments.", valueName: "COMMAND"))
+    var command: [String] = []
+
+    @Option(
+        help: ArgumentHelp(
+            "How long the instance outlives this command if it is killed (default: the server's --lease-default, or "
+                + "30s with a check).", valueName: "DURATION"))
+    var lease: String?
+
+    @Option(help: ArgumentHelp("How long DNS responses may be cached.", valueName: "SECONDS"))
+    var ttl = "5"
+
+    @Option(
+        help: ArgumentHelp(
+            "How long the program may take to exit after SIGTERM before it is killed.", valueName: "DURATION"))
+    var stopTimeout = "10s"
+
+    @OptionGroup(title: "Health checks") var checks: CheckOptions
+
+    @OptionGroup(title: "Server") var client: ClientOptions
+
+    func run() async throws {
+        let instance = try instance()
+        guard let stopTimeout = DurationText.parse(stopTimeout) else {
+            throw UserError(
+                what: "--stop-timeout", why: "\(PlainText.quoted(stopTimeout)) is not a duration",
+                remedy: "use a value such as 10s or 1m")
+        }
+        guard !command.isEmpty else {
+            throw UserError(
+                what: "command line", why: "names no program to run",
+                remedy: "end it with -- and the command, as in 'regdns run web 10.0.0.8:8000 -- ./server'")
+        }
+        guard client.output == nil else {
+            throw UserError(
+                what: "--output", why: "has no effect, because standard output belongs to the program",
+                remedy: "remove the option")
+        }
+        // Created before the client, whose connections the program must not inherit.
+        let launcher = ProgramLauncher(command)
+        var supervisor = ProgramSupervisor(
+            launcher: launcher, instance: instance, client: try client.api().http.client, namespace: client.namespace,
+            stopTimeout: stopTimeout)
+        Glibc.exit(await supervisor.run())
+    }
+
+    private func instance() throws(UserError) -> NewInstance {
+        var instance = try options.instance(lease: lease, ttl: ttl)
+        guard instance.lease != .never else {
+            throw UserError(
+                what: "--lease", why: "cannot be 'never', because the instance must expire if this command is killed",
+                remedy: "use a duration such as 30s")
+        }
+        // The server would use its default, and this command would not know how long to wait.
+        guard instance.answerTTL != .zero else {
+            throw UserError(what: "--ttl", why: "cannot be 0", remedy: "use at least 1 second")
+        }
+        instance.checks = try checks.checks()
+        return instance
+    }
+}

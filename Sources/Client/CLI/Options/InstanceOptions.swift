@@ -1,0 +1,75 @@
+import ArgumentParser
+import Basics
+import JSON
+import RegistryClient
+import Settings
+
+/// The arguments that describe an instance in both `regdns add` and `regdns run`.
+struct InstanceOptions: ParsableArguments {
+    @Argument(help: ArgumentHelp("Name of the service.", valueName: "SERVICE"))
+    var service: String
+
+    @Argument(help: ArgumentHelp("HOST, HOST:PORT, [IPv6]:PORT or a URL.", valueName: "ENDPOINT"))
+    var endpoint: String
+
+    @Option(name: .customLong("tag"), help: ArgumentHelp("Tag for the instance. Can be repeated.", valueName: "TAG"))
+    var tags: [String] = []
+
+    @Option(help: ArgumentHelp("Instance ID (default: derived from the service and endpoint).", valueName: "ID"))
+    var id: String?
+
+    @Option(
+        help: ArgumentHelp(
+            "Endpoint type: tcp, udp, http, https or user (default: the URL's scheme, or tcp).", valueName: "TYPE"))
+    var type: String?
+
+    @Option(help: ArgumentHelp("SRV priority.", valueName: "N")) var priority: Int?
+    @Option(help: ArgumentHelp("SRV weight.", valueName: "N")) var weight: Int?
+    @Option(help: ArgumentHelp("Text of the TXT record.", valueName: "TEXT")) var text: String?
+    @Option(help: ArgumentHelp("Any JSON value to store with the instance.", valueName: "JSON")) var metadata: String?
+
+    /// Builds the instance to register.
+    ///
+    /// - Parameters:
+    ///   - lease: The value of `--lease`. It and `--ttl` have other defaults in each command.
+    ///   - ttl: The value of `--ttl`.
+    func instance(lease: String?, ttl: String?) throws(UserError) -> NewInstance {
+        var instance = NewInstance(service, at: endpoint)
+        if let type { instance.type = EndpointType(rawValue: type) }
+        if let lease { instance.lease = try Self.lease(lease) }
+        if let ttl {
+            guard let seconds = ValueParser<Int>.seconds.read(ttl) else {
+                throw UserError(
+                    what: "--ttl", why: "\(PlainText.quoted(ttl)) is not a number of seconds",
+                    remedy: "use a value such as 3600 or 1h")
+            }
+            instance.answerTTL = .seconds(seconds)
+        }
+        if let metadata {
+            do {
+                instance.metadata = try JSONValue.parse(Array(metadata.utf8))
+            } catch {
+                throw UserError(
+                    what: "--metadata", why: "\(PlainText.quoted(metadata)) is not valid JSON",
+                    remedy: #"use a value such as '{"zone": "a"}'"#)
+            }
+        }
+        instance.id = id
+        instance.tags = tags
+        instance.text = text ?? ""
+        (instance.priority, instance.weight) = (priority ?? 0, weight ?? 0)
+        return instance
+    }
+
+    private static func lease(_ text: String) throws(UserError) -> NewInstance.Lease {
+        if text == "never" { return .never }
+        guard let duration = DurationText.parse(text), duration.components.attoseconds == 0,
+            duration >= .seconds(1), duration.components.seconds <= Int64(UInt32.max)
+        else {
+            throw UserError(
+                what: "--lease", why: "\(PlainText.quoted(text)) is not a valid lease",
+                remedy: "use whole seconds, minutes or hours, such as 30s or 1h30m, or 'never'")
+        }
+        return .time(duration)
+    }
+}

@@ -1,0 +1,33 @@
+import Basics
+import Settings
+
+/// A `SERVICE[/ID]` argument, which selects one instance or every instance of a service.
+struct InstanceTarget: Sendable {
+    let service: String
+    let id: String?
+
+    init(_ text: String) throws(UserError) {
+        let parts = text.split(separator: "/", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
+        guard !parts.contains("") else {
+            throw UserError(
+                what: PlainText.quoted(text), why: "is not a service or instance", remedy: "use SERVICE or SERVICE/ID")
+        }
+        service = parts.first ?? ""
+        id = parts.dropFirst().first
+    }
+
+    var text: String { id.map { "\(service)/\($0)" } ?? service }
+
+    /// Returns those of the service's instances that the target selects.
+    func matches(among instances: [ListedInstance]) -> [ListedInstance] {
+        instances.filter { id == nil || $0.id == id }
+    }
+
+    /// Returns the error for a target that selects none of the service's instances, suggesting a similar ID.
+    func notRegistered(among instances: [ListedInstance]) -> UserError {
+        let suggestion = id.map { EditDistance.suggestionText($0, among: instances.map(\.id)) { "\(service)/\($0)" } }
+        return UserError(
+            .refused, what: text, why: "is not registered",
+            remedy: (suggestion ?? "") + "run 'regdns list --instances' to see what is registered")
+    }
+}

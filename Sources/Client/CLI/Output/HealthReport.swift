@@ -1,0 +1,62 @@
+import RegistryClient
+
+/// Formats the health of instances. Reasons and outputs come from backends, and table cells escape them.
+enum HealthReport {
+    /// The columns that a table gets if any of its rows has health.
+    static let columns: [TextTable.Column] = [
+        .init(title: "HEALTH"), .init(title: "REASON", cut: .end, defaultValue: "-"),
+    ]
+
+    /// Returns the cells of `columns` for one instance.
+    static func cells(_ health: ServiceHealth?) -> [TextTable.Cell] {
+        [health.map { state($0.state) } ?? "-", text(health?.reason ?? "")]
+    }
+
+    /// Returns the cells of `columns` for a service.
+    static func cells(_ summary: HealthSummary?) -> [TextTable.Cell] {
+        [summary.map { .init($0.text, tone(of: $0.state)) } ?? "-", text(summary?.reason ?? "")]
+    }
+
+    /// Returns a table with a row for each check and each drain, or nil if there are none.
+    static func checks(of instances: [ListedInstance]) -> TextTable? {
+        var rows: [[TextTable.Cell]] = []
+        for instance in instances {
+            guard let health = instance.health else { continue }
+            if let drain = health.drain {
+                let name = drain.host.map { "(drain of host \($0))" } ?? "(drain)"
+                rows.append([
+                    .init(instance.id), .init(name), state(.maintenance), time(drain.since), text(drain.reason),
+                ])
+            }
+            for check in health.checks {
+                rows.append([
+                    .init(instance.id), .init(check.id), state(check.state), time(check.since), text(check.output),
+                ])
+            }
+        }
+        guard !rows.isEmpty else { return nil }
+        return TextTable(
+            columns: [
+                .init(title: "ID", cut: .middle), .init(title: "CHECK", cut: .middle), .init(title: "STATE"),
+                .init(title: "SINCE", dropPriority: 1), .init(title: "OUTPUT", cut: .end),
+            ], rows: rows)
+    }
+
+    /// Returns a cell with an RFC 3339 time in UTC, without fractions of a second.
+    static func time(_ time: String?) -> TextTable.Cell {
+        guard let time else { return "-" }
+        guard time.hasSuffix("Z"), let point = time.firstIndex(of: ".") else { return .init(time) }
+        return .init(time[..<point] + "Z")
+    }
+
+    /// Returns a cell with a reason or an output, without trailing white space.
+    static func text(_ text: String) -> TextTable.Cell {
+        text.lastIndex { !$0.isWhitespace }.map { .init(String(text[...$0])) } ?? "-"
+    }
+
+    private static func state(_ state: ServiceHealth.State) -> TextTable.Cell { .init(state.rawValue, tone(of: state)) }
+
+    private static func tone(of state: ServiceHealth.State) -> Screen.Tone? {
+        state == .passing ? nil : state == .critical ? .down : .suspect
+    }
+}

@@ -1,0 +1,97 @@
+import Basics
+import FoundationEssentials
+// SAFETY: this gives access to the global `__environ`, which regdns never changes.
+@preconcurrency @unsafe import Glibc
+import Settings
+
+/// Starts the program of `regdns run` as a shell would: found on `PATH`, with this process's environment and inherited
+/// file descriptors, default signal dispositions and an empty signal mask.
+struct ProgramLauncher: Sendable {
+    /// Why a program cannot start.
+    struct LaunchError: Error {
+        let program: String
+        /// The `errno` value.
+        let code: Int32
+
+        /// The exit status that shells use (POSIX, Shell Command Language §2.8.2).
+        var exitStatus: Int32 { code == ENOENT || code == ENOTDIR ? 127 : 126 }
+
+        var message: UserError {
+            // SAFETY: `strerror` returns a NUL-terminated string, which is copied immediately.
+            let reason = unsafe String(cString: strerror(code)).lowercased()
+            return UserError(
+                what: PlainText.quoted(program, limit: 256), why: "cannot be started: \(reason)",
+                remedy: exitStatus == 127 ? "check the name and PATH" : "check that it is an executable file")
+        }
+    }
+
+    /// The program followed by its arguments.
+    private let command: [String]
+    /// The descriptors that were open before this process opened its own, such as sockets from a service manager.
+    private let inheritedDescriptors = Self.openDescriptors()
+
+    init(_ command: [String]) { self.command = command }
+
+    private var program: String { command.first ?? "" }
+
+    /// Returns the path of the executable.
+    func locate() throws(LaunchError) -> String {
+        let searchPath = ProcessEnvironment.environment["PATH"] ?? "/usr/local/bin:/usr/bin:/bin"
+        let directories = searchPath.split(separator: ":", omittingEmptySubsequences: false)
+        let candidates =
+            program.isEmpty || program.contains("/")
+            ? [program] : directories.map { "\($0.isEmpty ? "." : $0)/\(program)" }
+        var code = ENOENT
+        for path in candidates {
+            var info = stat()
+            // SAFETY: both calls read `path` and write `info` only while they run.
+            guard unsafe stat(path, &info) == 0 else { continue }
+            if info.st_mode & S_IFMT == S_IFREG, unsafe access(path, X_OK) == 0 { return path }
+            code = EACCES
+        }
+        throw LaunchError(program: program, code: code)
+    }
+
+    /// Starts the program.
+    ///
+    /// It gets its own process group, so that a signal to this process's group does not stop it before the instance is
+    /// deregistered. If standard input is a terminal, it stays in the foreground group instead, to be able to read it.
+    func launch() throws(LaunchError) -> ChildProgram {
+        let path = try locate()
+        let hasOwnGroup = isatty(STDIN_FILENO) != 1
+        // An inherited SIG_IGN would make the kernel discard the exit status.
+        signal(SIGCHLD, SIG_DFL)
+        // SAFETY: every pointer refers to a local or to a copy from `strdup`. All are released after `posix_spawn` has
+        // returned, and it keeps none. The argument list ends with nil.
+        var attributes = posix_spawnattr_t()
+        var actions = unsafe posix_spawn_file_actions_t()
+        let arguments: [UnsafeMutablePointer<CChar>?] = unsafe command.map { unsafe strdup($0) } + [nil]
+        unsafe posix_spawnattr_init(&attributes)
+        unsafe posix_spawn_file_actions_init(&actions)
+        defer {
+            unsafe posix_spawnattr_destroy(&attributes)
+            unsafe posix_spawn_file_actions_destroy(&actions)
+            for index in command.indices { unsafe free(arguments[index]) }
+        }
+        var (noSignals, allSignals) = (sigset_t(), sigset_t())
+        // `sigfillset` omits the two signals that glibc reserves, which the program would then start with ignored.
+        unsafe memset(&allSignals, 0xff, MemoryLayout<sigset_t>.size)
+        unsafe posix_spawnattr_setsigmask(&attributes, &noSignals)
+        unsafe posix_spawnattr_setsigdefault(&attributes, &allSignals)
+        let flags = POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF | (hasOwnGroup ? POSIX_SPAWN_SETPGROUP : 0)
+        unsafe posix_spawnattr_setflags(&attributes, Int16(flags))
+        for descriptor in Self.openDescriptors().subtracting(inheritedDescriptors) {
+            unsafe posix_spawn_file_actions_addclose(&actions, descriptor)
+        }
+        var pid: pid_t = 0
+        let code = unsafe posix_spawn(&pid, path, &actions, &attributes, arguments, __environ)
+        guard code == 0 else { throw LaunchError(program: program, code: code) }
+        return ChildProgram(pid: pid, hasOwnGroup: hasOwnGroup)
+    }
+
+    private static func openDescriptors() -> Set<Int32> {
+        let names = (try? FileManager.default.contentsOfDirectory(atPath: "/proc/self/fd")) ?? []
+        // The list includes the descriptor that was used to read it, which is closed by now.
+        return Set(names.compactMap { Int32($0) }.filter { fcntl($0, F_GETFD) != -1 })
+    }
+}

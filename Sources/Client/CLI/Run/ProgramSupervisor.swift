@@ -1,0 +1,186 @@
+import Basics
+import Glibc
+import RegistryClient
+import ServerRuntime
+import Settings
+import UnixSignals
+
+/// The event loop of `regdns run`: it registers the instance, starts the program, and stops both in the right order.
+struct ProgramSupervisor {
+    private enum Phase {
+        /// Waiting for the first registration attempt, so that an invalid registration never starts the program.
+        case registering
+        case running
+        /// Deregistering, and then waiting for cached DNS responses to expire.
+        case draining
+        /// The program has been sent SIGTERM.
+        case stopping
+        /// The program has exited or will not start. Only the deregistration remains.
+        case exiting(status: Int32)
+    }
+
+    private enum Event: Sendable {
+        case signal(UnixSignal)
+        case registration(ProgramRegistration.Event)
+        case programExited
+        case registrationIsSlow
+        case ttlElapsed
+        case stopTimedOut
+    }
+
+    private let launcher: ProgramLauncher
+    private let instance: NewInstance
+    private let client: RegdnsClient
+    /// The value of `--namespace`, which suggested commands repeat.
+    private let namespace: String?
+    private let stopTimeout: Duration
+    /// Unbounded, because no event may be lost and the loop handles each one without waiting.
+    private let events = AsyncStream<Event>.makeStream()
+
+    private var phase = Phase.registering
+    private var program: ChildProgram?
+    private var registration: Task<Void, Never>?
+    private var hasRegistrationEnded = false
+    /// The exit status that replaces the program's, because the registration was rejected.
+    private var rejectionStatus: Int32?
+    /// The subject of notices. It gains the instance ID once that is known.
+    private var name: String
+
+    /// How long a registry that does not respond may delay the start of the program.
+    private static let maxStartDelay = Duration.seconds(3)
+    private static let stopSignals: [UnixSignal] = [.sigterm, .sigint]
+    private static let forwardedSignals: [UnixSignal] = [.sighup, .sigquit, .sigusr1, .sigusr2, .sigwinch]
+
+    init(
+        launcher: ProgramLauncher, instance: NewInstance, client: RegdnsClient, namespace: String?,
+        stopTimeout: Duration
+    ) {
+        self.launcher = launcher
+        self.instance = instance
+        self.client = client
+        self.namespace = namespace
+        self.stopTimeout = stopTimeout
+        name = instance.service
+    }
+
+    /// Runs until the program has exited and the instance is deregistered, and returns the exit status.
+    mutating func run() async -> Int32 {
+        // A closed standard error must not end this process and leave the program unsupervised.
+        ProcessLimits.ignoreBrokenPipes()
+        do throws(ProgramLauncher.LaunchError) {
+            _ = try launcher.locate()
+        } catch {
+            StandardStreams.printError(error.message.description)
+            return error.exitStatus
+        }
+        let queue = events.continuation
+        let signals = await UnixSignalsSequence(trapping: Self.stopSignals + Self.forwardedSignals)
+        Task { for await signal in signals { queue.yield(.signal(signal)) } }
+        let keeper = ProgramRegistration(instance: instance, client: client) { queue.yield(.registration($0)) }
+        registration = Task { await keeper.run() }
+        schedule(.registrationIsSlow, after: Self.maxStartDelay)
+        for await event in events.stream {
+            handle(event)
+            if case .exiting(let status) = phase, hasRegistrationEnded { return rejectionStatus ?? status }
+        }
+        return ExitStatus.refused.rawValue
+    }
+
+    private mutating func handle(_ event: Event) {
+        switch (event, phase) {
+        case (.signal(let signal), _) where Self.stopSignals.contains(signal): handleStopSignal(signal)
+        case (.signal(let signal), _): program?.send(signal.rawValue)
+        case (.registration(let event), _): handle(event)
+        case (.registrationIsSlow, .registering): start()
+        case (.ttlElapsed, .draining): stopProgram()
+        case (.stopTimedOut, .stopping):
+            notify("the program did not exit within \(DurationText.format(stopTimeout))", "killing it")
+            program?.sendToGroup(SIGKILL)
+        case (.programExited, _):
+            // A wrapper script may have exited without passing SIGTERM on.
+            if case .stopping = phase { program?.sendToGroup(SIGTERM) }
+            finish(status: program?.reap() ?? 0)
+        case (.registrationIsSlow, _), (.ttlElapsed, _), (.stopTimedOut, _): break
+        }
+    }
+
+    /// Each SIGTERM or SIGINT advances the shutdown by one step.
+    private mutating func handleStopSignal(_ signal: UnixSignal) {
+        switch phase {
+        case .registering: finish(status: 128 + signal.rawValue)
+        case .running:
+            phase = .draining
+            registration?.cancel()
+        case .draining: stopProgram()
+        case .stopping: program?.sendToGroup(SIGKILL)
+        case .exiting:
+            // Ctrl-C reaches a program on a terminal too, and its exit may be noticed before the signal. The
+            // deregistration has its own timeout, so it is never abandoned.
+            break
+        }
+    }
+
+    private mutating func handle(_ event: ProgramRegistration.Event) {
+        switch event {
+        case .registered(let grant):
+            name = "\(instance.service)/\(grant.id)"
+            var notes = RegistrationNotes(instance, grant)
+            notes.namespace = namespace
+            for line in notes.runLines { StandardStreams.printError(line) }
+            if case .registering = phase { start() }
+        case .unavailable(let error):
+            let notice = UserError(what: error.what, why: error.why, remedy: "running the program, and retrying")
+            StandardStreams.printError(notice.description)
+            if case .registering = phase { start() }
+        case .rejected(let error):
+            StandardStreams.printError(error.description)
+            rejectionStatus = error.status.rawValue
+            switch phase {
+            case .registering: finish(status: error.status.rawValue)
+            case .running, .draining: stopProgram()
+            case .stopping, .exiting: break
+            }
+        case .ended(let wasRegistered):
+            hasRegistrationEnded = true
+            guard case .draining = phase else { return }
+            guard wasRegistered, let ttl = instance.answerTTL else { return stopProgram() }
+            notify(
+                "waiting \(DurationText.format(ttl)) for cached DNS responses to expire",
+                "send the signal again to stop the program now")
+            schedule(.ttlElapsed, after: ttl)
+        }
+    }
+
+    private mutating func start() {
+        do throws(ProgramLauncher.LaunchError) {
+            let program = try launcher.launch()
+            program.onExit { [queue = events.continuation] in queue.yield(.programExited) }
+            (self.program, phase) = (program, .running)
+        } catch {
+            StandardStreams.printError(error.message.description)
+            finish(status: error.exitStatus)
+        }
+    }
+
+    private mutating func stopProgram() {
+        phase = .stopping
+        program?.send(SIGTERM)
+        schedule(.stopTimedOut, after: stopTimeout)
+    }
+
+    private mutating func finish(status: Int32) {
+        (program, phase) = (nil, .exiting(status: status))
+        registration?.cancel()
+    }
+
+    private func schedule(_ event: Event, after delay: Duration) {
+        Task { [queue = events.continuation] in
+            try? await Task.sleep(for: delay)
+            queue.yield(event)
+        }
+    }
+
+    private func notify(_ situation: String, _ action: String) {
+        StandardStreams.printError(UserError(what: name, why: situation, remedy: action).description)
+    }
+}
