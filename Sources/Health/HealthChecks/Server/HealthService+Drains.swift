@@ -14,15 +14,23 @@ extension HealthService {
     package func drain(
         _ target: DrainRecord.Target, reason: String, in namespace: Namespace
     ) async throws(RegistryError) -> DrainRecord {
+        if case .instance(let id) = target { _ = try await instance(id, in: namespace) }
+        return try await storeDrain(target, reason: reason, since: nil, in: namespace)
+    }
+
+    /// Like `drain`, but the instance need not exist yet, as during an import.
+    ///
+    /// - Parameter since: When the drain began, in Unix milliseconds. Nil means that of the existing drain, or now.
+    @discardableResult
+    package func storeDrain(
+        _ target: DrainRecord.Target, reason: String, since: Int64?, in namespace: Namespace
+    ) async throws(RegistryError) -> DrainRecord {
         guard reason.utf8.count <= Drain.maxReasonBytes else {
             throw .invalid(
                 field: "reason", value: String(reason.prefix(64)), expected: "at most \(Drain.maxReasonBytes) bytes")
         }
-        switch target {
-        case .instance(let id): _ = try await instance(id, in: namespace)
-        case .host(let host) where host.canonical == .none:
+        if case .host(let host) = target, host.canonical == .none {
             throw .invalid(field: "host", value: "", expected: "an IP address or a host name")
-        case .host: break
         }
         let records = namespace.with(.health)
         let previous = registry.entry(namespace: records, key: target.key).flatMap(DrainRecord.init)
@@ -30,7 +38,8 @@ extension HealthService {
         guard previous != nil || count < Self.maxDrainsPerNamespace else {
             throw .limitExceeded(limit: "drains", value: count + 1, bound: Self.maxDrainsPerNamespace)
         }
-        let record = DrainRecord(target, reason: reason, since: previous?.drain.since ?? clock.unixMilliseconds())
+        let since = since ?? previous?.drain.since ?? clock.unixMilliseconds()
+        let record = DrainRecord(target, reason: reason, since: since)
         try await writer.apply([
             .put(namespace: records, key: target.key, value: .bytes(record.value), lease: .permanent)
         ])
