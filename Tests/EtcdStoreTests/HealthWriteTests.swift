@@ -104,6 +104,13 @@ struct HealthWriteTests {
             #expect(try await keys(probe) == [drain, Self.hidden])
             let entry = try fixture.instance()
             #expect(entry.status == "OUT_OF_SERVICE" && entry.lease != nil)
+            // Update the way the Eureka API does.
+            try await fixture.store.apply([
+                .delete(namespace: .default, key: entry.key, preconditions: [.modRevision(entry.modRevision)]),
+                fixture.registration("web", "a", lease: .keep),
+            ])
+            #expect(try fixture.instance().lease == entry.lease)
+            #expect(try await keys(probe) == [drain, Self.hidden])
         }
     }
 

@@ -79,7 +79,8 @@ struct WritePlan {
                 }
             case .put(let key, let value, let lease, let previous, let planned, let isGuarded):
                 let key = keys.remote(planned.namespace, key) ?? key
-                let life = Self.life(lease, of: key, over: previous, in: registry, keys, distrusted)
+                var life = Self.life(lease, of: key, over: previous, in: registry, keys, distrusted)
+                if lease == .keep, previous == nil, let kept = leaseOfReplaced(planned) { life = .shared(kept) }
                 if case .present(let lease, _) = life, planned.namespace.kind == .health, writes[key] == nil,
                     let previous, previous.storedValue == value
                 {
@@ -191,6 +192,15 @@ struct WritePlan {
             }
             return .own(seconds: seconds, of: key)
         }
+    }
+
+    /// Returns the lease of an instance that the previous step deleted. To callers, an instance at its hidden key looks
+    /// like one of another service, so they update it with a delete and a put.
+    private func leaseOfReplaced(_ planned: Entry) -> LeaseID? {
+        guard let last = changes.last, last.current == nil, let deleted = last.previous,
+            deleted.namespace == planned.namespace, let id = planned.instance?.id, deleted.instance?.id == id
+        else { return nil }
+        return deleted.lease
     }
 
     /// Finds the leases that lose their last key, so that they are revoked instead of left to expire.
