@@ -1,0 +1,37 @@
+"""Runs the health suite's test_*.py files, or the named ones, against $REGDNS. The last line is `N passed, N failed`.
+
+Each file runs in its own process, because some enter a network namespace. The tests mostly wait, so files overlap.
+"""
+
+import re
+import subprocess
+import sys
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+FOLDER = Path(__file__).resolve().parent
+
+
+def run(module):
+    """Returns the numbers of passed and failed tests."""
+    command = [sys.executable, "-B", "-m", "unittest", "--verbose", module]
+    result = subprocess.run(command, cwd=FOLDER, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+    for reason in re.findall(r"\bskipped ['\"].*", result.stdout):
+        print(f"{module}: {reason}")
+    passed = len(re.findall(r"(?:^|\.\.\. )ok$", result.stdout, re.MULTILINE))
+    if result.returncode == 0 or "OK (skipped" in result.stdout:
+        return passed, 0
+    print(f"FAIL {module}\n{result.stdout}", flush=True)
+    return passed, max(1, len(re.findall(r"^(?:FAIL|ERROR): ", result.stdout, re.MULTILINE)))
+
+
+def main():
+    modules = sys.argv[1:] or sorted(path.stem for path in FOLDER.glob("test_*.py"))
+    with ThreadPoolExecutor(3) as pool:
+        passed, failed = map(sum, zip(*pool.map(run, modules), strict=True))
+    print(f"{passed} passed, {failed} failed")
+    return 1 if failed else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
