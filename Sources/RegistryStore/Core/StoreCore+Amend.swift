@@ -81,6 +81,14 @@ extension StoreCore {
         return hasSameLeaseTerms(operation, as: entry) && registration.differsOnlyInHealth(from: entry.registration)
     }
 
+    /// Returns whether a peer's amendment names another owner for a lease that the client is renewing here. The peer
+    /// has not seen the takeover, and the former owner would let the lease expire.
+    func revertsTakeover(_ operation: RemoteOperation, of entry: Entry, now: Moment) -> Bool {
+        operation.lease?.id == entry.lease && isRenewedLocally(entry, now: now)
+            && amendsOnlyHealth(operation, of: entry)
+            && !isEquivalent(operation, to: entry)
+    }
+
     /// Expires a peer's amendment of an instance whose lease had already expired on this node, its owner. A client that
     /// dies stops its heartbeats and fails its checks together, so the two operations often cross.
     ///

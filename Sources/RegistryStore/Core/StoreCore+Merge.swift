@@ -155,6 +155,7 @@ extension StoreCore {
             _ = acquireRemoteLease(operation, of: previous, restarts: !keepsDeadline, &batch, now: now)
             return restamp(previous, as: operation.version, &batch)
         }
+        let reclaimsLease = previous.map { !keepsLease && revertsTakeover(operation, of: $0, now: now) } ?? false
         var draft = draft(of: value, key: operation.key, in: index)
         draft.shareStrings(in: index)
         let lease = acquireRemoteLease(operation, of: previous, restarts: !keepsLease, &batch, now: now)
@@ -176,6 +177,7 @@ extension StoreCore {
             Change(
                 kind: .write, previous: previous, current: current, contentChanged: true, version: operation.version))
         updateTombstones(batch.changes.suffix(1), now: now)
+        if reclaimsLease { adopt(lease.slot, &batch, now: now) }
     }
 
     private func draft(of value: PutValue, key: [UInt8], in index: NamespaceIndex) -> Draft {

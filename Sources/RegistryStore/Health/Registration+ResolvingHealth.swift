@@ -1,6 +1,6 @@
 extension Registration {
-    /// Returns the registration as a client's put stores it. Resolving the same put over its own result changes nothing,
-    /// so a repeated registration is an equal put.
+    /// Returns the registration as a client's put stores it. Resolving the same put over its own result changes
+    /// nothing, so a repeated registration is an equal put.
     ///
     /// - Each check inherits its result from `previous` if the address and the check's target are the same. Otherwise
     ///   it keeps the result that the put gives, or else is pending.

@@ -29,6 +29,8 @@ package struct PersisterStatistics: Hashable, Sendable {
 
 /// Lets the APIs wait until their writes are durable, and applies backpressure when too many writes are pending.
 extension RegistryPersister: RegistryDurability {
+    static let stopping = RegistryError.unavailable(reason: "the node is shutting down", retryAfterSeconds: 1)
+
     package var position: Int { registry.journalPosition }
 
     package var hasRoom: Bool { registry.journalCount < settings.maxPendingEntries }

@@ -14,8 +14,8 @@ import Synchronization
 /// arrive during a commit form the next group, so a slower disk leads to larger groups.
 ///
 /// If the disk fails, the registry rejects writes that need persisting with `unavailable`. Reads, DNS, heartbeats,
-/// unchanged-value puts, health updates and expiry continue. The failed group, which has no acknowledged client write, is
-/// retried every second. The SQLite codes used below are 14 (SQLITE_CANTOPEN) and 1034 (SQLITE_IOERR_FSYNC).
+/// unchanged-value puts, health updates and expiry continue. The failed group, which has no acknowledged client write,
+/// is retried every second. The SQLite codes used below are 14 (SQLITE_CANTOPEN) and 1034 (SQLITE_IOERR_FSYNC).
 package final class RegistryPersister: Sendable {
     /// When the log is synced, relative to the reply.
     package enum Sync: String, Sendable {
@@ -435,8 +435,6 @@ package final class RegistryPersister: Sendable {
         case nil: break
         }
     }
-
-    static let stopping = RegistryError.unavailable(reason: "the node is shutting down", retryAfterSeconds: 1)
 
     private static func refusal(_ reason: String) -> RegistryError {
         .unavailable(
