@@ -66,8 +66,8 @@ let core: [Target] = [
     module(
         "HTTPAdmin",
         [
-            "APISupport", "Basics", "GRPC", "HTTPServer", "JSON", "Metrics", "RegistryStore", "ServerRuntime",
-            "Settings", "SourceAttributes", "Logging", "ServiceLifecycle",
+            "APISupport", "Basics", "GRPC", "HTTPServer", "HealthChecks", "JSON", "Metrics", "RegistryStore",
+            "ServerRuntime", "Settings", "SourceAttributes", "Logging", "ServiceLifecycle",
         ],
         exclude: ["Description/openapi.yaml"]),
 ]
@@ -308,8 +308,8 @@ let testTargets: [Target] = [
     tests(
         "HTTPAdminTests",
         [
-            "APISupport", "DNSWire", "HTTPAdmin", "HTTPServer", "JSON", "Metrics", "RegdnsTestKit", "RegistryStore",
-            "ServerRuntime", "Logging",
+            "APISupport", "DNSWire", "HTTPAdmin", "HTTPServer", "HealthChecks", "JSON", "Metrics", "RegdnsTestKit",
+            "RegistryStore", "ServerRuntime", "Logging",
         ]),
     tests(
         "HTTPClientTests",
@@ -338,8 +338,8 @@ let testTargets: [Target] = [
         [
             "APISupport", "AccessControl", "Basics", "CLI", "Catalogs", "ClusterNode", "ConsulAPI", "Cryptography",
             "DNSClient", "DNSForwarder", "DNSServer", "DNSWire", "DNSZones", "Dashboard", "DockerSource", "EtcdAPI",
-            "EtcdStore", "EurekaAPI", "Files", "GRPC", "HTTPAdmin", "HTTPClient", "HTTPServer", "JSON", "LegacyCLI",
-            "Memberlist", "Metrics", "Publishing", "RESP", "RedisStore", "RegdnsTestKit", "RegistryClient",
+            "EtcdStore", "EurekaAPI", "Files", "GRPC", "HTTPAdmin", "HTTPClient", "HTTPServer", "HealthChecks", "JSON",
+            "LegacyCLI", "Memberlist", "Metrics", "Publishing", "RESP", "RedisStore", "RegdnsTestKit", "RegistryClient",
             "RegistryMirrors", "RegistryService", "RegistryStore", "Replication", "SSDPSource", "ServerRuntime",
             "Settings", "Telemetry", "Transfer", "regdns", "ArgumentParser", "Logging", "NIOCore", "NIOHTTP1",
             "NIOPosix", "ServiceLifecycle",

@@ -1,4 +1,5 @@
 import DNSWire
+import HealthChecks
 import JSON
 import Logging
 import RegdnsTestKit
@@ -29,11 +30,16 @@ struct APIFixture {
             layout: KeyLayout(prefix: "skydns", domain: domain), node: "n1", origin: 1, limits: limits,
             clock: clock.registryClock)
         let writer: any RegistryWriter = writer?(registry) ?? registry
+        // The service does not run, so no probes are sent.
+        let health = HealthService(registry: registry, writer: writer, clock: clock.registryClock)
         var routes = RouteTable<Operation>()
         Amalgam8API(
             registry: registry, writer: writer, leases: leases,
-            feed: EventFeed(registry: registry, counters: counters, settings: feed, names: names), names: names
+            feed: EventFeed(registry: registry, counters: counters, settings: feed, names: names), names: names,
+            health: health
         ).addRoutes(to: &routes)
+        HealthAPI(registry: registry, writer: writer, health: health).addRoutes(to: &routes)
+        PoliciesAPI(registry: registry, writer: writer, maxPolicies: 3).addRoutes(to: &routes)
         DefinitionsAPI(registry: registry, writer: writer).addRoutes(to: &routes)
         OperationsAPI(
             registry: registry, build: OperationsAPI.Build(version: "1.2.3", revision: "abc"), providers: operations,
@@ -77,6 +83,13 @@ struct APIFixture {
         try #require(answer.status == .ok, "\(answer.text)")
         let list = try JSONValue.parse(answer.bytes).member("instances")?.arrayValue ?? []
         return list.compactMap { $0.member("id")?.stringValue }.sorted()
+    }
+
+    /// Returns the value at a dot-separated path in the response to a GET request, as JSON text.
+    func field(_ path: String, of target: String, headers: HTTPFields = [:]) async throws -> String? {
+        let document: JSONValue? = try JSONValue.parse(await ask(.get, target, headers: headers).bytes)
+        let value = path.split(separator: ".").reduce(document) { $0?.member(String($1)) }
+        return value.map { $0.stringValue ?? String(decoding: $0.serialized(), as: UTF8.self) }
     }
 
     /// Writes a value as the etcd API would.

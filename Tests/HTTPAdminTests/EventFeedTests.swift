@@ -51,6 +51,23 @@ struct EventFeedTests {
         #expect(events[3].contains(other))
     }
 
+    @Test("Health transitions and drains are updates with the state, the reason and the checks")
+    func healthTransitions() async throws {
+        let fixture = try APIFixture()
+        let id = try await fixture.register("web", "10.0.0.1:80", #","checks":[{"type":"ttl","ttl":"9s"}]"#)
+        _ = await fixture.ask(.put, "/api/v1/instances/\(id)/checks/ttl")
+        _ = await fixture.ask(.put, "/api/v1/instances/\(id)/checks/ttl", #"{"state":"critical","output":"full"}"#)
+        _ = await fixture.ask(.put, "/api/v1/instances/\(id)/drain", #"{"reason":"upgrade"}"#)
+        let events = await events(resume(fixture, from: 0), count: 4)
+        try #require(events.count == 4)
+        #expect(events[0].contains(#""pending":true"#) && !events[0].contains("transition"))
+        #expect(events.dropFirst().allSatisfy { $0.hasPrefix("event: updated\n") })
+        #expect(events[1].contains(#""transition":{"from":"critical","to":"passing"}"#))
+        #expect(events[2].contains(#""reason":"check ttl is critical: full","checks":[{"id":"ttl""#))
+        #expect(events[3].contains(#""health":{"state":"maintenance","reason":"upgrade""#))
+        #expect(events[3].contains(#""transition":{"from":"critical","to":"maintenance"}"#))
+    }
+
     @Test func newStreamsStartNow() async throws {
         let fixture = try APIFixture()
         _ = try await fixture.register("web", "a")

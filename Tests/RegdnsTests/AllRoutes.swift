@@ -6,6 +6,7 @@ import EtcdAPI
 import EurekaAPI
 import HTTPAdmin
 import HTTPServer
+import HealthChecks
 import JSON
 import RegistryStore
 
@@ -17,11 +18,14 @@ import RegistryStore
 enum AllRoutes {
     static func table(_ registry: Registry, _ clock: RegistryClock) throws -> RouteTable<APISupport.Operation> {
         let counters = HTTPCounters()
+        let health = HealthService(registry: registry, writer: registry, clock: clock)
         var table = RouteTable<APISupport.Operation>()
         Amalgam8API(
             registry: registry, writer: registry, leases: LeasePolicy(),
-            feed: EventFeed(registry: registry, counters: counters)
+            feed: EventFeed(registry: registry, counters: counters), health: health
         ).addRoutes(to: &table)
+        HealthAPI(registry: registry, writer: registry, health: health).addRoutes(to: &table)
+        PoliciesAPI(registry: registry, writer: registry).addRoutes(to: &table)
         DefinitionsAPI(registry: registry, writer: registry).addRoutes(to: &table)
         OperationsAPI(registry: registry, build: .init(version: "1"), providers: .init()).addRoutes(to: &table)
         // The explanations themselves are covered by the DNS server's `ExplanationTests`.
@@ -60,7 +64,7 @@ enum AllRoutes {
     static let doors: Set<String> = [
         "Amalgam8API.swift", "ClusterAPI.swift", "ConsulAPI.swift", "DashboardAPI.swift", "DefinitionsAPI.swift",
         "OpenAPIHandler.swift", "EtcdTenants+HTTP.swift", "EurekaAPI.swift", "LookupAPI.swift", "OperationsAPI.swift",
-        "SSDPAPI.swift", "TransferAPI.swift", "BackupAPI.swift",
+        "SSDPAPI.swift", "TransferAPI.swift", "BackupAPI.swift", "HealthAPI.swift", "PoliciesAPI.swift",
         // Forwards the routes of its sources.
         "CatalogsPart.swift",
     ]

@@ -40,6 +40,16 @@ struct TenantRoutesTests {
         "PUT /api/v1/instances/{id}": [RouteRequest(path: "/api/v1/instances/ID", body: registration)],
         "DELETE /api/v1/instances/{id}": [RouteRequest(path: "/api/v1/instances/ID")],
         "PUT /api/v1/instances/{id}/heartbeat": [RouteRequest(path: "/api/v1/instances/ID/heartbeat")],
+        "PUT /api/v1/instances/{id}/checks/{check}": [RouteRequest(path: "/api/v1/instances/ID/checks/ttl")],
+        "PUT /api/v1/instances/{id}/drain": [RouteRequest(path: "/api/v1/instances/ID/drain")],
+        "DELETE /api/v1/instances/{id}/drain": [RouteRequest(path: "/api/v1/instances/ID/drain")],
+        "PUT /api/v1/hosts/{address}/drain": [RouteRequest(path: "/api/v1/hosts/10.0.0.1/drain")],
+        "DELETE /api/v1/hosts/{address}/drain": [RouteRequest(path: "/api/v1/hosts/10.0.0.2/drain")],
+        "GET /api/v1/drains": [RouteRequest(path: "/api/v1/drains")],
+        "GET /api/v1/policies": [RouteRequest(path: "/api/v1/policies")],
+        "GET /api/v1/policies/{service}": [RouteRequest(path: "/api/v1/policies/web")],
+        "PUT /api/v1/policies/{service}": [RouteRequest(path: "/api/v1/policies/web", body: "{}")],
+        "DELETE /api/v1/policies/{service}": [RouteRequest(path: "/api/v1/policies/web")],
         "POST /api/v1/heartbeats": [RouteRequest(path: "/api/v1/heartbeats", body: #"{"ids":["ID"]}"#)],
         "GET /api/v1/services": [RouteRequest(path: "/api/v1/services")],
         "GET /api/v1/services/{name}": [RouteRequest(path: "/api/v1/services/web")],
@@ -90,7 +100,7 @@ struct TenantRoutesTests {
             "GET /ui/register": [RouteRequest(path: "/ui/register")],
             "POST /ui/register": [form("/ui/register?ns=theirs", "service=web&type=tcp&endpoint=10.9.9.9:80&id=ID")],
             "GET /ui/change": [RouteRequest(path: "/ui/change?id=ID&to=gone&ns=theirs")],
-            "POST /ui/change": [form("/ui/change?ns=theirs", "id=ID&to=gone")],
+            "POST /ui/change": ["gone", "drain"].map { form("/ui/change?ns=theirs", "id=ID&to=\($0)") },
         ]
     }()
 
@@ -208,6 +218,8 @@ struct TenantRoutesTests {
             id = try #require(JSONValue.parse(answer.bytes).member("id")?.stringValue)
             let definition = #"{"content_hash":"of 10.0.0.1"}"#
             _ = await Self.ask(router, .put, "/api/v1/definitions/web", definition, token: others)
+            _ = await Self.ask(router, .put, "/api/v1/hosts/10.0.0.2/drain", #"{"reason":"broken"}"#, token: others)
+            _ = await Self.ask(router, .put, "/api/v1/policies/web", #"{"weighted":true}"#, token: others)
             // An invalid service value, so that the list of skipped values is not empty.
             try registry.apply([
                 .put(
@@ -284,7 +296,7 @@ struct TenantRoutesTests {
                     let third = try await TenantFixture(others: "third", clock: clock)
                     clock.advance(milliseconds: 5_000)
                     let before = theirs.content(of: "theirs")
-                    #expect(before.count == 3)
+                    #expect(before.count == 5)
                     let answer = try await theirs.answer(to: question, method)
                     #expect(answer == (try await third.answer(to: question, method)), "\(method) \(question.path)")
                     // Error responses may echo an address that the request itself contains.

@@ -1,5 +1,6 @@
 package import APISupport
 import HTTPServer
+package import HealthChecks
 import JSON
 package import RegistryStore
 
@@ -10,19 +11,23 @@ package struct Amalgam8API: Sendable {
     private let leases: LeasePolicy
     private let feed: EventFeed
     private let names: DNSNames?
+    private let health: HealthService?
 
     /// - Parameters:
     ///   - writer: The target of writes: the registry, or the external store that it mirrors.
     ///   - feed: Serves `/api/v1/events`.
     ///   - names: Looks up DNS names. If nil, responses omit them.
+    ///   - health: Runs health checks. If nil, registrations with checks are rejected.
     package init(
-        registry: Registry, writer: any RegistryWriter, leases: LeasePolicy, feed: EventFeed, names: DNSNames? = nil
+        registry: Registry, writer: any RegistryWriter, leases: LeasePolicy, feed: EventFeed, names: DNSNames? = nil,
+        health: HealthService? = nil
     ) {
         self.registry = registry
         self.writer = writer
         self.leases = leases
         self.feed = feed
         self.names = names
+        self.health = health
     }
 
     package func addRoutes(to routes: inout RouteTable<Operation>) {
@@ -73,7 +78,8 @@ package struct Amalgam8API: Sendable {
         let body = try RegistrationBody(parsing: invocation.call.body)
         let id = body.id
         let lease = leases.milliseconds(for: body.lease)
-        let intent = put(body, id: id, lease: lease, in: invocation.namespace, preconditions: [])
+        let registration = try admit(body, id: id, for: invocation, failing: RegistrationBody.failed.message)
+        let intent = put(registration, body, id: id, lease: lease, in: invocation.namespace, preconditions: [])
         try await apply([intent], failing: RegistrationBody.failed.message)
         let links = links(to: id, for: invocation)
         var response = granted(id: id, lease: lease, links: links, status: .created)
@@ -109,7 +115,9 @@ package struct Amalgam8API: Sendable {
             intents.append(.delete(namespace: invocation.namespace, key: entry.key, preconditions: [.exists]))
         }
         let preconditions: [Precondition] = key == entry.key ? [.exists] : []
-        intents.append(put(body, id: id, lease: lease, in: invocation.namespace, preconditions: preconditions))
+        let registration = try admit(body, id: id, replacing: entry, for: invocation, failing: failure)
+        intents.append(
+            put(registration, body, id: id, lease: lease, in: invocation.namespace, preconditions: preconditions))
         try await apply(intents, failing: failure)
         return granted(id: id, lease: lease, links: links(to: id, for: invocation), status: .ok)
     }
@@ -150,8 +158,38 @@ package struct Amalgam8API: Sendable {
 
     private static let renewalFailure = "Failed to renew instance registration"
 
+    /// Returns the registration with its checks. Throws if the client may not have their targets probed.
+    ///
+    /// - Parameter entry: The instance that an update replaces. Any client may retain the checks that a local client
+    ///   registered for it, as long as they and the address stay the same.
+    private func admit(
+        _ body: RegistrationBody, id: String, replacing entry: Entry? = nil, for invocation: Invocation,
+        failing message: String
+    ) throws(APIError) -> Registration {
+        let registration = body.registration(id: id)
+        if body.checks.isEmpty { return registration }
+        guard let health else {
+            throw APIError(.badRequest, message, detail: "checks: this server does not run health checks")
+        }
+        let isLocal = invocation.call.isFromLocalProgram
+        let stored = entry?.health
+        let retainsChecks =
+            !isLocal && stored?.localRegistrant != nil && stored?.checks == body.checks
+            && entry?.instance?.endpoint == body.endpoint && entry?.registration?.host == registration.host
+            && entry?.registration?.port == registration.port
+        do throws(RegistryError) {
+            let admitted = try health.admit(
+                body.checks, for: registration, in: invocation.namespace, isLocalClient: isLocal || retainsChecks)
+            // Retained checks stay on their node with their original proof, so the client gains no new permission.
+            return retainsChecks ? admitted.withHealth(stored) : admitted
+        } catch {
+            throw APIError(error, failing: message)
+        }
+    }
+
     private func put(
-        _ body: RegistrationBody, id: String, lease: Int64?, in namespace: Namespace, preconditions: [Precondition]
+        _ registration: Registration, _ body: RegistrationBody, id: String, lease: Int64?, in namespace: Namespace,
+        preconditions: [Precondition]
     ) -> Intent {
         let request: LeaseRequest =
             switch lease {
@@ -163,7 +201,7 @@ package struct Amalgam8API: Sendable {
         return .put(
             namespace: namespace,
             key: registry.layout.primaryKey(service: body.service, id: id),
-            value: .registration(body.registration(id: id)), lease: request, preconditions: preconditions)
+            value: .registration(registration), lease: request, preconditions: preconditions)
     }
 
     /// Returns the entry for an ID. On a miss it asks the writer to look for it remotely, because another node may have
@@ -291,7 +329,7 @@ package struct Amalgam8API: Sendable {
         for (index, entry) in entries.enumerated() {
             if Self.shouldYield(index) { await Task.yield() }
             guard let instance = InstanceView(entry, in: registry, names: names), isWanted(instance) else { continue }
-            instance.write(fields, into: &json)
+            instance.write(fields, omitsEmptyHealth: true, into: &json)
             try ResponseLimit.check(json.bytes.count)
         }
         json.endArray()
@@ -305,7 +343,7 @@ package struct Amalgam8API: Sendable {
     private struct Links {
         let this: String
         let heartbeat: String
-        /// The registered instance, used to report its DNS names. Nil if `names` is nil.
+        /// The registered instance, used to report its DNS names and health.
         let instance: InstanceView?
     }
 
@@ -314,7 +352,7 @@ package struct Amalgam8API: Sendable {
         let this =
             "\(call.claimsHTTPS ? "https" : "http")://\(call.authority)/api/v1/instances/"
             + URLText.encodePathSegment(id)
-        let entry = names == nil ? nil : registry.entry(namespace: invocation.namespace, id: id)
+        let entry = registry.entry(namespace: invocation.namespace, id: id)
         return Links(
             this: this, heartbeat: this + "/heartbeat",
             instance: entry.flatMap { InstanceView($0, in: registry, names: names) })
@@ -330,7 +368,7 @@ package struct Amalgam8API: Sendable {
             json.member("self", links.this)
             json.member("heartbeat", links.heartbeat)
             json.endObject()
-            links.instance?.writeUnexpectedDNS(into: &json)
+            links.instance?.writeRegistrationNotes(into: &json)
         }
     }
 }

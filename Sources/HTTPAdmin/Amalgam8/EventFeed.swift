@@ -10,6 +10,9 @@ package import RegistryStore
 /// because the node restarted, gets a `compacted` event: it must list again, and the stream continues from the revision
 /// in that event.
 ///
+/// A change of health, such as a failed check or a drain, is an `updated` event. If the health state changed, the event
+/// also has a `transition` field with the old and the new state.
+///
 /// The number of streams is limited. Each reads the store's feed at its own pace, so slow clients need no buffer.
 package struct EventFeed: Sendable {
     package struct Settings: Sendable {
@@ -116,30 +119,45 @@ package struct EventFeed: Sendable {
 
     // MARK: Encoding
 
+    private struct Event {
+        let name: String
+        let instance: InstanceView
+        /// The health state before an update.
+        var previousState: HealthState?
+    }
+
     private func events(of batch: ChangeBatch, _ namespace: Namespace, _ service: String?) -> [UInt8] {
-        let visible = batch.changes.compactMap { change -> (String, InstanceView)? in
-            guard change.namespace == namespace, change.contentChanged else { return nil }
-            guard let (kind, instance) = describe(change) else { return nil }
-            return service.map(instance.service.isExactly) ?? true ? (kind, instance) : nil
+        let visible = batch.changes.compactMap { change -> Event? in
+            guard change.namespace == namespace, change.contentChanged, let event = describe(change) else { return nil }
+            return service.map(event.instance.service.isExactly) ?? true ? event : nil
         }
         var text: [UInt8] = []
-        for (index, (kind, instance)) in visible.enumerated() {
+        for (index, event) in visible.enumerated() {
             let id = index == visible.count - 1 ? batch.revision : nil
-            text += EventEncoder.event(kind, id: id) { json in
+            text += EventEncoder.event(event.name, id: id) { json in
                 json.member("revision", batch.revision)
                 json.name("instance")
-                instance.write(.standard, into: &json)
+                event.instance.write(.standard, into: &json)
+                guard let previous = event.previousState, previous != event.instance.healthState else { return }
+                json.name("transition")
+                json.object { json in
+                    json.member("from", previous.rawValue)
+                    json.member("to", event.instance.healthState.rawValue)
+                }
             }
         }
         return text
     }
 
-    /// Returns the event name and instance for a change, or nil if the key is not a service instance.
-    private func describe(_ change: Change) -> (String, InstanceView)? {
+    /// Returns the event for a change, or nil if the key is not a service instance.
+    private func describe(_ change: Change) -> Event? {
         let before = change.previous.flatMap { InstanceView($0, in: registry, names: nil) }
         let after = change.current.flatMap { InstanceView($0, in: registry, names: names) }
-        if let after { return (before == nil ? "registered" : "updated", after) }
-        return before.map { (change.kind == .expiry ? "expired" : "deregistered", $0) }
+        if let after {
+            return Event(
+                name: before == nil ? "registered" : "updated", instance: after, previousState: before?.healthState)
+        }
+        return before.map { Event(name: change.kind == .expiry ? "expired" : "deregistered", instance: $0) }
     }
 
     private static func service(_ query: String?) throws(APIError) -> String? {

@@ -26,6 +26,12 @@ enum InstanceField: String, CaseIterable {
     case weight
     case text
     case ttlAnswer = "ttl_answer"
+    /// The definitions of the instance's health checks.
+    case checks
+    /// The health state and its reason, the result of each check, and the drain.
+    case health
+    /// The status that the owner set. By default it is included only while health overrides it.
+    case ownerStatus = "owner_status"
 }
 
 /// The fields to include in a response. If `selected` is nil, the default fields are included.
@@ -100,7 +106,7 @@ struct InstanceFilter {
         guard let status else {
             // An unfiltered list is used for discovery, so it omits instances that are not ready for traffic.
             let isUnfiltered = id == nil && service == nil && tags == nil
-            return !isUnfiltered || !["STARTING", "OUT_OF_SERVICE"].contains(instance.status)
+            return !isUnfiltered || instance.isDiscoverable
         }
         let known = status.uppercased()
         switch known {

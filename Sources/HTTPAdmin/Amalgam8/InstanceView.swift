@@ -10,6 +10,7 @@ struct InstanceView {
     let id: String
     let service: String
     let tags: [String]
+    /// The effective status, which includes the effect of checks and drains.
     let status: String
     private let entry: Entry
     private let registration: Registration
@@ -28,8 +29,7 @@ struct InstanceView {
         id = identity.id
         service = identity.service
         tags = identity.tags
-        // A plain SkyDNS value has no status and always resolves.
-        status = registration.instance.map(\.status) ?? "UP"
+        status = entry.status
         // Discovered instances have no heartbeats unless they mirror another registry. Their local lease is an
         // implementation detail and is not shown.
         externalLeaseSeconds = entry.mirroredLeaseSeconds
@@ -40,8 +40,25 @@ struct InstanceView {
     /// Whether the entry was last written through an etcd API. If so, only that API may update it.
     var isWrittenByEtcd: Bool { entry.storedValue != nil }
 
+    var healthState: HealthState { entry.health?.state ?? .passing }
+
+    /// Whether a list without a filter includes the instance. As in Amalgam8, that list has instances with a status of
+    /// another API, such as a Eureka instance or a Consul service that is `DOWN`.
+    var isDiscoverable: Bool {
+        if let health = entry.health, health.drain != nil || !health.checks.isEmpty && !health.state.isHealthy {
+            return false
+        }
+        return status != "STARTING" && status != "OUT_OF_SERVICE"
+    }
+
+    /// The status that the owner set. A plain SkyDNS value has none, which counts as `UP`.
+    private var ownerStatus: String { registration.instance?.ownerStatus ?? "UP" }
+
     /// Appends the instance as a JSON object with the chosen fields.
-    func write(_ fields: InstanceFields, into json: inout JSONWriter) {
+    ///
+    /// - Parameter omitsEmptyHealth: Whether the default fields omit `health` for an instance that has no checks and is
+    ///   not drained. Amalgam8's lists do, so that they match the original's responses.
+    func write(_ fields: InstanceFields, omitsEmptyHealth: Bool = false, into json: inout JSONWriter) {
         json.beginObject()
         json.member("id", id)
         if fields.wants(.serviceName) { json.member("service_name", service) }
@@ -61,7 +78,21 @@ struct InstanceView {
         if fields.wants(.lastHeartbeat), let lastHeartbeat { json.member("last_heartbeat", lastHeartbeat) }
         if fields.wants(.tags), !tags.isEmpty { json.member("tags", tags) }
         writeExtensions(fields, into: &json)
+        if entry.health != nil || fields.selected != nil || !omitsEmptyHealth { writeHealth(fields, into: &json) }
         json.endObject()
+    }
+
+    private func writeHealth(_ fields: InstanceFields, into json: inout JSONWriter) {
+        let health = entry.health ?? InstanceHealth()
+        if fields.selected?.contains(.ownerStatus) ?? (ownerStatus != status) {
+            json.member("owner_status", ownerStatus)
+        }
+        if fields.wants(.checks), !health.checks.isEmpty {
+            // The operator configures the checks of a source, and their headers may hold credentials.
+            let checks = entry.isFromCatalog ? health.checks.map(\.withRedactedHeaders) : health.checks
+            json.member("checks", json: .array(checks.map(\.json)))
+        }
+        if fields.wants(.health) { json.member("health", health) }
     }
 
     private func writeExtensions(_ fields: InstanceFields, into json: inout JSONWriter) {
@@ -85,7 +116,9 @@ struct InstanceView {
         if fields.selected == nil, omitsDNSFields { return }
         let hasDomain = names?.hasDomain(entry.namespace) ?? true
         let resolvingNames = hasDomain ? names?.ofEntry(entry) : nil
-        var unresolvedReason = registration.unresolvedReason
+        // A fail-open policy can make a critical instance resolve.
+        let failsOpen = healthState == .critical && resolvingNames?.isEmpty == false
+        var unresolvedReason = failsOpen ? nil : registration.unresolvedReason
         if unresolvedReason == nil, !hasDomain {
             unresolvedReason = "the namespace has no DNS domain; assign one with --namespace-domain"
         } else if unresolvedReason == nil, resolvingNames?.isEmpty == true {
@@ -102,10 +135,13 @@ struct InstanceView {
         if fields.wants(.dnsNames), let resolvingNames { json.member("dns_names", resolvingNames) }
     }
 
-    /// Appends the DNS fields to a registration response, unless the instance resolves as expected.
-    func writeUnexpectedDNS(into json: inout JSONWriter) {
-        guard !omitsDNSFields else { return }
-        writeDNS(InstanceFields(selected: [.dns, .dnsNames]), into: &json)
+    /// Appends the fields of a registration response that a plain instance does not have: its health, and the DNS
+    /// fields unless it resolves as expected.
+    func writeRegistrationNotes(into json: inout JSONWriter) {
+        if !omitsDNSFields || !healthState.isHealthy {
+            writeDNS(InstanceFields(selected: [.dns, .dnsNames]), into: &json)
+        }
+        if let health = entry.health { json.member("health", health) }
     }
 
     /// Whether the instance resolves under its service name, or does not resolve only because of its status. In those
@@ -113,7 +149,7 @@ struct InstanceView {
     private var omitsDNSFields: Bool {
         guard let names else { return true }
         guard names.hasDomain(entry.namespace) else { return false }
-        if let instance = registration.instance, !instance.isAnswering { return true }
+        if !healthState.isHealthy || registration.instance?.isAnswering == false { return true }
         return DNSNames.isExpected(names.ofEntry(entry), of: service)
     }
 

@@ -21,6 +21,8 @@ struct RegistrationBody: Sendable {
     let text: String
     /// The `ttl_answer` field: the DNS TTL in seconds, or 0 if it is not set.
     let answerTTL: UInt32
+    /// The health checks. `registration(id:)` omits them, because `HealthService` must admit them first.
+    let checks: [HealthCheck]
 
     /// How strictly a body is validated. Imports must accept instances that were registered through other APIs.
     enum Rules {
@@ -41,7 +43,7 @@ struct RegistrationBody: Sendable {
         let endpoint = try members.object("endpoint")
         let endpointType = try endpoint?.string("type") ?? ""
         let endpointValue = try endpoint?.string("value") ?? ""
-        lease = try LeaseSpec(members)
+        let lease = try LeaseSpec(members)
         let status = try members.string("status") ?? ""
         tags = try members.strings("tags") ?? []
         instanceID = try members.string("instance_id").flatMap { $0.isEmpty ? nil : $0 }
@@ -81,6 +83,14 @@ struct RegistrationBody: Sendable {
             try APIError.check("text", text.utf8.count, limit: 1024)
         }
 
+        do throws(RegistryError) {
+            checks = try HealthCheck.list(from: members.any("checks") ?? .null)
+        } catch {
+            throw APIError(error, failing: Self.failed.message)
+        }
+
+        // Probes replace heartbeats, unless the client requests a lease.
+        self.lease = lease == .seconds(0) && checks.contains(where: \.isActive) ? .never : lease
         self.service = service
         self.endpointType = endpointType
         self.endpoint = endpointValue

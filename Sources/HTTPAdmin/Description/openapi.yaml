@@ -16,6 +16,8 @@ servers:
 tags:
   - {name: instances, description: 'Register, renew, list and deregister service instances'}
   - {name: services, description: 'List services and watch them for changes'}
+  - {name: health, description: 'Report TTL checks, and drain instances and hosts'}
+  - {name: policies, description: 'Per-service routing policies, which select and order the instances in DNS responses'}
   - {name: lookup, description: 'Resolve a name and explain the result'}
   - {name: definitions, description: 'Per-service documents that exist independently of instances'}
   - {name: transfer, description: 'Export and import everything in a namespace'}
@@ -58,6 +60,9 @@ x-registration: &registration
 x-update: &update
   required: true
   content: {application/json: {schema: {$ref: '#/components/schemas/Update'}}}
+x-drain: &drain
+  required: false
+  content: {application/json: {schema: {$ref: '#/components/schemas/DrainRequest'}}}
 x-key: &key
   required: true
   content: {application/json: {schema: {$ref: '#/components/schemas/GossipKey'}}}
@@ -69,11 +74,12 @@ paths:
       tags: [instances]
       summary: List instances
       description: >-
-        If the request has no filter (fields is not a filter), STARTING and OUT_OF_SERVICE instances are omitted.
+        If the request has no filter (fields is not a filter), STARTING, OUT_OF_SERVICE and drained instances are omitted,
+        and so are those with a critical check in their checks field.
       parameters:
         - {name: id, in: query, description: 'Filter by instance ID', schema: {type: string}}
         - {name: service_name, in: query, description: 'Filter by service name', schema: {type: string}, example: web}
-        - {name: status, in: query, description: 'Filter by status; ALL matches every status', schema: {type: string}, example: ALL}
+        - {name: status, in: query, description: 'Filter by the effective status, which includes health; ALL matches every status', schema: {type: string}, example: ALL}
         - {name: tags, in: query, description: 'Comma-separated tags; an instance must have all of them', schema: {type: string}, example: v1}
         - $ref: '#/components/parameters/fields'
       responses:
@@ -236,6 +242,7 @@ paths:
       description: >-
         Streams server-sent events. The first is ready; registered, updated, deregistered and expired events follow, each
         with the instance and the revision. A compacted event means that changes were missed, so list the instances again.
+        A change of health is an updated event; if the state changed, its transition field has the states from and to.
         An idle stream carries a comment at least every 15 seconds.
       parameters:
         - {name: service_name, in: query, description: 'Filter by service name', schema: {type: string}}
@@ -267,6 +274,147 @@ paths:
                       additionalProperties: false
                       required: [key, reason]
                       properties: {key: {type: string}, reason: {type: string}}
+  /api/v1/instances/{id}/checks/{check}:
+    parameters:
+      - {$ref: '#/components/parameters/id'}
+      - {name: check, in: path, required: true, description: 'Check ID', schema: {type: string, minLength: 1}, example: ttl}
+    put:
+      operationId: ReportCheck
+      tags: [health]
+      summary: Report the state of a TTL check
+      description: The check turns critical if the next report does not arrive within its TTL. A report does not renew the lease.
+      requestBody:
+        required: false
+        content: {application/json: {schema: {$ref: '#/components/schemas/CheckReport'}}}
+      responses:
+        <<: *tenant
+        '200': {$ref: '#/components/responses/Done'}
+        '404': {$ref: '#/components/responses/NotFound'}
+        '409': {$ref: '#/components/responses/Conflict'}
+        '410': {$ref: '#/components/responses/Gone'}
+  /api/v1/instances/{id}/drain:
+    parameters: *id
+    put:
+      operationId: DrainInstance
+      tags: [health]
+      summary: Drain an instance
+      description: >-
+        Takes an instance from any API or source out of service. The drain survives re-registration, and lasts until it
+        is deleted or the instance has been absent for 24 hours.
+      requestBody: *drain
+      responses:
+        <<: *tenant
+        '200': {$ref: '#/components/responses/Drained'}
+        '403': {$ref: '#/components/responses/Full'}
+        '409': {$ref: '#/components/responses/Conflict'}
+        '410': {$ref: '#/components/responses/Gone'}
+    delete:
+      operationId: UndrainInstance
+      tags: [health]
+      summary: End the drain of an instance
+      description: Returns 409 if only the drain of its host applies to the instance.
+      responses:
+        <<: *tenant
+        '200': {$ref: '#/components/responses/Undrained'}
+        '409': {$ref: '#/components/responses/Conflict'}
+        '410': {$ref: '#/components/responses/Gone'}
+  /api/v1/hosts/{address}/drain:
+    parameters:
+      - name: address
+        in: path
+        required: true
+        description: The IP address or host name in the endpoints of the instances
+        schema: {type: string, minLength: 1, maxLength: 253}
+        example: 10.0.0.9
+    put:
+      operationId: DrainHost
+      tags: [health]
+      summary: Drain all current and future instances on a host
+      requestBody: *drain
+      responses:
+        <<: *tenant
+        '200': {$ref: '#/components/responses/Drained'}
+        '403': {$ref: '#/components/responses/Full'}
+        '409': {$ref: '#/components/responses/Conflict'}
+    delete:
+      operationId: UndrainHost
+      tags: [health]
+      summary: End the drain of a host
+      responses:
+        <<: *tenant
+        '200': {$ref: '#/components/responses/Undrained'}
+        '409': {$ref: '#/components/responses/Conflict'}
+  /api/v1/drains:
+    get:
+      operationId: ListDrains
+      tags: [health]
+      summary: List the drains of instances and hosts
+      responses:
+        <<: *tenant
+        '200':
+          description: 'The drains, including those of instances that are no longer registered'
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required: [drains]
+                properties: {drains: {type: array, items: {$ref: '#/components/schemas/Drain'}}}
+  /api/v1/policies:
+    get:
+      operationId: ListPolicies
+      tags: [policies]
+      summary: List routing policies
+      responses:
+        <<: *tenant
+        '200':
+          description: The policies
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required: [policies]
+                properties: {policies: {type: array, items: {$ref: '#/components/schemas/Policy'}}}
+  /api/v1/policies/{service}:
+    parameters:
+      - name: service
+        in: path
+        required: true
+        description: 'Service name, in any case'
+        schema: {type: string, minLength: 1, maxLength: 128}
+        example: web
+    get:
+      operationId: GetPolicy
+      tags: [policies]
+      summary: Get the routing policy of a service
+      responses:
+        <<: *tenant
+        '200': &policy
+          description: The policy
+          content: {application/json: {schema: {$ref: '#/components/schemas/Policy'}}}
+        '404': {$ref: '#/components/responses/NotFound'}
+    put:
+      operationId: SetPolicy
+      tags: [policies]
+      summary: Create or replace the routing policy of a service
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: '#/components/schemas/Policy'}}}
+      responses:
+        <<: *tenant
+        '200': *policy
+        '403': {$ref: '#/components/responses/Full'}
+        '409': {$ref: '#/components/responses/Conflict'}
+    delete:
+      operationId: DeletePolicy
+      tags: [policies]
+      summary: Delete the routing policy of a service
+      responses:
+        <<: *tenant
+        '200': {$ref: '#/components/responses/Done'}
+        '404': {$ref: '#/components/responses/NotFound'}
+        '409': {$ref: '#/components/responses/Conflict'}
   /api/v1/lookup:
     get:
       operationId: Lookup
@@ -817,6 +965,18 @@ components:
             additionalProperties: false
             required: [service_name]
             properties: {service_name: {type: string}}
+    Drained:
+      description: The drain is stored
+      content: {application/json: {schema: {$ref: '#/components/schemas/Drain'}}}
+    Undrained:
+      description: The drain no longer exists
+      content:
+        application/json:
+          schema:
+            type: object
+            additionalProperties: false
+            required: [was_drained]
+            properties: {was_drained: {type: boolean, description: 'Whether the drain existed'}}
     Stream: {description: 'A stream of server-sent events', content: {text/event-stream: {}}}
     HTTPSOnly:
       description: 'The server requires HTTPS (--require-https)'
@@ -864,7 +1024,7 @@ components:
           properties:
             type: {enum: [tcp, udp, http, https, user]}
             value: {type: string, minLength: 1, maxLength: 128, description: 'HOST:PORT or a URL. Any other text is stored but does not resolve'}
-        ttl: {type: [integer, 'null'], minimum: 0, maximum: 4294967295, description: 'The lease in seconds (not the DNS TTL), clamped to --lease-min and --lease-max. 0 or absent selects --lease-default'}
+        ttl: {type: [integer, 'null'], minimum: 0, maximum: 4294967295, description: 'The lease in seconds (not the DNS TTL), clamped to --lease-min and --lease-max. 0 or absent selects --lease-default, or no lease if the instance has an active check'}
         status:
           type: [string, 'null']
           pattern: '^([Uu][Pp]|[Ss][Tt][Aa][Rr][Tt][Ii][Nn][Gg]|[Oo][Uu][Tt]_[Oo][Ff]_[Ss][Ee][Rr][Vv][Ii][Cc][Ee])?$'
@@ -878,6 +1038,7 @@ components:
         weight: {type: [integer, 'null'], minimum: 0, maximum: 65535, description: 'SRV weight; 0 is treated as 100'}
         text: {type: [string, 'null'], maxLength: 1024, description: 'Content of the TXT record'}
         ttl_answer: {type: [integer, 'null'], minimum: 0, maximum: 2147483647, description: 'DNS TTL in seconds; 0 selects the server default'}
+        checks: {type: [array, 'null'], maxItems: 16, items: {$ref: '#/components/schemas/Check'}, description: 'Health checks. The instance resolves only after each has passed'}
       example: {service_name: web, endpoint: {type: http, value: '10.0.0.7:8001'}, ttl: 60}
     Registration:
       type: object
@@ -908,6 +1069,7 @@ components:
         dns: {type: boolean, description: 'Whether the instance resolves; present only if it does not resolve under its service name'}
         dns_reason: {type: string, description: 'Why the instance does not resolve'}
         dns_names: {$ref: '#/components/schemas/Names'}
+        health: {$ref: '#/components/schemas/Health'}
     Instance:
       type: object
       description: A registered instance
@@ -922,7 +1084,8 @@ components:
           required: [type, value]
           properties: {type: {type: string}, value: {type: string}}
         ttl: {type: integer, description: 'The lease in seconds; absent for a permanent instance'}
-        status: {type: string}
+        status: {type: string, description: "The effective status: the owner's, or DOWN if a check is critical, or OUT_OF_SERVICE if the instance is drained"}
+        owner_status: {type: string, description: 'The status that the owner set; by default present only while health overrides it'}
         metadata: {}
         last_heartbeat: {type: string, description: 'RFC 3339 time; 0001-01-01T00:00:00Z for an instance without heartbeats'}
         tags: {type: array, items: {type: string}}
@@ -935,6 +1098,102 @@ components:
         dns: {type: boolean, description: 'Whether the instance resolves'}
         dns_reason: {type: string, description: 'Why the instance does not resolve'}
         dns_names: {$ref: '#/components/schemas/Names'}
+        checks: {type: array, items: {$ref: '#/components/schemas/Check'}, description: 'The check definitions. Header values of checks from a source are redacted'}
+        health: {$ref: '#/components/schemas/Health'}
+    Check:
+      type: object
+      description: 'A health check. Field names are case-sensitive, and a field that does not apply to the type is rejected'
+      additionalProperties: false
+      required: [type]
+      properties:
+        type: {enum: [http, https, tcp, grpc, ttl]}
+        id: {type: [string, 'null'], minLength: 1, maxLength: 128, description: 'Unique within the instance. The default is the type: http, then http-2'}
+        host: {type: [string, 'null'], minLength: 1, maxLength: 253, description: "The host to probe. The default is the instance's; others need --check-targets"}
+        port: {type: [integer, 'null'], minimum: 1, maximum: 65535, description: "The port to probe. The default is the instance's"}
+        interval: {type: [string, 'null'], description: 'Time between probes, from 100ms to 24h. The default is 10s'}
+        timeout: {type: [string, 'null'], description: 'Up to 30s. The default is 5s, or the interval if that is shorter'}
+        rise: {type: [integer, 'null'], minimum: 1, maximum: 1000, description: 'Consecutive successes that end the critical state. The default is 1'}
+        fall: {type: [integer, 'null'], minimum: 1, maximum: 1000, description: 'Consecutive failures that begin the critical state. The default is 2'}
+        path: {type: [string, 'null'], pattern: '^/', maxLength: 2048, description: 'HTTP path and query. The default is /'}
+        method: {type: [string, 'null'], description: 'HTTP method. The default is GET'}
+        headers: {type: [object, 'null'], additionalProperties: {type: [string, array], items: {type: string}}, description: 'HTTP request headers'}
+        body: {type: [string, 'null'], description: 'HTTP request body'}
+        expected_status: {type: [integer, string, array, 'null'], description: 'The HTTP statuses that pass: a status, a range such as "200-399", or a list of those. By default 2xx passes and 429 is a warning'}
+        follow_redirects: {type: [boolean, 'null'], description: 'Whether to follow redirects to the same host. The default is true'}
+        service: {type: [string, 'null'], maxLength: 512, description: 'The gRPC service to check. The default is the whole server'}
+        tls: {type: [boolean, 'null'], description: 'Whether a gRPC probe uses TLS'}
+        tls_server_name: {type: [string, 'null'], minLength: 1, maxLength: 253, description: 'The name to send and verify in TLS'}
+        tls_skip_verify: {type: [boolean, 'null'], description: 'Whether to accept any certificate'}
+        ttl: {type: [string, 'null'], description: 'How long the report of a TTL check is valid, from 1s to 24h. Required for that type'}
+      example: {type: http, path: /healthz, interval: 2s}
+    Health:
+      type: object
+      description: >-
+        The health of an instance. Lists omit it for an instance that has no checks and is not drained, unless it is
+        requested in fields
+      additionalProperties: false
+      required: [state, reason, checks]
+      properties:
+        state: {enum: [passing, warning, critical, maintenance], description: 'maintenance while drained, otherwise the worst state of the checks'}
+        reason: {type: string, description: 'Why the state is not passing'}
+        checks: {type: array, items: {$ref: '#/components/schemas/CheckResult'}}
+        since: {type: string, description: 'RFC 3339 time when the state began'}
+        node: {type: string, description: 'The node that runs the checks'}
+        drain:
+          type: object
+          description: The drain that applies to the instance
+          additionalProperties: false
+          required: [reason]
+          properties:
+            reason: {type: string}
+            since: {type: string, description: 'RFC 3339 time'}
+            host: {type: string, description: 'Present if the whole host is drained'}
+    CheckResult:
+      type: object
+      description: The state of a check as of its last transition
+      additionalProperties: false
+      required: [id, type, state, output]
+      properties:
+        id: {type: string}
+        type: {type: string}
+        state: {enum: [passing, warning, critical, maintenance]}
+        output: {type: string, description: 'The output of the probe or report that caused the transition'}
+        since: {type: string, description: 'RFC 3339 time of the transition'}
+        pending: {type: boolean, description: 'Present while the check has never passed'}
+    CheckReport:
+      type: [object, 'null']
+      description: The report of a TTL check
+      properties:
+        state: {type: [string, 'null'], pattern: '^(passing|warning|critical)$', description: 'passing (the default), warning or critical'}
+        output: {type: [string, 'null'], description: 'Text to show with the state. Long output is truncated'}
+      example: {state: warning, output: 'disk is 90% full'}
+    DrainRequest:
+      type: [object, 'null']
+      description: The request body that drains an instance or a host
+      properties:
+        reason: {type: [string, 'null'], maxLength: 1024, description: 'Shown as the reason of the maintenance state'}
+      example: {reason: kernel upgrade}
+    Drain:
+      type: object
+      description: The drain of an instance or a host
+      additionalProperties: false
+      required: [reason]
+      properties:
+        instance: {type: string, description: 'The ID of the drained instance'}
+        host: {type: string, description: 'The drained host'}
+        reason: {type: string}
+        since: {type: string, description: 'RFC 3339 time'}
+    Policy:
+      type: object
+      description: 'A routing policy. The options apply in this order, and responses omit those that are off. Field names are case-sensitive'
+      additionalProperties: false
+      properties:
+        service: {type: [string, 'null'], description: 'The service name in lower case. In a request it is optional and must match the path'}
+        fail_open: {type: [integer, 'null'], minimum: 1, maximum: 100, description: 'Ignore failed checks while fewer than this percentage of the instances are healthy'}
+        failover: {type: [boolean, 'null'], description: 'Return only the best priority that has a healthy instance'}
+        weighted: {type: [boolean, 'null'], description: 'Order A and AAAA records by weight'}
+        max_answers: {type: [integer, 'null'], minimum: 1, maximum: 1000, description: 'The most addresses in a response'}
+      example: {weighted: true, max_answers: 2}
     Definition:
       type: object
       description: 'A service definition. It may contain any additional fields'

@@ -33,7 +33,9 @@ extension Composition {
             registry: registry, build: .init(version: BuildInfo.version, compiler: BuildInfo.compiler),
             providers: providers, clock: clock)
         var routes = RouteTable<APISupport.Operation>()
-        makeAmalgam8(registry, writer, dns.view, counters).addRoutes(to: &routes)
+        makeAmalgam8(registry, writer, dns.view, health).addRoutes(to: &routes)
+        HealthAPI(registry: registry, writer: writer, health: health).addRoutes(to: &routes)
+        PoliciesAPI(registry: registry, writer: writer).addRoutes(to: &routes)
         DefinitionsAPI(registry: registry, writer: writer).addRoutes(to: &routes)
         let eureka = EurekaAPI(
             registry: registry, writer: writer, leases: leases, dialect: Amalgam8Dialect(clock: clock), clock: clock)
@@ -73,7 +75,7 @@ extension Composition {
     }
 
     private func makeAmalgam8(
-        _ registry: Registry, _ writer: any RegistryWriter, _ view: DNSView, _ counters: HTTPCounters
+        _ registry: Registry, _ writer: any RegistryWriter, _ view: DNSView, _ health: HealthService
     ) -> Amalgam8API {
         let served = ServedNames(view)
         let names = DNSNames(
@@ -81,7 +83,7 @@ extension Composition {
             ofService: { served.of(service: $0, in: $1) })
         return Amalgam8API(
             registry: registry, writer: writer, leases: leases,
-            feed: EventFeed(registry: registry, counters: counters, names: names), names: names)
+            feed: EventFeed(registry: registry, counters: httpCounters, names: names), names: names, health: health)
     }
 
     /// - Parameter routes: The API routes, which the dashboard calls in-process.

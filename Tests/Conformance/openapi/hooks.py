@@ -1,4 +1,4 @@
-"""What a schema cannot say of this API's bodies."""
+"""Adjusts generated request bodies for the rules that a schema cannot express."""
 import schemathesis
 
 
@@ -14,7 +14,7 @@ def whole(value):
 
 @schemathesis.hook
 def map_body(context, body):
-    """To a schema 1.0 is a whole number, and to Amalgam8's registry it is none."""
+    """JSON Schema accepts 1.0 as an integer, but Amalgam8's registry does not."""
     return whole(body)
 
 
@@ -24,3 +24,18 @@ def before_call(context, case, kwargs):
     body = case.body
     if isinstance(body, dict) and "lease" in body and type(body.get("ttl")) is int and 0 < body["ttl"] < 2**32:
         case.body = {**body, "ttl": 0}
+    if isinstance(body, dict) and isinstance(body.get("checks"), list):
+        case.body = {**case.body, "checks": without_probes(body["checks"], case.meta.generation.mode.is_positive)}
+    # The service in a policy must match the path.
+    if isinstance(body, dict) and case.path.startswith("/api/v1/policies/") and isinstance(body.get("service"), str):
+        case.body = {name: value for name, value in body.items() if name != "service"}
+
+
+def without_probes(checks, is_valid):
+    """Turns active checks into TTL checks, so that the server never probes a generated address.
+
+    The schema cannot express which fields each type of check has, so valid lists are replaced entirely."""
+    if is_valid:
+        return [{"type": "ttl", "ttl": "30s"} for _ in checks]
+    active = ("http", "https", "tcp", "grpc")
+    return [{**one, "type": "ttl"} if isinstance(one, dict) and one.get("type") in active else one for one in checks]

@@ -24,6 +24,7 @@ folder = pathlib.Path(__file__).resolve().parent
 THINGS = {
     "POST /api/v1/instances": {"service_name": "web", "instance_id": "i1", "endpoint": {"type": "http", "value": "10.0.0.7:8000"}, "tags": ["v1"]},
     "PUT /api/v1/definitions/web": {"cpu": 2},
+    "PUT /api/v1/policies/web": {"weighted": True},
 }
 
 

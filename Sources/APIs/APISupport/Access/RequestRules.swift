@@ -52,6 +52,12 @@ extension HTTPCall {
     package var claimsHTTPS: Bool {
         origin.isTLS || headers[.forwardedProto] == "https" || headers[.secureHeader] == "https"
     }
+
+    /// Whether a program on this machine made the request. A proxy or a browser acts for someone who may be remote.
+    package var isFromLocalProgram: Bool {
+        headers[.origin] == nil && headers[.secFetchSite] == nil
+            && PeerText.isLocalRequest(origin.peer) { headers[HeaderName($0)] }
+    }
 }
 
 /// Decides who is an operator: anyone with the operator token or, if none is configured, any local client.

@@ -32,7 +32,7 @@ extension APIError {
             switch limit {
             case "key_bytes", "value_bytes", "registration_bytes", "tags", "namespace_bytes", "lease_milliseconds":
                 self.init(.badRequest, message, detail: detail)
-            case "namespace_capacity": self.init(.forbidden, message, detail: detail)
+            case "namespace_capacity", "drains": self.init(.forbidden, message, detail: detail)
             default: self.init(.serviceUnavailable, message, detail: detail)
             }
         case .invalid(let field, let value, let expected):

@@ -1,0 +1,140 @@
+package import APISupport
+import HTTPServer
+package import HealthChecks
+import JSON
+package import RegistryStore
+
+/// The routes that report TTL checks, and that drain instances and hosts. They accept instances from any API or source.
+package struct HealthAPI: Sendable {
+    private let registry: Registry
+    private let writer: any RegistryWriter
+    private let health: HealthService
+
+    /// - Parameter writer: The target of writes: the registry, or the external store that it mirrors.
+    package init(registry: Registry, writer: any RegistryWriter, health: HealthService) {
+        self.registry = registry
+        self.writer = writer
+        self.health = health
+    }
+
+    package func addRoutes(to routes: inout RouteTable<Operation>) {
+        func add(
+            _ method: RequestMethod, _ pattern: String, _ name: String,
+            _ handle: @escaping @Sendable (Invocation) async throws(APIError) -> HTTPResponse
+        ) {
+            routes.add(method, pattern, Operation(name, access: .tenant, handle: handle))
+        }
+        add(.put, "/api/v1/instances/{id}/checks/{check}", "ReportCheck") { invocation throws(APIError) in
+            try await report(invocation)
+        }
+        add(.put, "/api/v1/instances/{id}/drain", "DrainInstance") { invocation throws(APIError) in
+            try await drain(.instance(id: invocation.parameters[0]), invocation)
+        }
+        add(.delete, "/api/v1/instances/{id}/drain", "UndrainInstance") { invocation throws(APIError) in
+            try await undrain(.instance(id: invocation.parameters[0]), in: invocation.namespace)
+        }
+        add(.put, "/api/v1/hosts/{address}/drain", "DrainHost") { invocation throws(APIError) in
+            try await drain(.host(Self.host(invocation.parameters[0])), invocation)
+        }
+        add(.delete, "/api/v1/hosts/{address}/drain", "UndrainHost") { invocation throws(APIError) in
+            try await undrain(.host(Self.host(invocation.parameters[0])), in: invocation.namespace)
+        }
+        add(.get, "/api/v1/drains", "ListDrains") { invocation throws(APIError) in try list(invocation.namespace) }
+    }
+
+    private func report(_ invocation: Invocation) async throws(APIError) -> HTTPResponse {
+        let failure = "Failed to report the check"
+        let body = try Self.optionalBody(of: invocation, failing: failure)
+        let output = try body?.string("output") ?? ""
+        let text = try body?.string("state") ?? HealthState.passing.rawValue
+        guard let state = HealthState(rawValue: text), state != .maintenance else {
+            throw APIError(
+                .badRequest, failure, detail: "state: \"\(text.prefix(64))\", expected passing, warning or critical")
+        }
+        try writer.checkContent(failing: failure)
+        do throws(RegistryError) {
+            try await health.report(
+                check: invocation.parameters[1], of: invocation.parameters[0], in: invocation.namespace, state: state,
+                output: output)
+        } catch {
+            let response = APIError(error, failing: failure)
+            if case .invalid("check", _, _) = error { throw APIError(.notFound, failure, detail: response.detail) }
+            throw response
+        }
+        return HTTPResponse(status: .ok)
+    }
+
+    private func drain(_ target: DrainRecord.Target, _ invocation: Invocation) async throws(APIError) -> HTTPResponse {
+        let failure = "Failed to drain"
+        let reason = try Self.optionalBody(of: invocation, failing: failure)?.string("reason") ?? ""
+        try writer.checkContent(failing: failure)
+        var json = JSONWriter()
+        do throws(RegistryError) {
+            json.write(try await health.drain(target, reason: reason, in: invocation.namespace))
+        } catch {
+            throw APIError(error, failing: failure)
+        }
+        return .json(.ok, json)
+    }
+
+    private func undrain(_ target: DrainRecord.Target, in namespace: Namespace) async throws(APIError) -> HTTPResponse {
+        let failure = "Failed to undrain"
+        try writer.checkContent(failing: failure)
+        let wasDrained: Bool
+        do throws(RegistryError) {
+            wasDrained = try await health.undrain(target, in: namespace)
+        } catch {
+            throw APIError(error, failing: failure)
+        }
+        if !wasDrained, case .instance(let id) = target {
+            if registry.entry(namespace: namespace, id: id) == nil {
+                try await writer.seek([id], in: namespace, failing: failure)
+            }
+            guard let entry = registry.entry(namespace: namespace, id: id) else {
+                throw APIError(.gone, failure, detail: APIError.unknownInstanceDetail)
+            }
+            if let host = registry.drain(for: entry)?.host {
+                throw APIError(
+                    .conflict, failure, detail: "the instance is drained because its host is; undrain the host \(host)")
+            }
+        }
+        return .json(.ok) { $0.member("was_drained", json: .bool(wasDrained)) }
+    }
+
+    private func list(_ namespace: Namespace) throws(APIError) -> HTTPResponse {
+        try writer.checkContent(failing: "Failed to list drains")
+        return .json(.ok) { json in
+            json.name("drains")
+            json.beginArray()
+            for record in health.drains(in: namespace) { json.write(record) }
+            json.endArray()
+        }
+    }
+
+    private static func optionalBody(
+        of invocation: Invocation, failing message: String
+    ) throws(APIError) -> JSONMembers? {
+        if invocation.call.body.isEmpty { return nil }
+        return try JSONMembers(
+            parsing: invocation.call.body, failure: APIError(.badRequest, message, detail: "body: expected an object"))
+    }
+
+    /// Parses a host. It rejects `HOST:PORT` and mistyped addresses, whose drain would silently match nothing.
+    private static func host(_ text: String) throws(APIError) -> ServiceHost {
+        let isBracketed = text.hasPrefix("[") && text.hasSuffix("]")
+        let host = ServiceHost(text: isBracketed ? String(text.dropFirst().dropLast()) : text)
+        switch host {
+        case .ipv4, .ipv6: return host
+        case .name(let name) where !isBracketed && isHostName(name): return host
+        case .name, .none:
+            throw APIError(
+                .badRequest, "Host is invalid",
+                detail: "address: \"\(text.prefix(64))\", expected an IP address or a host name, without a port")
+        }
+    }
+
+    private static func isHostName(_ name: String) -> Bool {
+        name.utf8.count <= 253 && name.allSatisfy { $0.isLetter || $0.isNumber || "-_.".contains($0) }
+            && name.split(separator: ".").last?.allSatisfy(\.isNumber) == false
+    }
+}

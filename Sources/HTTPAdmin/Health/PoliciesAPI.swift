@@ -1,0 +1,133 @@
+package import APISupport
+import HTTPServer
+import JSON
+package import RegistryStore
+
+/// `/api/v1/policies`: the routing policy of each service. A policy stays until it is deleted, whether or not the
+/// service has instances.
+package struct PoliciesAPI: Sendable {
+    private let registry: Registry
+    private let writer: any RegistryWriter
+    private let maxPolicies: Int
+
+    private static let maxNameBytes = 128
+    private static let failed = APIError(.badRequest, "Failed to set the policy", detail: "body: not a valid policy")
+    private static let unknown = "Policy not found"
+
+    /// - Parameters:
+    ///   - writer: The target of writes: the registry, or the external store that it mirrors.
+    ///   - maxPolicies: The most policies in one namespace, unless `--namespace-capacity` is lower.
+    package init(registry: Registry, writer: any RegistryWriter, maxPolicies: Int = 10_000) {
+        self.registry = registry
+        self.writer = writer
+        self.maxPolicies = maxPolicies
+    }
+
+    package func addRoutes(to routes: inout RouteTable<Operation>) {
+        func add(
+            _ method: RequestMethod, _ pattern: String, _ name: String,
+            _ handle: @escaping @Sendable (Invocation) async throws(APIError) -> HTTPResponse
+        ) {
+            routes.add(method, pattern, Operation(name, access: .tenant, handle: handle))
+        }
+        add(.get, "/api/v1/policies", "ListPolicies") { invocation throws(APIError) in try list(invocation) }
+        let pattern = "/api/v1/policies/{service}"
+        add(.get, pattern, "GetPolicy") { invocation throws(APIError) in try await get(invocation) }
+        add(.put, pattern, "SetPolicy") { invocation throws(APIError) in try await set(invocation) }
+        add(.delete, pattern, "DeletePolicy") { invocation throws(APIError) in try await delete(invocation) }
+    }
+
+    // MARK: Writing
+
+    private func set(_ invocation: Invocation) async throws(APIError) -> HTTPResponse {
+        let service = invocation.parameters[0]
+        guard service.utf8.count <= Self.maxNameBytes, !service.utf8.contains(0) else {
+            throw Self.failed.with(
+                detail: "service name: \(service.utf8.count) bytes, expected at most \(Self.maxNameBytes) and no NUL")
+        }
+        let policy = try Self.policy(in: invocation.call.body, of: service)
+        let (namespace, key) = (invocation.namespace.with(.policies), RoutingPolicy.key(of: service))
+        if registry.entry(namespace: namespace, key: key) == nil { try checkCapacity(of: namespace) }
+        do throws(RegistryError) {
+            let value = PutValue.bytes(policy.json.serialized())
+            try await writer.apply([.put(namespace: namespace, key: key, value: value, lease: .permanent)])
+        } catch {
+            throw APIError(error, failing: Self.failed.message)
+        }
+        return .json(.ok, Self.json(policy, key: key))
+    }
+
+    /// Parses a request body. It may repeat the service name, so that a client can send a response back.
+    private static func policy(in body: [UInt8], of service: String) throws(APIError) -> RoutingPolicy {
+        if let named = try JSONMembers(parsing: body, failure: failed).string("service"),
+            named.lowercased() != service.lowercased()
+        {
+            throw failed.with(detail: "service: \"\(named)\" does not match \"\(service)\" in the path")
+        }
+        guard let text = DefinitionBody.object(in: body), case .object(let fields)? = try? JSONValue.parse(text) else {
+            throw failed.with(detail: "body: expected an object, got null")
+        }
+        do throws(RegistryError) {
+            return try RoutingPolicy(.object(fields.filter { $0.0 != "service" }))
+        } catch {
+            throw APIError(error, failing: failed.message)
+        }
+    }
+
+    private func checkCapacity(of namespace: Namespace) throws(APIError) {
+        let capacity = registry.namespaceCapacity
+        let limit = capacity < 0 ? maxPolicies : min(capacity, maxPolicies)
+        guard registry.range(namespace: namespace, lower: [], upper: nil, limit: 1).totalCount >= limit else { return }
+        throw APIError(
+            .forbidden, Self.failed.message,
+            detail: "the namespace has reached its limit of \(limit) policies; delete one first")
+    }
+
+    private func delete(_ invocation: Invocation) async throws(APIError) -> HTTPResponse {
+        let failure = "Failed to delete the policy"
+        let entry = try await find(invocation, failing: failure)
+        do throws(RegistryError) {
+            try await writer.apply([.delete(namespace: entry.namespace, key: entry.key, preconditions: [.exists])])
+        } catch .preconditionFailed {
+            throw Self.notFound(invocation)
+        } catch {
+            throw APIError(error, failing: failure)
+        }
+        return HTTPResponse(status: .ok)
+    }
+
+    // MARK: Reading
+
+    /// Returns the policy's entry. On a miss it checks the external store, because another node may have just written it.
+    private func find(_ invocation: Invocation, failing message: String) async throws(APIError) -> Entry {
+        let (namespace, key) = (invocation.namespace.with(.policies), RoutingPolicy.key(of: invocation.parameters[0]))
+        if let entry = registry.entry(namespace: namespace, key: key) { return entry }
+        try await writer.seek([String(decoding: key, as: UTF8.self)], in: namespace, failing: message)
+        guard let entry = registry.entry(namespace: namespace, key: key) else { throw Self.notFound(invocation) }
+        return entry
+    }
+
+    private func get(_ invocation: Invocation) async throws(APIError) -> HTTPResponse {
+        let entry = try await find(invocation, failing: Self.unknown)
+        // A value written directly to an external store may be invalid.
+        guard let policy = RoutingPolicy(entry) else { throw Self.notFound(invocation) }
+        return .json(.ok, Self.json(policy, key: entry.key))
+    }
+
+    private func list(_ invocation: Invocation) throws(APIError) -> HTTPResponse {
+        try writer.checkContent(failing: "Failed to list policies")
+        let entries = registry.range(namespace: invocation.namespace.with(.policies), lower: [], upper: nil).entries
+        let policies = entries.compactMap { entry in RoutingPolicy(entry).map { Self.json($0, key: entry.key) } }
+        return .json(.ok) { $0.member("policies", json: .array(policies)) }
+    }
+
+    private static func json(_ policy: RoutingPolicy, key: [UInt8]) -> JSONValue {
+        var fields: [(String, JSONValue)] = [("service", .string(RoutingPolicy.service(ofKey: key)))]
+        if case .object(let options) = policy.json { fields += options }
+        return .object(fields)
+    }
+
+    private static func notFound(_ invocation: Invocation) -> APIError {
+        APIError(.notFound, unknown, detail: "service \"\(invocation.parameters[0])\" has no policy")
+    }
+}
