@@ -282,8 +282,8 @@ let testTargets: [Target] = [
     tests(
         "DashboardTests",
         [
-            "APISupport", "DNSWire", "Dashboard", "EurekaAPI", "HTTPAdmin", "HTTPServer", "JSON", "RegdnsTestKit",
-            "RegistryStore", "ServerRuntime", "Logging",
+            "APISupport", "DNSWire", "Dashboard", "EurekaAPI", "HTTPAdmin", "HTTPServer", "HealthChecks", "JSON",
+            "RegdnsTestKit", "RegistryStore", "ServerRuntime", "Logging",
         ]),
     tests(
         "EtcdAPITests",

@@ -4,6 +4,7 @@ import Dashboard
 import EurekaAPI
 import HTTPAdmin
 import HTTPServer
+import HealthChecks
 import JSON
 import Logging
 import RegdnsTestKit
@@ -23,11 +24,15 @@ struct DashboardFixture {
             layout: KeyLayout(prefix: "skydns", domain: try OwnerName("skydns.local")), node: "n1", origin: 1,
             clock: clock.registryClock)
         let counters = HTTPCounters()
+        // The service does not run, so no probes are sent.
+        let health = HealthService(registry: registry, writer: registry, clock: clock.registryClock)
         var routes = RouteTable<Operation>()
         Amalgam8API(
             registry: registry, writer: registry, leases: LeasePolicy(),
-            feed: EventFeed(registry: registry, counters: counters)
+            feed: EventFeed(registry: registry, counters: counters), health: health
         ).addRoutes(to: &routes)
+        HealthAPI(registry: registry, writer: registry, health: health).addRoutes(to: &routes)
+        PoliciesAPI(registry: registry, writer: registry).addRoutes(to: &routes)
         OperationsAPI(registry: registry, build: .init(version: "1"), providers: providers).addRoutes(to: &routes)
         ClusterAPI(control: NoCluster(), counters: counters).addRoutes(to: &routes)
         let eureka = EurekaAPI(registry: registry, writer: registry, leases: LeasePolicy(), dialect: Amalgam8Dialect())

@@ -3,7 +3,7 @@ import HTTPServer
 import JSON
 import RegistryStore
 
-/// The handlers for forms that register, change and deregister instances.
+/// The handlers for forms that register, change, drain and deregister instances.
 extension DashboardAPI {
     private func checkWriting(_ pageRequest: PageRequest) throws(APIError) {
         guard !pageRequest.mayWrite else { return }
@@ -62,28 +62,44 @@ extension DashboardAPI {
 
     /// Returns the confirmation page, or throws if the instance does not allow the requested change.
     private func checked(_ page: ChangePage) throws(APIError) -> ChangePage {
-        guard !page.isPossible else { return page }
-        throw APIError(
-            .conflict, "Cannot change this instance",
-            detail: page.instance.editHint ?? "Valid statuses: \(page.instance.statuses.joined(separator: ", ")).")
+        guard !page.instance.allows(page.change) else { return page }
+        let detail =
+            switch page.change {
+            case .drain: "It is already drained."
+            case .undrain, .undrainHost: "The drain has already been removed or replaced. Reload the instance's page."
+            case .status, .deregister:
+                page.instance.editHint ?? "Valid statuses: \(page.instance.statuses.joined(separator: ", "))."
+            }
+        throw APIError(.conflict, "Cannot change this instance", detail: detail)
     }
 
     func confirmation(_ pageRequest: PageRequest) async throws(APIError) -> HTTPResponse {
         let instance = try await changed(pageRequest.exact("id"), pageRequest)
         let content = try checked(
-            ChangePage(pageRequest: pageRequest, instance: instance, requestedChange: pageRequest["to"]))
+            ChangePage(pageRequest: pageRequest, instance: instance, change: InstanceChange(pageRequest["to"])))
         return await page(pageRequest, content.title, .services, isLive: false).render { content.write(into: &$0) }
     }
 
     func change(_ pageRequest: PageRequest) async throws(APIError) -> HTTPResponse {
         let form = try PostedForm(pageRequest.call)
         let instance = try await changed(form.exact("id"), pageRequest)
-        let page = try checked(ChangePage(pageRequest: pageRequest, instance: instance, requestedChange: form["to"]))
-        if page.requestedChange == ChangePage.deregistration {
+        let change = InstanceChange(form["to"])
+        _ = try checked(ChangePage(pageRequest: pageRequest, instance: instance, change: change))
+        let done: String
+        switch change {
+        case .deregister:
             try await instance.deregister(api)
             return .redirect(to: Link(.service, ["name": instance.service]).text)
+        case .status(let status):
+            try await instance.change(to: status, api)
+            done = "changed"
+        case .drain:
+            try await instance.drain(reason: form["reason"], api)
+            done = "drained"
+        case .undrain, .undrainHost:
+            try await instance.undrain(host: instance.entry.health?.drain?.host, api)
+            done = "undrained"
         }
-        try await instance.change(to: page.requestedChange, api)
-        return .redirect(to: Link(.instance, ["id": instance.id, "done": "changed"]).text)
+        return .redirect(to: Link(.instance, ["id": instance.id, "done": done]).text)
     }
 }

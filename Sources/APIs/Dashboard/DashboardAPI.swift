@@ -164,9 +164,10 @@ package struct DashboardAPI: Sendable {
                 instances.append(instance)
             }
         }
+        let policy = registry.entry(namespace: pageRequest.namespace.with(.policies), key: RoutingPolicy.key(of: name))
         let content = ServicePage(
             pageRequest: pageRequest, service: name, filter: filter, order: order,
-            names: serviceNames(name, pageRequest.namespace),
+            names: serviceNames(name, pageRequest.namespace), policy: policy.flatMap { RoutingPolicy($0) },
             list: list, part: part, instances: instances)
         return await page(pageRequest, name, .services, service: name).render { content.write(into: &$0) }
     }

@@ -2,7 +2,7 @@
 
 extension EmbeddedFiles {
     static let style = ##"""
-        /* Few colours, each with a meaning: blue leads somewhere, green answers, amber waits, red is wrong. */
+        /* Colours: blue for links, green for healthy, amber for warnings, red for failures, purple for maintenance. */
         :root {
           color-scheme: light dark;
           --ground: light-dark(#f4f5f7, #14171b);
@@ -14,6 +14,7 @@ extension EmbeddedFiles {
           --good: light-dark(#1b6e37, #7dce95);
           --fair: light-dark(#855400, #e5b35c);
           --bad: light-dark(#b3261e, #ff9a91);
+          --maintenance: light-dark(#63409e, #c3a9f5);
           --accent: light-dark(#175a8c, #2f75ab);
           --fill: light-dark(#dbe9f4, #203a50);
           font: 14px/1.45 system-ui, "Segoe UI", Roboto, "Noto Sans", "Liberation Sans", sans-serif;
@@ -43,7 +44,7 @@ extension EmbeddedFiles {
           text-underline-offset: 2px; }
         .empty { color: var(--soft); padding: 28px 0; }
 
-        /* The frame */
+        /* Header and footer */
         .top { display: flex; align-items: center; gap: 4px 18px; padding: 0 20px; min-height: 48px;
           background: var(--panel);
           border-bottom: 1px solid var(--line); }
@@ -66,7 +67,7 @@ extension EmbeddedFiles {
           background: var(--panel); overflow-wrap: anywhere; }
         footer { padding-top: 28px; padding-bottom: 20px; color: var(--soft); font-size: 12px; }
 
-        /* Things to press and to fill in */
+        /* Buttons and forms */
         button, .button, input, select { font: inherit; color: var(--text); background: var(--panel);
           border: 1px solid light-dark(#868f99, #6a7580); border-radius: 5px; padding: 4px 10px; height: 32px; }
         button, .button { display: inline-flex; align-items: center; white-space: nowrap; cursor: pointer;
@@ -96,7 +97,7 @@ extension EmbeddedFiles {
           max-width: 900px; overflow-wrap: anywhere; }
         .done { border-color: var(--good); }
 
-        /* Tables: their columns keep their widths whatever comes in */
+        /* Tables have fixed column widths, so that updates do not move them */
         table { width: 100%; border-collapse: collapse; table-layout: fixed; background: var(--panel);
           border: 1px solid var(--line); }
         th, td { text-align: left; padding: 6px 10px; border-bottom: 1px solid var(--line); vertical-align: top;
@@ -133,7 +134,7 @@ extension EmbeddedFiles {
         .time { width: 100px; }
         .trip { width: 100px; }
         .metadata { width: 11%; }
-        .data { width: 42%; }
+        .data, .output { width: 42%; }
         .down { display: inline-block; padding: 1px 6px; border-radius: 4px; font-size: 12px; font-weight: 600;
           color: #fff; background: #b3261e; }
         .down::before { content: "✕" / ""; margin-right: 4px; }
@@ -150,6 +151,10 @@ extension EmbeddedFiles {
         span.fair { color: var(--fair); }
         span.bad { color: var(--bad); }
         span.idle { color: var(--soft); }
+        span.maintenance { color: var(--maintenance); }
+        span.maintenance::before { border-radius: 0; }
+        td .status + .status, td .down + .status { display: block; }
+        td .reason { display: -webkit-box; -webkit-box-orient: vertical; -webkit-line-clamp: 3; overflow: hidden; }
         .tag { display: inline-block; max-width: 100%; overflow: hidden; text-overflow: ellipsis;
           vertical-align: bottom;
           white-space: nowrap; font-size: 12px; padding: 0 6px; margin: 1px 4px 1px 0; border: 1px solid var(--line);
@@ -169,7 +174,7 @@ extension EmbeddedFiles {
         .pages a[aria-current] { background: var(--fill); color: var(--text); font-weight: 600; }
         .pages input { width: 84px; }
 
-        /* The first page */
+        /* Home page */
         .tiles { display: flex; flex-wrap: wrap; gap: 12px; margin-bottom: 20px; }
         .tile { flex: 1 1 120px; background: var(--panel); border: 1px solid var(--line); border-radius: 6px;
           padding: 10px 14px; min-width: 0; min-height: 104px; }
@@ -193,13 +198,16 @@ extension EmbeddedFiles {
         .start h2 { margin-top: 0; font-size: 16px; }
         .start pre { max-width: none; background: var(--ground); }
 
-        /* One thing */
+        /* Detail pages */
         .facts { background: var(--panel); border: 1px solid var(--line); max-width: 900px; margin-top: 12px; }
         .facts div { display: grid; grid-template-columns: 170px minmax(0, 1fr); gap: 12px; padding: 7px 14px;
           border-bottom: 1px solid var(--line); }
         .facts div:last-child { border-bottom: 0; }
         dt { color: var(--soft); }
         dd { overflow-wrap: anywhere; unicode-bidi: isolate; }
+        .checks { max-width: 900px; }
+        .checks code { white-space: pre-wrap; }
+        .policy { margin-top: 4px; }
         .names .dns { margin-right: 12px; }
         p.names { overflow-wrap: anywhere; }
         .path { font-size: 13px; overflow-wrap: anywhere; }
@@ -222,7 +230,7 @@ extension EmbeddedFiles {
         .alone input { width: 100%; }
         .alone p { margin-top: 8px; }
 
-        /* Metadata gives way to the endpoint. It is also on the instance's page. */
+        /* Hide metadata to make room for the endpoint. The instance page also shows it. */
         @media (960px < width < 1400px) {
           .metadata { display: none; }
         }
@@ -264,7 +272,7 @@ extension EmbeddedFiles {
           td:empty { display: none; }
           td:not(:first-child)::before { content: attr(data-label); display: block; font-size: 12px;
           color: var(--soft); }
-          td.endpoint, td.names, td.problem, td.metadata, td.data { grid-column: 1 / -1; }
+          td.endpoint, td.names, td.problem, td.metadata, td.data, td.output { grid-column: 1 / -1; }
           td .down { font-size: 11px; }
           .facts div { grid-template-columns: 104px minmax(0, 1fr); padding: 6px 10px; }
           .filter label { flex: 1 1 30%; }

@@ -9,7 +9,8 @@ struct InstancePage {
     let instance: InstanceViewModel
     /// Confirmation messages, by the value of the `done` query parameter.
     private static let done = [
-        "registered": "Instance registered.", "changed": "Status updated.",
+        "registered": "Instance registered.", "changed": "Status updated.", "drained": "Instance drained.",
+        "undrained": "Drain removed.",
     ]
 
     func write(into html: inout HTMLWriter) {
@@ -26,6 +27,7 @@ struct InstancePage {
             html.add(.p, .class("done"), .init(.role, "status"), text: done)
         }
         html.add(.dl, .class("facts")) { html in properties(&html) }
+        if let health = instance.entry.health { html.checks(of: health) }
         if pageRequest.mayWrite { actions(&html) }
     }
 
@@ -34,6 +36,7 @@ struct InstancePage {
             html.text(instance.endpoint)
             html.add(.span, .class("kind"), text: instance.endpointType)
         }
+        if let health = instance.entry.health { properties(of: health, &html) }
         html.property("DNS names") { html in
             if instance.names.isEmpty {
                 html.add(.span, .class("why"), text: "Does not resolve: " + instance.unresolvedReason)
@@ -68,22 +71,43 @@ struct InstancePage {
         html.property("etcd key") { $0.add(.a, .href(.key(instance.entry.key, pageRequest)), text: instance.key) }
     }
 
+    private func properties(of health: InstanceHealth, _ html: inout HTMLWriter) {
+        html.property("Health") { html in
+            html.healthState(health.state)
+            if health.drain == nil, !health.reason.isEmpty { html.text(" " + health.reason) }
+        }
+        if let drain = health.drain {
+            html.property("Drained") { html in
+                html.time(drain.since)
+                if let host = drain.host { html.add(.span, .class("kind"), text: "with all instances on \(host)") }
+            }
+            if !drain.reason.isEmpty { html.property("Drain reason") { $0.text(drain.reason) } }
+        }
+        if !instance.ownerStatus.isEmpty, instance.ownerStatus != instance.status {
+            html.property("Owner's status") { $0.text(instance.ownerStatus) }
+        }
+        if !health.node.isEmpty, !health.results.isEmpty { html.property("Checked by") { $0.text(health.node) } }
+    }
+
     private static let titles = [
         "priority": "Priority", "weight": "Weight", "text": "TXT record", "ttl_answer": "DNS TTL (seconds)",
     ]
 
     private func actions(_ html: inout HTMLWriter) {
         html.add(.div, .class("actions")) { html in
-            for status in instance.statuses where !status.isExactly(instance.status) {
-                let link = Link(.change, ["id": instance.id, "to": status])
-                html.add(.a, .class("button"), .href(link), text: "Set to \(status)…")
+            for status in instance.statuses where !status.isExactly(instance.ownerStatus) {
+                button(.status(status), &html)
             }
-            if instance.canBeDeregistered {
-                let link = Link(.change, ["id": instance.id, "to": ChangePage.deregistration])
-                html.add(.a, .class("button danger"), .href(link), text: "Deregister…")
+            for change in [InstanceChange.drain, .undrain, .undrainHost, .deregister] where instance.allows(change) {
+                button(change, &html)
             }
         }
         if let editHint = instance.editHint { html.add(.p, .class("hint"), text: editHint) }
+    }
+
+    private func button(_ change: InstanceChange, _ html: inout HTMLWriter) {
+        let link = Link(.change, ["id": instance.id, "to": change.parameter])
+        html.add(.a, .class(change == .deregister ? "button danger" : "button"), .href(link), text: change.label + "…")
     }
 }
 
@@ -93,50 +117,6 @@ extension HTMLWriter {
         add(.div) { html in
             html.add(.dt, text: title)
             html.add(.dd, content: content)
-        }
-    }
-}
-
-/// Asks the user to confirm a change to an instance, and explains its effect.
-struct ChangePage {
-    /// The value of the `to` parameter that requests deregistration.
-    static let deregistration = "gone"
-
-    let pageRequest: PageRequest
-    let instance: InstanceViewModel
-    let requestedChange: String
-
-    private var isDeregistration: Bool { requestedChange == Self.deregistration }
-
-    /// Whether the instance allows this change.
-    var isPossible: Bool { isDeregistration ? instance.canBeDeregistered : instance.statuses.contains(requestedChange) }
-
-    var title: String { isDeregistration ? "Deregister this instance?" : "Set this instance to \(requestedChange)?" }
-
-    private var effect: String {
-        if isDeregistration {
-            return "The instance stops resolving immediately. If its process is still running, it may register again."
-        }
-        if requestedChange == "UP" { return "regdns will include the instance in DNS responses." }
-        return "regdns will omit the instance from DNS responses until its status is UP again."
-    }
-
-    func write(into html: inout HTMLWriter) {
-        html.add(.h1, text: title)
-        html.add(.dl, .class("facts")) { html in
-            html.property("Service") { $0.text(instance.service) }
-            html.property("Instance") { $0.text(instance.id) }
-            html.property("Endpoint") { $0.text(instance.endpoint) }
-            html.property("Status") { $0.status(instance.status) }
-        }
-        html.add(.p, text: effect)
-        html.form(Link(.change), pageRequest, .class("actions")) { html in
-            html.hidden("id", instance.id)
-            html.hidden("to", requestedChange)
-            html.add(
-                .button, .class(isDeregistration ? "main danger" : "main"),
-                text: isDeregistration ? "Deregister" : "Set to \(requestedChange)")
-            html.add(.a, .class("button"), .href(Link(.instance, ["id": instance.id])), text: "Cancel")
         }
     }
 }

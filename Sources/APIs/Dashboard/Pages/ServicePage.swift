@@ -10,6 +10,7 @@ struct ServicePage {
     let order: ListOrder
     /// The DNS names that resolve to all of the service's instances.
     let names: [String]
+    let policy: RoutingPolicy?
     let list: InstanceList
     let part: ListPart
     let instances: [InstanceViewModel]
@@ -27,7 +28,7 @@ struct ServicePage {
         let space = pageRequest.shown(pageRequest.namespace)
         html.add(.div, .class("title")) { html in
             html.add(.h1, text: service)
-            if list.total > 0 { html.health(healthy: list.healthy, of: list.total) }
+            if list.total > 0 { html.health(list.health) }
             let matching = filter.isEmpty ? "" : "\(grouped(list.matching.count)) of "
             html.add(.span, .class("hint"), text: matching + counted(list.total, "instance"))
             if pageRequest.mayWrite {
@@ -39,6 +40,7 @@ struct ServicePage {
             html.add(.span, .class("hint"), text: names.isEmpty ? "This service does not resolve." : "Resolves as ")
             for name in names { html.name(name, pageRequest) }
         }
+        if let policy { html.policy(policy) }
         let address = ListAddress(.service, [("name", service), ("ns", space)])
         FilterForm(
             pageRequest: pageRequest, address: address.adding(order.query), filter: filter, choices: list.choices,
@@ -72,7 +74,7 @@ struct ServicePage {
                 html.add(.span, text: instance.endpoint)
                 html.add(.span, .class("kind"), text: instance.endpointType)
             }
-            html.cell(Self.status) { $0.status(instance.status) }
+            html.cell(Self.status) { $0.status(of: instance.entry) }
             html.cell(Self.lease) { $0.lease(instance.lease) }
             html.cell(Self.tags) { $0.tags(instance.tags) }
             html.cell(Self.source) { html in

@@ -93,12 +93,15 @@ struct ServicesPage {
     private func row(_ service: ServiceSummary, _ html: inout HTMLWriter) {
         let space = pageRequest.shown(service.namespace)
         let key = Attribute(.dataKey, "\(service.namespace.tenant)/\(service.name)")
-        html.add(.tr, key, service.health == .down ? .class("outage") : nil) { html in
+        html.add(.tr, key, service.health.level == .down ? .class("outage") : nil) { html in
             html.cell(Self.name) { html in
                 html.add(.a, .href(Link(.service, ["name": service.name, "ns": space])), text: service.name)
             }
-            html.cell(Self.health) { $0.health(healthy: service.up, of: service.instances) }
-            html.cell(Self.instances, grouped(service.instances))
+            html.cell(Self.health) { html in
+                html.health(service.health)
+                html.reason(service.health.reason)
+            }
+            html.cell(Self.instances, grouped(service.health.total))
             html.cell(Self.tags) { $0.tags(service.tags.sortedIgnoringCase(), hasMore: service.hasMoreTags) }
             html.cell(Self.source, service.sources.sorted().joined(separator: ", "))
             if let space { html.cell(Self.namespace, space) }
@@ -107,7 +110,8 @@ struct ServicesPage {
 
     private func tiles(_ html: inout HTMLWriter) {
         html.add(.div, .class("tiles")) { html in
-            let unhealthy = list.instances - list.up
+            let notes = [(list.unhealthy, "unhealthy"), (list.inMaintenance, "in maintenance")]
+                .filter { $0.0 > 0 }.map { "\(grouped($0.0)) \($0.1)" }
             let unhealthyLink = address.adding([("status", ListFilter.notUp)]).link
             let isEmpty = list.services == 0
             html.tile(
@@ -116,8 +120,8 @@ struct ServicesPage {
                 isBad: list.down > 0, to: list.down == 0 ? nil : unhealthyLink)
             html.tile(
                 "Instances", grouped(list.instances),
-                note: isEmpty ? "none yet" : unhealthy == 0 ? "all healthy" : "\(grouped(unhealthy)) unhealthy",
-                isBad: unhealthy > 0, to: unhealthy == 0 ? nil : unhealthyLink)
+                note: isEmpty ? "none yet" : notes.isEmpty ? "all healthy" : notes.joined(separator: ", "),
+                isBad: list.unhealthy > 0, to: notes.isEmpty ? nil : unhealthyLink)
             if pageRequest.canSeeServerData {
                 TrafficCharts(samples: traffic).write(into: &html)
                 let alive = members?.count { $0.text("state") == "alive" } ?? 0
@@ -138,15 +142,6 @@ struct ServicesPage {
 }
 
 extension HTMLWriter {
-    /// The health of a service, as a word and a symbol as well as a colour.
-    mutating func health(healthy: Int, of total: Int) {
-        switch ServiceHealth(healthy: healthy, of: total) {
-        case .down: add(.strong, .class("down"), text: "No healthy instances")
-        case .degraded: add(.span, .class("status fair degraded"), text: "\(grouped(total - healthy)) unhealthy")
-        case .healthy: add(.span, .class("status good"), text: "Healthy")
-        }
-    }
-
     /// Adds a summary tile with one prominent number.
     mutating func tile(_ title: String, _ value: String, note: String, isBad: Bool, to link: Link?) {
         add(.div, .class(isBad ? "tile bad" : "tile")) { html in

@@ -85,7 +85,7 @@ struct ChangeViewModel: Sendable {
             }
             html.cell(Self.endpoint, entry.displayEndpoint)
             // A removed instance has no status.
-            html.cell(Self.status) { if kind == .registered || kind == .updated { $0.status(entry.displayStatus) } }
+            html.cell(Self.status) { if kind == .registered || kind == .updated { $0.status(of: entry) } }
         }
     }
 

@@ -3,17 +3,17 @@ import RegistryStore
 /// The instances of one service that match a filter. O(instances of the service).
 struct InstanceList: Sendable {
     private(set) var matching: [Entry] = []
-    private(set) var total = 0
-    private(set) var healthy = 0
+    private(set) var health = ServiceHealth()
     private(set) var choices = FilterChoices()
+
+    var total: Int { health.total }
 
     init(_ registry: Registry, _ namespace: Namespace, service: String, _ filter: ListFilter) async {
         for entry in registry.instances(namespace: namespace, service: service) {
             guard let identity = entry.identity else { continue }
-            total += 1
+            health.add(entry)
             // Lets other requests run while a long list is read.
             if total % 1_024 == 0 { await Task.yield() }
-            if entry.isUp { healthy += 1 }
             if filter.matches(entry, identity) { matching.append(entry) }
             choices.add(entry, identity, from: entry.sourceName, filter)
         }

@@ -33,7 +33,7 @@ struct InstanceViewModel: Sendable {
 
     private static let fields =
         "service_name,ttl,status,metadata,last_heartbeat,tags,dns,dns_reason,dns_names,key,"
-        + "priority,weight,text,ttl_answer"
+        + "priority,weight,text,ttl_answer,checks,owner_status"
 
     /// Returns nil if the instance does not exist.
     init?(_ id: String, in namespace: Namespace, dashboard: DashboardAPI) async throws(APIError) {
@@ -58,6 +58,8 @@ struct InstanceViewModel: Sendable {
     var id: String { text("id") }
     var service: String { text("service_name") }
     var status: String { document.member("status")?.stringValue ?? "UP" }
+    /// The status that applies when the instance is neither critical nor drained.
+    var ownerStatus: String { text("owner_status") }
     var endpoint: String { document.member("endpoint")?.member("value")?.stringValue ?? "" }
     var endpointType: String { document.member("endpoint")?.member("type")?.stringValue ?? "" }
     var tags: [String] { document.strings("tags") }
@@ -88,11 +90,12 @@ struct InstanceViewModel: Sendable {
     /// A hint that says where to make changes that the dashboard cannot make; nil if there are none.
     var editHint: String? {
         if let catalog = entry.catalogOrigin {
-            return "This instance was discovered from \(catalog.source) and can only be changed there."
+            return "This instance was discovered from \(catalog.source) and can only be changed there. "
+                + "You can drain it here."
         }
         return switch entry.sourceName {
-        case "etcd": "An etcd client wrote this instance. You can deregister it here, but not set its status."
-        case "consul": "Consul health checks determine the status of this instance. You can deregister it here."
+        case "etcd": "An etcd client wrote this instance. You can drain or deregister it here, but not set its status."
+        case "consul": "Consul health checks determine the status of this instance. You can drain or deregister it."
         default: nil
         }
     }
@@ -105,7 +108,7 @@ struct InstanceViewModel: Sendable {
         if let statusEditor { return try await statusEditor.setStatus(status, service: service, id: id, in: namespace) }
         var json = JSONWriter()
         json.beginObject()
-        for name in ["service_name", "endpoint", "ttl", "metadata", "tags"] {
+        for name in ["service_name", "endpoint", "ttl", "metadata", "tags", "checks"] {
             if let value = document.member(name) { json.member(name, json: value) }
         }
         for (name, value) in additions { json.member(name, json: value) }
@@ -114,6 +117,18 @@ struct InstanceViewModel: Sendable {
         json.endObject()
         let target = "/api/v1/instances/\(URLText.encodePathSegment(id))"
         _ = try await api.send(.put, target, in: namespace, body: json.bytes)
+    }
+
+    func drain(reason: String, _ api: InternalDispatcher) async throws(APIError) {
+        let body = JSONValue.object([("reason", .string(reason))]).serialized()
+        let target = "/api/v1/instances/\(URLText.encodePathSegment(id))/drain"
+        _ = try await api.send(.put, target, in: entry.namespace, body: body)
+    }
+
+    /// Ends the drain of a host, or of this instance if `host` is nil.
+    func undrain(host: String?, _ api: InternalDispatcher) async throws(APIError) {
+        let target = "/api/v1/\(host == nil ? "instances" : "hosts")/\(URLText.encodePathSegment(host ?? id))/drain"
+        _ = try await api.send(.delete, target, in: entry.namespace)
     }
 
     func deregister(_ api: InternalDispatcher) async throws(APIError) {

@@ -65,10 +65,10 @@ struct ListFilter: Sendable {
 
 /// Display values for an entry written through any API.
 extension Entry {
-    /// The status. A plain SkyDNS value has none and always resolves, so it counts as `UP`.
-    var displayStatus: String { instance.map { $0.status.isEmpty ? "UP" : $0.status } ?? "UP" }
+    /// The effective status. An empty status counts as `UP`.
+    var displayStatus: String { status.isEmpty ? "UP" : status }
 
-    var isUp: Bool { instance?.isAnswering ?? true }
+    var isUp: Bool { instance?.isAnswering != false && health?.state.isHealthy != false }
 
     var displayEndpoint: String {
         if let endpoint = instance?.endpoint, !endpoint.isEmpty { return endpoint }

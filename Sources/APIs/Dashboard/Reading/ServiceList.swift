@@ -1,13 +1,6 @@
 import HTTPServer
 import RegistryStore
 
-/// How many of a service's instances are healthy. The raw value is the sort order.
-enum ServiceHealth: Int, Sendable {
-    case down, degraded, healthy
-
-    init(healthy count: Int, of total: Int) { self = count == total ? .healthy : count == 0 ? .down : .degraded }
-}
-
 /// One row of the service list.
 struct ServiceSummary: Sendable {
     /// The maximum number of distinct tags, and of sources, in a row.
@@ -15,21 +8,17 @@ struct ServiceSummary: Sendable {
 
     let namespace: Namespace
     let name: String
-    private(set) var instances = 0
-    private(set) var up = 0
+    private(set) var health = ServiceHealth()
     private(set) var tags: [String] = []
     private(set) var hasMoreTags = false
     private(set) var sources: [String] = []
     /// Whether any of its instances matches the filter.
     fileprivate(set) var matchesFilter = false
 
-    var health: ServiceHealth { ServiceHealth(healthy: up, of: instances) }
-
     init(_ namespace: Namespace, _ name: String) { (self.namespace, self.name) = (namespace, name) }
 
     fileprivate mutating func add(_ entry: Entry, _ identity: InstanceIdentity, from source: String) {
-        instances += 1
-        if entry.isUp { up += 1 }
+        health.add(entry)
         for tag in identity.tags where !tags.contains(where: { $0.isExactly(tag) }) {
             if tags.count < Self.maxLabels { tags.append(tag) } else { hasMoreTags = true }
         }
@@ -43,7 +32,9 @@ struct ServiceList: Sendable {
     private(set) var wanted: [ServiceSummary] = []
     private(set) var services = 0
     private(set) var instances = 0
-    private(set) var up = 0
+    /// Instances that are not `UP` for a reason other than maintenance.
+    private(set) var unhealthy = 0
+    private(set) var inMaintenance = 0
     /// Services with no healthy instance.
     private(set) var down = 0
     private(set) var choices = FilterChoices()
@@ -73,9 +64,10 @@ struct ServiceList: Sendable {
 
     private mutating func add(_ service: ServiceSummary) {
         services += 1
-        instances += service.instances
-        up += service.up
-        if service.health == .down { down += 1 }
+        instances += service.health.total
+        unhealthy += service.health.unhealthy
+        inMaintenance += service.health.inMaintenance
+        if service.health.level == .down { down += 1 }
         if service.matchesFilter { wanted.append(service) }
     }
 
@@ -83,8 +75,8 @@ struct ServiceList: Sendable {
     func rows(_ part: ListPart, _ order: ListOrder) -> [ServiceSummary] {
         func key(_ service: ServiceSummary) -> ListOrder.Key {
             switch order.field {
-            case .health: ListOrder.Key(number: service.health.rawValue)
-            case .instances: ListOrder.Key(number: service.instances)
+            case .health: ListOrder.Key(number: service.health.level.rawValue)
+            case .instances: ListOrder.Key(number: service.health.total)
             case .source: ListOrder.Key(text: service.sources.sorted().joined(separator: ", "))
             case .namespace: ListOrder.Key(text: service.namespace.tenant)
             default: ListOrder.Key(text: service.name)

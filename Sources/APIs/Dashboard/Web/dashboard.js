@@ -1,79 +1,79 @@
-// Makes the pages live. They are whole without it: it asks for the page that is shown again when something has
-// changed, and puts what differs in its place.
+// Adds live updates to pages that also work without JavaScript. When something changes, it fetches the
+// current page again and patches the differences into the DOM.
 
 const body = document.body;
 const state = document.getElementById("state");
-/** When what is shown was asked for, by performance.now(). */
-let shownAt = performance.now();
+/** When the displayed page was requested, in performance.now() time. */
+let requestedAt = performance.now();
 
-// What is shown, and how it is renewed
+// Refreshing
 
-/** The longest time between two looks, in milliseconds: heartbeats and figures make no events. */
-const pause = body.dataset.events ? 2000 : 1000;
+/** The polling interval in milliseconds. Polling is needed because heartbeats and metrics emit no events. */
+const pollInterval = body.dataset.events ? 2000 : 1000;
 let timer = 0;
-/** When the next look is due, by performance.now(). */
+/** When the next refresh is due, in performance.now() time. */
 let due = Infinity;
-let isAsking = false;
-let isWanted = false;
-/** How long the last answer took: a server with much to show is asked less often. */
-let cost = 0;
+let isFetching = false;
+let needsRefresh = false;
+/** The duration of the last request. A slow server is polled less often. */
+let lastDuration = 0;
 
-/** Looks after so many milliseconds, unless it is to look sooner anyway: no stream of changes puts that off. */
-function look(after) {
-  const time = performance.now() + after;
+/** Schedules a refresh unless an earlier one is due, so that a stream of changes cannot postpone it. */
+function scheduleRefresh(delay) {
+  const time = performance.now() + delay;
   if (document.hidden || time >= due) return;
   clearTimeout(timer);
-  timer = setTimeout(renew, after);
+  timer = setTimeout(refresh, delay);
   due = time;
 }
 
-/** Something has changed. Many changes make one look. */
-function hear() {
-  if (isAsking) isWanted = true;
-  else look(Math.max(20, 2 * cost - (performance.now() - shownAt)));
+/** Handles a change event. A burst of changes causes one refresh. */
+function onChange() {
+  if (isFetching) needsRefresh = true;
+  else scheduleRefresh(Math.max(20, 2 * lastDuration - (performance.now() - requestedAt)));
 }
 
-async function renew() {
+async function refresh() {
   due = Infinity;
-  if (isAsking) return;
-  isAsking = true;
-  isWanted = false;
+  if (isFetching) return;
+  isFetching = true;
+  needsRefresh = false;
   const start = performance.now();
-  const place = location.href;
+  const url = location.href;
   try {
-    const answer = await fetch(place, { headers: { Accept: "text/html" }, signal: AbortSignal.timeout(20000) });
-    if (answer.status === 401) {
+    const response = await fetch(url, { headers: { Accept: "text/html" }, signal: AbortSignal.timeout(20000) });
+    if (response.status === 401) {
       location.reload();
       return;
     }
-    if (!answer.ok) throw new Error(answer.statusText);
-    const fresh = new DOMParser().parseFromString(await answer.text(), "text/html");
-    if (place === location.href) {
-      shownAt = start;
+    if (!response.ok) throw new Error(response.statusText);
+    const fresh = new DOMParser().parseFromString(await response.text(), "text/html");
+    if (url === location.href) {
+      requestedAt = start;
       document.title = fresh.title;
       patchChildren(body, fresh.body);
-      localize();
-      countDown();
+      localizeTimes();
+      updateLeaseCountdowns();
     }
-    tell("live", "Live");
+    showConnectionState("live", "Live");
   } catch {
-    const time = new Date(Date.now() - (performance.now() - shownAt)).toLocaleTimeString();
-    tell("lost", `Disconnected · last updated ${time}`);
+    const time = new Date(Date.now() - (performance.now() - requestedAt)).toLocaleTimeString();
+    showConnectionState("lost", `Disconnected · last updated ${time}`);
   }
-  cost = Math.min(performance.now() - start, 2000);
-  isAsking = false;
-  look(isWanted ? Math.max(20, cost) : pause + 2 * cost);
+  lastDuration = Math.min(performance.now() - start, 2000);
+  isFetching = false;
+  scheduleRefresh(needsRefresh ? Math.max(20, lastDuration) : pollInterval + 2 * lastDuration);
 }
 
-function tell(kind, text) {
+function showConnectionState(kind, text) {
   if (!state || state.textContent === text) return;
   state.className = kind;
   state.textContent = text;
 }
 
-// Changes of the page
+// DOM updates
 
-/** Makes a node like another one, and touches only what differs. */
+/** Updates a node to match its fresh copy, changing only what differs. */
 function patch(node, fresh) {
   if (node.isEqualNode(fresh) || node.dataset?.own !== undefined) return;
   if (node.nodeType === Node.TEXT_NODE) {
@@ -81,45 +81,45 @@ function patch(node, fresh) {
     return;
   }
   for (const { name } of [...node.attributes]) {
-    // What somebody has unfolded stays so.
+    // Keep expanded <details> elements open.
     if (!fresh.hasAttribute(name) && name !== "open") node.removeAttribute(name);
   }
   for (const { name, value } of fresh.attributes) {
     if (node.getAttribute(name) !== value) node.setAttribute(name, value);
   }
-  // Nobody's writing is overwritten.
+  // Do not overwrite the field that the user is editing.
   if (node !== document.activeElement) patchChildren(node, fresh);
 }
 
 function patchChildren(node, fresh) {
   const known = new Map();
   for (const child of node.children) if (child.dataset.key !== undefined) known.set(child.dataset.key, child);
-  let place = node.firstChild;
+  let cursor = node.firstChild;
   for (const next of [...fresh.childNodes]) {
     const key = next.dataset?.key;
-    let old = key === undefined ? place : known.get(key);
+    let old = key === undefined ? cursor : known.get(key);
     while (key === undefined && old && (old.dataset?.key !== undefined || old.nodeName !== next.nodeName)) {
       old = old.nextSibling;
     }
     if (old) {
-      if (old === place) place = place.nextSibling;
-      else node.insertBefore(old, place);
+      if (old === cursor) cursor = cursor.nextSibling;
+      else node.insertBefore(old, cursor);
       if (key !== undefined) known.delete(key);
       patch(old, next);
     } else {
       if (key !== undefined) next.classList.add("new");
-      node.insertBefore(next, place);
+      node.insertBefore(next, cursor);
     }
   }
-  while (place) {
-    const next = place.nextSibling;
-    place.remove();
-    place = next;
+  while (cursor) {
+    const next = cursor.nextSibling;
+    cursor.remove();
+    cursor = next;
   }
 }
 
-/** Times in the reader's zone. */
-function localize() {
+/** Converts times to the browser's time zone. */
+function localizeTimes() {
   for (const time of document.querySelectorAll("time")) {
     const date = new Date(time.dateTime);
     const isToday = date.toDateString() === new Date().toDateString();
@@ -129,18 +129,18 @@ function localize() {
   }
 }
 
-function countDown() {
-  const passed = performance.now() - shownAt;
+function updateLeaseCountdowns() {
+  const elapsed = performance.now() - requestedAt;
   for (const bar of document.querySelectorAll("progress[data-left]")) {
-    const left = Math.max(0, bar.dataset.left - passed);
+    const left = Math.max(0, bar.dataset.left - elapsed);
     bar.value = Math.min(left, bar.max);
     bar.classList.toggle("short", left < bar.max / 4);
-    const text = duration(left);
+    const text = formatDuration(left);
     if (bar.nextSibling.textContent !== text) bar.nextSibling.textContent = text;
   }
 }
 
-function duration(milliseconds) {
+function formatDuration(milliseconds) {
   const seconds = Math.ceil(milliseconds / 1000);
   if (seconds < 120) return `${seconds} s`;
   if (seconds < 7200) return `${Math.floor(seconds / 60)} min`;
@@ -151,48 +151,48 @@ function duration(milliseconds) {
 
 let feed = null;
 
-/** Browsers open few connections to a server, so that a page has one only while it is seen. */
-function listen() {
+/** Browsers limit connections per server, so the event stream is open only while the page is visible. */
+function updateEventStream() {
   if (document.hidden || !body.dataset.events) {
     feed?.close();
     feed = null;
   } else if (!feed || feed.readyState === EventSource.CLOSED) {
     feed = new EventSource(body.dataset.events);
     for (const kind of ["ready", "registered", "updated", "deregistered", "expired", "compacted"]) {
-      feed.addEventListener(kind, hear);
+      feed.addEventListener(kind, onChange);
     }
   }
 }
 
-// What one does
+// User input
 
-function filterForms() {
-  let writing = 0;
+function setUpFilterForms() {
+  let debounceTimer = 0;
   for (const button of document.querySelectorAll("form[data-filter] button")) button.hidden = true;
   const send = (form) => {
     const query = new URLSearchParams([...new FormData(form)].filter(([, value]) => value !== ""));
     history.replaceState(null, "", query.size ? `${form.action}?${query}` : form.action);
-    if (isAsking) isWanted = true;
-    else look(0);
+    if (isFetching) needsRefresh = true;
+    else scheduleRefresh(0);
   };
   document.addEventListener("input", (event) => {
     const form = event.target.form;
     if (form?.dataset.filter === undefined) return;
-    clearTimeout(writing);
-    writing = setTimeout(send, 150, form);
+    clearTimeout(debounceTimer);
+    debounceTimer = setTimeout(send, 150, form);
   });
   document.addEventListener("submit", (event) => {
     if (event.target.dataset.filter === undefined) return;
     event.preventDefault();
-    clearTimeout(writing);
+    clearTimeout(debounceTimer);
     send(event.target);
   });
 }
 
-function keys() {
+function setUpShortcuts() {
   document.addEventListener("keydown", (event) => {
-    const isWriting = event.target.closest("input, textarea, select");
-    if (event.key !== "/" || isWriting || event.ctrlKey || event.metaKey || event.altKey) return;
+    const isTyping = event.target.closest("input, textarea, select");
+    if (event.key !== "/" || isTyping || event.ctrlKey || event.metaKey || event.altKey) return;
     const search = document.querySelector("input[type=search]");
     if (!search) return;
     event.preventDefault();
@@ -201,7 +201,7 @@ function keys() {
   });
 }
 
-function themes() {
+function setUpThemeButton() {
   const button = document.getElementById("theme");
   if (!button) return;
   const names = { "": "◐ Auto", light: "◐ Light", dark: "◐ Dark" };
@@ -223,23 +223,23 @@ function themes() {
 }
 
 if (body.dataset.signIn !== undefined) {
-  // Who comes by a link from elsewhere brings no cookie, although he may have signed in: the page itself does.
-  fetch(location.href).then((answer) => answer.ok && location.replace(location.href));
+  // A link from another site carries no SameSite cookie even if the user is signed in, but this request does.
+  fetch(location.href).then((response) => response.ok && location.replace(location.href));
 } else {
-  themes();
-  keys();
-  localize();
+  setUpThemeButton();
+  setUpShortcuts();
+  localizeTimes();
   if (body.dataset.pause === undefined) {
-    filterForms();
-    countDown();
-    setInterval(countDown, 1000);
-    listen();
-    setInterval(listen, 5000);
-    look(pause);
+    setUpFilterForms();
+    updateLeaseCountdowns();
+    setInterval(updateLeaseCountdowns, 1000);
+    updateEventStream();
+    setInterval(updateEventStream, 5000);
+    scheduleRefresh(pollInterval);
     document.addEventListener("visibilitychange", () => {
-      listen();
-      look(0);
+      updateEventStream();
+      scheduleRefresh(0);
     });
-    tell("live", "Live");
+    showConnectionState("live", "Live");
   }
 }
