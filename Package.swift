@@ -300,8 +300,8 @@ let testTargets: [Target] = [
     tests(
         "EurekaAPITests",
         [
-            "APISupport", "DNSWire", "EurekaAPI", "HTTPAdmin", "HTTPServer", "JSON", "Metrics", "RegdnsTestKit",
-            "RegistryStore", "XML", "Logging",
+            "APISupport", "DNSWire", "EurekaAPI", "HTTPAdmin", "HTTPServer", "HealthChecks", "JSON", "Metrics",
+            "RegdnsTestKit", "RegistryStore", "XML", "Logging",
         ]),
     tests(
         "GRPCTests", ["Basics", "GRPC", "RegdnsTestKit", "NIOCore", "NIOEmbedded", "NIOHPACK", "NIOHTTP2", "NIOPosix"]),

@@ -1,5 +1,6 @@
 import DNSWire
 import HTTPAdmin
+import HealthChecks
 import JSON
 import Logging
 import RegdnsTestKit
@@ -26,11 +27,14 @@ struct EurekaFixture {
         registry = Registry(
             layout: KeyLayout(prefix: "skydns", domain: try OwnerName("skydns.local")), node: "n1", origin: 1,
             limits: limits, clock: clock.registryClock)
+        // The service does not run, so no probes are sent.
+        let health = HealthService(registry: registry, writer: registry, clock: clock.registryClock)
         var routes = RouteTable<APISupport.Operation>()
         Amalgam8API(
             registry: registry, writer: registry, leases: LeasePolicy(),
-            feed: EventFeed(registry: registry, counters: counters)
+            feed: EventFeed(registry: registry, counters: counters), health: health
         ).addRoutes(to: &routes)
+        HealthAPI(registry: registry, writer: registry, health: health).addRoutes(to: &routes)
         EurekaAPI(
             registry: registry, writer: writer?(registry) ?? registry, leases: LeasePolicy(), dialect: dialect,
             clock: clock.registryClock
