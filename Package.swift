@@ -254,7 +254,7 @@ let testTargets: [Target] = [
         "Simulation",
         [
             "APISupport", "Basics", "ConsulAPI", "DNSWire", "EtcdAPI", "EurekaAPI", "HTTPAdmin", "HTTPServer",
-            "Memberlist", "RegdnsTestKit", "RegistryStore", "Replication", "Logging",
+            "HealthChecks", "Memberlist", "RegdnsTestKit", "RegistryStore", "Replication", "Logging",
         ], exclude: ["README.md"]),
     tests("AccessControlTests", ["AccessControl", "Cryptography", "RegdnsTestKit"]),
     tests("BackupTests", ["Backup"]),

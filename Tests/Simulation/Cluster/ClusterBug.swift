@@ -64,6 +64,8 @@ package enum ClusterBug: String, CaseIterable, Sendable {
     case unseenDeleteIgnored
     /// A node drops its entries when its disk is a month old.
     case oldDiskWiped
+    /// A drain is applied with an ordinary put, whose version comes from the clock.
+    case amendmentAsPut
 
     /// Adjusts a scenario so that it triggers the bug.
     package func prepare(_ scenario: inout ClusterScenario) {
@@ -147,6 +149,10 @@ package enum ClusterBug: String, CaseIterable, Sendable {
             scenario.renewing = 12
             scenario.actions = 150
             scenario.faults = [ClusterFault(.silence, at: warm + 5_000, length: 25_000, amount: 1)]
+        case .amendmentAsPut:
+            scenario.writers = ClusterResource.API.allCases.count
+            scenario.checked = 1
+            scenario.faults = [ClusterFault(.split, at: warm + 10_000, length: scenario.chaos - 10_000, amount: 1)]
         case .equalWriteIgnored, .unseenDeleteIgnored, .oldDiskWiped:
             scenario.writers = ClusterResource.API.allCases.count
             scenario.hasDisk = true

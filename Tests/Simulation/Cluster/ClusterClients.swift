@@ -139,7 +139,8 @@ extension ClusterWorld {
         case notFound
     }
 
-    private func call(_ node: ClusterNode, _ body: (Registry) throws(RegistryError) -> Void) -> Answer {
+    /// Calls a node's store directly, as a client's request would.
+    func call(_ node: ClusterNode, _ body: (Registry) throws(RegistryError) -> Void) -> Answer {
         guard let process = node.running else { return .refused }
         node.setClock(now)
         defer {

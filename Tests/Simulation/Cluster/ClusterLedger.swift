@@ -27,6 +27,8 @@ package struct ClusterViolation: Error, Hashable, Sendable, CustomStringConverti
         case preservation = "C8"
         /// A converged cluster returns the last acknowledged write.
         case acknowledgedWrite = "C9"
+        /// Every node ends up with the true health of each instance.
+        case health = "H1"
     }
 
     package let invariant: Invariant
@@ -112,6 +114,7 @@ struct ClusterLedger {
         let key = number(of: change.key, in: change.namespace)
         let version = change.version
         if version.origin == origin { try noteMade(change, key, node, boot, now) }
+        noteSilentExpiry(version, of: key, now: now)
         if change.kind == .expiry, let previous = change.previous {
             guard let ended = made[version.dot]?.ended else {
                 throw violation(
@@ -184,6 +187,14 @@ struct ClusterLedger {
         record(made)
     }
 
+    /// Records the expiry of an amendment that reached its lease's owner too late. That node's observers see no change.
+    private mutating func noteSilentExpiry(_ version: Version, of key: Int, now: Int64) {
+        guard version.kind == .expiry, made[version.dot] == nil, let (maker, boot) = processes[version.origin],
+            let write = byKey[key].last(where: { $0.version.kind == .write && $0.version.hlc == version.hlc })
+        else { return }
+        record(Made(key: key, version: version, value: nil, ended: write.version, node: maker, boot: boot, at: now))
+    }
+
     private mutating func record(_ operation: Made) {
         made[operation.version.dot] = operation
         byKey[operation.key].append(operation)
@@ -197,6 +208,7 @@ struct ClusterLedger {
     mutating func look(at node: Int, _ registry: Registry, now: Int64) throws(ClusterViolation) {
         for key in keys.indices {
             guard let version = registry.operation(keys[key])?.version else { continue }
+            noteSilentExpiry(version, of: key, now: now)
             // Observers do not see the tombstone of a key that the node did not have.
             if version.kind == .delete, made[version.dot] == nil, let (maker, boot) = processes[version.origin] {
                 record(Made(key: key, version: version, value: nil, ended: nil, node: maker, boot: boot, at: now))

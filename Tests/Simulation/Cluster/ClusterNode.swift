@@ -1,4 +1,5 @@
 import DNSWire
+import HealthChecks
 import Memberlist
 import RegdnsTestKit
 import RegistryStore
@@ -62,6 +63,7 @@ final class ClusterProcess {
     var replicator: Replicator
     let registry: Registry
     let observer: ClusterObserver
+    let membership: NodeMembership
     /// Nil unless the scenario uses the APIs.
     var apis: ClusterAPIServer?
     /// The boot number on its machine, starting at 1.
@@ -91,6 +93,7 @@ final class ClusterProcess {
         self.boot = boot
         self.startedAt = startedAt
         origin = registry.origin
+        membership = .shared(registry.node)
     }
 
     var isReady: Bool { replicator.phase == .ready }

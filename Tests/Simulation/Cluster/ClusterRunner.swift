@@ -93,7 +93,7 @@ package struct ClusterShrinker {
     }
 
     private static var counts: [WritableKeyPath<ClusterScenario, Int>] {
-        [\.renewing, \.putting, \.permanent, \.granted, \.contested, \.writers]
+        [\.renewing, \.putting, \.permanent, \.granted, \.contested, \.writers, \.checked]
     }
 
     /// Tries a smaller scenario, and adopts it if it violates the same invariant.

@@ -50,6 +50,8 @@ package struct ClusterScenario: Hashable, Sendable {
     /// Clients that each write one resource through one API at random nodes. With any of them, the clients above use
     /// the APIs too.
     package var writers = 0
+    /// The number of instances with a health check. With any of them, there are drains too.
+    package var checked = 0
     /// The lease duration in milliseconds.
     package var lease: Int64 = 9_000
     /// The number of client actions per minute, excluding heartbeats.
@@ -103,10 +105,11 @@ package struct ClusterScenario: Hashable, Sendable {
         var random = SeededRandom(seed: seed ^ 0xa915_01dd_15c5)
         drawn.writers = ClusterResource.API.allCases.count
         if drawn.hasDisk, random.oneIn(3) { drawn.drawOldDisks(&random) }
+        if !random.oneIn(3) { drawn.checked = 3 }
         return drawn
     }
 
-    /// The same scenario without writers and old disks, in which clients call the store directly.
+    /// The same scenario without writers, checks and old disks, in which clients call the store directly.
     package static func drawWithoutAPIs(seed: UInt64) -> ClusterScenario {
         var random = SeededRandom(seed: seed)
         var drawn = ClusterScenario(seed: seed)
@@ -271,7 +274,7 @@ extension ClusterScenario {
             guard parts.count == 2, read(parts[0], parts[1]) else { return nil }
         }
         guard (2...64).contains(nodes), tick > 0, lease > 0, page > 0, latency > 0, chaos >= 0, warmUp >= 0,
-            writers >= 0, preservation >= 0, preservedMax >= 0,
+            writers >= 0, checked >= 0, preservation >= 0, preservedMax >= 0,
             faults.allSatisfy({ $0.node < nodes && $0.other < nodes })
         else { return nil }
     }
@@ -306,6 +309,7 @@ extension ClusterScenario {
             ("putting", \.putting.wide), ("permanent", \.permanent.wide), ("granted", \.granted.wide),
             ("contested", \.contested.wide), ("lease", \.lease), ("actions", \.actions.wide),
             ("writers", \.writers.wide), ("preservation", \.preservation), ("preservedmax", \.preservedMax),
+            ("checked", \.checked.wide),
         ]
     }
 }

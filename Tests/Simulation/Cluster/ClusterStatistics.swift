@@ -34,6 +34,9 @@ package struct ClusterStatistics: Sendable {
     /// Writes that the APIs acknowledged to writers, and reads that checked them.
     package var acknowledgedWrites = 0
     package var writeChecks = 0
+    /// Amendments of health and drains, and instances whose final health was checked.
+    package var amendments = 0
+    package var healthChecks = 0
     package var faults: [ClusterFault.Kind: Int] = [:]
     // The worst cases across all runs.
     package var healMilliseconds: Int64 = 0
@@ -88,6 +91,7 @@ package struct ClusterStatistics: Sendable {
             \.pages, \.sessions, \.packetSessions, \.packetSessionsFailed, \.resets, \.repairs, \.divergences,
             \.rejoins, \.operations, \.lateKeys, \.adopted, \.expiredAsSuccessor, \.stickChecks, \.lostRegistrations,
             \.preservingRuns, \.preserved, \.preservationChecks, \.acknowledgedWrites, \.writeChecks,
+            \.amendments, \.healthChecks,
         ]
     }
 
@@ -119,6 +123,7 @@ package struct ClusterStatistics: Sendable {
             leases: \(adopted) adopted, \(expiredAsSuccessor) expired by successors, \
             \(lostRegistrations) registered again, \(stickChecks) checks of clients that stay with one node
             APIs: \(acknowledgedWrites) writes acknowledged, \(writeChecks) reads checked
+            health: \(amendments) amendments, \(healthChecks) instances checked
             preservation: \(preservingRuns) runs, \(preserved) leases kept, \(preservationChecks) ends looked at
             arrival of operations, ms: p50 \(share(0.5)), p90 \(share(0.9)), p99 \(share(0.99)); keys set aside: \
             \(lateKeys)

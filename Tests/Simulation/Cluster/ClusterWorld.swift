@@ -31,6 +31,8 @@ enum SimulationEvent {
     case action
     case startWrites
     case write(writer: Int, value: Int?)
+    /// Backends fail or recover, and every node corrects the stored health.
+    case health
     case babble(Int)
     case sample
     case flush
@@ -58,6 +60,8 @@ package final class ClusterWorld {
     var ledger: ClusterLedger
     var clients: [ClusterClient] = []
     var writers: [ClusterWriter] = []
+    /// The IDs of the checked instances whose backend is down.
+    var failedBackends: Set<String> = []
     var watch = InvariantChecker()
     package var figures = ClusterStatistics()
     /// A hash of everything that was delivered.
@@ -70,6 +74,7 @@ package final class ClusterWorld {
     var coreRandom: SeededRandom
     var clientRandom: SeededRandom
     var writerRandom: SeededRandom
+    var healthRandom: SeededRandom
     var planted: BugInjector
 
     package init(_ scenario: ClusterScenario, bug: ClusterBug? = nil, hooks: ClusterHooks = ClusterHooks()) throws {
@@ -82,6 +87,7 @@ package final class ClusterWorld {
         coreRandom = SeededRandom(seed: seeds.next())
         clientRandom = SeededRandom(seed: seeds.next())
         writerRandom = SeededRandom(seed: seeds.next())
+        healthRandom = SeededRandom(seed: seeds.next())
         layout = KeyLayout(prefix: "skydns", domain: try OwnerName("skydns.local"))
         var limits = RegistryLimits()
         limits.maxLeases = 1_000
@@ -97,6 +103,7 @@ package final class ClusterWorld {
         }
         makeClients()
         makeWriters()
+        makeHealthWriters()
     }
 
     // MARK: Running
@@ -119,6 +126,7 @@ package final class ClusterWorld {
         }
         if scenario.actions > 0 { heap.insert(.action, at: 6_000_000) }
         if !writers.isEmpty { heap.insert(.startWrites, at: 3_000_000) }
+        if scenario.checked > 0 { heap.insert(.health, at: 3_000_000) }
         heap.insert(.sample, at: 500_000)
         if scenario.hasDisk { heap.insert(.flush, at: Self.flushInterval) }
         while violation == nil, !watch.isOver, let (time, event) = heap.removeFirst() {
@@ -163,6 +171,7 @@ package final class ClusterWorld {
         case .action: await act()
         case .startWrites: await startWrites()
         case .write(let writer, let value): await write(value, as: writer)
+        case .health: await stepHealth()
         case .babble(let place): babble(place)
         case .sample:
             sample()
@@ -364,7 +373,7 @@ package final class ClusterWorld {
                 tell("n\(node.number) \(String(decoding: change.key, as: UTF8.self)) \(change.version.brief)")
                 if change.kind == .expiry {
                     if change.version.origin == process.origin {
-                        if scenario.preservation > 0, let ended = change.previous {
+                        if scenario.preservation > 0, let ended = change.previous, ended.lease != nil {
                             process.keeping.ended.append(ended)
                         }
                         checkExpiry(of: change.key, change.previous?.version, by: node, process)

@@ -7,8 +7,20 @@ struct ClusterWriter {
     /// So few values that most writes equal what some node already has.
     static let values = 0..<2
 
-    let resource: ClusterResource
+    enum Subject {
+        case api(ClusterResource)
+        case health(HealthResource)
+    }
+
+    let subject: Subject
     var history = WriteHistory()
+
+    var name: String {
+        switch subject {
+        case .api(let resource): "\(resource.api) \(resource.id)"
+        case .health(let resource): String(decoding: resource.key.key, as: UTF8.self)
+        }
+    }
 }
 
 /// The writers and invariant C9: a converged cluster returns the last acknowledged write.
@@ -17,8 +29,9 @@ extension ClusterWorld {
         let apis = ClusterResource.API.allCases
         writers = (0..<scenario.writers).map { number in
             ClusterWriter(
-                resource: ClusterResource(
-                    apis[number % apis.count], service: 100 + number, id: "w\(number)", layout: layout))
+                subject: .api(
+                    ClusterResource(apis[number % apis.count], service: 100 + number, id: "w\(number)", layout: layout))
+            )
         }
     }
 
@@ -49,13 +62,19 @@ extension ClusterWorld {
 
     /// Puts a value, or deletes the resource if the value is nil.
     func write(_ value: Int?, as index: Int) async {
-        let resource = writers[index].resource
         let targets = nodes.filter { $0.running?.isReady == true && !$0.isLeaving }
         guard let node = targets.randomElement(using: &writerRandom) else { return }
-        if await !isIgnoredByPlantedBug(value, of: resource, at: node) {
+        switch writers[index].subject {
+        case .api(let resource):
+            if await isIgnoredByPlantedBug(value, of: resource, at: node) { break }
             guard await send(value.map(resource.put) ?? resource.delete, to: node) == .done else { return }
+        case .health(let resource):
+            let intent = resource.intent(writing: value, at: node.name)
+            guard call(node, { (registry) throws(RegistryError) in try registry.apply([intent]) }) == .done else {
+                return
+            }
         }
-        tell("n\(node.number) acknowledges \(resource.api) \(resource.id) = \(value.map { "\($0)" } ?? "deleted")")
+        tell("n\(node.number) acknowledges \(writers[index].name) = \(value.map { "\($0)" } ?? "deleted")")
         writers[index].history.acknowledge(value, by: node.number, at: now)
         figures.acknowledgedWrites += 1
     }
@@ -101,13 +120,22 @@ extension ClusterWorld {
     }
 
     private func check(_ writer: ClusterWriter, at node: ClusterNode) async {
-        let resource = writer.resource
-        let value = await read(resource, at: node)
+        let value: Int?
+        switch writer.subject {
+        case .api(let resource): value = await read(resource, at: node)
+        case .health(let resource):
+            value = node.running.flatMap { resource.value(in: $0.registry) }
+            // The drain of an instance that is not registered expires during a long outage.
+            if case .drain(.instance) = resource, value == nil, scenario.faults.contains(where: { $0.kind == .outage })
+            {
+                return
+            }
+        }
         figures.writeChecks += 1
         guard !writer.history.allows(value, skew: scenario.clockSkew * 1_000) else { return }
         fail(
             .acknowledgedWrite,
-            "\(resource.api) \(resource.id) is \(value.map { "\($0)" } ?? "absent") at n\(node.number) after "
+            "\(writer.name) is \(value.map { "\($0)" } ?? "absent") at n\(node.number) after "
                 + writer.history.writes.suffix(3).map(\.text).joined(separator: ", "))
     }
 

@@ -343,6 +343,7 @@ extension ClusterWorld {
             checkLastWriter(of: key, shown, contexts)
         }
         checkTruth(live)
+        checkHealth(live)
     }
 
     /// Checks that the final value has the highest version ever created, except for versions lost in a crash before
