@@ -166,7 +166,7 @@ let apis: [Target] = [
     module(
         "APIs/Transfer",
         [
-            "APISupport", "Backup", "Basics", "ConsulAPI", "EtcdAPI", "HTTPAdmin", "HTTPServer", "JSON",
+            "APISupport", "Backup", "Basics", "ConsulAPI", "EtcdAPI", "HTTPAdmin", "HTTPServer", "HealthChecks", "JSON",
             "RegistryStore", "SourceAttributes",
         ]),
 ]

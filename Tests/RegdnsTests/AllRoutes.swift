@@ -44,8 +44,8 @@ enum AllRoutes {
             dialect: Amalgam8Dialect(clock: clock), requiresTokens: true)
         consul.addRoutes(to: &table)
         let transfer = TransferAPI(
-            registry: registry, writer: registry, fullKeyspace: nil, consul: consul, leases: LeasePolicy(), clock: clock
-        )
+            registry: registry, writer: registry, fullKeyspace: nil, consul: consul, health: health,
+            leases: LeasePolicy(), clock: clock)
         transfer.addRoutes(to: &table)
         BackupAPI(transfer: transfer, isOpen: false).addRoutes(to: &table)
         SSDPAPI(list: try SSDPURNList(file: nil, registry: registry), registry: registry, writer: registry)

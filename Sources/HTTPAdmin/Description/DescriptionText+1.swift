@@ -308,149 +308,149 @@ extension DescriptionText {
          an export, of up to 10 MiB, for an instance, a key, a Consul node or a Consul session. It replaces the entry \#
         of the same name.","requestBody":{"required":true,"content":{"application/json":{"schema":{"type":"object","de\#
         scription":"One export entry","properties":{"instance":{"description":"An instance, with its other fields in d\#
-        etails"},"key":{"description":"A key, with its value in value or value_base64"},"consul_node":{"description":"\#
-        A node of the Consul API"},"consul_session":{"description":"A session of the Consul API"}},"example":{"key":"/\#
-        config/color","value":"blue"}}}}},"responses":{"200":{"$ref":"#/components/responses/Done"},"301":{"$ref":"#/c\#
-        omponents/responses/HTTPSOnly"},"400":{"$ref":"#/components/responses/Malformed"},"401":{"$ref":"#/components/\#
-        responses/Unauthorized"},"403":{"$ref":"#/components/responses/Full"},"408":{"$ref":"#/components/responses/To\#
-        oSlow"},"409":{"$ref":"#/components/responses/Conflict"},"410":{"$ref":"#/components/responses/Gone"},"413":{"\#
-        $ref":"#/components/responses/TooLong"},"415":{"$ref":"#/components/responses/ContentType"},"417":{"$ref":"#/c\#
-        omponents/responses/Unexpected"},"429":{"$ref":"#/components/responses/TooMany"},"431":{"$ref":"#/components/r\#
-        esponses/HeadTooLong"},"503":{"$ref":"#/components/responses/Unavailable"}}}},"/api/v1/backup":{"get":{"operat\#
-        ionId":"Backup","tags":["transfer"],"summary":"Stream a backup of the permanent entries","description":"The re\#
-        sponse is the file that regdns backup writes. It covers all namespaces with the operator token or on a server \#
-        without authentication, and otherwise the client's own namespace. A complete response ends with a line that ha\#
-        s the entry count and the SHA-256 of all previous lines.","parameters":[{"name":"ns","in":"query","description\#
-        ":"Back up only this namespace","schema":{"type":"string","minLength":1,"maxLength":1024,"pattern":"^[^\\x00-\\#
-        \x1f\\x7f]+$"},"example":"default"}],"responses":{"200":{"description":"One JSON object per line","content":{"\#
-        application/x-ndjson":{}}},"301":{"$ref":"#/components/responses/HTTPSOnly"},"400":{"$ref":"#/components/respo\#
-        nses/Malformed"},"401":{"$ref":"#/components/responses/Unauthorized"},"403":{"$ref":"#/components/responses/Re\#
-        jected"},"408":{"$ref":"#/components/responses/TooSlow"},"413":{"$ref":"#/components/responses/TooLong"},"415"\#
-        :{"$ref":"#/components/responses/ContentType"},"417":{"$ref":"#/components/responses/Unexpected"},"429":{"$ref\#
-        ":"#/components/responses/TooMany"},"431":{"$ref":"#/components/responses/HeadTooLong"},"503":{"$ref":"#/compo\#
-        nents/responses/Unavailable"}}}},"/api/v1/restore":{"post":{"operationId":"Restore","tags":["transfer"],"summa\#
-        ry":"Restore or prune a batch of permanent entries","description":"Each operation is applied separately and ha\#
-        s its own result. Leased and discovered instances and locked keys are skipped. The body may be up to 16 MiB. A\#
-         namespace other than the client's own requires the operator token.","parameters":[{"name":"ns","in":"query","\#
-        description":"Namespace to write to; the default is the client's own","schema":{"type":"string","minLength":1,\#
-        "maxLength":1024,"pattern":"^[^\\x00-\\x1f\\x7f]+$"},"example":"default"},{"name":"dry_run","in":"query","desc\#
-        ription":"Whether to only validate the operations","schema":{"type":"string","enum":["true","false"]}}],"reque\#
-        stBody":{"required":true,"content":{"application/json":{"schema":{"type":"object","description":"A batch of op\#
-        erations","required":["operations"],"properties":{"operations":{"type":"array","maxItems":256,"description":"E\#
-        ach is an object with either put, an entry line of a backup as a string, or delete, an object with the entry's\#
-         kind and its Base64-encoded name and instance ID (name, instance)","items":{"type":"object"}}},"example":{"op\#
-        erations":[{"put":"{\"key\":\"/config/color\",\"value\":\"blue\"}"}]}}}}},"responses":{"200":{"description":"O\#
-        ne result for each operation, in order","content":{"application/json":{"schema":{"type":"object","required":["\#
-        results"],"properties":{"results":{"type":"array","items":{"type":"object","required":["status"],"properties":\#
-        {"status":{"type":"string","enum":["ok","skipped","failed"]},"reason":{"type":"string","description":"Why the \#
-        operation was skipped or failed, or a warning"}}}}}}}}},"301":{"$ref":"#/components/responses/HTTPSOnly"},"400\#
-        ":{"$ref":"#/components/responses/Malformed"},"401":{"$ref":"#/components/responses/Unauthorized"},"403":{"$re\#
-        f":"#/components/responses/Rejected"},"408":{"$ref":"#/components/responses/TooSlow"},"413":{"$ref":"#/compone\#
-        nts/responses/TooLong"},"415":{"$ref":"#/components/responses/ContentType"},"417":{"$ref":"#/components/respon\#
-        ses/Unexpected"},"429":{"$ref":"#/components/responses/TooMany"},"431":{"$ref":"#/components/responses/HeadToo\#
-        Long"},"503":{"$ref":"#/components/responses/Unavailable"}}}},"/uptime":{"get":{"operationId":"Uptime","tags":\#
-        ["operations"],"summary":"Get uptime, load averages and build information","security":[],"responses":{"200":{"\#
-        description":"The health report in Amalgam8's format","content":{"application/json":{"schema":{"$ref":"#/compo\#
-        nents/schemas/Uptime"}}}},"400":{"$ref":"#/components/responses/Malformed"},"403":{"$ref":"#/components/respon\#
-        ses/Rejected"},"408":{"$ref":"#/components/responses/TooSlow"},"413":{"$ref":"#/components/responses/TooLong"}\#
-        ,"417":{"$ref":"#/components/responses/Unexpected"},"431":{"$ref":"#/components/responses/HeadTooLong"},"503":\#
-        {"$ref":"#/components/responses/Unavailable"}}}},"/healthz":{"get":{"operationId":"Health","tags":["operations\#
-        "],"summary":"Check liveness","description":"A 503 response lists the components that are stalled; restart the\#
-         server.","security":[],"responses":{"200":{"description":"The server is alive; the other fields describe its \#
-        configuration","content":{"application/json":{"schema":{"type":"object","required":["status","node"],"properti\#
-        es":{"status":{"const":"alive"},"node":{"type":"string"}},"additionalProperties":{"type":"string"}}}}},"400":{\#
-        "$ref":"#/components/responses/Malformed"},"403":{"$ref":"#/components/responses/Rejected"},"408":{"$ref":"#/c\#
-        omponents/responses/TooSlow"},"413":{"$ref":"#/components/responses/TooLong"},"417":{"$ref":"#/components/resp\#
-        onses/Unexpected"},"431":{"$ref":"#/components/responses/HeadTooLong"},"503":{"$ref":"#/components/responses/U\#
-        navailable"}}},"head":{"operationId":"HealthHead","tags":["operations"],"summary":"Same as GET, without a resp\#
-        onse body","description":"A 503 response lists the components that are stalled; restart the server.","security\#
-        ":[],"responses":{"200":{"description":"The server is alive; the other fields describe its configuration","con\#
-        tent":{"application/json":{"schema":{"type":"object","required":["status","node"],"properties":{"status":{"con\#
-        st":"alive"},"node":{"type":"string"}},"additionalProperties":{"type":"string"}}}}},"400":{"$ref":"#/component\#
-        s/responses/Malformed"},"403":{"$ref":"#/components/responses/Rejected"},"408":{"$ref":"#/components/responses\#
-        /TooSlow"},"413":{"$ref":"#/components/responses/TooLong"},"417":{"$ref":"#/components/responses/Unexpected"},\#
-        "431":{"$ref":"#/components/responses/HeadTooLong"},"503":{"$ref":"#/components/responses/Unavailable"}}}},"/r\#
-        eadyz":{"get":{"operationId":"Ready","tags":["operations"],"summary":"Check readiness","description":"A 503 re\#
-        sponse lists the reasons why the server is not ready.","security":[],"responses":{"200":{"description":"The se\#
-        rver is ready","content":{"application/json":{"schema":{"$ref":"#/components/schemas/Readiness"}}}},"400":{"$r\#
-        ef":"#/components/responses/Malformed"},"403":{"$ref":"#/components/responses/Rejected"},"408":{"$ref":"#/comp\#
-        onents/responses/TooSlow"},"413":{"$ref":"#/components/responses/TooLong"},"417":{"$ref":"#/components/respons\#
-        es/Unexpected"},"431":{"$ref":"#/components/responses/HeadTooLong"},"503":{"description":"The server is not re\#
-        ady, or is stalled","content":{"application/json":{"schema":{"anyOf":[{"$ref":"#/components/schemas/Readiness"\#
-        },{"$ref":"#/components/schemas/Error"}]}}}}}},"head":{"operationId":"ReadyHead","tags":["operations"],"summar\#
-        y":"Same as GET, without a response body","description":"A 503 response lists the reasons why the server is no\#
-        t ready.","security":[],"responses":{"200":{"description":"The server is ready","content":{"application/json":\#
-        {"schema":{"$ref":"#/components/schemas/Readiness"}}}},"400":{"$ref":"#/components/responses/Malformed"},"403"\#
-        :{"$ref":"#/components/responses/Rejected"},"408":{"$ref":"#/components/responses/TooSlow"},"413":{"$ref":"#/c\#
-        omponents/responses/TooLong"},"417":{"$ref":"#/components/responses/Unexpected"},"431":{"$ref":"#/components/r\#
-        esponses/HeadTooLong"},"503":{"description":"The server is not ready, or is stalled","content":{"application/j\#
-        son":{"schema":{"anyOf":[{"$ref":"#/components/schemas/Readiness"},{"$ref":"#/components/schemas/Error"}]}}}}}\#
-        }},"/metrics":{"get":{"operationId":"Metrics","tags":["operations"],"summary":"Get Prometheus metrics","securi\#
-        ty":[{},{"operators":[]}],"responses":{"200":{"description":"Metrics in the Prometheus text format","content":\#
-        {"text/plain":{"schema":{"type":"string"}}}},"301":{"$ref":"#/components/responses/HTTPSOnly"},"400":{"$ref":"\#
-        #/components/responses/Malformed"},"401":{"$ref":"#/components/responses/Unauthorized"},"403":{"$ref":"#/compo\#
-        nents/responses/OperatorsOnly"},"408":{"$ref":"#/components/responses/TooSlow"},"413":{"$ref":"#/components/re\#
-        sponses/TooLong"},"415":{"$ref":"#/components/responses/ContentType"},"417":{"$ref":"#/components/responses/Un\#
-        expected"},"429":{"$ref":"#/components/responses/TooMany"},"431":{"$ref":"#/components/responses/HeadTooLong"}\#
-        ,"503":{"$ref":"#/components/responses/Unavailable"}}},"head":{"operationId":"MetricsHead","tags":["operations\#
-        "],"summary":"Same as GET, without a response body","security":[{},{"operators":[]}],"responses":{"200":{"desc\#
-        ription":"Metrics in the Prometheus text format","content":{"text/plain":{"schema":{"type":"string"}}}},"301":\#
-        {"$ref":"#/components/responses/HTTPSOnly"},"400":{"$ref":"#/components/responses/Malformed"},"401":{"$ref":"#\#
-        /components/responses/Unauthorized"},"403":{"$ref":"#/components/responses/OperatorsOnly"},"408":{"$ref":"#/co\#
-        mponents/responses/TooSlow"},"413":{"$ref":"#/components/responses/TooLong"},"415":{"$ref":"#/components/respo\#
-        nses/ContentType"},"417":{"$ref":"#/components/responses/Unexpected"},"429":{"$ref":"#/components/responses/To\#
-        oMany"},"431":{"$ref":"#/components/responses/HeadTooLong"},"503":{"$ref":"#/components/responses/Unavailable"\#
-        }}}},"/openapi.json":{"get":{"operationId":"Description","tags":["operations"],"summary":"Get this OpenAPI doc\#
-        ument","security":[],"parameters":[{"name":"If-None-Match","in":"header","description":"ETag of a cached copy"\#
-        ,"schema":{"type":"string"}}],"responses":{"200":{"description":"The OpenAPI document","headers":{"ETag":{"req\#
-        uired":true,"description":"Changes whenever the document changes","schema":{"type":"string"}}},"content":{"app\#
-        lication/json":{"schema":{"type":"object"}}}},"304":{"description":"The cached copy is current"},"400":{"$ref"\#
-        :"#/components/responses/Malformed"},"403":{"$ref":"#/components/responses/Rejected"},"408":{"$ref":"#/compone\#
-        nts/responses/TooSlow"},"413":{"$ref":"#/components/responses/TooLong"},"417":{"$ref":"#/components/responses/\#
-        Unexpected"},"431":{"$ref":"#/components/responses/HeadTooLong"},"503":{"$ref":"#/components/responses/Unavail\#
-        able"}}},"head":{"operationId":"DescriptionHead","tags":["operations"],"summary":"Same as GET, without a respo\#
-        nse body","security":[],"parameters":[{"name":"If-None-Match","in":"header","description":"ETag of a cached co\#
-        py","schema":{"type":"string"}}],"responses":{"200":{"description":"The OpenAPI document","headers":{"ETag":{"\#
-        required":true,"description":"Changes whenever the document changes","schema":{"type":"string"}}},"content":{"\#
-        application/json":{"schema":{"type":"object"}}}},"304":{"description":"The cached copy is current"},"400":{"$r\#
-        ef":"#/components/responses/Malformed"},"403":{"$ref":"#/components/responses/Rejected"},"408":{"$ref":"#/comp\#
-        onents/responses/TooSlow"},"413":{"$ref":"#/components/responses/TooLong"},"417":{"$ref":"#/components/respons\#
-        es/Unexpected"},"431":{"$ref":"#/components/responses/HeadTooLong"},"503":{"$ref":"#/components/responses/Unav\#
-        ailable"}}}},"/api/v1/status":{"get":{"operationId":"Status","tags":["operations"],"summary":"Get the status o\#
-        f this node","security":[{},{"operators":[]}],"responses":{"200":{"description":"Counts, configuration, proble\#
-        ms and warnings","content":{"application/json":{"schema":{"$ref":"#/components/schemas/Status"}}}},"301":{"$re\#
-        f":"#/components/responses/HTTPSOnly"},"400":{"$ref":"#/components/responses/Malformed"},"401":{"$ref":"#/comp\#
-        onents/responses/Unauthorized"},"403":{"$ref":"#/components/responses/OperatorsOnly"},"408":{"$ref":"#/compone\#
-        nts/responses/TooSlow"},"413":{"$ref":"#/components/responses/TooLong"},"415":{"$ref":"#/components/responses/\#
+        etails"},"key":{"description":"A key, with its value in value or value_base64"},"drain":{"description":"A drai\#
+        n of an instance or a host"},"policy":{"description":"The name of a service, with its routing policy in value"\#
+        },"consul_node":{"description":"A node of the Consul API"},"consul_session":{"description":"A session of the C\#
+        onsul API"}},"example":{"key":"/config/color","value":"blue"}}}}},"responses":{"200":{"$ref":"#/components/res\#
+        ponses/Done"},"301":{"$ref":"#/components/responses/HTTPSOnly"},"400":{"$ref":"#/components/responses/Malforme\#
+        d"},"401":{"$ref":"#/components/responses/Unauthorized"},"403":{"$ref":"#/components/responses/Full"},"408":{"\#
+        $ref":"#/components/responses/TooSlow"},"409":{"$ref":"#/components/responses/Conflict"},"410":{"$ref":"#/comp\#
+        onents/responses/Gone"},"413":{"$ref":"#/components/responses/TooLong"},"415":{"$ref":"#/components/responses/\#
         ContentType"},"417":{"$ref":"#/components/responses/Unexpected"},"429":{"$ref":"#/components/responses/TooMany\#
         "},"431":{"$ref":"#/components/responses/HeadTooLong"},"503":{"$ref":"#/components/responses/Unavailable"}}}},\#
-        "/api/v1/sources":{"get":{"operationId":"Sources","tags":["sources"],"summary":"List discovery sources","secur\#
-        ity":[{},{"operators":[]}],"responses":{"200":{"description":"The state of each source","content":{"applicatio\#
-        n/json":{"schema":{"type":"object","additionalProperties":false,"required":["sources"],"properties":{"sources"\#
-        :{"type":"array","items":{"$ref":"#/components/schemas/Source"}}}}}}},"301":{"$ref":"#/components/responses/HT\#
-        TPSOnly"},"400":{"$ref":"#/components/responses/Malformed"},"401":{"$ref":"#/components/responses/Unauthorized\#
-        "},"403":{"$ref":"#/components/responses/OperatorsOnly"},"408":{"$ref":"#/components/responses/TooSlow"},"413"\#
-        :{"$ref":"#/components/responses/TooLong"},"415":{"$ref":"#/components/responses/ContentType"},"417":{"$ref":"\#
-        #/components/responses/Unexpected"},"429":{"$ref":"#/components/responses/TooMany"},"431":{"$ref":"#/component\#
-        s/responses/HeadTooLong"},"503":{"$ref":"#/components/responses/Unavailable"}}}},"/api/v1/sources/ssdp/urns":{\#
-        "description":"Available only with --catalog-ssdp.","get":{"operationId":"SSDPURNs","tags":["sources"],"summar\#
-        y":"List the URNs of the SSDP devices to register","security":[{},{"operators":[]}],"responses":{"200":{"descr\#
-        iption":"The URNs by tag","content":{"application/json":{"schema":{"$ref":"#/components/schemas/URNs"}}}},"301\#
-        ":{"$ref":"#/components/responses/HTTPSOnly"},"400":{"$ref":"#/components/responses/Malformed"},"401":{"$ref":\#
-        "#/components/responses/Unauthorized"},"403":{"$ref":"#/components/responses/OperatorsOnly"},"404":{"$ref":"#/\#
-        components/responses/NotFound"},"408":{"$ref":"#/components/responses/TooSlow"},"413":{"$ref":"#/components/re\#
-        sponses/TooLong"},"415":{"$ref":"#/components/responses/ContentType"},"417":{"$ref":"#/components/responses/Un\#
-        expected"},"429":{"$ref":"#/components/responses/TooMany"},"431":{"$ref":"#/components/responses/HeadTooLong"}\#
-        ,"503":{"$ref":"#/components/responses/Unavailable"}}},"put":{"operationId":"SetSSDPURNs","tags":["sources"],"\#
-        summary":"Replace the URN list","security":[{},{"operators":[]}],"requestBody":{"required":true,"content":{"ap\#
-        plication/json":{"schema":{"$ref":"#/components/schemas/URNs"}}}},"responses":{"200":{"description":"The URNs \#
-        by tag","content":{"application/json":{"schema":{"$ref":"#/components/schemas/URNs"}}}},"301":{"$ref":"#/compo\#
+        "/api/v1/backup":{"get":{"operationId":"Backup","tags":["transfer"],"summary":"Stream a backup of the permanen\#
+        t entries","description":"The response is the file that regdns backup writes. It covers all namespaces with th\#
+        e operator token or on a server without authentication, and otherwise the client's own namespace. A complete r\#
+        esponse ends with a line that has the entry count and the SHA-256 of all previous lines.","parameters":[{"name\#
+        ":"ns","in":"query","description":"Back up only this namespace","schema":{"type":"string","minLength":1,"maxLe\#
+        ngth":1024,"pattern":"^[^\\x00-\\x1f\\x7f]+$"},"example":"default"}],"responses":{"200":{"description":"One JS\#
+        ON object per line","content":{"application/x-ndjson":{}}},"301":{"$ref":"#/components/responses/HTTPSOnly"},"\#
+        400":{"$ref":"#/components/responses/Malformed"},"401":{"$ref":"#/components/responses/Unauthorized"},"403":{"\#
+        $ref":"#/components/responses/Rejected"},"408":{"$ref":"#/components/responses/TooSlow"},"413":{"$ref":"#/comp\#
+        onents/responses/TooLong"},"415":{"$ref":"#/components/responses/ContentType"},"417":{"$ref":"#/components/res\#
+        ponses/Unexpected"},"429":{"$ref":"#/components/responses/TooMany"},"431":{"$ref":"#/components/responses/Head\#
+        TooLong"},"503":{"$ref":"#/components/responses/Unavailable"}}}},"/api/v1/restore":{"post":{"operationId":"Res\#
+        tore","tags":["transfer"],"summary":"Restore or prune a batch of permanent entries","description":"Each operat\#
+        ion is applied separately and has its own result. Leased and discovered instances and locked keys are skipped.\#
+         The body may be up to 16 MiB. A namespace other than the client's own requires the operator token.","paramete\#
+        rs":[{"name":"ns","in":"query","description":"Namespace to write to; the default is the client's own","schema"\#
+        :{"type":"string","minLength":1,"maxLength":1024,"pattern":"^[^\\x00-\\x1f\\x7f]+$"},"example":"default"},{"na\#
+        me":"dry_run","in":"query","description":"Whether to only validate the operations","schema":{"type":"string","\#
+        enum":["true","false"]}}],"requestBody":{"required":true,"content":{"application/json":{"schema":{"type":"obje\#
+        ct","description":"A batch of operations","required":["operations"],"properties":{"operations":{"type":"array"\#
+        ,"maxItems":256,"description":"Each is an object with either put, an entry line of a backup as a string, or de\#
+        lete, an object with the entry's kind and its Base64-encoded name and instance ID (name, instance)","items":{"\#
+        type":"object"}}},"example":{"operations":[{"put":"{\"key\":\"/config/color\",\"value\":\"blue\"}"}]}}}}},"res\#
+        ponses":{"200":{"description":"One result for each operation, in order","content":{"application/json":{"schema\#
+        ":{"type":"object","required":["results"],"properties":{"results":{"type":"array","items":{"type":"object","re\#
+        quired":["status"],"properties":{"status":{"type":"string","enum":["ok","skipped","failed"]},"reason":{"type":\#
+        "string","description":"Why the operation was skipped or failed, or a warning"}}}}}}}}},"301":{"$ref":"#/compo\#
         nents/responses/HTTPSOnly"},"400":{"$ref":"#/components/responses/Malformed"},"401":{"$ref":"#/components/resp\#
-        onses/Unauthorized"},"403":{"$ref":"#/components/responses/OperatorsOnly"},"404":{"$ref":"#/components/respons\#
-        es/NotFound"},"408":{"$ref":"#/components/responses/TooSlow"},"409":{"$ref":"#/components/responses/Conflict"}\#
-        ,"413":{"$ref":"#/components/responses/TooLong"},"415":{"$ref":"#/components/responses/ContentType"},"417":{"$\#
-        ref":"#/components/responses/Unexpected"},"429":{"$ref":"#/components/responses/TooMany"},"431":{"$ref":"#/com\#
-        ponents/responses/HeadTooLong"},"503":{"$ref":"#/components/responses/Unavailable"}}},"post":{"operationId":"A\#
-        ddSSDPURNs","tags":["sources"],"summary":"Add URNs to the list","security":[{},{"operators":[]}],"requestBody"
+        onses/Unauthorized"},"403":{"$ref":"#/components/responses/Rejected"},"408":{"$ref":"#/components/responses/To\#
+        oSlow"},"413":{"$ref":"#/components/responses/TooLong"},"415":{"$ref":"#/components/responses/ContentType"},"4\#
+        17":{"$ref":"#/components/responses/Unexpected"},"429":{"$ref":"#/components/responses/TooMany"},"431":{"$ref"\#
+        :"#/components/responses/HeadTooLong"},"503":{"$ref":"#/components/responses/Unavailable"}}}},"/uptime":{"get"\#
+        :{"operationId":"Uptime","tags":["operations"],"summary":"Get uptime, load averages and build information","se\#
+        curity":[],"responses":{"200":{"description":"The health report in Amalgam8's format","content":{"application/\#
+        json":{"schema":{"$ref":"#/components/schemas/Uptime"}}}},"400":{"$ref":"#/components/responses/Malformed"},"4\#
+        03":{"$ref":"#/components/responses/Rejected"},"408":{"$ref":"#/components/responses/TooSlow"},"413":{"$ref":"\#
+        #/components/responses/TooLong"},"417":{"$ref":"#/components/responses/Unexpected"},"431":{"$ref":"#/component\#
+        s/responses/HeadTooLong"},"503":{"$ref":"#/components/responses/Unavailable"}}}},"/healthz":{"get":{"operation\#
+        Id":"Health","tags":["operations"],"summary":"Check liveness","description":"A 503 response lists the componen\#
+        ts that are stalled; restart the server.","security":[],"responses":{"200":{"description":"The server is alive\#
+        ; the other fields describe its configuration","content":{"application/json":{"schema":{"type":"object","requi\#
+        red":["status","node"],"properties":{"status":{"const":"alive"},"node":{"type":"string"}},"additionalPropertie\#
+        s":{"type":"string"}}}}},"400":{"$ref":"#/components/responses/Malformed"},"403":{"$ref":"#/components/respons\#
+        es/Rejected"},"408":{"$ref":"#/components/responses/TooSlow"},"413":{"$ref":"#/components/responses/TooLong"},\#
+        "417":{"$ref":"#/components/responses/Unexpected"},"431":{"$ref":"#/components/responses/HeadTooLong"},"503":{\#
+        "$ref":"#/components/responses/Unavailable"}}},"head":{"operationId":"HealthHead","tags":["operations"],"summa\#
+        ry":"Same as GET, without a response body","description":"A 503 response lists the components that are stalled\#
+        ; restart the server.","security":[],"responses":{"200":{"description":"The server is alive; the other fields \#
+        describe its configuration","content":{"application/json":{"schema":{"type":"object","required":["status","nod\#
+        e"],"properties":{"status":{"const":"alive"},"node":{"type":"string"}},"additionalProperties":{"type":"string"\#
+        }}}}},"400":{"$ref":"#/components/responses/Malformed"},"403":{"$ref":"#/components/responses/Rejected"},"408"\#
+        :{"$ref":"#/components/responses/TooSlow"},"413":{"$ref":"#/components/responses/TooLong"},"417":{"$ref":"#/co\#
+        mponents/responses/Unexpected"},"431":{"$ref":"#/components/responses/HeadTooLong"},"503":{"$ref":"#/component\#
+        s/responses/Unavailable"}}}},"/readyz":{"get":{"operationId":"Ready","tags":["operations"],"summary":"Check re\#
+        adiness","description":"A 503 response lists the reasons why the server is not ready.","security":[],"response\#
+        s":{"200":{"description":"The server is ready","content":{"application/json":{"schema":{"$ref":"#/components/s\#
+        chemas/Readiness"}}}},"400":{"$ref":"#/components/responses/Malformed"},"403":{"$ref":"#/components/responses/\#
+        Rejected"},"408":{"$ref":"#/components/responses/TooSlow"},"413":{"$ref":"#/components/responses/TooLong"},"41\#
+        7":{"$ref":"#/components/responses/Unexpected"},"431":{"$ref":"#/components/responses/HeadTooLong"},"503":{"de\#
+        scription":"The server is not ready, or is stalled","content":{"application/json":{"schema":{"anyOf":[{"$ref":\#
+        "#/components/schemas/Readiness"},{"$ref":"#/components/schemas/Error"}]}}}}}},"head":{"operationId":"ReadyHea\#
+        d","tags":["operations"],"summary":"Same as GET, without a response body","description":"A 503 response lists \#
+        the reasons why the server is not ready.","security":[],"responses":{"200":{"description":"The server is ready\#
+        ","content":{"application/json":{"schema":{"$ref":"#/components/schemas/Readiness"}}}},"400":{"$ref":"#/compon\#
+        ents/responses/Malformed"},"403":{"$ref":"#/components/responses/Rejected"},"408":{"$ref":"#/components/respon\#
+        ses/TooSlow"},"413":{"$ref":"#/components/responses/TooLong"},"417":{"$ref":"#/components/responses/Unexpected\#
+        "},"431":{"$ref":"#/components/responses/HeadTooLong"},"503":{"description":"The server is not ready, or is st\#
+        alled","content":{"application/json":{"schema":{"anyOf":[{"$ref":"#/components/schemas/Readiness"},{"$ref":"#/\#
+        components/schemas/Error"}]}}}}}}},"/metrics":{"get":{"operationId":"Metrics","tags":["operations"],"summary":\#
+        "Get Prometheus metrics","security":[{},{"operators":[]}],"responses":{"200":{"description":"Metrics in the Pr\#
+        ometheus text format","content":{"text/plain":{"schema":{"type":"string"}}}},"301":{"$ref":"#/components/respo\#
+        nses/HTTPSOnly"},"400":{"$ref":"#/components/responses/Malformed"},"401":{"$ref":"#/components/responses/Unaut\#
+        horized"},"403":{"$ref":"#/components/responses/OperatorsOnly"},"408":{"$ref":"#/components/responses/TooSlow"\#
+        },"413":{"$ref":"#/components/responses/TooLong"},"415":{"$ref":"#/components/responses/ContentType"},"417":{"\#
+        $ref":"#/components/responses/Unexpected"},"429":{"$ref":"#/components/responses/TooMany"},"431":{"$ref":"#/co\#
+        mponents/responses/HeadTooLong"},"503":{"$ref":"#/components/responses/Unavailable"}}},"head":{"operationId":"\#
+        MetricsHead","tags":["operations"],"summary":"Same as GET, without a response body","security":[{},{"operators\#
+        ":[]}],"responses":{"200":{"description":"Metrics in the Prometheus text format","content":{"text/plain":{"sch\#
+        ema":{"type":"string"}}}},"301":{"$ref":"#/components/responses/HTTPSOnly"},"400":{"$ref":"#/components/respon\#
+        ses/Malformed"},"401":{"$ref":"#/components/responses/Unauthorized"},"403":{"$ref":"#/components/responses/Ope\#
+        ratorsOnly"},"408":{"$ref":"#/components/responses/TooSlow"},"413":{"$ref":"#/components/responses/TooLong"},"\#
+        415":{"$ref":"#/components/responses/ContentType"},"417":{"$ref":"#/components/responses/Unexpected"},"429":{"\#
+        $ref":"#/components/responses/TooMany"},"431":{"$ref":"#/components/responses/HeadTooLong"},"503":{"$ref":"#/c\#
+        omponents/responses/Unavailable"}}}},"/openapi.json":{"get":{"operationId":"Description","tags":["operations"]\#
+        ,"summary":"Get this OpenAPI document","security":[],"parameters":[{"name":"If-None-Match","in":"header","desc\#
+        ription":"ETag of a cached copy","schema":{"type":"string"}}],"responses":{"200":{"description":"The OpenAPI d\#
+        ocument","headers":{"ETag":{"required":true,"description":"Changes whenever the document changes","schema":{"t\#
+        ype":"string"}}},"content":{"application/json":{"schema":{"type":"object"}}}},"304":{"description":"The cached\#
+         copy is current"},"400":{"$ref":"#/components/responses/Malformed"},"403":{"$ref":"#/components/responses/Rej\#
+        ected"},"408":{"$ref":"#/components/responses/TooSlow"},"413":{"$ref":"#/components/responses/TooLong"},"417":\#
+        {"$ref":"#/components/responses/Unexpected"},"431":{"$ref":"#/components/responses/HeadTooLong"},"503":{"$ref"\#
+        :"#/components/responses/Unavailable"}}},"head":{"operationId":"DescriptionHead","tags":["operations"],"summar\#
+        y":"Same as GET, without a response body","security":[],"parameters":[{"name":"If-None-Match","in":"header","d\#
+        escription":"ETag of a cached copy","schema":{"type":"string"}}],"responses":{"200":{"description":"The OpenAP\#
+        I document","headers":{"ETag":{"required":true,"description":"Changes whenever the document changes","schema":\#
+        {"type":"string"}}},"content":{"application/json":{"schema":{"type":"object"}}}},"304":{"description":"The cac\#
+        hed copy is current"},"400":{"$ref":"#/components/responses/Malformed"},"403":{"$ref":"#/components/responses/\#
+        Rejected"},"408":{"$ref":"#/components/responses/TooSlow"},"413":{"$ref":"#/components/responses/TooLong"},"41\#
+        7":{"$ref":"#/components/responses/Unexpected"},"431":{"$ref":"#/components/responses/HeadTooLong"},"503":{"$r\#
+        ef":"#/components/responses/Unavailable"}}}},"/api/v1/status":{"get":{"operationId":"Status","tags":["operatio\#
+        ns"],"summary":"Get the status of this node","security":[{},{"operators":[]}],"responses":{"200":{"description\#
+        ":"Counts, configuration, problems and warnings","content":{"application/json":{"schema":{"$ref":"#/components\#
+        /schemas/Status"}}}},"301":{"$ref":"#/components/responses/HTTPSOnly"},"400":{"$ref":"#/components/responses/M\#
+        alformed"},"401":{"$ref":"#/components/responses/Unauthorized"},"403":{"$ref":"#/components/responses/Operator\#
+        sOnly"},"408":{"$ref":"#/components/responses/TooSlow"},"413":{"$ref":"#/components/responses/TooLong"},"415":\#
+        {"$ref":"#/components/responses/ContentType"},"417":{"$ref":"#/components/responses/Unexpected"},"429":{"$ref"\#
+        :"#/components/responses/TooMany"},"431":{"$ref":"#/components/responses/HeadTooLong"},"503":{"$ref":"#/compon\#
+        ents/responses/Unavailable"}}}},"/api/v1/sources":{"get":{"operationId":"Sources","tags":["sources"],"summary"\#
+        :"List discovery sources","security":[{},{"operators":[]}],"responses":{"200":{"description":"The state of eac\#
+        h source","content":{"application/json":{"schema":{"type":"object","additionalProperties":false,"required":["s\#
+        ources"],"properties":{"sources":{"type":"array","items":{"$ref":"#/components/schemas/Source"}}}}}}},"301":{"\#
+        $ref":"#/components/responses/HTTPSOnly"},"400":{"$ref":"#/components/responses/Malformed"},"401":{"$ref":"#/c\#
+        omponents/responses/Unauthorized"},"403":{"$ref":"#/components/responses/OperatorsOnly"},"408":{"$ref":"#/comp\#
+        onents/responses/TooSlow"},"413":{"$ref":"#/components/responses/TooLong"},"415":{"$ref":"#/components/respons\#
+        es/ContentType"},"417":{"$ref":"#/components/responses/Unexpected"},"429":{"$ref":"#/components/responses/TooM\#
+        any"},"431":{"$ref":"#/components/responses/HeadTooLong"},"503":{"$ref":"#/components/responses/Unavailable"}}\#
+        }},"/api/v1/sources/ssdp/urns":{"description":"Available only with --catalog-ssdp.","get":{"operationId":"SSDP\#
+        URNs","tags":["sources"],"summary":"List the URNs of the SSDP devices to register","security":[{},{"operators"\#
+        :[]}],"responses":{"200":{"description":"The URNs by tag","content":{"application/json":{"schema":{"$ref":"#/c\#
+        omponents/schemas/URNs"}}}},"301":{"$ref":"#/components/responses/HTTPSOnly"},"400":{"$ref":"#/components/resp\#
+        onses/Malformed"},"401":{"$ref":"#/components/responses/Unauthorized"},"403":{"$ref":"#/components/responses/O\#
+        peratorsOnly"},"404":{"$ref":"#/components/responses/NotFound"},"408":{"$ref":"#/components/responses/TooSlow"\#
+        },"413":{"$ref":"#/components/responses/TooLong"},"415":{"$ref":"#/components/responses/ContentType"},"417":{"\#
+        $ref":"#/components/responses/Unexpected"},"429":{"$ref":"#/components/responses/TooMany"},"431":{"$ref":"#/co\#
+        mponents/responses/HeadTooLong"},"503":{"$ref":"#/components/responses/Unavailable"}}},"put":{"operationId":"S\#
+        etSSDPURNs","tags":["sources"],"summary":"Replace the URN list","security":[{},{"operators":[]}],"requestBody"\#
+        :{"required":true,"content":{"application/json":{"schema":{"$ref":"#/components/schemas/URNs"}}}},"responses":\#
+        {"200":{"description":"The URNs by tag","content":{"application/json":{"schema":{"$ref":"#/components/schemas/\#
+        URNs"}}}},"301":{"$ref":"#/components/responses/HTTPSOnly"},"400":{"$ref":"#/components/responses/Malformed"},\#
+        "401":{"$ref":"#/components/responses/Unauthorized"},"403":{"$ref":"#/components/responses/OperatorsOnly"},"40\#
+        4":{"$ref":"#/components/responses/NotFound"},"408":{"$ref":"#/components/responses/TooSlow"},"409":{"$ref":"#\#
+        /components/responses/Conflict"},"413":{"$ref":"#/components/responses/TooLong"},"415":{"$ref":"#/components/r\#
+        esponses/ContentType"},"417":{"$ref":"#/components/responses/Unexpected"},"429":{"$ref":"#/components/response\#
+        s/TooMany"},"431":{"$ref":"#/components/responses/HeadTooLong"},"503":{"$ref":"#/components/responses/Unavaila
         """#
 }

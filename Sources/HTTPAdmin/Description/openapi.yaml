@@ -534,6 +534,8 @@ paths:
               properties:
                 instance: {description: 'An instance, with its other fields in details'}
                 key: {description: 'A key, with its value in value or value_base64'}
+                drain: {description: 'A drain of an instance or a host'}
+                policy: {description: 'The name of a service, with its routing policy in value'}
                 consul_node: {description: 'A node of the Consul API'}
                 consul_session: {description: 'A session of the Consul API'}
               example: {key: /config/color, value: blue}

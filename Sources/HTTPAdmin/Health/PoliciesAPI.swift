@@ -1,5 +1,5 @@
 package import APISupport
-import HTTPServer
+package import HTTPServer
 import JSON
 package import RegistryStore
 
@@ -41,20 +41,27 @@ package struct PoliciesAPI: Sendable {
 
     private func set(_ invocation: Invocation) async throws(APIError) -> HTTPResponse {
         let service = invocation.parameters[0]
+        let policy = try Self.policy(in: invocation.call.body, of: service)
+        let intent = try put(policy, of: service, in: invocation.namespace)
+        do throws(RegistryError) {
+            try await writer.apply([intent])
+        } catch {
+            throw APIError(error, failing: Self.failed.message)
+        }
+        return .json(.ok, Self.json(policy, key: RoutingPolicy.key(of: service)))
+    }
+
+    /// Returns the write that sets a policy. Throws if the service name is invalid or the tenant has too many policies.
+    package func put(
+        _ policy: RoutingPolicy, of service: String, in tenant: Namespace, checksCapacity: Bool = true
+    ) throws(APIError) -> Intent {
         guard service.utf8.count <= Self.maxNameBytes, !service.utf8.contains(0) else {
             throw Self.failed.with(
                 detail: "service name: \(service.utf8.count) bytes, expected at most \(Self.maxNameBytes) and no NUL")
         }
-        let policy = try Self.policy(in: invocation.call.body, of: service)
-        let (namespace, key) = (invocation.namespace.with(.policies), RoutingPolicy.key(of: service))
-        if registry.entry(namespace: namespace, key: key) == nil { try checkCapacity(of: namespace) }
-        do throws(RegistryError) {
-            let value = PutValue.bytes(policy.json.serialized())
-            try await writer.apply([.put(namespace: namespace, key: key, value: value, lease: .permanent)])
-        } catch {
-            throw APIError(error, failing: Self.failed.message)
-        }
-        return .json(.ok, Self.json(policy, key: key))
+        let (namespace, key) = (tenant.with(.policies), RoutingPolicy.key(of: service))
+        if checksCapacity, registry.entry(namespace: namespace, key: key) == nil { try checkCapacity(of: namespace) }
+        return .put(namespace: namespace, key: key, value: .bytes(policy.json.serialized()), lease: .permanent)
     }
 
     /// Parses a request body. It may repeat the service name, so that a client can send a response back.

@@ -5,12 +5,12 @@ import JSON
 package struct EntryID: Hashable, Sendable {
     /// The raw value is the field that marks such an entry in a backup line.
     package enum Kind: String, Sendable {
-        case instance, definition, key, directory
+        case instance, definition, key, directory, drain, policy
         case consulNode = "consul_node"
     }
 
     package let kind: Kind
-    /// The service name, key, path or node name.
+    /// The service name, key, path or node name. For a drain, `instance/<ID>` or `host/<address>`.
     package let name: [UInt8]
     /// The instance ID; empty for other kinds.
     package let instance: [UInt8]

@@ -48,7 +48,7 @@ extension Composition {
         }
         let transfer = TransferAPI(
             registry: registry, writer: writer, fullKeyspace: etcd.defaultHandler.fullKeyspace, consul: consul.api,
-            leases: leases, clock: clock)
+            health: health, leases: leases, clock: clock)
         transfer.addRoutes(to: &routes)
         BackupAPI(transfer: transfer, isOpen: settings.access.isOpen).addRoutes(to: &routes)
         operations.addRoutes(to: &routes)

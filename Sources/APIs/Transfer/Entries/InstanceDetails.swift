@@ -75,7 +75,7 @@ package struct InstanceDetails: Sendable, Equatable {
         }
         registration.instance = plain.instance.map {
             InstanceAttributes(
-                service: $0.service, id: $0.id, tags: $0.tags, status: $0.status, endpointType: $0.endpointType,
+                service: $0.service, id: $0.id, tags: $0.tags, status: $0.ownerStatus, endpointType: $0.endpointType,
                 endpoint: $0.endpoint, metadata: metadata ?? $0.metadata, extra: extra, origin: origin)
         }
         return registration

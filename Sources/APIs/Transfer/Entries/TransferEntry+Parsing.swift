@@ -9,6 +9,12 @@ extension TransferEntry {
         package let why: String
 
         package static func expected(_ what: String) -> ParseError { ParseError(why: "expected \(what)") }
+
+        /// Converts the store's error for an invalid field of the object `parent`.
+        static func invalid(_ error: RegistryError, in parent: String) -> ParseError {
+            guard case .invalid(let field, let value, let what) = error else { return expected("a valid \(parent)") }
+            return expected("\(what) in \"\(field)\" of the \(parent), got \"\(value)\"")
+        }
     }
 
     package init(line: [UInt8]) throws(ParseError) {
@@ -54,10 +60,14 @@ extension TransferEntry {
             self.init(kind: .consulNode(node))
         } else if let session = json.member("consul_session") {
             self.init(kind: .consulSession(session))
+        } else if let drain = json.member("drain") {
+            self.init(kind: .drain(try DrainRecord(exported: drain)))
+        } else if json.member("policy") != nil {
+            self.init(kind: try Self.policy(json))
         } else {
             throw .expected(
-                "an object with \"instance\", \"definition\", \"key\", \"directory\", \"consul_node\" or "
-                    + "\"consul_session\"")
+                "an object with \"instance\", \"definition\", \"key\", \"directory\", \"drain\", \"policy\", "
+                    + "\"consul_node\" or \"consul_session\"")
         }
     }
 
@@ -71,6 +81,18 @@ extension TransferEntry {
         // "text" only preserves the formatting, so an edited "value" overrides it.
         let text = exact.flatMap { parseDefinition($0) == value ? $0 : nil }
         return .definition(service: service, text: text ?? value.serialized())
+    }
+
+    private static func policy(_ json: JSONValue) throws(ParseError) -> Kind {
+        guard let service = json.member("policy")?.stringValue, !service.isEmpty else {
+            throw .expected("the name of a service in \"policy\"")
+        }
+        guard let value = json.member("value"), case .object = value else { throw .expected("an object in \"value\"") }
+        do throws(RegistryError) {
+            return .policy(service: service.lowercased(), try RoutingPolicy(value))
+        } catch {
+            throw .invalid(error, in: "policy")
+        }
     }
 
     private static func key(_ key: [UInt8], _ json: JSONValue) throws(ParseError) -> Key {
@@ -121,7 +143,16 @@ extension TransferEntry {
             // The server rejects a value of the wrong type.
             if let value = instance.member(name), value != defaultValue { fields.append((name, value)) }
         }
-        self.init(kind: .instance(fields, details: details), lease: lease)
+        let checks: [HealthCheck]
+        do throws(RegistryError) {
+            checks = try HealthCheck.list(from: instance.member("checks") ?? .null)
+        } catch {
+            throw .invalid(error, in: "instance")
+        }
+        if !checks.isEmpty { fields.append(("checks", .array(checks.map(\.json)))) }
+        // As in the HTTP API, an instance that regdns probes needs no heartbeats.
+        let isPermanent = lease == .serverDefault && checks.contains(where: \.isActive)
+        self.init(kind: .instance(fields, details: details), lease: isPermanent ? .never : lease)
     }
 
     /// The optional fields of an instance, with their defaults.

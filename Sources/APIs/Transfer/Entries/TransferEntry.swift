@@ -1,5 +1,5 @@
 package import JSON
-import RegistryStore
+package import RegistryStore
 
 /// One registry entry, which is one line of an export file.
 package struct TransferEntry: Sendable {
@@ -52,6 +52,10 @@ package struct TransferEntry: Sendable {
         case directory([UInt8])
         case consulNode(JSONValue)
         case consulSession(JSONValue)
+        /// A drain of an instance or a host. Its `since` is 0 if the line does not give a time.
+        case drain(DrainRecord)
+        /// The routing policy of a service, whose name is lowercased.
+        case policy(service: String, RoutingPolicy)
     }
 
     package var kind: Kind
@@ -69,6 +73,8 @@ package struct TransferEntry: Sendable {
         case .instance, .definition, .key, .directory: names
         case .consulNode: "Consul node \(names)"
         case .consulSession: "Consul session \(names)"
+        case .drain: "drain of \(names)"
+        case .policy: "policy of \(names)"
         }
     }
 
@@ -82,6 +88,8 @@ package struct TransferEntry: Sendable {
         case .directory(let path): ("directory", [path])
         case .consulNode(let node): ("consul_node", [bytes(node.member("Node"))])
         case .consulSession(let session): ("consul_session", [bytes(session.member("ID"))])
+        case .drain(let record): ("drain", [Array(record.target.entryName.utf8)])
+        case .policy(let service, _): ("policy", [Array(service.utf8)])
         }
     }
 
@@ -90,8 +98,14 @@ package struct TransferEntry: Sendable {
         switch kind {
         case .instance: identity.names.last.map { String(decoding: $0, as: UTF8.self) }
         case .key(let key): (try? JSONValue.parse(key.value))?.member("id")?.stringValue
-        case .definition, .directory, .consulNode, .consulSession: nil
+        case .definition, .directory, .consulNode, .consulSession, .drain, .policy: nil
         }
+    }
+
+    /// The definitions of an instance's health checks; empty for other kinds.
+    package var checks: [HealthCheck] {
+        // Parsing the entry has validated them.
+        body?.member("checks").flatMap { try? HealthCheck.list(from: $0) } ?? []
     }
 
     /// Replaces the lease, which detaches a key from its etcd v3 lease.
@@ -127,6 +141,8 @@ package struct TransferEntry: Sendable {
             return fields
         case .directory(let path): return [JSONValue.field("directory", bytes: path)] + leaseFields
         case .consulNode(let value), .consulSession(let value): return [(identity.kind, value)]
+        case .drain(let record): return [("drain", record.exported)]
+        case .policy(let service, let policy): return [("policy", .string(service)), ("value", policy.json)]
         }
     }
 

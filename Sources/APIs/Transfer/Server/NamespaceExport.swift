@@ -8,8 +8,8 @@ import SourceAttributes
 
 /// Converts everything in one namespace to export entries.
 ///
-/// Entries are produced in the order that `import` needs: definitions, Consul nodes and sessions, instances, keys,
-/// directories.
+/// Entries are produced in the order that `import` needs: definitions, Consul nodes and sessions, drains,
+/// policies, instances, keys, directories. Drains precede instances, so that a drained instance never resolves.
 struct NamespaceExport {
     let registry: Registry
     /// The etcd store's keys outside the SkyDNS prefix, or nil for other stores.
@@ -27,6 +27,8 @@ struct NamespaceExport {
         // Read all lists first, so that a slow client still gets the entries as of one point in time.
         let definitions = Self.entries(registry, namespace.with(.definitions))
         let consulEntries = Self.entries(registry, namespace.with(.consul))
+        let healthRecords = Self.entries(registry, namespace.with(.health))
+        let policies = Self.entries(registry, namespace.with(.policies))
         let registrations = Self.entries(registry, namespace)
         let outsideKeys = outsideKeyspace.map { Self.entries($0, namespace) } ?? []
         let directories = Keyspace.explicitDirectories(in: outsideKeyspace ?? registry, of: namespace)
@@ -38,6 +40,7 @@ struct NamespaceExport {
         for session in consulEntries.compactMap(consul.exportedSession) {
             try await emit(TransferEntry(kind: .consulSession(session)))
         }
+        for entry in (healthRecords + policies).compactMap(TransferEntry.init(record:)) { try await emit(entry) }
         // When entries share an instance ID, the last one written owns it, so export the others first.
         try await instancesAndKeys(registrations.filter(\.hasLostItsID), emit)
         try await instancesAndKeys(registrations.filter { !$0.hasLostItsID }, emit)
@@ -124,14 +127,20 @@ struct NamespaceExport {
         let fields = JSONValue.object([
             ("service_name", .string(instance.service)),
             ("endpoint", .object([("type", .string(instance.endpointType)), ("value", .string(instance.endpoint))])),
-            ("status", .string(instance.status)), ("tags", .array(instance.tags.map(JSONValue.string))),
+            ("status", .string(instance.ownerStatus)), ("tags", .array(instance.tags.map(JSONValue.string))),
             ("metadata", metadata ?? .null), ("priority", .integer(registration.priority)),
             ("weight", .integer(registration.weight)), ("text", .string(registration.text)),
-            ("ttl_answer", .integer(Int(registration.ttl))),
+            ("ttl_answer", .integer(Int(registration.ttl))), ("checks", .array(Self.checks(of: entry).map(\.json))),
         ])
-        let isPlain = details == InstanceDetails() && ImportedInstance.isPlain(instance)
+        let isPlain = details == InstanceDetails() && ImportedInstance.isPlain(instance.withHealth(nil))
         return try TransferEntry(
             instance: fields, id: instance.id, details: isPlain ? nil : details, lease: .init(seconds: seconds))
+    }
+
+    /// Returns the checks to export. Those of a source are omitted if they have headers, which may hold the operator's
+    /// credentials.
+    private static func checks(of entry: Entry) -> [HealthCheck] {
+        (entry.health?.checks ?? []).filter { !entry.isFromCatalog || $0.headers.isEmpty }
     }
 
     // MARK: Leases
@@ -166,6 +175,6 @@ extension Entry {
 }
 
 extension InstanceAttributes {
-    /// Whether the HTTP API suspends the lease of an instance with this status.
-    var suspendsLease: Bool { status == "OUT_OF_SERVICE" }
+    /// Whether the HTTP API suspends the lease of an instance with this status. A drain does not suspend it.
+    var suspendsLease: Bool { ownerStatus == "OUT_OF_SERVICE" }
 }

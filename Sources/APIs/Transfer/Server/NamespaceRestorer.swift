@@ -109,7 +109,15 @@ struct NamespaceRestorer: Sendable {
             }
         case .instance(_, let details):
             let registration = try TransferAPI.registration(of: entry, details)
-            return try await commit(to: transfer.writer) { () throws(APIError) in try planPut(registration) }
+            return try await commit(to: transfer.writer) { () throws(APIError) in
+                try planPut(registration, checks: entry.checks)
+            }
+        case .drain(let record):
+            if !isDryRun { try await transfer.write(record, in: tenant) }
+            return RestoreResult(.ok)
+        case .policy(let service, let policy):
+            let put = try transfer.policies.put(policy, of: service, in: tenant, checksCapacity: !isDryRun)
+            return try await commit(to: transfer.writer) { .write([put]) }
         case .key(let key):
             guard key.consul == nil || ConsulAPI.isKV(key.key) else {
                 throw Self.rejected.with(detail: "consul: expected a key below /consul/kv/")
@@ -131,20 +139,27 @@ struct NamespaceRestorer: Sendable {
         }
     }
 
-    private func planPut(_ saved: Registration) throws(APIError) -> Decision {
+    private func planPut(_ saved: Registration, checks: [HealthCheck]) throws(APIError) -> Decision {
         guard let instance = saved.instance else { throw Self.rejected }
-        let key = registry.layout.primaryKey(service: instance.service, id: instance.id)
-        let current = registry.entry(namespace: tenant, key: key)
         // The entry that currently owns the instance ID, which may be under another key.
         let holder = registry.entry(namespace: tenant, id: instance.id)
+        var key = registry.layout.primaryKey(service: instance.service, id: instance.id)
+        // The etcd store moves an instance to its hidden key while it must not resolve.
+        if let holder, holder.storedValue == nil, registry.entry(namespace: tenant, key: key) == nil,
+            holder.key == registry.layout.hiddenKey(service: instance.service, id: instance.id)
+        {
+            key = holder.key
+        }
+        let current = registry.entry(namespace: tenant, key: key)
         if let reason = protection(of: current, in: registry) ?? protection(of: holder, in: registry) {
             return .skip(reason)
         }
+        let admitted = try transfer.admit(checks, for: saved, in: tenant, isLocalClient: isLocalClient)
         var service: ConsulAPI.RestoredService?
         if instance.origin == ConsulAPI.origin {
             service = try transfer.consul.restoredService(saved, isLocalClient: isLocalClient, in: tenant)
         }
-        let value = PutValue.registration(service?.registration ?? saved)
+        let value = PutValue.registration(service?.registration ?? admitted)
         var intents = [mainLocation(tenant).put(key, value, over: current)]
         if current == nil, let holder, holder.derivedIdentity == nil {
             // The instance has moved to another service. Redis treats both as one key and allows one condition.
@@ -206,6 +221,17 @@ struct NamespaceRestorer: Sendable {
             return try await commit(to: location.writer) {
                 if expires(id.name, in: location.registry) { return .skip(Self.expiringDirectory) }
                 return planDelete(location.entry(ExplicitDirectory.storeKey(of: id.name)), at: location)
+            }
+        case .drain:
+            guard let target = DrainRecord.Target(entryName: id.name) else {
+                throw Self.rejected.with(detail: "name: expected instance/<ID> or host/<address>")
+            }
+            if !isDryRun { try await transfer.undrain(target, in: tenant) }
+            return RestoreResult(.ok)
+        case .policy:
+            let location = mainLocation(tenant.with(.policies))
+            return try await commit(to: location.writer) {
+                planDelete(location.entry(RoutingPolicy.key(of: name)), at: location)
             }
         case .consulNode:
             if !isDryRun { try await transfer.consul.pruneNode(name, in: tenant) }
@@ -289,7 +315,8 @@ struct NamespaceRestorer: Sendable {
     /// Throws with the Redis store, which cannot hold keys, directories or Consul nodes.
     private func requireKeyStore() throws(APIError) {
         guard transfer.writer.takesSingleWrites else { return }
-        throw Self.rejected.with(detail: "--store redis holds only instances and definitions")
+        throw Self.rejected.with(
+            detail: "--store redis holds only instances and definitions, with their drains and policies")
     }
 
     private enum Decision {

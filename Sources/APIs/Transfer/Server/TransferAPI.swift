@@ -3,6 +3,7 @@ package import ConsulAPI
 package import EtcdAPI
 import HTTPAdmin
 import HTTPServer
+package import HealthChecks
 import JSON
 package import RegistryStore
 
@@ -16,25 +17,26 @@ package struct TransferAPI: Sendable {
     /// The last line of a complete export.
     package static let endLine = Array(#"{"end":true}"#.utf8)
     private static let chunkSize = 64 << 10
-    private static let failure = APIError(.badRequest, "Failed to import the entry", detail: "")
+    static let failure = APIError(.badRequest, "Failed to import the entry", detail: "")
 
     let registry: Registry
     let writer: any RegistryWriter
     /// The etcd store's keys outside the SkyDNS prefix, or nil for other stores.
     let fullKeyspace: FullKeyspace?
     let consul: ConsulAPI
+    let health: HealthService
     let leases: LeasePolicy
     let clock: RegistryClock
 
     package init(
         registry: Registry, writer: any RegistryWriter, fullKeyspace: FullKeyspace?, consul: ConsulAPI,
-        leases: LeasePolicy,
-        clock: RegistryClock
+        health: HealthService, leases: LeasePolicy, clock: RegistryClock
     ) {
         self.registry = registry
         self.writer = writer
         self.fullKeyspace = fullKeyspace
         self.consul = consul
+        self.health = health
         self.leases = leases
         self.clock = clock
     }
@@ -95,12 +97,15 @@ package struct TransferAPI: Sendable {
         case .key(let key): try await write(key, lease: entry.lease, in: namespace)
         case .consulNode(let node): try await consul.importNode(node, in: namespace)
         case .consulSession(let session): try await consul.importSession(session, in: namespace)
+        case .drain(let record): try await write(record, in: namespace)
+        case .policy(let service, let policy):
+            try await Self.apply(policies.put(policy, of: service, in: namespace), writer)
         case .definition: throw Self.failure.with(detail: "definition: use PUT /api/v1/definitions/{service}")
         case .directory: throw Self.failure.with(detail: "directory: use PUT /v2/keys/{path}?dir=true")
         }
     }
 
-    /// The registration that an instance line describes.
+    /// The registration that an instance line describes, without its checks.
     static func registration(of entry: TransferEntry, _ details: InstanceDetails?) throws(APIError)
         -> Registration
     {
@@ -111,7 +116,10 @@ package struct TransferAPI: Sendable {
     private func write(
         instance entry: TransferEntry, _ details: InstanceDetails?, _ invocation: Invocation
     ) async throws(APIError) {
-        let registration = try Self.registration(of: entry, details)
+        let (call, namespace) = (invocation.call, invocation.namespace)
+        let isLocalRequest = PeerText.isLocalRequest(call.origin.peer) { call.headers[HeaderName($0)] }
+        let registration = try admit(
+            entry.checks, for: Self.registration(of: entry, details), in: namespace, isLocalClient: isLocalRequest)
         guard let instance = registration.instance else { throw Self.failure }
         let isConsulService = instance.origin == ConsulAPI.origin
         let length: Int64? =
@@ -125,9 +133,7 @@ package struct TransferAPI: Sendable {
         let isSuspended = details?.isSuspended ?? instance.suspendsLease
         let lease: LeaseRequest =
             length.map { isSuspended ? .suspended(milliseconds: $0) : .own(milliseconds: $0) } ?? .permanent
-        let (call, namespace) = (invocation.call, invocation.namespace)
         if isConsulService {
-            let isLocalRequest = PeerText.isLocalRequest(call.origin.peer) { call.headers[HeaderName($0)] }
             return try await consul.importService(
                 registration, lease: lease, isLocalRequest: isLocalRequest, in: namespace)
         }

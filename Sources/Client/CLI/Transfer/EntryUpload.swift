@@ -26,15 +26,15 @@ struct EntryUpload: Sendable {
         case .instance(_, let details):
             return BodyValidator.refusal(ofImported: (entry.body ?? .null).serialized(), isPlain: details == nil)
         case .definition(let service, let text): return BodyValidator.refusal(ofDefinition: text, of: service)
-        case .key, .directory, .consulNode, .consulSession: return nil
+        case .key, .directory, .consulNode, .consulSession, .drain, .policy: return nil
         }
     }
 
     private static func needsTransferAPI(_ entry: TransferEntry) -> Bool {
         switch entry.kind {
-        case .instance(_, let details): details != nil
+        case .instance(_, let details): details != nil || !entry.checks.isEmpty
         case .key(let key): key.key.first != UInt8(ascii: "/") || key.consul != nil
-        case .consulNode, .consulSession: true
+        case .consulNode, .consulSession, .drain, .policy: true
         case .definition, .directory: false
         }
     }
@@ -54,7 +54,7 @@ struct EntryUpload: Sendable {
             return try await server.send(.POST, "/api/v1/instances", type: Self.json, body: body)
         case .key(let key) where !hasTransferAPI:
             return try await putV2(key.key, form: "value=" + Self.encoded(key.value), entry.lease)
-        case .instance, .key, .consulNode, .consulSession:
+        case .instance, .key, .consulNode, .consulSession, .drain, .policy:
             return try await server.send(.POST, TransferAPI.importPath, type: Self.json, body: entry.line)
         }
     }

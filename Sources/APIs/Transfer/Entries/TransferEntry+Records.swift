@@ -1,0 +1,70 @@
+import Basics
+import JSON
+import RegistryStore
+
+extension TransferEntry {
+    /// Converts a stored drain or routing policy. Returns nil for other records, such as the reports of TTL checks.
+    init?(record entry: Entry) {
+        if let record = DrainRecord(entry) {
+            self.init(kind: .drain(record))
+        } else if let policy = RoutingPolicy(entry) {
+            self.init(kind: .policy(service: RoutingPolicy.service(ofKey: entry.key), policy))
+        } else {
+            return nil
+        }
+    }
+}
+
+extension DrainRecord {
+    /// The `drain` field of a line, in the format of `GET /api/v1/drains`.
+    var exported: JSONValue {
+        let (field, name) = target.exported
+        var fields: [(String, JSONValue)] = [(field, .string(name)), ("reason", .string(drain.reason))]
+        if drain.since > 0 { fields.append(("since", .string(CivilTime(unixMilliseconds: drain.since).rfc3339))) }
+        return .object(fields)
+    }
+
+    init(exported json: JSONValue) throws(TransferEntry.ParseError) {
+        let fields = ["instance", "host"].filter { json.member($0) != nil }
+        guard fields.count == 1, let field = fields.first, let name = json.member(field)?.stringValue,
+            let target = Target(field: field, name: name)
+        else { throw .expected("either an ID in \"drain\".\"instance\" or an address in \"drain\".\"host\"") }
+        guard let reason = (json.member("reason") ?? .string("")).stringValue, reason.utf8.count <= Drain.maxReasonBytes
+        else { throw .expected("a string of at most \(Drain.maxReasonBytes) bytes in \"drain\".\"reason\"") }
+        var since: Int64 = 0
+        if let value = json.member("since") {
+            guard let time = value.stringValue.flatMap({ CivilTime.unixMilliseconds(rfc3339: $0) }), time > 0 else {
+                throw .expected("an RFC 3339 time in \"drain\".\"since\"")
+            }
+            since = time
+        }
+        self.init(target, reason: reason, since: since)
+    }
+}
+
+extension DrainRecord.Target {
+    /// The name of the drain in a backup: `instance/<ID>` or `host/<address>`.
+    var entryName: String { "\(exported.field)/\(exported.name)" }
+
+    init?(entryName: [UInt8]) {
+        let parts = entryName.split(separator: UInt8(ascii: "/"), maxSplits: 1)
+        guard parts.count == 2 else { return nil }
+        self.init(field: String(decoding: parts[0], as: UTF8.self), name: String(decoding: parts[1], as: UTF8.self))
+    }
+
+    fileprivate var exported: (field: String, name: String) {
+        switch self {
+        case .instance(let id): ("instance", id)
+        case .host(let host): ("host", host.canonical.text.lowercased())
+        }
+    }
+
+    fileprivate init?(field: String, name: String) {
+        guard !name.isEmpty, !name.utf8.contains(0) else { return nil }
+        switch field {
+        case "instance": self = .instance(id: name)
+        case "host": self = .host(ServiceHost(text: name))
+        default: return nil
+        }
+    }
+}
