@@ -89,7 +89,17 @@ struct OutputPageTests {
         var seen: Set<String> = []
         for (command, arguments, status) in [
             ("add", ["add", "web", "10.0.0.1:80", "--id", "one"] + further, 0),
-            ("add", ["add", "web", "nowhere to:go", "--lease", "never"], 0), ("get", ["get", "web"], 0),
+            ("add", ["add", "web", "nowhere to:go", "--lease", "never"], 0),
+            ("add", ["add", "web", "10.0.0.3:80", "--check", "ttl:1m"], 0),
+            ("drain TARGET", ["drain", "web/one", "--reason", "upgrade"], 0),
+            ("drain TARGET", ["drain", "--host", "10.0.0.3"], 0), ("drain", ["drain"], 0),
+            (
+                "policy SERVICE",
+                ["policy", "db", "--weighted", "--failover", "--fail-open", "9", "--max-answers", "2"], 0
+            ),
+            ("policy", ["policy"], 0), ("policy SERVICE --delete", ["policy", "db", "--delete"], 0),
+            ("get", ["get", "web"], 0), ("undrain", ["undrain", "web/one"], 0),
+            ("undrain", ["undrain", "--host", "10.0.0.3"], 0),
             ("get", ["list", "--instances"], 0), ("list", ["list"], 0), ("lookup", ["lookup", "web.skydns.local"], 0),
             ("lookup", ["lookup", "no.skydns.local"], 1), ("status", ["status"], 0), ("members", ["members"], 0),
             ("ready", ["ready"], 0), ("define", ["define", "web", #"{"docker_hash":"h"}"#], 0), ("top", ["top"], 0),

@@ -27,7 +27,7 @@ final class LeaseRenewer: Sendable {
 
     /// The assumed lease of a permanent instance, whose heartbeats only detect that it was lost.
     private static let permanentLease: Duration = .seconds(30)
-    /// The lease to request instead of the server's default, which is no lease for an actively checked instance.
+    /// The lease to request for an actively checked instance, which the server would otherwise make permanent.
     private static let checkedInstanceLease: Duration = .seconds(30)
 
     private init(_ client: RegdnsClient, _ desired: NewInstance, _ result: RegistrationResult) {
