@@ -127,7 +127,7 @@ package struct EventFeed: Sendable {
     }
 
     private func events(of batch: ChangeBatch, _ namespace: Namespace, _ service: String?) -> [UInt8] {
-        let visible = Self.joiningMoves(batch.changes).compactMap { change -> Event? in
+        let visible = batch.changesJoiningMoves.compactMap { change -> Event? in
             guard change.namespace == namespace, change.contentChanged, let event = describe(change) else { return nil }
             return service.map(event.instance.service.isExactly) ?? true ? event : nil
         }
@@ -147,31 +147,6 @@ package struct EventFeed: Sendable {
             }
         }
         return text
-    }
-
-    /// Turns the delete and the put that move an instance within its service into one update. The etcd store moves an
-    /// instance to a hidden key while it must not resolve, and may write alias keys in between.
-    private static func joiningMoves(_ changes: [Change]) -> [Change] {
-        guard changes.count > 1 else { return changes }
-        var joined: [Change] = []
-        var removal: (index: Int, entry: Entry)?
-        for change in changes {
-            if let current = change.current, let new = current.identity {
-                defer { removal = nil }
-                if change.previous == nil, let removal, removal.entry.namespace == current.namespace,
-                    let old = removal.entry.identity, old.id.isExactly(new.id), old.service.isExactly(new.service)
-                {
-                    joined[removal.index] = Change(
-                        kind: .write, previous: removal.entry, current: current, contentChanged: true,
-                        version: change.version)
-                    continue
-                }
-            } else if change.current == nil, let previous = change.previous, previous.isVisibleInstance {
-                removal = (joined.count, previous)
-            }
-            joined.append(change)
-        }
-        return joined
     }
 
     /// Returns the event for a change, or nil if the key is not a service instance.

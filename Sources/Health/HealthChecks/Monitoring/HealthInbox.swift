@@ -15,6 +15,8 @@ final class HealthInbox: RegistryObserver {
         var keys: Set<EntryKey> = []
         /// The latest transition of each check, by instance and check ID.
         var transitions: [EntryKey: [String: Transition]] = [:]
+        /// The instances that changed their key together with their health state, and the state before.
+        var moves: [(entry: Entry, previous: HealthState)] = []
         var needsFullScan = false
         var hasMembershipChanged = false
     }
@@ -31,6 +33,15 @@ final class HealthInbox: RegistryObserver {
             } else if !work.needsFullScan {
                 work.needsFullScan = true
                 overflows += 1
+            }
+        }
+
+        /// Records the transitions for which the etcd store moved an instance to or from its hidden key.
+        mutating func addMoves(of batch: ChangeBatch) {
+            for change in batch.changesJoiningMoves where work.moves.count < HealthInbox.maxKeys {
+                guard let old = change.previous, let new = change.current, old.key != new.key else { continue }
+                let previous = old.health?.state ?? .passing
+                if previous != new.health?.state ?? .passing { work.moves.append((new, previous)) }
             }
         }
 
@@ -75,6 +86,7 @@ final class HealthInbox: RegistryObserver {
                     state.enqueue(EntryKey(change.namespace.with(.health), DrainRecord.Target.instance(id: id).key))
                 }
             }
+            if hasWork, batch.changes.contains(where: { $0.current == nil }) { state.addMoves(of: batch) }
             return hasWork
         }
         if hasWork { wake() }

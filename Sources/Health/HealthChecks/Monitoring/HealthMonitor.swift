@@ -72,6 +72,10 @@ struct HealthMonitor {
             urgent.insert(key)
             keys.insert(key)
         }
+        // `recordState` follows keys, so it cannot see these transitions.
+        for (entry, previous) in work.moves {
+            service.statistics.recordTransition(of: entry, from: previous, to: entry.health?.state ?? .passing)
+        }
         var scans: Set<Namespace> = []
         if work.needsFullScan || work.hasMembershipChanged {
             keys.formUnion(states.keys)
