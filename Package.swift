@@ -175,8 +175,8 @@ let discovery: [Target] = [
     module(
         "Discovery/Catalogs",
         [
-            "APISupport", "Basics", "HTTPAdmin", "HTTPClient", "HTTPServer", "JSON", "Metrics", "RegistryStore",
-            "ServerRuntime", "Settings", "Logging", "ServiceLifecycle",
+            "APISupport", "Basics", "HTTPAdmin", "HTTPClient", "HTTPServer", "HealthChecks", "JSON", "Metrics",
+            "RegistryStore", "ServerRuntime", "Settings", "Logging", "ServiceLifecycle",
         ]),
     module(
         "Discovery/Publishing",
@@ -184,12 +184,15 @@ let discovery: [Target] = [
     module(
         "Discovery/DockerSource",
         [
-            "APISupport", "Basics", "Catalogs", "ConsulAPI", "DNSWire", "HTTPClient", "HTTPServer", "JSON", "Metrics",
-            "Publishing", "RegistryStore", "Settings", "TLS", "NIOCore", "NIOHTTP1", "NIOPosix",
+            "APISupport", "Basics", "Catalogs", "DNSWire", "HTTPClient", "HTTPServer", "HealthChecks", "JSON",
+            "Metrics", "Publishing", "RegistryStore", "Settings", "TLS", "NIOCore", "NIOHTTP1", "NIOPosix",
         ]),
     module(
         "Discovery/FileSource",
-        ["Basics", "Catalogs", "Files", "JSON", "RegistryStore", "ServerRuntime", "Settings", "YAML", "Logging"]),
+        [
+            "Basics", "Catalogs", "Files", "HealthChecks", "JSON", "RegistryStore", "ServerRuntime", "Settings", "YAML",
+            "Logging",
+        ]),
     module(
         "Discovery/KubernetesSource",
         [
@@ -228,8 +231,8 @@ let client: [Target] = [
     module(
         "Client/LegacyCLI",
         [
-            "Basics", "CLI", "Catalogs", "ClusterNode", "DNSWire", "DockerSource", "HTTPClient", "JSON", "Publishing",
-            "RegistryStore", "SSDPSource", "ServerRuntime", "Settings", "Logging", "NIOCore", "NIOPosix",
+            "Basics", "CLI", "Catalogs", "ClusterNode", "DNSWire", "DockerSource", "HTTPClient", "HealthChecks", "JSON",
+            "Publishing", "RegistryStore", "SSDPSource", "ServerRuntime", "Settings", "Logging", "NIOCore", "NIOPosix",
         ]),
 ]
 
@@ -262,8 +265,9 @@ let testTargets: [Target] = [
     tests(
         "CatalogsTests",
         [
-            "Basics", "Catalogs", "ConsulAPI", "DNSWire", "DockerSource", "FileSource", "JSON", "KubernetesSource",
-            "RegdnsTestKit", "RegistryMirrors", "RegistryStore", "SSDPSource", "Settings", "Logging", "NIOHTTP1",
+            "Basics", "Catalogs", "DNSWire", "DockerSource", "FileSource", "HealthChecks", "JSON", "KubernetesSource",
+            "Publishing", "RegdnsTestKit", "RegistryMirrors", "RegistryStore", "SSDPSource", "Settings", "Logging",
+            "NIOCore", "NIOHTTP1", "NIOPosix",
         ]),
     tests(
         "ConsulAPITests",

@@ -1,42 +1,32 @@
 import Catalogs
-import ConsulAPI
-import Synchronization
+import HealthChecks
+import NIOCore
+import NIOPosix
+import Publishing
+import RegdnsTestKit
+import RegistryStore
 import Testing
 
 @testable import DockerSource
 
 @Suite("Container health checks", .timeLimit(.minutes(1)))
 struct ContainerChecksTests {
-    /// A fake service and clock that the test controls.
-    private final class Fixture: Sendable {
-        let isHealthy = Mutex(true)
-        let passed = Mutex(Duration.zero)
-        let probed = Mutex<[String]>([])
-        let reported = Mutex<Set<String>>([])
+    private let clock = VirtualClock()
+    private let scheduler = CheckScheduler()
+    private static let id = "h:web:80"
 
-        func checks(wasHealthy: Bool = false) -> ContainerChecks {
-            let start = ContinuousClock.now
-            return ContainerChecks(
-                wasHealthy: { _ in wasHealthy },
-                probe: { check in
-                    self.probed.withLock { $0.append("\(check.kind)") }
-                    return self.isHealthy.withLock { $0 } ? .passing("") : .critical("")
-                }, now: { start + self.passed.withLock { $0 } })
-        }
-
-        func pass(_ seconds: Int) { passed.withLock { $0 += .seconds(seconds) } }
-
-        func run(_ checks: ContainerChecks, _ body: () async throws -> Void) async throws {
-            try await withThrowingTaskGroup(of: Void.self) { group in
-                group.addTask { await checks.run { id in _ = self.reported.withLock { $0.insert(id) } } }
-                try await body()
-                group.cancelAll()
-            }
+    private func makeChecks(stored: InstanceAttributes? = nil, acceptsHeartbeats: Bool = true) -> ContainerChecks {
+        ContainerChecks(scheduler: scheduler, clock: clock.registryClock, acceptsHeartbeats: acceptsHeartbeats) { _ in
+            stored
         }
     }
 
-    private func item(_ words: String, id: String = "h:web:80") -> CatalogItem {
-        CatalogItem(service: "web", id: id, endpoint: "10.0.0.1:80", metadata: Array("{\(words)}".utf8))
+    private func item(_ words: String, endpoint: String = "127.0.0.1:80") -> CatalogItem {
+        CatalogItem(service: "web", id: Self.id, endpoint: endpoint, metadata: Array("{\(words)}".utf8))
+    }
+
+    private func result(_ checks: ContainerChecks, of container: String = "c1") -> CheckResult? {
+        checks.results(of: container).byInstance[Self.id]
     }
 
     private func until(_ condition: () -> Bool) async throws {
@@ -45,80 +35,108 @@ struct ContainerChecksTests {
 
     @Test("A probed instance is healthy while probes pass, and is removed after failing for too long")
     func probing() async throws {
-        let fixture = Fixture()
-        let checks = fixture.checks()
-        checks.take([item(#""check_http":"/h","check_deregister_after":"2m""#)], of: "c1")
-        #expect(checks.results(of: "c1").unhealthy == ["h:web:80"])
-        try await fixture.run(checks) {
-            fixture.pass(1)
-            try await until { checks.results(of: "c1").unhealthy.isEmpty }
-            try await until { fixture.reported.withLock { $0 } == ["c1"] }
-            #expect(fixture.probed.withLock { $0 }.first?.contains("http://10.0.0.1:80/h") == true)
-            fixture.isHealthy.withLock { $0 = false }
-            fixture.pass(10)
-            try await until { checks.results(of: "c1").unhealthy == ["h:web:80"] }
-            #expect(checks.results(of: "c1").deregistered.isEmpty)
-            fixture.pass(120)
-            try await until { checks.results(of: "c1").deregistered == ["h:web:80"] }
-            checks.forget("c1")
-            #expect(checks.results(of: "c1") == ContainerChecks.Results())
+        let listener = try await ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton)
+            .bind(host: "127.0.0.1", port: 0).get()
+        let endpoint = "127.0.0.1:\(try #require(listener.localAddress?.port))"
+        let checks = makeChecks()
+        let words = #""check_tcp":"true","check_interval":"1s","check_deregister_after":"2m""#
+        checks.setChecks(from: [item(words, endpoint: endpoint)], of: "c1")
+        #expect(result(checks)?.isPending == true)
+        let (reports, report) = AsyncStream.makeStream(of: String.self)
+        try await withThrowingDiscardingTaskGroup { [scheduler] group in
+            defer { group.cancelAll() }
+            group.addTask { await scheduler.run() }
+            group.addTask { await checks.run { report.yield($0) } }
+            #expect(await reports.first { _ in true } == "c1")
+            #expect(result(checks)?.state == .passing)
+            try await listener.close()
+            try await until { result(checks)?.state == .critical }
+            #expect(result(checks)?.reason == "check tcp is critical: TCP connect \(endpoint): connection refused")
         }
+        #expect(checks.applyDeadlines() == 120_000)
+        clock.advance(milliseconds: 120_000)
+        checks.applyDeadlines()
+        #expect(checks.results(of: "c1").deregistered == [Self.id])
+        #expect(scheduler.count == 0)
+        checks.forget("c1")
+        #expect(checks.results(of: "c1") == ContainerChecks.Results())
     }
 
     @Test("A heartbeat keeps a TTL check passing until the TTL expires")
-    func heartbeats() async throws {
-        let fixture = Fixture()
-        let checks = fixture.checks()
-        let words = #""check_ttl":"30s""#
-        checks.take([item(words)], of: "c1")
-        #expect(
-            !checks.recordHeartbeat("service:other", isHealthy: true)
-                && !checks.recordHeartbeat("h:web:80", isHealthy: true))
-        #expect(checks.recordHeartbeat("service:h:web:80", isHealthy: true))
-        #expect(checks.results(of: "c1").unhealthy.isEmpty)
+    func heartbeats() {
+        let checks = makeChecks()
+        let items = [item(#""check_ttl":"30s""#)]
+        checks.setChecks(from: items, of: "c1")
+        #expect(!checks.recordHeartbeat("service:other", state: .passing))
+        #expect(!checks.recordHeartbeat(Self.id, state: .passing))
+        #expect(checks.recordHeartbeat("service:h:web:80", state: .warning, output: "slow"))
         // Submitting the same container again, as happens after each event, keeps its state.
-        checks.take([item(words)], of: "c1")
-        #expect(checks.results(of: "c1").unhealthy.isEmpty)
-        try await fixture.run(checks) {
-            fixture.pass(29)
-            #expect(checks.recordHeartbeat("service:h:web:80", isHealthy: true))
-            fixture.pass(29)
-            #expect(checks.results(of: "c1").unhealthy.isEmpty)
-            fixture.pass(1)
-            try await until { checks.results(of: "c1").unhealthy == ["h:web:80"] }
+        checks.setChecks(from: items, of: "c1")
+        #expect(result(checks)?.reason == "check ttl is warning: slow")
+        for _ in 0..<2 {
+            #expect(checks.recordHeartbeat("service:h:web:80", state: .passing))
+            clock.advance(milliseconds: 29_000)
+            #expect(checks.applyDeadlines() == 1_000)
+            #expect(result(checks)?.state == .passing)
         }
-        #expect(
-            checks.recordHeartbeat("service:h:web:80", isHealthy: true)
-                && checks.recordHeartbeat("service:h:web:80", isHealthy: false))
-        #expect(checks.results(of: "c1").unhealthy == ["h:web:80"])
+        clock.advance(milliseconds: 1_000)
+        checks.applyDeadlines()
+        #expect(result(checks)?.reason == "check ttl is critical: TTL expired")
         checks.forget("c1")
-        #expect(!checks.recordHeartbeat("service:h:web:80", isHealthy: true))
+        #expect(!checks.recordHeartbeat("service:h:web:80", state: .passing))
     }
 
     @Test(
-        "The initial health comes from the initial status or the previous state",
+        "The initial health comes from the initial status, or else from the status that an earlier release stored",
         arguments: [
-            (#""check_tcp":"true""#, false, true),
-            (#""check_tcp":"true","check_initial_status":"passing""#, false, false),
-            (#""check_tcp":"true""#, true, false), (#""region":"eu""#, false, false),
+            (#""check_tcp":"true""#, "OUT_OF_SERVICE", .critical), (#""check_tcp":"true""#, "UP", .passing),
+            (#""check_tcp":"true","check_initial_status":"passing""#, "OUT_OF_SERVICE", .passing),
+            (#""region":"eu""#, "UP", nil),
             // Script checks are never run, so they do not affect health.
-            (#""check_script":"true""#, false, false),
-        ])
-    func start(_ words: String, _ wasHealthy: Bool, _ isUnhealthy: Bool) {
-        let checks = Fixture().checks(wasHealthy: wasHealthy)
-        checks.take([item(words)], of: "c1", predatesStartup: true)
-        #expect(checks.results(of: "c1").unhealthy.isEmpty == !isUnhealthy)
-        // A newly started container does not inherit the health stored in the registry.
-        checks.take([item(words)], of: "c2")
-        #expect(checks.results(of: "c2").unhealthy.isEmpty || !words.contains("initial"))
+            (#""check_script":"true""#, "UP", nil),
+        ] as [(String, String, HealthState?)])
+    func start(_ words: String, _ status: String, _ expected: HealthState?) {
+        let stored = InstanceAttributes(service: "web", id: Self.id, status: status, endpointType: "tcp", endpoint: "")
+        let checks = makeChecks(stored: stored)
+        checks.setChecks(from: [item(words)], of: "c1", predatesStartup: true)
+        #expect(result(checks)?.state == expected)
     }
 
-    @Test("An unsupported check is reported and does not make the instance unhealthy")
-    func refused() {
-        let checks = Fixture().checks()
-        checks.take([item(#""check_grpc":"true","check_grpc_use_tls":"true""#)], of: "c1")
-        let results = checks.results(of: "c1")
-        #expect(results.unhealthy.isEmpty)
-        #expect(results.warnings.first?.hasPrefix("h:web:80: skipped the health check: GRPCUseTLS: ") == true)
+    @Test("A stored result survives a restart of the server, but not one of the container")
+    func restart() {
+        let known = CheckResult(id: "tcp", type: "tcp", state: .passing, output: "Success", since: 7)
+        let item = item(#""check_tcp":"true""#)
+        let checks = makeChecks(stored: item.withHealth(InstanceHealth(results: [known])).registration.instance)
+        checks.setChecks(from: [item], of: "c1", predatesStartup: true)
+        checks.setChecks(from: [item], of: "c2")
+        #expect(result(checks) == known)
+        #expect(result(checks, of: "c2")?.isPending == true)
+        #expect(scheduler.count == 2)
+        checks.forget("c1")
+        #expect(scheduler.count == 1)
+    }
+
+    @Test(
+        "An unusable check is reported and does not make the instance unhealthy",
+        arguments: [
+            (#""check_tcp":"true","check_interval":"soon""#, #"SERVICE_CHECK_INTERVAL is "soon""#),
+            (#""check_tcp":"true","check_initial_status":"up""#, #"SERVICE_CHECK_INITIAL_STATUS is "up""#),
+            (#""check_http":"@other.test/""#, "expected a path that starts with /"),
+            (#""check_ttl":"30s""#, "cannot receive heartbeats"),
+        ])
+    func refused(_ words: String, _ warning: String) {
+        let checks = makeChecks(acceptsHeartbeats: false)
+        checks.setChecks(from: [item(words)], of: "c1")
+        #expect(result(checks) == nil)
+        #expect(checks.results(of: "c1").warnings.first?.contains(warning) == true)
+    }
+
+    @Test("A critical or drained instance is published as out of service")
+    func publishing() {
+        let failed = CheckResult(id: "tcp", type: "tcp", state: .critical, output: "", since: 7)
+        #expect(PublishedService(item(""))?.isOutOfService == false)
+        for health in [InstanceHealth(results: [failed]), InstanceHealth(drain: Drain(reason: "", since: 7))] {
+            #expect(PublishedService(item("").withHealth(health))?.isOutOfService == true)
+        }
     }
 }

@@ -53,14 +53,15 @@ struct FailedContainerTests {
         ] as [(String, Int64?)])
     func end(_ state: String, _ expected: Int64?) throws { #expect(try container(state).endedAt == expected) }
 
-    @Test("An unhealthy instance is out of service, and is removed after its deregistration timeout")
+    @Test("An instance with a critical check is down, and is removed after its deregistration timeout")
     func results() throws {
         var rules = ContainerRules(hostName: "h")
         rules.isInternal = true
         var seen = ContainerRules.Observation(try container(), hostAddress: nil, networkOwner: nil)
-        (seen.unhealthy, seen.deregistered) = (["own"], ["h:c1:80"])
+        seen.checks.byInstance["own"] = CheckResult(id: "tcp", type: "tcp", state: .critical, output: "", since: 1)
+        seen.checks.deregistered = ["h:c1:80"]
         let items = rules.read(seen).items.map { "\($0.id) \($0.registration.instance?.status ?? "")" }
-        #expect(items == ["h:c1:53:udp UP", "own OUT_OF_SERVICE"])
+        #expect(items == ["h:c1:53:udp UP", "own DOWN"])
     }
 
     @Test("Checks match those that Registrator sends to Consul, except for scripts")

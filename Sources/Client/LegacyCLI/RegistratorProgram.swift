@@ -4,6 +4,7 @@ import Catalogs
 import DockerSource
 import FoundationEssentials
 import HTTPClient
+import HealthChecks
 import Logging
 import Publishing
 import RegistryStore
@@ -183,11 +184,14 @@ struct RegistratorProgram {
                 logger.info("registering containers from \(docker.origin) in \(address.origin)")
                 // Consul runs health checks itself. For a regdns target, this process runs them and reports the
                 // results.
-                let checks =
-                    target.supportsOutOfService
-                    ? ContainerChecks(acceptsHeartbeats: false, wasHealthy: { _ in false }) : nil
+                let scheduler = target.supportsOutOfService ? CheckScheduler() : nil
+                let checks = scheduler.map { ContainerChecks(scheduler: $0, clock: .system, acceptsHeartbeats: false) }
                 let source = DockerCatalog(docker, clock: .system, checks: checks)
-                await Publisher(source, to: target, rules, logger: logger).run()
+                await withDiscardingTaskGroup { group in
+                    group.addTask { await scheduler?.run() }
+                    await Publisher(source, to: target, rules, logger: logger).run()
+                    group.cancelAll()
+                }
             }
         } catch let error as UserError {
             throw error

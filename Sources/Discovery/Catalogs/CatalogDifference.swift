@@ -12,6 +12,8 @@ struct CatalogDifference {
         let intents: [Intent]
         /// Whether the change only renews the lease.
         var isRenewal = false
+        /// Whether the change only stores check results. The store accepts that even while its disk is full.
+        var isAmendment = false
     }
 
     let rules: CatalogRules
@@ -67,8 +69,9 @@ struct CatalogDifference {
             }
             compare(item, key, with: entry, isFresh: fresh.contains(key), renews: renews)
         }
-        // Puts come before deletes, so a service that moves always has an instance.
-        changes.sort { $0.key < $1.key }
+        // Amendments come first, because a failed put ends the round. Puts come before deletes, so a service that moves
+        // always has an instance.
+        changes.sort { $0.isAmendment == $1.isAmendment ? $0.key < $1.key : $0.isAmendment }
         taken.sort()
         for (key, entry) in known.sorted(by: { $0.key < $1.key }) {
             if !unknown.contains(key.namespace), !retainedIDs.contains(key) {
@@ -88,13 +91,28 @@ struct CatalogDifference {
         let others = origin.witnesses.filter { $0 != witness }
         let isKnown = others.count < origin.witnesses.count
         let isSame = registration.hasSameContent(item.registration)
-        if !isSame && (isFresh || others.isEmpty) {
+        let prevails = isFresh || others.isEmpty
+        if !isSame && prevails {
             put(item.registration, key, witnesses: joined(others), over: entry)
         } else if !isKnown && (isFresh || others.count < Self.maxWitnesses) {
             put(registration, key, witnesses: joined(others), over: entry)
-        } else if renews {
-            renew(entry, key)
+        } else {
+            if prevails { storeResults(of: item, key, in: entry) }
+            if renews { renew(entry, key) }
         }
+    }
+
+    /// Stores the results of checks that the source runs itself. The results of an instance that has check definitions
+    /// belong to the node that runs those checks.
+    private mutating func storeResults(of item: CatalogItem, _ key: CatalogKey, in entry: Entry) {
+        let results = item.registration.instance?.health?.results ?? []
+        var health = entry.health ?? InstanceHealth()
+        guard health.checks.isEmpty, health.results != results, let registration = entry.registration else { return }
+        (health.results, health.node) = (results, results.isEmpty ? "" : rules.node)
+        let intent = Intent.amend(
+            namespace: entry.namespace, key: entry.key, value: .registration(registration.withHealth(health)),
+            modRevision: entry.modRevision)
+        changes.append(Change(key: key, intents: [intent], isAmendment: true))
     }
 
     /// Adds this witness. A full list drops its oldest witness, which may be gone permanently.
@@ -151,22 +169,25 @@ extension Entry {
 
 extension InstanceAttributes {
     fileprivate func hasSameContent(_ other: InstanceAttributes) -> Bool {
-        service == other.service && id == other.id && tags == other.tags && status == other.status
+        service == other.service && id == other.id && tags == other.tags && ownerStatus == other.ownerStatus
             && endpointType == other.endpointType && endpoint == other.endpoint && metadata == other.metadata
             && extra == other.extra
     }
 }
 
 extension Registration {
-    /// Whether both registrations have the same content, ignoring their origin. An external store may return different
-    /// values for fields that are not serialized.
+    /// Whether both registrations have the same content and checks, ignoring their origin, check results, drain and the
+    /// node that runs the checks. An external store may return different values for fields that are not serialized.
     fileprivate func hasSameContent(_ other: Registration) -> Bool {
+        let (health, otherHealth) = (instance?.health, other.instance?.health)
+        guard health?.checks ?? [] == otherHealth?.checks ?? [], health?.localRegistrant == otherHealth?.localRegistrant
+        else { return false }
         if let a = instance, let b = other.instance, a.hasSameContent(b) {
             var (plain, otherPlain) = (self, other)
             (plain.instance, otherPlain.instance) = (nil, nil)
             if plain == otherPlain { return true }
         }
-        return SkyDNSMessage.encode(from("")) == SkyDNSMessage.encode(other.from(""))
+        return SkyDNSMessage.encode(withHealth(nil).from("")) == SkyDNSMessage.encode(other.withHealth(nil).from(""))
     }
 
     /// Returns a copy whose instance has the given origin (`CatalogOrigin.text`).
@@ -174,9 +195,9 @@ extension Registration {
         var copy = self
         copy.instance = instance.map {
             InstanceAttributes(
-                service: $0.service, id: $0.id, tags: $0.tags, status: $0.status, endpointType: $0.endpointType,
+                service: $0.service, id: $0.id, tags: $0.tags, status: $0.ownerStatus, endpointType: $0.endpointType,
                 endpoint: $0.endpoint, metadata: $0.metadata, extra: $0.extra, origin: origin)
         }
-        return copy
+        return copy.withHealth(instance?.health)
     }
 }

@@ -66,17 +66,19 @@ package final class CatalogFollower: Sendable {
     ///   - members: For shared sources. Takes whether this node can reach the source, and returns the nodes that can.
     ///     If none can, it returns the nodes that follow the source. It returns no nodes on a standalone server.
     ///   - initialLoad: Notified when the source has been loaded once; nil if nothing depends on that.
+    ///   - admit: Prepares the registrations that have check definitions.
     package init<Source: CatalogSource>(
         _ source: Source, _ rules: CatalogRules, registry: Registry, writer: any RegistryWriter, time: Time,
         isComplete: @escaping @Sendable () -> Bool = { true },
         members: @escaping @Sendable (_ hasSource: Bool) -> [String] = { _ in [] },
-        initialLoad: InitialLoad? = nil, logger: Logger
+        initialLoad: InitialLoad? = nil, admit: @escaping CheckAdmission = { _, registration, _ in registration },
+        logger: Logger
     ) {
         self.rules = rules
         shared = source as? any SharedCatalogSource
         self.initialLoad = initialLoad
         follow = { emit throws(CatalogError) in
-            try await source.follow { event in emit(event.map { source.read($0) }) }
+            try await source.follow { event in emit(event.map { source.read($0).admittingChecks(with: admit) }) }
         }
         self.registry = registry
         self.writer = writer
@@ -349,8 +351,8 @@ package final class CatalogFollower: Sendable {
         var outcome = Outcome.done
         var rest = difference.changes[...]
         while !rest.isEmpty, !Task.isCancelled {
-            let group = rest.prefix(size)
-            rest = rest.dropFirst(size)
+            let group = rest.prefix(rest.first?.isAmendment == true ? 1 : size)
+            rest = rest.dropFirst(group.count)
             switch await apply(group, core) {
             case .done: continue
             case .conflicted: outcome = .conflicted
@@ -412,7 +414,7 @@ package final class CatalogFollower: Sendable {
 
 extension RegistryError {
     /// The reason for a permanent rejection, for logs.
-    fileprivate var shortText: String {
+    package var shortText: String {
         switch self {
         case .invalid(let field, let value, let expected): "\(field) is \"\(value)\", expected \(expected)"
         case .limitExceeded(let limit, let value, let bound): "\(limit) would be \(value), over the limit of \(bound)"

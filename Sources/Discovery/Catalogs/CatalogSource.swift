@@ -97,6 +97,8 @@ extension CatalogReading {
 package struct CatalogItem: Hashable, Sendable {
     package let namespace: Namespace
     /// The registration. `CatalogFollower` sets the origin of its `instance`.
+    ///
+    /// Its health has either check definitions, which the server runs, or the results of checks that the source runs.
     package let registration: Registration
 
     /// The default DNS TTL of pods and containers, in seconds. They come and go much faster than their lease expires.
@@ -121,15 +123,20 @@ package struct CatalogItem: Hashable, Sendable {
                 metadata: metadata, extra: extra, origin: ""))
     }
 
+    /// Returns a copy with the given check definitions or results.
+    package func withHealth(_ health: InstanceHealth) -> CatalogItem {
+        CatalogItem(namespace: namespace, registration: registration.withHealth(health))
+    }
+
     /// Returns a copy with `mark` appended to its ID.
     func marked(_ mark: String) -> CatalogItem? {
         guard let instance = registration.instance else { return nil }
         var marked = registration
         marked.instance = InstanceAttributes(
-            service: instance.service, id: instance.id + mark, tags: instance.tags, status: instance.status,
+            service: instance.service, id: instance.id + mark, tags: instance.tags, status: instance.ownerStatus,
             endpointType: instance.endpointType, endpoint: instance.endpoint, metadata: instance.metadata,
             extra: instance.extra, origin: "")
-        return CatalogItem(namespace: namespace, registration: marked)
+        return CatalogItem(namespace: namespace, registration: marked.withHealth(instance.health))
     }
 
     /// - Parameter registration: Must have an `instance`, or nothing is registered.

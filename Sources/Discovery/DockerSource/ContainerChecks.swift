@@ -1,241 +1,250 @@
+import Basics
 import Catalogs
-package import ConsulAPI
-import HTTPServer
+package import HealthChecks
 import Publishing
+package import RegistryStore
 import Synchronization
 
 /// Runs the health checks that containers declare with variables such as `SERVICE_CHECK_HTTP`.
 ///
-/// They behave like checks registered through the Consul API: unhealthy instances are removed from DNS responses.
+/// The source reports the results with its instances, and does not store the definitions. These checks therefore never
+/// move to another node, from which a container's address may be unreachable or belong to another container.
 package final class ContainerChecks: Sendable {
-    /// The check results for one container, as sets of instance IDs.
+    /// The check results for one container.
     struct Results: Hashable, Sendable {
-        var unhealthy: Set<String> = []
-        /// Instances that have been unhealthy for so long that they are deregistered.
+        /// By instance ID.
+        var byInstance: [String: CheckResult] = [:]
+        /// The IDs of instances that have been critical for so long that they are deregistered.
         var deregistered: Set<String> = []
         var warnings: [String] = []
     }
 
-    private struct CheckKey: Hashable {
+    private struct Key: Hashable {
         let container: String
-        let id: String
+        let instance: String
+
+        /// The space keeps it apart from the keys of other checks, whose IDs cannot contain one.
+        var inScheduler: CheckKey { CheckKey(namespace: .default, instance: instance, check: "container \(container)") }
     }
 
-    private struct CheckState {
+    /// The state of one check. Deadlines are in monotonic milliseconds.
+    private struct Tracked {
         let definition: ServiceCheck
-        /// The parsed check, or nil if it is invalid or unsupported and therefore skipped.
-        let check: DiscoveredCheck?
-        let warning: String?
-        var isHealthy: Bool
-        var unhealthySince: ContinuousClock.Instant
-        /// When the next probe is due or, for a TTL check, when the last heartbeat expires.
-        var next: ContinuousClock.Instant
-        var isProbing = false
+        let check: ContainerCheck
+        var result: CheckResult
+        /// When the last heartbeat expires. Set while a TTL check is not critical.
+        var expiresAt: Int64?
+        /// When the instance is deregistered. Set while the check is critical and has such a limit.
+        var deregistersAt: Int64?
         var isDeregistered = false
+
+        /// Sets the deadline that follows from a result that was just set or confirmed.
+        mutating func updateDeadlines(now: Int64) {
+            let isHealthy = result.state.isHealthy
+            expiresAt = isHealthy && !check.check.isActive ? now + check.check.ttl.wholeMilliseconds : nil
+            deregistersAt = isHealthy ? nil : deregistersAt ?? check.deregisterAfter.map { now + $0.wholeMilliseconds }
+        }
     }
 
     private struct State {
         /// All checks, by container ID and then instance ID.
-        var all: [String: [String: CheckState]] = [:]
+        var all: [String: [String: Tracked]] = [:]
+        /// Why checks were skipped, by container ID.
+        var warnings: [String: [String]] = [:]
         /// Maps the instance ID of each TTL check to its container.
         var ttlCheckOwners: [String: String] = [:]
         /// Containers whose results have changed and have not been reported yet.
         var changed: Set<String> = []
-        /// Wakes the task that reports `changed`.
+        /// Wakes `run`.
         var signal: AsyncStream<Void>.Continuation?
     }
 
-    /// The maximum number of concurrent probes. Other due checks wait.
-    private static let maxConcurrentRequests = 64
-    /// The interval at which due checks are started.
-    private static let step: Duration = .milliseconds(250)
-    /// New checks start at a random time within this period, so that checks added together do not all probe at once.
-    private static let spread: Duration = .seconds(1)
+    private static let maxHeartbeatOutputBytes = 1_024
 
-    private let probe: @Sendable (ActiveCheck) async -> CheckOutcome
-    /// Returns whether the registry lists the instance with the given ID as healthy.
-    private let wasHealthy: @Sendable (String) -> Bool
-    private let now: @Sendable () -> ContinuousClock.Instant
+    private let scheduler: CheckScheduler
+    private let clock: RegistryClock
     private let acceptsHeartbeats: Bool
+    private let storedInstance: @Sendable (String) -> InstanceAttributes?
     private let state = Mutex(State())
 
-    /// - Parameter acceptsHeartbeats: Whether heartbeats can reach this process. If not, TTL checks are skipped.
+    /// - Parameters:
+    ///   - scheduler: Runs the probes. The caller runs it.
+    ///   - acceptsHeartbeats: Whether heartbeats can reach this process. If not, TTL checks are skipped.
+    ///   - storedInstance: Returns the registry's instance with the given ID.
     package init(
-        acceptsHeartbeats: Bool = true, wasHealthy: @escaping @Sendable (String) -> Bool,
-        probe: @escaping @Sendable (ActiveCheck) async -> CheckOutcome = { await CheckProbe().run($0) },
-        now: @escaping @Sendable () -> ContinuousClock.Instant = { .now }
+        scheduler: CheckScheduler, clock: RegistryClock, acceptsHeartbeats: Bool = true,
+        storedInstance: @escaping @Sendable (String) -> InstanceAttributes? = { _ in nil }
     ) {
-        self.wasHealthy = wasHealthy
-        self.probe = probe
-        self.now = now
+        self.scheduler = scheduler
+        self.clock = clock
         self.acceptsHeartbeats = acceptsHeartbeats
+        self.storedInstance = storedInstance
     }
 
     // MARK: Containers
 
-    /// Sets a container's checks from its instances. Unchanged checks keep their state.
+    /// Sets a container's checks from its instances. Unchanged checks keep their state. An invalid check is skipped with
+    /// a warning, and does not affect its instance.
     ///
     /// - Parameter predatesStartup: Whether the container was running before this process started. If so, its checks
     ///   start with the health that the registry has.
-    func take(_ items: [CatalogItem], of container: String, predatesStartup: Bool = false) {
+    func setChecks(from items: [CatalogItem], of container: String, predatesStartup: Bool = false) {
         state.withLock { state in
-            var found: [String: CheckState] = [:]
+            let before = state.all[container] ?? [:]
+            var (found, warnings): ([String: Tracked], [String]) = ([:], [])
             for service in items.compactMap({ PublishedService($0) }) {
                 guard let definition = service.check else { continue }
-                let known = state.all[container]?[service.key.id]
-                found[service.key.id] =
-                    known?.definition == definition ? known : make(definition, of: service, predatesStartup)
+                let id = service.key.id
+                do throws(RegistryError) {
+                    found[id] =
+                        before[id]?.definition == definition
+                        ? before[id] : try track(definition, of: service, predatesStartup: predatesStartup)
+                } catch {
+                    warnings.append("\(id): skipped the health check: \(error.shortText)")
+                }
             }
-            for id in (state.all[container] ?? [:]).keys where state.ttlCheckOwners[id] == container {
-                state.ttlCheckOwners[id] = nil
+            for (id, old) in before where found[id]?.definition != old.definition {
+                scheduler.remove(Key(container: container, instance: id).inScheduler)
+                if state.ttlCheckOwners[id] == container { state.ttlCheckOwners[id] = nil }
             }
-            for (id, one) in found where one.check?.ttl != nil { state.ttlCheckOwners[id] = container }
+            for (id, tracked) in found where before[id]?.definition != tracked.definition {
+                if !tracked.check.check.isActive { state.ttlCheckOwners[id] = container }
+                schedule(tracked, at: Key(container: container, instance: id))
+                state.signal?.yield()
+            }
             state.all[container] = found.isEmpty ? nil : found
+            state.warnings[container] = warnings.isEmpty ? nil : warnings.sorted()
         }
     }
 
-    /// The number of active checks.
-    var count: Int { state.withLock { $0.all.values.reduce(0) { $0 + $1.values.count { $0.check != nil } } } }
+    func forget(_ container: String) { setChecks(from: [], of: container) }
 
-    func forget(_ container: String) { take([], of: container) }
-
-    /// Returns the initial state of a check. An unusable check counts as healthy and carries a warning.
-    private func make(_ definition: ServiceCheck, of service: PublishedService, _ predatesStartup: Bool) -> CheckState {
-        let now = now()
-        do throws(APIError) {
-            let check = try DiscoveredCheck(definition.json, at: service.address)
-            guard check.ttl == nil || acceptsHeartbeats else {
-                throw APIError(
-                    .badRequest, "Invalid check", detail: "this program cannot receive heartbeats for TTL checks")
-            }
-            let next = check.ttl ?? min(Self.spread, check.probe?.interval ?? .zero) * Double.random(in: 0..<1)
-            let isHealthy = check.startsHealthy || predatesStartup && wasHealthy(service.key.id)
-            return CheckState(
-                definition: definition, check: check, warning: nil, isHealthy: isHealthy, unhealthySince: now,
-                next: now + next)
-        } catch {
-            return CheckState(
-                definition: definition, check: nil,
-                warning: "\(service.key.id): skipped the health check: \(error.detail)",
-                isHealthy: true, unhealthySince: now, next: now)
-        }
-    }
+    /// The number of valid checks.
+    var count: Int { state.withLock { $0.all.values.reduce(0) { $0 + $1.count } } }
 
     func results(of container: String) -> Results {
         state.withLock { state in
-            var results = Results()
-            for (id, one) in state.all[container] ?? [:] {
-                if !one.isHealthy { results.unhealthy.insert(id) }
-                if one.isDeregistered { results.deregistered.insert(id) }
-                if let warning = one.warning { results.warnings.append(warning) }
-            }
-            results.warnings.sort()
-            return results
+            let checks = state.all[container] ?? [:]
+            return Results(
+                byInstance: checks.mapValues(\.result), deregistered: Set(checks.filter(\.value.isDeregistered).keys),
+                warnings: state.warnings[container] ?? [])
         }
     }
 
-    // MARK: Running
+    /// Returns the initial state of a check.
+    private func track(
+        _ definition: ServiceCheck, of service: PublishedService, predatesStartup: Bool
+    ) throws(RegistryError) -> Tracked {
+        let check = try ContainerCheck(definition, of: service, policy: scheduler.policy)
+        guard check.check.isActive || acceptsHeartbeats else {
+            throw .invalid(
+                field: "the type", value: "ttl", expected: "another, because this program cannot receive heartbeats")
+        }
+        let stored = predatesStartup ? storedInstance(service.key.id) : nil
+        var result = CheckResult.pending(check.check, since: clock.unixMilliseconds())
+        if let known = stored?.health?.results.first(where: { $0.id == result.id }) {
+            result = known
+        } else if let state = check.initialState ?? (stored?.isAnswering == true ? .passing : nil) {
+            // Earlier releases stored the outcome of a check only as the instance's status.
+            (result.state, result.isPending) = (state, false)
+        }
+        var tracked = Tracked(definition: definition, check: check, result: result)
+        tracked.updateDeadlines(now: clock.monotonicMilliseconds())
+        return tracked
+    }
 
-    /// Runs the checks until the task is cancelled.
+    private func schedule(_ tracked: Tracked, at key: Key) {
+        scheduler.set(key.inScheduler, target: tracked.check.target, initial: tracked.result) {
+            [weak self, definition = tracked.definition] transition in
+            guard let self else { return }
+            state.withLock { state in
+                guard state.all[key.container]?[key.instance]?.definition == definition else { return }
+                record(transition.state, output: transition.output, at: key, &state)
+            }
+        }
+    }
+
+    // MARK: Results
+
+    /// Reports changed results and applies deadlines until the task is cancelled.
     ///
     /// - Parameter emit: Called with the ID of each container whose results have changed.
-    func run(_ emit: @escaping @Sendable (String) -> Void) async {
+    func run(_ emit: (String) -> Void) async {
         let (signals, signal) = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
         state.withLock { $0.signal = signal }
         // Report the changes that happened while this method was not running.
         signal.yield()
-        await withDiscardingTaskGroup { group in
-            group.addTask {
-                for await _ in signals {
-                    let changed = self.state.withLock { state in
-                        defer { state.changed = [] }
-                        return state.changed
-                    }
-                    for container in changed { emit(container) }
-                }
+        var timer: Task<Void, Never>?
+        defer { timer?.cancel() }
+        for await _ in signals {
+            timer?.cancel()
+            timer = applyDeadlines().map { delay in
+                Task { if (try? await Task.sleep(for: .milliseconds(delay))) != nil { signal.yield() } }
             }
-            while (try? await Task.sleep(for: Self.step)) != nil {
-                for (key, request) in takeDue() {
-                    group.addTask {
-                        let outcome = await self.probe(request)
-                        // A cancelled probe says nothing about the service's health.
-                        self.note(Task.isCancelled ? nil : !outcome.isCritical, at: key)
-                    }
-                }
+            let changed = state.withLock { state in
+                defer { state.changed = [] }
+                return state.changed
             }
-            group.cancelAll()
+            for container in changed { emit(container) }
         }
     }
 
-    /// Expires overdue TTL checks, marks instances that have been unhealthy for too long, and returns the probes to
-    /// start now.
-    private func takeDue() -> [(CheckKey, ActiveCheck)] {
+    /// Expires overdue heartbeats, and deregisters instances that have been critical for too long. Returns the
+    /// milliseconds until the next deadline.
+    @discardableResult
+    func applyDeadlines() -> Int64? {
         state.withLock { state in
-            let now = now()
-            var probesInFlight = 0
-            var due: [(next: ContinuousClock.Instant, key: CheckKey, request: ActiveCheck)] = []
+            let now = clock.monotonicMilliseconds()
+            var next: Int64?
             for (container, checks) in state.all {
-                for (id, one) in checks {
-                    let key = CheckKey(container: container, id: id)
-                    if one.isProbing { probesInFlight += 1 }
-                    guard let check = one.check, !one.isDeregistered else { continue }
-                    if !one.isHealthy, let time = check.deregisterAfter, one.unhealthySince + time <= now {
+                for (id, tracked) in checks where !tracked.isDeregistered {
+                    let key = Key(container: container, instance: id)
+                    guard let deadline = tracked.expiresAt ?? tracked.deregistersAt else { continue }
+                    if deadline > now {
+                        next = min(next ?? .max, deadline - now)
+                    } else if tracked.expiresAt != nil {
+                        record(.critical, output: "TTL expired", at: key, &state)
+                    } else {
                         state.all[container]?[id]?.isDeregistered = true
-                        change(key, &state)
-                    } else if one.next <= now, !one.isProbing {
-                        if let request = check.probe?.check {
-                            due.append((one.next, key, request))
-                        } else {
-                            set(false, at: key, &state)
-                        }
+                        state.changed.insert(container)
+                        scheduler.remove(key.inScheduler)
                     }
                 }
             }
-            let next = due.sorted { $0.next < $1.next }.prefix(max(0, Self.maxConcurrentRequests - probesInFlight))
-            for one in next { state.all[one.key.container]?[one.key.id]?.isProbing = true }
-            return next.map { ($0.key, $0.request) }
+            return next
         }
     }
-
-    /// Records a probe result and schedules the next probe. `isHealthy` is nil if the probe was cancelled.
-    private func note(_ isHealthy: Bool?, at key: CheckKey) {
-        state.withLock { state in
-            guard var one = state.all[key.container]?[key.id], let request = one.check?.probe else { return }
-            one.isProbing = false
-            one.next = now() + request.interval
-            state.all[key.container]?[key.id] = one
-            if let isHealthy { set(isHealthy, at: key, &state) }
-        }
-    }
-
-    private func set(_ isHealthy: Bool, at key: CheckKey, _ state: inout State) {
-        guard var one = state.all[key.container]?[key.id], one.isHealthy != isHealthy else { return }
-        (one.isHealthy, one.unhealthySince) = (isHealthy, now())
-        state.all[key.container]?[key.id] = one
-        change(key, &state)
-    }
-
-    /// Queues a container for reporting, because its results have changed.
-    private func change(_ key: CheckKey, _ state: inout State) {
-        state.changed.insert(key.container)
-        state.signal?.yield()
-    }
-
-    // MARK: Heartbeats
 
     /// Records a heartbeat sent through the Consul API. Returns false if no container has such a TTL check.
     ///
     /// - Parameter check: The Consul check ID, which is `service:` followed by the instance ID.
-    func recordHeartbeat(_ check: String, isHealthy: Bool) -> Bool {
+    func recordHeartbeat(_ check: String, state reported: HealthState, output: String = "") -> Bool {
         guard check.hasPrefix("service:") else { return false }
         let id = String(check.dropFirst("service:".count))
         return state.withLock { state in
-            guard let container = state.ttlCheckOwners[id], let ttl = state.all[container]?[id]?.check?.ttl else {
+            guard let container = state.ttlCheckOwners[id], let known = state.all[container]?[id]?.result else {
                 return false
             }
-            state.all[container]?[id]?.next = now() + ttl
-            set(isHealthy, at: CheckKey(container: container, id: id), &state)
+            // Only transitions are stored, so the output of a heartbeat that confirms the state is dropped.
+            let newOutput = String(decoding: output.utf8.prefix(Self.maxHeartbeatOutputBytes), as: UTF8.self)
+            let isTransition = known.state != reported || known.isPending && known.output.isEmpty
+            record(
+                reported, output: isTransition ? newOutput : known.output, at: Key(container: container, instance: id),
+                &state)
             return true
         }
+    }
+
+    private func record(_ observed: HealthState, output: String, at key: Key, _ state: inout State) {
+        guard var tracked = state.all[key.container]?[key.instance], !tracked.isDeregistered else { return }
+        let before = tracked.result
+        if observed != before.state { tracked.result.since = clock.unixMilliseconds() }
+        (tracked.result.state, tracked.result.output) = (observed, output)
+        if observed.isHealthy { tracked.result.isPending = false }
+        tracked.updateDeadlines(now: clock.monotonicMilliseconds())
+        state.all[key.container]?[key.instance] = tracked
+        guard tracked.result != before else { return }
+        state.changed.insert(key.container)
+        state.signal?.yield()
     }
 }

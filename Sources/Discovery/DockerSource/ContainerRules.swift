@@ -11,10 +11,8 @@ package struct ContainerRules: Hashable, Sendable {
         let hostAddress: String?
         /// The other container whose network stack `container` shares, if any.
         let networkOwner: Container?
-        /// IDs of instances whose checks are failing. `deregistered` holds those that have failed long enough to be
-        /// deregistered.
-        var unhealthy: Set<String> = []
-        var deregistered: Set<String> = []
+        /// The results of the container's `SERVICE_CHECK_*` checks.
+        var checks = ContainerChecks.Results()
 
         init(_ container: Container, hostAddress: String?, networkOwner: Container?) {
             self.container = container
@@ -97,17 +95,17 @@ package struct ContainerRules: Hashable, Sendable {
         let tags = Self.tags(words.take("tags")) + Self.tags(container.commonTags) + (isDatagram ? ["udp"] : [])
         var id = words.take("id")
         if id.isEmpty { id = "\(hostName):\(container.name):\(port.inner)" + (isDatagram ? ":udp" : "") }
-        guard !seen.deregistered.contains(id) else { return }
+        guard !seen.checks.deregistered.contains(id) else { return }
 
         let (address, addressWarning) = address(of: port, seen)
         let number = Int(isInternal ? port.inner : port.binding.port) ?? 0
-        let isOutOfService = container.isPaused || container.health == "unhealthy" || seen.unhealthy.contains(id)
+        let isOutOfService = container.isPaused || container.health == "unhealthy"
         let checkIntervals = [container.healthCheckInterval, words.checkInterval].compactMap { $0 }
-        reading.items.append(
-            CatalogItem(
-                service: service, id: id, endpointType: isDatagram ? "udp" : "tcp",
-                endpoint: HostPort.text(address, number), tags: tags, status: isOutOfService ? "OUT_OF_SERVICE" : "UP",
-                metadata: words.json, dnsTTL: checkIntervals.map(CatalogItem.dnsTTL).reduce(dnsTTL, min)))
+        let item = CatalogItem(
+            service: service, id: id, endpointType: isDatagram ? "udp" : "tcp",
+            endpoint: HostPort.text(address, number), tags: tags, status: isOutOfService ? "OUT_OF_SERVICE" : "UP",
+            metadata: words.json, dnsTTL: checkIntervals.map(CatalogItem.dnsTTL).reduce(dnsTTL, min))
+        reading.items.append(seen.checks.byInstance[id].map { item.withHealth(InstanceHealth(results: [$0])) } ?? item)
         let portWarnings = [
             addressWarning, container.tagProblem.map { "skipped the common tags because the template \($0)" },
             words.program.map { "\($0) is ignored because regdns does not run commands; use a HEALTHCHECK" },

@@ -94,11 +94,10 @@ package final class DockerCatalog: CatalogSource {
     }
 
     private func sourceObject(_ id: String, _ one: TrackedObject) -> SourceObject? {
-        if let inspectError = one.inspectError { return .unreadable(id: id, why: inspectError, before: one.seen) }
-        guard var seen = one.seen else { return one.failed.map(SourceObject.failed) }
-        guard let results = checks?.results(of: id) else { return .container(seen) }
-        (seen.unhealthy, seen.deregistered) = (results.unhealthy, results.deregistered)
-        return .container(seen, warnings: results.warnings)
+        var seen = one.seen
+        if let checks { seen?.checks = checks.results(of: id) }
+        if let inspectError = one.inspectError { return .unreadable(id: id, why: inspectError, before: seen) }
+        return seen.map { .container($0, warnings: $0.checks.warnings) } ?? one.failed.map(SourceObject.failed)
     }
 
     /// Lists and inspects all containers.
@@ -137,7 +136,7 @@ package final class DockerCatalog: CatalogSource {
                 container, hostAddress: hostAddress.withLock { $0 }, networkOwner: owner)
             guard container.isRunning else { return note(ended: seen, id) }
             let predatesStartup = !hasListed.load(ordering: .relaxed)
-            checks?.take(configuration.containers.read(seen).items, of: id, predatesStartup: predatesStartup)
+            checks?.setChecks(from: configuration.containers.read(seen).items, of: id, predatesStartup: predatesStartup)
             known.withLock { $0[id] = TrackedObject(seen: seen) }
         }
     }

@@ -1,4 +1,5 @@
 package import Catalogs
+import HealthChecks
 import Metrics
 import RegistryStore
 package import Settings
@@ -22,8 +23,8 @@ package struct DockerDiscovery: DiscoverySource {
         if configuration.cleansUp {
             rules.replaces = { [node = context.node] in configuration.containers.leftovers($0, node: node) }
         }
-        let checks = ContainerChecks { [registry = context.registry] id in
-            registry.entry(namespace: .default, id: id)?.instance?.isAnswering ?? false
+        let checks = ContainerChecks(scheduler: context.health.scheduler, clock: context.clock) {
+            [registry = context.registry] id in registry.entry(namespace: .default, id: id)?.instance
         }
         let catalog = DockerCatalog(configuration, clock: context.clock, checks: checks)
         var source = RunningSource(follower: context.makeFollower(catalog, rules), location: "\(configuration.origin)")

@@ -2,6 +2,7 @@ import Basics
 import Catalogs
 import Files
 import FoundationEssentials
+import HealthChecks
 import Logging
 import RegistryStore
 import ServerRuntime
@@ -62,14 +63,18 @@ final class CatalogDirectory: CatalogSource {
     private static let loggedWarningsLimit = 20
 
     private let path: String
-    private let checks: CatalogFileWarnings
+    private let fileWarnings: CatalogFileWarnings
+    private let targetPolicy: TargetPolicy
     private let logger: Logger?
     private let state = Mutex(State())
 
     /// Throws if `path` is not a readable directory. There is no fallback location.
-    init(_ path: String, checks: CatalogFileWarnings, logger: Logger? = nil) throws(UserError) {
+    init(_ path: String, fileWarnings: CatalogFileWarnings, targetPolicy: TargetPolicy, logger: Logger? = nil)
+        throws(UserError)
+    {
         self.path = path
-        self.checks = checks
+        self.fileWarnings = fileWarnings
+        self.targetPolicy = targetPolicy
         self.logger = logger
         do throws(CatalogError) {
             _ = try Self.names(path)
@@ -103,8 +108,10 @@ final class CatalogDirectory: CatalogSource {
     /// Reads all files once and returns warnings about skipped entries, ignored fields and misnamed files.
     ///
     /// - Throws: for the first file that is broken.
-    static func check(_ path: String, checks: CatalogFileWarnings) throws(UserError) -> [String] {
-        let folder = try CatalogDirectory(path, checks: checks)
+    static func check(_ path: String, fileWarnings: CatalogFileWarnings, targetPolicy: TargetPolicy) throws(UserError)
+        -> [String]
+    {
+        let folder = try CatalogDirectory(path, fileWarnings: fileWarnings, targetPolicy: targetPolicy)
         do throws(CatalogError) {
             _ = try folder.scan()
         } catch {
@@ -207,7 +214,7 @@ final class CatalogDirectory: CatalogSource {
     /// Recomputes the warnings and logs the new ones.
     private func updateWarnings(names: [String], files: [FileState]) {
         let nameWarnings =
-            files.compactMap(checks.unreachableNamespace)
+            files.compactMap(fileWarnings.unreachableNamespace)
             + names.compactMap { CatalogFileWarnings.misnamed($0, path: filePath(of: $0)) }
         let warnings = nameWarnings + files.flatMap(CatalogFileWarnings.ignoredFields)
         let previous = state.withLock { state in
@@ -247,7 +254,7 @@ final class CatalogDirectory: CatalogSource {
             let bytes = try next.files.readText(file, maxBytes: Self.maxFileBytes)
             do throws(CatalogFile.ParseError) {
                 next.latest.content = try CatalogFile(
-                    parsing: bytes, namespace: kind.namespace, format: kind.format)
+                    parsing: bytes, namespace: kind.namespace, format: kind.format, targetPolicy: targetPolicy)
             } catch {
                 next.latest.parseError = error
             }

@@ -1,4 +1,5 @@
 import Catalogs
+import HealthChecks
 import JSON
 import RegistryStore
 import YAML
@@ -67,7 +68,10 @@ struct CatalogFile: Hashable, Sendable {
 
     // MARK: Content
 
-    init(parsing bytes: [UInt8], namespace: Namespace, format: Format) throws(ParseError) {
+    /// - Parameter targetPolicy: Decides which addresses the entries' checks may probe.
+    init(
+        parsing bytes: [UInt8], namespace: Namespace, format: Format, targetPolicy: TargetPolicy = TargetPolicy()
+    ) throws(ParseError) {
         var ignored = IgnoredFields()
         let entries = format == .json ? try Self.json(bytes, &ignored) : try Self.yaml(bytes, &ignored)
         // The parsers replace invalid bytes, which is harmless in a comment but corrupts a value.
@@ -81,7 +85,7 @@ struct CatalogFile: Hashable, Sendable {
         for entry in entries {
             ignored.check(entry: entry.value, at: entry.location)
             do throws(Omission) {
-                items.append(try entry.item(in: namespace))
+                items.append(try entry.item(in: namespace, targetPolicy: targetPolicy))
             } catch {
                 guard !error.isError else { throw ParseError(location: entry.location, reason: error.reason) }
                 omissions.append(ParseError(location: entry.location, reason: error.reason))
@@ -170,7 +174,7 @@ private struct FileEntry {
     let location: String
     let isYAML: Bool
 
-    func item(in namespace: Namespace) throws(Omission) -> CatalogItem {
+    func item(in namespace: Namespace, targetPolicy: TargetPolicy) throws(Omission) -> CatalogItem {
         guard case .object = value else { throw mismatch("instances", value, "an object") }
         let service = try text("service_name", of: value) ?? ""
         let endpoint = value.member("endpoint") ?? .object([])
@@ -189,7 +193,24 @@ private struct FileEntry {
         var registration = item.registration
         registration.priority = try srvField("priority")
         registration.weight = try srvField("weight")
-        return CatalogItem(namespace: namespace, registration: registration)
+        let health = InstanceHealth(checks: try checks(of: registration, targetPolicy))
+        return CatalogItem(namespace: namespace, registration: registration.withHealth(health))
+    }
+
+    /// Parses the entry's checks and verifies their targets.
+    private func checks(of registration: Registration, _ policy: TargetPolicy) throws(Omission) -> [HealthCheck] {
+        do throws(RegistryError) {
+            let checks = try HealthCheck.list(from: value.member("checks") ?? .null)
+            for check in checks {
+                try policy.validate(
+                    ProbeTarget(
+                        check: check, instanceHost: registration.host, instancePort: registration.port,
+                        hasLocalRegistrant: true))
+            }
+            return checks
+        } catch {
+            throw Omission(reason: error.shortText, isError: true)
+        }
     }
 
     /// The types that have RFC 2782 names are case-insensitive: Kubernetes, for one, writes them in upper case. The

@@ -1,5 +1,6 @@
 import Basics
 package import Catalogs
+import HealthChecks
 package import Settings
 
 /// Discovers instances from the files in the `--catalog-files` directory.
@@ -14,18 +15,23 @@ package struct FileDiscovery: DiscoverySource {
     private static let leaseMilliseconds: Int64 = 24 * 3_600_000
 
     private let path: String
-    private let checks: CatalogFileWarnings
+    private let fileWarnings: CatalogFileWarnings
+    private let targetPolicy: TargetPolicy
 
     package init?(_ values: SettingValues, environment: SourceEnvironment) {
         guard let path = CatalogSettings.text(Self.directory, values) else { return nil }
         self.path = path
-        checks = CatalogFileWarnings(reachableNamespaces: environment.reachableNamespaces)
+        fileWarnings = CatalogFileWarnings(reachableNamespaces: environment.reachableNamespaces)
+        targetPolicy = TargetPolicy(allowedNetworks: values.list(HealthSettings.targets))
     }
 
-    package func check() throws(UserError) -> [String] { try CatalogDirectory.check(path, checks: checks) }
+    package func check() throws(UserError) -> [String] {
+        try CatalogDirectory.check(path, fileWarnings: fileWarnings, targetPolicy: targetPolicy)
+    }
 
     package func makeSource(_ context: SourceContext) throws(UserError) -> RunningSource {
-        let directory = try CatalogDirectory(path, checks: checks, logger: context.logger)
+        let directory = try CatalogDirectory(
+            path, fileWarnings: fileWarnings, targetPolicy: targetPolicy, logger: context.logger)
         var rules = CatalogRules(source: "files", node: context.node, lease: Self.leaseMilliseconds)
         // Retry quickly: checking for the directory is cheap, and an operator is waiting for it.
         rules.pauses.longest = 2_000

@@ -4,7 +4,9 @@ import JSON
 struct IgnoredFields {
     /// The most distinct fields that are reported for one file.
     private static let limit = 100
-    private static let entryFields = ["service_name", "endpoint", "tags", "status", "metadata", "priority", "weight"]
+    private static let entryFields = [
+        "service_name", "endpoint", "tags", "status", "metadata", "priority", "weight", "checks",
+    ]
     private static let endpointFields = ["type", "value"]
 
     private(set) var fields: [CatalogFile.IgnoredField] = []

@@ -113,7 +113,8 @@ struct Composition: Sendable {
         let discovery = try CatalogsPart(
             settings.discovery,
             context: SourceContext(
-                server: context, registry: registry, writer: writer, clock: clock, names: dns.view, cluster: gossip,
+                server: context, registry: registry, writer: writer, clock: clock, names: dns.view, health: health,
+                cluster: gossip,
                 hasExternalStore: settings.store.kind.isExternal))
         let consul = makeConsul(registry, writer, gossip)
         let rate = QueryRate(dns.server, historyPoints: TrafficSample.maxCount)

@@ -91,17 +91,17 @@ def play_all():
 
 
 def play_checks():
-    """Who is ill leaves the DNS."""
+    """An unhealthy container stops resolving."""
     service, engine = Service(), FakeEngine(f"{work}/checks.sock")
     engine.start()
     server = Server(
         options.regdns, work, f"unix://{engine.place}", "--catalog-docker-hostname", "testhost",
         "--catalog-docker-host-address", "127.0.0.1")
-    # Nothing speaks TLS or gRPC there, nobody sends heartbeats, and what cannot be run takes nothing out.
-    ill = {"check https", "check ttl"}
+    # The service supports neither TLS nor gRPC, nobody sends heartbeats, and script checks are ignored.
+    critical = {"check https", "check grpc", "check ttl"}
     for case in [playing.here(one, service.port) for one in playing.cases(options.only) if one["rule"] == "check"]:
         playing.play(engine, case, lambda: mark(engine, server))
-        state = " OUT_OF_SERVICE" if case["name"] in ill else ""
+        state = " DOWN" if case["name"] in critical else ""
         wanted = [playing.described(item) + state for item in case["expect"]]
         got = until(server.lines, wanted)
         check(f"{case['name']}: is run as it says", got == wanted, f"\n  got      {got}\n  expected {wanted}")

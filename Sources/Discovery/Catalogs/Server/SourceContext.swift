@@ -1,3 +1,4 @@
+package import HealthChecks
 package import Logging
 package import RegistryStore
 package import ServerRuntime
@@ -11,13 +12,14 @@ package struct SourceContext: Sendable {
     package let writer: any RegistryWriter
     package let clock: RegistryClock
     package let names: any SourceNameView
+    package let health: HealthService
     private let cluster: (any SourceCluster)?
     private let hasExternalStore: Bool
 
     /// - Parameter cluster: Nil on a standalone node.
     package init(
         server: ServerContext, registry: Registry, writer: any RegistryWriter, clock: RegistryClock,
-        names: any SourceNameView, cluster: (any SourceCluster)?, hasExternalStore: Bool
+        names: any SourceNameView, health: HealthService, cluster: (any SourceCluster)?, hasExternalStore: Bool
     ) {
         node = server.node
         logger = server.logs.logger("catalogs")
@@ -25,6 +27,7 @@ package struct SourceContext: Sendable {
         self.writer = writer
         self.clock = clock
         self.names = names
+        self.health = health
         self.cluster = cluster
         self.hasExternalStore = hasExternalStore
     }
@@ -46,10 +49,14 @@ package struct SourceContext: Sendable {
                 rules.sharesStore = true
             }
         }
+        // Sources are configured on this machine, so they count as local clients.
+        let admit: CheckAdmission = { [health] checks, registration, namespace throws(RegistryError) in
+            try health.admit(checks, for: registration, in: namespace, isLocalClient: true)
+        }
         return CatalogFollower(
             source, rules, registry: registry, writer: writer, time: .system(clock),
             isComplete: { [cluster] in cluster?.notReady == nil }, members: members, initialLoad: initialLoad,
-            logger: logger)
+            admit: admit, logger: logger)
     }
 
     /// Makes missing names of the default namespace SERVFAIL until some node has loaded the shared source. Pass the

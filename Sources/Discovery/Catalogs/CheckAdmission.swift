@@ -1,0 +1,26 @@
+package import RegistryStore
+
+/// Validates the checks of a source's registration and returns it ready to be stored. See `HealthService.admit`.
+package typealias CheckAdmission =
+    @Sendable ([HealthCheck], Registration, Namespace) throws(RegistryError) -> Registration
+
+extension CatalogReading {
+    /// Returns the reading with the checks of its items admitted. An item whose checks are rejected becomes a warning.
+    func admittingChecks(with admit: CheckAdmission) -> CatalogReading {
+        var reading = self
+        reading.items = []
+        for item in items {
+            guard let checks = item.registration.instance?.health?.checks, !checks.isEmpty else {
+                reading.items.append(item)
+                continue
+            }
+            do {
+                let admitted = try admit(checks, item.registration, item.namespace)
+                reading.items.append(CatalogItem(namespace: item.namespace, registration: admitted))
+            } catch {
+                reading.warnings.append("skipped \(item.service)/\(item.id): \(error.shortText)")
+            }
+        }
+        return reading
+    }
+}
