@@ -95,3 +95,28 @@ enum Tutorial {
         }
     }
 }
+
+extension Tutorial {
+    /// Returns the logged lines.
+    static func checkAndDrain(_ client: RegdnsClient, endpoint: String) async throws -> [String] {
+        var lines: [String] = []
+        func log(_ line: String) { lines.append(line) }
+
+        var probe = InstanceCheck.http("/healthz")
+        probe.interval = .seconds(2)
+        var instance = NewInstance("api", at: endpoint)
+        instance.checks = [probe, .ttl(.seconds(30))]
+        let registration = try await client.register(instance)
+        try await client.reportCheck(of: registration.id, state: .passing, output: "queue is empty")
+
+        try await client.drain(.instance(registration.id), reason: "new disk")
+        if let health = try await client.instance(registration.id)?.health {
+            log("\(health.state.rawValue): \(health.reason)")
+        }
+        try await client.undrain(.instance(registration.id))
+        try await client.setPolicy(ServicePolicy(weighted: true, maxAnswers: 2), of: "api")
+
+        try await registration.deregister()
+        return lines
+    }
+}

@@ -45,6 +45,14 @@ struct TutorialTests {
         #expect(try await client.services() == [])
     }
 
+    @Test("The tutorial's checked instance can be drained")
+    func health() async throws {
+        let server = try await RegistryProcess()
+        let client = try RegdnsClient(server.url)
+        let lines = try await Tutorial.checkAndDrain(client, endpoint: String(server.url.trimmingPrefix("http://")))
+        #expect(lines == ["maintenance: new disk"])
+    }
+
     private struct WebServer: Service {
         func run() async throws { try await gracefulShutdown() }
     }
