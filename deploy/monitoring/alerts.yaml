@@ -116,6 +116,27 @@ groups:
           description: Instances from this source stay registered, but changes are not picked up.
           runbook: docs/guides/monitoring.md#regdnssourcelost
 
+      - alert: RegdnsInstancesCritical
+        expr: max by (job) (regdns_health_instances{state="critical"}) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} instances in {{ $labels.job }} are failing their health checks"
+          description: The log lines "instance health changed" and `regdns get` show the failing checks.
+          runbook: docs/guides/monitoring.md#regdnsinstancescritical
+
+      - alert: RegdnsHealthStale
+        expr: |
+          rate(regdns_health_write_failures_total[5m]) > 0
+          or histogram_quantile(0.9,
+            sum by (job, instance, le) (rate(regdns_check_probe_lateness_seconds_bucket[5m]))) > 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: regdns on {{ $labels.instance }} cannot keep health up to date
+          description: Probes start late or their results cannot be stored, so dead instances may still resolve.
+          runbook: docs/guides/monitoring.md#regdnshealthstale
+
       - alert: RegdnsCertificateEnds
         expr: regdns_tls_certificate_end_timestamp_seconds - time() < 14 * 86400
         labels: {severity: warning}

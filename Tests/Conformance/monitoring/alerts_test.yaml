@@ -197,3 +197,29 @@ tests:
         eval_time: 20m
         exp_samples:
           - {labels: 'ALERTS{alertname="RegdnsSlow", alertstate="firing", job="regdns", instance="a", severity="warning"}', value: 1}
+
+  - name: an instance stays critical, and another is drained
+    interval: 1m
+    input_series:
+      - {series: 'regdns_health_instances{job="regdns", instance="a", state="critical"}', values: 1x30}
+      - {series: 'regdns_health_instances{job="regdns", instance="b", state="critical"}', values: 1x30}
+      - {series: 'regdns_health_instances{job="other", instance="c", state="maintenance"}', values: 1x30}
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 20m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="RegdnsInstancesCritical", alertstate="firing", job="regdns", severity="warning"}', value: 1}
+
+  - name: health writes fail, or probes are late
+    interval: 1m
+    input_series:
+      - {series: 'regdns_health_write_failures_total{job="regdns", instance="a"}', values: 0+30x30}
+      - {series: 'regdns_check_probe_lateness_seconds_bucket{job="regdns", instance="b", le="1"}', values: 0+10x30}
+      - {series: 'regdns_check_probe_lateness_seconds_bucket{job="regdns", instance="b", le="10"}', values: 0+100x30}
+      - {series: 'regdns_check_probe_lateness_seconds_bucket{job="regdns", instance="b", le="+Inf"}', values: 0+100x30}
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 20m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="RegdnsHealthStale", alertstate="firing", job="regdns", instance="a", severity="warning"}', value: 1}
+          - {labels: 'ALERTS{alertname="RegdnsHealthStale", alertstate="firing", job="regdns", instance="b", severity="warning"}', value: 1}

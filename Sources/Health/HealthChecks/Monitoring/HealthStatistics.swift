@@ -62,8 +62,8 @@ final class HealthStatistics: Sendable {
         guard let suppressed else { return }
         var metadata: Logger.Metadata = [
             "namespace": "\(entry.namespace.tenant)", "service": "\(entry.identity?.service ?? "")",
-            "instance": "\(entry.identity?.id ?? "")", "state": "\(current.rawValue)",
-            "previous": "\(previous.rawValue)",
+            "id": "\(entry.identity?.id ?? "")", "state": "\(current.rawValue)",
+            "before": "\(previous.rawValue)",
         ]
         if let reason = entry.health?.reason, !reason.isEmpty { metadata["reason"] = "\(PlainText.oneLine(reason))" }
         if suppressed > 0 { metadata["suppressed"] = "\(suppressed)" }
