@@ -324,6 +324,12 @@ let testTargets: [Target] = [
             "APISupport", "Basics", "CZlib", "HTTPServer", "JSON", "Metrics", "RegdnsTestKit", "RegistryStore",
             "Logging", "NIOCore", "NIOEmbedded", "NIOPosix", "ServiceLifecycle",
         ]),
+    tests(
+        "HealthChecksTests",
+        [
+            "Basics", "DNSWire", "GRPC", "HealthChecks", "Metrics", "RegdnsTestKit", "RegistryStore", "TLS", "NIOCore",
+            "NIOPosix",
+        ]),
     tests("JSONTests", ["JSON", "RegdnsTestKit"]),
     tests("MemberlistTests", ["Basics", "Memberlist", "RegdnsTestKit", "Simulation"]),
     tests("PersistenceTests", ["DNSWire", "Files", "Persistence", "RegdnsTestKit", "RegistryStore", "Logging"]),
