@@ -119,7 +119,7 @@ class Server:
 
     def instance(self, instance_id):
         """Returns an instance as the HTTP API lists it, or an empty dictionary."""
-        instances = self.call("GET", "/api/v1/instances")["instances"] or []
+        instances = self.call("GET", "/api/v1/instances?status=ALL")["instances"] or []
         return next((instance for instance in instances if instance["id"] == instance_id), {})
 
     def health(self, instance_id):
