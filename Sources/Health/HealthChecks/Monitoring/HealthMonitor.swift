@@ -215,8 +215,8 @@ struct HealthMonitor {
         states[key] = current
         service.statistics.moveInstance(from: previous, to: current)
         guard let entry, hasLoaded, previous ?? .passing != current ?? .passing else { return }
-        // An instance that arrives with health has no earlier state, unless it has just been drained.
-        guard previous != nil || current == .maintenance && entry.putCount > 1 else { return }
+        // A new instance has no earlier state. An existing one without health counts as passing.
+        guard previous != nil || entry.modRevision != entry.createRevision else { return }
         service.statistics.recordTransition(of: entry, from: previous ?? .passing, to: current ?? .passing)
     }
 
