@@ -37,6 +37,52 @@ struct ExplanationTests {
         #expect(texts.contains { $0.contains("stays reserved") })
     }
 
+    @Test(arguments: ["web.skydns.local", "web.service.consul"])
+    func explainsHealthAndFailOpen(name: String) async throws {
+        let server = try ViewHarness.withConsulNames()
+        try server.set("web", 1, .passing, output: "200 OK")
+        try server.set("web", 2, .critical, output: "connection\nrefused")
+        try server.set("web", 3, .pending)
+        try server.drain("web", 4, reason: "kernel upgrade")
+        try server.setPolicy("web", #"{"fail_open":50}"#)
+        var texts = try await explain(server, name).reasons.map(\.text)
+        let since = "(since 2023-11-14T22:13:20Z)"
+        for expected in [
+            "The health of web/i1 is passing.", "Check http of web/i1 is passing \(since): 200 OK",
+            "web/i2 is omitted: its health is critical.",
+            "Check http of web/i2 is critical \(since): connection refused",
+            "web/i3 is omitted: it is waiting for its first successful check.", "web/i4 is omitted: it is drained.",
+            "web/i4 is drained \(since): kernel upgrade",
+            "web is not failing open: 1 of 2 eligible instances are healthy, and the threshold is 50 %.",
+        ] {
+            #expect(texts.contains(expected), "\(texts)")
+        }
+        try server.setPolicy("web", #"{"fail_open":51}"#)
+        texts = try await explain(server, name).reasons.map(\.text)
+        #expect(texts.contains("web/i2 is included only because its service is failing open."))
+        #expect(texts.contains { $0.hasPrefix("web is failing open: 1 of 2") })
+        #expect(!texts.contains { $0.hasPrefix("web/i2 is omitted") })
+    }
+
+    @Test(arguments: [RRType.a, .srv])
+    func explainsFailoverWeightsAndTheLimit(type: RRType) async throws {
+        let server = try ViewHarness()
+        try server.set("web", 1, weight: 9, port: 1)
+        try server.set("web", 2, weight: 1, port: 2)
+        try server.set("web", 3, priority: 20)
+        try server.setPolicy("web", #"{"failover":true,"weighted":true,"max_answers":1}"#)
+        let explanation = try await explain(server, "web.skydns.local", type)
+        let rdata = try #require(explanation.message.answers.first).rdata
+        let included = Int(rdata[type == .a ? 3 : 5])
+        func text(_ subject: AnswerReason.Subject, _ number: Int) throws -> String {
+            try #require(explanation.reasons.first { $0.subject == subject && $0.entry?.identity?.id == "i\(number)" })
+                .text
+        }
+        #expect(try text(.instance, included).contains("first in \(included == 1 ? 90 : 10) % of the responses"))
+        #expect(try text(.leftOut, 3 - included).contains("1 of 2 records (max-answers)"))
+        #expect(try text(.leftOut, 3).contains("its priority 20 is a fallback for priority 10"))
+    }
+
     @Test("A namespace sees details of its own registrations and only public responses of others")
     func tenants() async throws {
         let (open, guarded) = (Namespace("open"), Namespace("guarded"))

@@ -35,8 +35,8 @@ extension Resolver {
             if let address = addressRecord(of: member, owner: owner) {
                 knowsSome = true
                 if types.contains(address.type) {
-                    sections.answers.append(address)
-                    lookup.notes?.use(member)
+                    sections.answers.append(address.weighted(like: member))
+                    lookup.notes?.use(member, records: sections.answers.suffix(1))
                 }
                 continue
             }
@@ -48,12 +48,12 @@ extension Resolver {
                 lookup.notes?.use(member)
                 sections.answers.append(alias)
                 sections.answers += found.answers
-                if isQueriedType { sections.end = found.end }
+                if isQueriedType { (sections.end, sections.policy) = (found.end, found.policy) }
                 continue
             }
             let addresses = addresses(in: found.answers, for: alias, types: types, &lookup)
-            sections.answers += addresses
-            if !addresses.isEmpty { lookup.notes?.use(member) }
+            sections.answers += addresses.map { $0.weighted(like: member, sharedBy: addresses.count) }
+            if !addresses.isEmpty { lookup.notes?.use(member, records: sections.answers.suffix(addresses.count)) }
             guard found.end.isInconclusive else {
                 knowsSome = true
                 continue

@@ -171,7 +171,7 @@ extension Resolver {
     /// - Parameter depth: the label count of the name in the tree that was queried; nil for wildcards and other
     ///   synthesized names.
     func cnameSections(of members: [Member], owner: [UInt8], depth: Int?, _ lookup: inout Lookup) -> Sections {
-        let grouped = self.grouped(members, &lookup)
+        let grouped = applyingPolicy(to: self.grouped(members, &lookup), &lookup).members
         guard grouped.count == 1, let member = grouped.first,
             member.registration.instance != nil || (members.count == 1 && member.depth == depth),
             let alias = aliasRecord(of: member, owner: owner)

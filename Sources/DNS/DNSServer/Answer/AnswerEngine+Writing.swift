@@ -101,7 +101,11 @@ extension AnswerEngine {
     ) -> AnswerResult {
         let out = unsafe output.bytes
         let flags = block.flags
-        if flags & AnswerBlock.Flag.noData != 0 {
+        // One test covers both flags, so responses without a policy do not pay for the second.
+        if flags & (AnswerBlock.Flag.noData | AnswerBlock.Flag.routed) != 0 {
+            if flags & AnswerBlock.Flag.routed != 0 {
+                return unsafe write(routed: block, for: parsed, query: query, to: output)
+            }
             return unsafe writeNegative(.noError, zone: block.zone, for: parsed, query: query, to: output)
         }
         let base = parsed.bodyOffset
@@ -166,7 +170,7 @@ extension AnswerEngine {
     /// Adds the Stale Answer code (RFC 8914 section 4.4) if all answers come from expired, preserved leases and there
     /// is room. The leases already limit the TTLs. Returns the new length of the response.
     @inline(never)
-    private mutating func markIfStale(
+    mutating func markIfStale(
         _ block: AnswerBlock, for parsed: ParsedQuery, in output: ResponseBuffer, length: Int
     ) -> Int {
         let answers = block.answerCount
@@ -199,7 +203,7 @@ extension AnswerEngine {
 
     /// Returns a record's TTL in seconds, limited by its remaining lease.
     @inline(__always)
-    private func cappedTTL(of block: AnswerBlock, record: Int) -> UInt32 {
+    func cappedTTL(of block: AnswerBlock, record: Int) -> UInt32 {
         min(block.ttl(record), secondsLeft(block.deadlineSlot(record)))
     }
 
@@ -209,7 +213,7 @@ extension AnswerEngine {
 
     /// Converts milliseconds to a TTL, rounding up. `Int64.max` means unlimited.
     @inline(__always)
-    private func seconds(_ left: Int64) -> UInt32 {
+    func seconds(_ left: Int64) -> UInt32 {
         if left >= Int64(maxTTL) &* 1000 { return maxTTL }
         return UInt32(truncatingIfNeeded: (left &+ 999) / 1000)
     }
@@ -312,7 +316,7 @@ extension AnswerEngine {
     }
 
     @inline(__always)
-    private func store<Number: FixedWidthInteger & BitwiseCopyable>(
+    func store<Number: FixedWidthInteger & BitwiseCopyable>(
         _ number: Number, in out: UnsafeMutableRawPointer, at offset: Int
     ) {
         unsafe out.storeBytes(of: number.bigEndian, toByteOffset: offset, as: Number.self)
@@ -351,7 +355,7 @@ extension AnswerEngine {
 
     /// Writes the response header. `flags` holds AA and TC. RA is set if forwarding is enabled.
     @inline(__always)
-    private func writeHeader(
+    func writeHeader(
         to out: UnsafeMutableRawPointer, query: UnsafeRawPointer, rcode: UInt8, flags: UInt16, answers: Int,
         authorities: Int, additionals: Int
     ) {
@@ -368,7 +372,7 @@ extension AnswerEngine {
     /// Appends an OPT record if the query had one (RFC 6891 section 6.1.1). The header's ARCOUNT must already include
     /// it. Returns the length of the response.
     @inline(__always)
-    private func appendOPT(for parsed: ParsedQuery, to out: UnsafeMutableRawPointer, at length: Int) -> Int {
+    func appendOPT(for parsed: ParsedQuery, to out: UnsafeMutableRawPointer, at length: Int) -> Int {
         guard parsed.hasEDNS else { return length }
         unsafe out.storeBytes(of: 0, toByteOffset: length, as: UInt8.self)
         let opt =
@@ -379,9 +383,9 @@ extension AnswerEngine {
         return length &+ WireFormat.optSize
     }
 
-    /// A xorshift64 generator, used only to rotate records.
+    /// A xorshift64 generator, used only to rotate and select records.
     @inline(__always)
-    private mutating func nextRandom() -> UInt64 {
+    mutating func nextRandom() -> UInt64 {
         random ^= random &<< 13
         random ^= random &>> 7
         random ^= random &<< 17
@@ -391,11 +395,11 @@ extension AnswerEngine {
 
 extension ParsedQuery {
     /// The offset at which the response's records start, after the header and the question.
-    @inline(__always) fileprivate var bodyOffset: Int {
+    @inline(__always) var bodyOffset: Int {
         WireFormat.headerSize &+ WireFormat.questionFieldsSize &+ nameLength
     }
 
     /// The number of OPT records in the response. `optSize` is their size in bytes.
-    @inline(__always) fileprivate var optCount: Int { hasEDNS ? 1 : 0 }
-    @inline(__always) fileprivate var optSize: Int { hasEDNS ? WireFormat.optSize : 0 }
+    @inline(__always) var optCount: Int { hasEDNS ? 1 : 0 }
+    @inline(__always) var optSize: Int { hasEDNS ? WireFormat.optSize : 0 }
 }

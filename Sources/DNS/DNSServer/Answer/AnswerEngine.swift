@@ -40,7 +40,7 @@ struct AnswerEngine: ~Copyable {
     let reader: Int
     /// Reloaded in each epoch.
     var zones: ZoneReader
-    /// One slot for each query of a batch; see `slotStride`.
+    /// One slot for each query of a batch (see `slotStride`), followed by the memory of `selection`.
     let scratch: RawBlock
     /// The offset in `scratch` of the current query's lowercased name.
     var name = 0
@@ -116,7 +116,7 @@ struct AnswerEngine: ~Copyable {
         rotatesAddresses = view.configuration.roundRobin
         hasDNSSECVariant = view.configuration.hasDNSSECVariant
         zones = view.zones
-        unsafe scratch = .allocate(Self.slotStride * Self.slots + 64)
+        unsafe scratch = .allocate(Self.selectionOffset + RecordSelection.size)
         random = .random(in: 1 ... .max)
     }
 
@@ -162,6 +162,13 @@ struct AnswerEngine: ~Copyable {
     private static let answersOffset = 304
     /// The number of scratch slots, which is the largest batch.
     static let slots = 64
+    private static var selectionOffset: Int { slotStride * slots + 64 }
+
+    /// The records chosen for the routed response that is being written.
+    @inline(__always)
+    var selection: RecordSelection {
+        unsafe RecordSelection(block: scratch.slice(at: Self.selectionOffset, count: RecordSelection.size))
+    }
 
     /// The part of a scratch slot that holds the folded name and its zero padding.
     @inline(__always)

@@ -5,6 +5,7 @@ import RegistryStore
 extension Resolver {
     /// Encodes the three sections. Compression pointers can only reach offsets below 0x4000.
     func compose(_ sections: Sections, _ lookup: inout Lookup) -> ComposedAnswer {
+        if let policy = sections.policy, let routed = composeRouted(sections, policy: policy, &lookup) { return routed }
         var answer = ComposedAnswer(type: lookup.type)
         var writer = BodyWriter(question: lookup.question)
         let answers = deduplicated(sections.answers, lookup)
@@ -27,6 +28,12 @@ extension Resolver {
         }
         answer.additionalCount = writer.records.count - answer.answerCount - answer.authorityCount
         if answer.additionalCount > 0 { answer.rotatingAdditionals = rotating(additionals, end: writer.records.count) }
+        finish(&answer, writer, sections, &lookup)
+        return answer
+    }
+
+    /// Adds the encoded records, the TTL rule and the validity to a response whose counts are set.
+    func finish(_ answer: inout ComposedAnswer, _ writer: BodyWriter, _ sections: Sections, _ lookup: inout Lookup) {
         answer.records = writer.records
         answer.body = writer.body
         if sections.unifiesTTL && answer.answerCount > 1 {
@@ -36,11 +43,10 @@ extension Resolver {
         answer.validUntil = lookup.validUntil
         answer.isPartial = lookup.isPartial
         answer.limitsAnswerCount = sections.limitsAnswerCount
-        return answer
     }
 
     /// Merges duplicate records and keeps only the first CNAME of each owner (RFC 2181 section 10.1).
-    private func deduplicated(_ records: [PlainRecord], _ lookup: Lookup) -> [PlainRecord] {
+    func deduplicated(_ records: [PlainRecord], _ lookup: Lookup) -> [PlainRecord] {
         guard records.count > 1 else { return records }
         var positions: [PlainRecord: Int] = [:]
         positions.reserveCapacity(records.count)
@@ -60,9 +66,10 @@ extension Resolver {
 }
 
 extension PlainRecord {
-    /// Merges a duplicate record, taking the shorter TTL and the longer lease.
+    /// Merges a duplicate record, taking the shorter TTL, the longer lease and the sum of the weights.
     fileprivate mutating func merge(_ other: PlainRecord, _ lookup: Lookup) {
         ttl = min(ttl, other.ttl)
+        weight += other.weight
         guard deadlineSlot != LeaseDeadlines.none, deadlineSlot != other.deadlineSlot else { return }
         func left(_ slot: UInt32) -> Int64 {
             slot == LeaseDeadlines.none ? .max : lookup.deadlines.answerMilliseconds(slot, now: lookup.now)
@@ -142,7 +149,7 @@ extension BodyWriter {
 extension [PlainRecord] {
     /// Returns the records rotated by a random amount, so that a client polling at a fixed interval does not always get
     /// the same subset.
-    fileprivate func rotated() -> [PlainRecord] {
+    func rotated() -> [PlainRecord] {
         let start = Int.random(in: 0..<Swift.max(1, count))
         return Array(self[start...] + self[..<start])
     }

@@ -147,10 +147,12 @@ extension Resolver {
             let (members, dependsOnNodes) = members(ofService: label, tag: tag, domain, &lookup)
             guard !members.isEmpty else { return .nxdomain(zone: zone) }
             if lookup.type == .srv {
-                sections = serviceRecords(members, in: domain, &lookup)
+                sections = routedSections(of: members, &lookup) { serviceRecords($0, in: domain, &$1) }
             } else if Self.addressTypes.contains(lookup.type) {
-                sections = addressSections(
-                    of: members, owner: owner, types: [lookup.type], chain: [owner], mayAlias: true, &lookup)
+                sections = routedSections(of: members, &lookup) { members, lookup in
+                    addressSections(
+                        of: members, owner: owner, types: [lookup.type], chain: [owner], mayAlias: true, &lookup)
+                }
                 for index in sections.answers.indices { sections.answers[index].ttl = 0 }
             } else if lookup.type == .cname {
                 sections = self.sections(of: members, owner: owner, &lookup)
@@ -191,10 +193,11 @@ extension Resolver {
         for member in members {
             let registration = member.registration
             guard let target = target(of: member, in: domain) else { continue }
-            lookup.notes?.use(member)
             let data = PlainRecord.Data.srv(
                 1, UInt16(clamping: max(1, registration.weight)), UInt16(truncatingIfNeeded: registration.port), target)
-            sections.answers.append(.init(owner: lookup.question, type: .srv, ttl: 0, data: data))
+            let record = PlainRecord(owner: lookup.question, type: .srv, ttl: 0, data: data)
+            sections.answers.append(record.weighted(like: member))
+            lookup.notes?.use(member, records: sections.answers.suffix(1))
             if let address = Self.address(registration.host, at: target), !sections.additionals.contains(address) {
                 sections.additionals.append(address)
             }

@@ -44,6 +44,12 @@ struct ExternalAnswer: Sendable {
 
 /// The inputs and accumulated state for resolving one query from the view.
 struct Lookup {
+    /// A sample cannot show that the whole set belongs to one service, so only the name's own policy may apply to it.
+    struct Sample {
+        /// The service that the name's first label spells, if it has a policy.
+        let service: ServiceKey?
+    }
+
     /// The lowercased query name in wire format.
     let question: [UInt8]
     /// The query type. For an ANY query, this is set to each candidate type in turn.
@@ -87,6 +93,8 @@ struct Lookup {
     var isPartial = false
     /// False if the response is a sample of a set that has explicit SRV weights.
     var scalesWeights = true
+    /// Set from reading a sample until its policy is looked up, if there are policies.
+    var sample: Sample?
     /// The priorities of the zone file's SRV records at the name being resolved; their weights count as explicit.
     var zoneFilePriorities: Set<Int> = []
     /// The number of aliases that may still be followed. This stops aliases to large sets of aliases from multiplying

@@ -63,8 +63,14 @@ extension Resolver {
             lookup.hasLostName = true
             return []
         }
-        if part.isLarge { lookup.validUntil = min(lookup.validUntil, lookup.now + Self.sampleMilliseconds) }
         if part.dependsOnOthers { lookup.dependsOnOthers = true }
+        if !part.isWhole, Self.failoverTypes.contains(lookup.type),
+            let preferred = scanForBestPriority(below: node, first: part, &lookup, choosing: choose)
+        {
+            lookup.notes?.find(preferred, at: node, named: view.read { $0.tree.ownName(of: node) }, of: nil)
+            return Self.collapse(preferred)
+        }
+        if part.isLarge { lookup.validUntil = min(lookup.validUntil, lookup.now + Self.sampleMilliseconds) }
         if !part.isWhole { noteSample(of: node, &lookup) }
         let members = Self.members(of: part.elements)
         if let notes = lookup.notes {
@@ -82,6 +88,7 @@ extension Resolver {
     func noteSample(of node: NameNode, _ lookup: inout Lookup) {
         lookup.markSampled()
         if readTree(&lookup, { $0.hasExplicitWeights(below: node) }) { lookup.scalesWeights = false }
+        if hasPolicies { lookup.sample = .init(service: view.read { $0.tree.serviceWithPolicy(namedBy: node) }) }
     }
 
     private static func members(of found: [ViewTree.Found]) -> [Member] {

@@ -21,6 +21,8 @@ struct PlainRecord: Hashable {
     var ttl: UInt32
     /// The slot of the lease that limits the TTL.
     var deadlineSlot: UInt32
+    /// The record's weight under a weighted policy.
+    var weight = Float(SRVWeights.unscaled(0))
     var data: Data
 
     init(owner: [UInt8], type: RRType, ttl: UInt32, deadlineSlot: UInt32 = LeaseDeadlines.none, data: Data) {
@@ -31,7 +33,7 @@ struct PlainRecord: Hashable {
         self.data = data
     }
 
-    /// Ignores the TTL and lease, so that duplicates in a response are merged (RFC 2181 section 5).
+    /// Ignores the TTL, lease and weight, so that duplicates in a response are merged (RFC 2181 section 5).
     static func == (a: PlainRecord, b: PlainRecord) -> Bool {
         a.type == b.type && a.data == b.data && a.owner == b.owner
     }
@@ -39,6 +41,13 @@ struct PlainRecord: Hashable {
     func hash(into hasher: inout Hasher) {
         hasher.combine(type)
         hasher.combine(data)
+    }
+
+    /// Returns the record with the weight of a registration, or a share of it if the registration has `count` records.
+    func weighted(like member: Member, sharedBy count: Int = 1) -> PlainRecord {
+        var record = self
+        record.weight = Float(SRVWeights.unscaled(member.registration.weight)) / Float(count)
+        return record
     }
 
     /// Whether this is a CNAME or DNAME.

@@ -104,6 +104,7 @@ extension Resolver {
         lookup.zoneFilePriorities = outerPriorities
         sections.answers += more.answers
         sections.additionals += more.additionals
+        sections.policy = more.policy
         return sections
     }
 
@@ -179,8 +180,9 @@ extension Resolver {
             return cnameSections(of: members, owner: owner, depth: TreeName.labelCount(node.name), &lookup)
         }
         guard types.isDisjoint(with: Self.addressTypes) else {
-            return addressSections(
-                of: grouped(members, &lookup), owner: owner, types: types, chain: chain, mayAlias: mayAlias, &lookup)
+            return routedSections(of: grouped(members, &lookup), &lookup) {
+                addressSections(of: $0, owner: owner, types: types, chain: chain, mayAlias: mayAlias, &$1)
+            }
         }
         let sections = sections(of: members, owner: owner, &lookup)
         guard sections.answers.isEmpty, mayAlias, members.count == 1 else { return sections }
@@ -191,10 +193,12 @@ extension Resolver {
     func sections(of members: [Member], owner: [UInt8], _ lookup: inout Lookup) -> Sections {
         switch lookup.type {
         case .a, .aaaa:
-            addressSections(
-                of: grouped(members, &lookup), owner: owner, types: [lookup.type], chain: [TreeName.folded(owner)],
-                mayAlias: true, &lookup)
-        case .srv: serviceRecords(grouped(members, &lookup), owner: owner, &lookup)
+            routedSections(of: grouped(members, &lookup), &lookup) { members, lookup in
+                addressSections(
+                    of: members, owner: owner, types: [lookup.type], chain: [TreeName.folded(owner)], mayAlias: true,
+                    &lookup)
+            }
+        case .srv: routedSections(of: grouped(members, &lookup), &lookup) { serviceRecords($0, owner: owner, &$1) }
         case .txt: Sections(answers: textRecords(grouped(members, &lookup), owner: owner, &lookup))
         case .mx: mailRecords(members, owner: owner, &lookup)
         case .cname: cnameSections(of: members, owner: owner, depth: nil, &lookup)

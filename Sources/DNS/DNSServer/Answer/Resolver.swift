@@ -12,6 +12,8 @@ struct Resolver {
     let configuration: ViewConfiguration
     let domains: Domains
     let names: RegisteredNames
+    /// Whether any routing policy existed when the lookup began.
+    let hasPolicies: Bool
 
     var table: NameTable { names.table }
 

@@ -61,7 +61,7 @@ extension Resolver {
         guard lookup.canAfford(steps: entries.count, priority: .low) else { return [] }
         if !isWhole { lookup.markSampled() }
         return entries.compactMap { entry in
-            let target = view.entryNames.names(of: entry).first.flatMap(names.hostName)
+            let target = view.entryNames.possibleNames(of: entry).first.flatMap(names.hostName)
             return target.flatMap { pointer(of: entry, at: lookup.question, to: $0, lookup) }
         }
     }

@@ -16,6 +16,8 @@ extension Resolver {
         var limitsAnswerCount = false
         /// The status of the last name, if the answers are an alias chain or empty.
         var end = ChainEnd.records
+        /// The policy whose weights and max-answers apply to the answers that are not aliases.
+        var policy: RoutingPolicy?
     }
 
     /// The TTL in seconds for target addresses from upstream (SkyDNS's `rcache_ttl`).
@@ -39,14 +41,14 @@ extension Resolver {
             guard let weights = byPriority[priority(of: member)], let target = target(of: member, &lookup) else {
                 continue
             }
-            lookup.notes?.use(member, priority: priority(of: member), weights: weights)
             let data = PlainRecord.Data.srv(
                 UInt16(truncatingIfNeeded: priority(of: member)), weights.served(registration.weight),
                 UInt16(truncatingIfNeeded: registration.port), target)
-            sections.answers.append(
-                .init(
-                    owner: owner, type: .srv, ttl: ttl(of: member), deadlineSlot: member.entry.deadlineSlot, data: data)
-            )
+            let record = PlainRecord(
+                owner: owner, type: .srv, ttl: ttl(of: member), deadlineSlot: member.entry.deadlineSlot, data: data)
+            sections.answers.append(record.weighted(like: member))
+            lookup.notes?.use(
+                member, priority: priority(of: member), weights: weights, records: sections.answers.suffix(1))
             addAddresses(of: member, target: target, seen: &seen, to: &sections, &lookup)
         }
         return sections
@@ -153,5 +155,5 @@ extension Resolver {
         }
     }
 
-    private func priority(of member: Member) -> Int { configuration.defaults.priority(member.registration.priority) }
+    func priority(of member: Member) -> Int { configuration.defaults.priority(member.registration.priority) }
 }

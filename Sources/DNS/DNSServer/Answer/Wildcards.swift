@@ -91,8 +91,9 @@ extension Resolver {
             }
             return
         }
-        // `*.SERVICE` means the instances of the service, even if a tag has the same name.
-        if descent.count == 1, readTree(&lookup, { $0.isRestricted(node) }) {
+        // `*.SERVICE` means the instances of the service, even if a tag has the same name. A policy also needs to see
+        // them as one set.
+        if descent.count == 1, readTree(&lookup, { $0.isRestricted(node) }) || isServiceWithPolicy(node) {
             let depth = TreeName.labelCount(node.name)
             members += self.members(below: node, &lookup) { $0.depth > depth ? $0 : nil }
             return

@@ -3,6 +3,7 @@ import RegistryStore
 
 /// Finds the registrations that are missing from a response because they are not served or were recently removed.
 struct AbsentRegistrations {
+    private let view: DNSView
     private let registry: Registry
     private let names: EntryNames
     private let derivedNames: DerivedNames
@@ -18,10 +19,12 @@ struct AbsentRegistrations {
     private static let maxEntries = 1024
     /// The number of recent changes searched for removals.
     private static let maxChanges: Int64 = 1024
-    private static let maxShown = 20
+    private static let maxRemovals = 20
+    private static let maxUnserved = 50
 
     /// Returns nil if the name is outside all domains or cannot refer to instances.
     init?(of question: [UInt8], _ view: DNSView, _ registry: Registry, _ namespace: Namespace) {
+        let question = Self.nativeName(of: question, view)
         guard let start = view.domains.domainOffset(question) else { return nil }
         let domain = Array(question[start...])
         var labels: [[UInt8]]?
@@ -33,6 +36,7 @@ struct AbsentRegistrations {
         case nil: labels = TreeName.labels(of: question).map(Array.init)
         }
         guard let labels else { return nil }
+        self.view = view
         self.registry = registry
         self.namespace = namespace
         names = view.entryNames
@@ -41,14 +45,25 @@ struct AbsentRegistrations {
         domainLabels = TreeName.labelCount(domain)
     }
 
+    /// Translates a Consul-style service name to `SERVICE[.TAG].DOMAIN`. Returns other names unchanged.
+    private static func nativeName(of question: [UInt8], _ view: DNSView) -> [UInt8] {
+        guard let start = view.domains.domainOffset(question),
+            let consul = view.configuration.nameScheme(of: Array(question[start...])) as? ConsulDomain,
+            case .service(let label, let tag)? = ConsulName(question, in: consul)
+        else { return question }
+        let domain = view.domains.tenants[Domains.defaultTenant].domain.wire
+        return TreeName.make(labels: [label] + (tag.map { [$0] } ?? []), under: domain) ?? question
+    }
+
     /// Returns the registrations that exist but are not served, each with the reason.
-    func silent() -> [(entry: Entry, why: String)] {
+    func unserved() -> [(entry: Entry, why: String)] {
         var found: [(entry: Entry, why: String)] = []
         for entry in candidates() where !entry.isAnswered {
-            guard found.count < Self.maxShown else { break }
-            if let why = entry.registration?.unresolvedReason, matchesQuery(names.possibleNames(of: entry)) {
-                found.append((entry, why))
-            }
+            guard found.count < Self.maxUnserved else { break }
+            guard let why = HealthReasons.omission(of: entry) ?? entry.registration?.unresolvedReason,
+                matchesQuery(names.possibleNames(of: entry)), !view.read({ $0.serves(entry) })
+            else { continue }
+            found.append((entry, why))
         }
         return found
     }
@@ -63,7 +78,7 @@ struct AbsentRegistrations {
             }
             found[change.key] = change
         }
-        return Array(found.values.sorted { $0.version > $1.version }.prefix(Self.maxShown))
+        return Array(found.values.sorted { $0.version > $1.version }.prefix(Self.maxRemovals))
     }
 
     private func changes() -> [Change] {

@@ -37,6 +37,10 @@ package struct AnswerReason: Sendable {
         case instance
         /// A registration that is omitted.
         case leftOut = "left_out"
+        /// An instance's health state, its drain, or one of its checks.
+        case health
+        /// What a routing policy did.
+        case policy
         /// Records of a zone file.
         case record
         /// An alias that was followed.

@@ -10,17 +10,26 @@ extension AnswerNotes {
         let deadlines: LeaseDeadlines
         /// The current time in monotonic milliseconds.
         let now: Int64
+        /// The answer section of the response.
+        var answers: [ResourceRecord] = []
     }
 
     /// The maximum number of included instances, and of omitted ones, that get their own sentence.
     private static let maxInstances = 50
 
     func reasons(_ context: Context) -> [AnswerReason] {
-        let contents = contents
+        var contents = contents
         var reasons = contents.reasons
         var answered: [Member.Identity: Entry] = [:]
         for candidate in contents.candidates where candidate.use.isAnswered {
             answered[candidate.member.identity] = candidate.member.entry
+        }
+        if let selection = contents.selection {
+            let answers = Set(context.answers.map(PlainRecord.Data.init))
+            for (index, candidate) in contents.candidates.enumerated() {
+                guard let why = selection.omission(of: candidate, from: answers) else { continue }
+                contents.candidates[index].use = .leftOut(why)
+            }
         }
         let used = contents.candidates.filter(\.use.isAnswered)
         let others = contents.candidates.filter { !$0.use.isAnswered }
@@ -71,6 +80,7 @@ extension AnswerNotes {
                     : stored == 0 ? " (the default, not scaled)" : " (as registered, not scaled)"
             }
         }
+        if let weight = contents.selection?.weightDescription(of: candidate) { text += "; " + weight }
         return text + "; " + ttlDescription(of: member, context) + "."
     }
 

@@ -13,6 +13,8 @@ final class AnswerNotes: Sendable {
         /// The name that was searched, in tree labels. Nil if the registration was found by its address.
         let top: [UInt8]?
         var use = Use.open
+        /// Its address or SRV records, from which a policy may select.
+        var records: [PlainRecord] = []
     }
 
     /// What became of a candidate.
@@ -48,6 +50,8 @@ final class AnswerNotes: Sendable {
         var hasUniformTTL = false
         /// True for a `_udp` query, false for `_tcp`, and nil otherwise.
         var isForUDP: Bool?
+        /// Set if weights or max-answers apply to the response.
+        var selection: Selection?
     }
 
     /// The maximum number of candidates, which equals the sample size.
@@ -128,7 +132,7 @@ final class AnswerNotes: Sendable {
 
     /// Records why the members that are not in `kept` were omitted. In an ANY query, a member used for any type stays
     /// included.
-    private func leaveOut(_ members: [Member], but kept: [Member], _ why: (Member) -> String) {
+    func leaveOut(_ members: [Member], but kept: [Member], _ why: (Member) -> String) {
         guard kept.count < members.count else { return }
         let stay = Set(kept.map { ObjectIdentifier($0.entry) })
         state.withLock { state in
@@ -163,13 +167,18 @@ final class AnswerNotes: Sendable {
     }
 
     /// Records that a registration is included in the response.
-    func use(_ member: Member, priority: Int? = nil, weights: SRVWeights? = nil) {
+    func use(
+        _ member: Member, priority: Int? = nil, weights: SRVWeights? = nil, records: ArraySlice<PlainRecord> = []
+    ) {
         settle(.registry)
         state.withLock { state in
             guard let position = position(of: member, nil, &state) else { return }
             state.candidates[position].use = priority.map { .served(priority: $0, weights: weights) } ?? .answered
+            state.candidates[position].records = Array(records)
         }
     }
+
+    func setSelection(_ selection: Selection) { state.withLock { $0.selection = selection } }
 
     func notePattern() { state.withLock { $0.isPattern = true } }
 

@@ -184,8 +184,12 @@ final class Explainer: Sendable {
         }
         let context = AnswerNotes.Context(
             type: question.type, configuration: view.configuration, deadlines: registry.deadlines,
-            now: clock.monotonicMilliseconds())
-        var reasons = notes.reasons(context)
+            now: clock.monotonicMilliseconds(), answers: message.answers)
+        let absent = AbsentRegistrations(of: notes.question, view, registry, namespace)
+        let unserved = (absent?.unserved() ?? []).map { entry, why in
+            AnswerReason(.leftOut, "\(notes.label(entry)) is omitted: \(why).", entry: entry)
+        }
+        var reasons = HealthReasons(view: view, notes: notes).adding(to: notes.reasons(context) + unserved)
         if let owner = view.domains.owner(of: notes.question), !view.domains.isOpen(owner) {
             let clients = Self.text(view.domains.tenants[owner].clients)
             reasons.append(AnswerReason(.access, "Only clients in \(clients) may query this name."))
@@ -198,25 +202,20 @@ final class Explainer: Sendable {
             let text = "TTLs are capped at \(bound) s while the store is unreachable."
             reasons.append(AnswerReason(.ttl, text))
         }
-        reasons += absences(namespace, notes)
+        if let absent { reasons += removals(absent, notes) }
         if message.answers.isEmpty { reasons.append(AnswerReason(.nothing, nothing(message, question, name))) }
         return reasons
     }
 
-    /// Returns reasons for matching registrations that are not served or were recently removed.
-    private func absences(_ namespace: Namespace, _ notes: AnswerNotes) -> [AnswerReason] {
-        guard let absent = AbsentRegistrations(of: notes.question, view, registry, namespace) else { return [] }
-        let silent = absent.silent().map { entry, why in
-            AnswerReason(.leftOut, "\(notes.label(entry)) is omitted: \(why).", entry: entry)
+    /// Returns reasons for matching registrations that were recently removed.
+    private func removals(_ absent: AbsentRegistrations, _ notes: AnswerNotes) -> [AnswerReason] {
+        absent.recentRemovals().compactMap { change in
+            guard let entry = change.previous else { return nil }
+            // The time is unknown for lease expiry and for changes made by an earlier process.
+            let time = change.unixMilliseconds.map { " at " + CivilTime(unixMilliseconds: $0).rfc3339 } ?? ""
+            let how = change.kind == .expiry ? "expired because its lease was not renewed" : "was deregistered"
+            return AnswerReason(.leftOut, "\(notes.label(entry)) \(how)\(time).", entry: entry)
         }
-        return silent
-            + absent.recentRemovals().compactMap { change in
-                guard let entry = change.previous else { return nil }
-                // The time is unknown for lease expiry and for changes made by an earlier process.
-                let time = change.unixMilliseconds.map { " at " + CivilTime(unixMilliseconds: $0).rfc3339 } ?? ""
-                let how = change.kind == .expiry ? "expired because its lease was not renewed" : "was deregistered"
-                return AnswerReason(.leftOut, "\(notes.label(entry)) \(how)\(time).", entry: entry)
-            }
     }
 
     /// Describes why the response has no answers.

@@ -49,6 +49,13 @@ enum DNSMetrics {
                 "Reserved names that were released in less than an hour because their namespace had too many.",
                 dns.view.retainedNames.evictions),
             .gauge(
+                "regdns_dns_policies", "Routing policies in the namespaces that have a DNS domain.",
+                dns.view.routingCounts.policies),
+            .gauge(
+                "regdns_dns_services_failing_open",
+                "Services whose critical instances resolve because too few instances are healthy.",
+                dns.view.routingCounts.failingOpen),
+            .gauge(
                 "regdns_dns_answer_bytes",
                 "Memory used by cached DNS responses for local names, in bytes.",
                 dns.view.answerMemory.octets),

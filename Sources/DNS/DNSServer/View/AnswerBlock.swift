@@ -4,9 +4,9 @@ import RegistryStore
 /// A precomputed response for one name and type: its records, and the offsets of their TTLs.
 ///
 /// Layout: the header (`Offset`), then one `RecordOffset` entry per record. If the flags say so, one lease slot per
-/// record (`ownLeases`) and the extension (`ExtensionOffset`) follow. The body comes last, with TTLs that are not yet
-/// capped by a lease. A response with one address takes 56 bytes. A `SoleRegistration` uses other fields after
-/// the flags.
+/// record (`ownLeases`) and the extension (`ExtensionOffset`) follow. The body comes next, with TTLs that are not yet
+/// capped by a lease, and in a routed block the `RoutingTable`. A response with one address takes 56 bytes. A
+/// `SoleRegistration` uses other fields after the flags.
 ///
 /// SAFETY: `make` computes every offset in the block from the sizes that it allocates. A value is valid while its owner
 /// holds it or, once published, inside the epoch in which it was loaded. Record numbers are below `recordCount`.
@@ -80,6 +80,8 @@ struct AnswerBlock {
         static let sole: UInt16 = 4096
         /// The response is the `ResponseVariant.dnssec` one.
         static let dnssec: UInt16 = 8192
+        /// A `RoutingTable` selects and orders the answers from `firstRotating` on.
+        static let routed: UInt16 = 16384
     }
     /// The answer limit for UDP clients without EDNS, like Consul's `udp_answer_limit`.
     static let maxAnswersWithoutEDNS = 3
@@ -98,7 +100,8 @@ struct AnswerBlock {
         let slots = Offset.records + count * recordSize
         let more = slots + (flags & Flag.ownLeases == 0 ? 0 : count * slotSize)
         let body = more + (flags & Flag.extended == 0 ? 0 : extensionSize)
-        let result = unsafe AnswerBlock(block: .allocate(body + bytes))
+        let table = answer.routing == nil ? 0 : RoutingTable.size(count: answer.rotating.count)
+        let result = unsafe AnswerBlock(block: .allocate(body + bytes + table))
         let block = unsafe result.block
         unsafe block.store(answer.zone.number, at: Offset.zone)
         unsafe block.store(answer.zone.stamp, at: Offset.zoneStamp)
@@ -142,6 +145,7 @@ struct AnswerBlock {
             unsafe block.store(
                 UInt16(answer.rotatingAdditionals.lowerBound), at: more + ExtensionOffset.firstRotatingAdditional)
         }
+        if let plan = answer.routing { result.routing.store(plan) }
         return result
     }
 
@@ -152,6 +156,7 @@ struct AnswerBlock {
         if answer.cachedSince != nil { flags |= Flag.forwarded }
         if answer.rotating.count > 1 { flags |= Flag.rotatesAnswers }
         if answer.rotatingAdditionals.count > 1 { flags |= Flag.rotatesAdditionals }
+        if answer.routing != nil { flags |= Flag.routed }
         if flags != 0 || answer.validUntil != .max { flags |= Flag.extended }
         if answer.isNoData { flags |= Flag.noData }
         if answer.isPartial { flags |= Flag.partial }
@@ -170,7 +175,11 @@ struct AnswerBlock {
     }
 
     /// The size in bytes.
-    var size: Int { flags & Flag.sole != 0 ? Self.soleSize : bodyOffset + bodyBytes }
+    var size: Int {
+        guard flags & Flag.sole == 0 else { return Self.soleSize }
+        let table = flags & Flag.routed == 0 ? 0 : RoutingTable.size(count: answerCount - firstRotating)
+        return bodyOffset + bodyBytes + table
+    }
 
     /// The size with malloc's overhead: an 8-byte header, and padding to a multiple of 16.
     var octets: Int { max(32, (size + 23) & ~15) }
@@ -189,6 +198,13 @@ struct AnswerBlock {
     /// The records in wire format, `bodyBytes` long.
     @inline(__always) var body: UnsafeRawPointer {
         unsafe UnsafeRawPointer(block.pointer(at: bodyOffset, count: bodyBytes))
+    }
+
+    /// The table after the body. Requires `Flag.routed`.
+    @inline(__always) var routing: RoutingTable {
+        let count = answerCount &- firstRotating
+        return unsafe RoutingTable(
+            block.slice(at: bodyOffset &+ bodyBytes, count: RoutingTable.size(count: count)), count: count)
     }
 
     /// Frees an answer that no reader can reach.

@@ -36,6 +36,8 @@ struct ComposedAnswer: Sendable {
     var rotating = 0..<0
     /// The additional records that are rotated.
     var rotatingAdditionals = 0..<0
+    /// If set, it selects and orders the `rotating` records for each response, and has one candidate for each.
+    var routing: RoutingPlan?
     /// Whether records were omitted, which sets TC.
     var isPartial = false
     /// Whether UDP clients without EDNS get at most `AnswerBlock.maxAnswersWithoutEDNS` answers.

@@ -71,7 +71,8 @@ extension DNSView {
     func resolver(_ base: Base, _ lookup: inout Lookup) -> Resolver {
         lookup.node = table.find(lookup.question)
         return Resolver(
-            view: self, zones: base.zones, configuration: configuration, domains: domains, names: names)
+            view: self, zones: base.zones, configuration: configuration, domains: domains, names: names,
+            hasPolicies: base.hasPolicies)
     }
 
     /// Packs a response, and publishes it if it is cacheable and its inputs have not changed since `base`.

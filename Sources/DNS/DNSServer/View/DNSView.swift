@@ -103,7 +103,7 @@ package final class DNSView: RegistryObserver, Sendable {
     private static let replacementsPerLock = 10
 
     package func registryDidChange(_ batch: ChangeBatch) {
-        if batch.isLong, batch.onlyRemoves { return state.withLock { $0.postpone(batch.changes) } }
+        if batch.isLong, batch.onlyRemoves { return postpone(removals: batch.changes) }
         // Computing all names of a large batch up front would use too much memory.
         guard batch.changes.count < ViewState.longCount else {
             return state.withLock { if $0.apply(batch.changes[...]) { noteChange(&$0) } }
@@ -119,6 +119,22 @@ package final class DNSView: RegistryObserver, Sendable {
             rest = rest.dropFirst(changesPerLock)
             state.withLock { if $0.apply(part) { noteChange(&$0) } }
         }
+    }
+
+    /// Leaves a long batch of removals to `finishLongBatch`. Policies and failing instances are indexed by key, so they
+    /// are removed now, before the key can be written again.
+    private func postpone(removals: [Change]) {
+        let span = removals.span
+        guard span.indices.contains(where: { span[$0].affectsRouting }) else {
+            return state.withLock { $0.postpone(removals) }
+        }
+        var removals = removals
+        let firstUrgent = removals.partition(by: \.affectsRouting)
+        for start in stride(from: firstUrgent, to: removals.count, by: ViewState.removalsPerLock) {
+            let part = removals[start...].prefix(ViewState.removalsPerLock)
+            state.withLock { if $0.apply(part) { noteChange(&$0) } }
+        }
+        state.withLock { $0.postpone(Array(removals[..<firstUrgent])) }
     }
 
     package func registryDidRestamp(_ changes: [Change]) {
@@ -297,6 +313,11 @@ package final class DNSView: RegistryObserver, Sendable {
         state.withLock { ($0.tree.nameCount, $0.tree.retired.count, $0.tree.known.count) }
     }
 
+    /// The numbers of services that have a routing policy and that are failing open.
+    package var routingCounts: (policies: Int, failingOpen: Int) {
+        state.withLock { ($0.tree.policies.count, $0.failing.openCount) }
+    }
+
     /// The size of the cached responses in bytes, and the number evicted.
     package var answerMemory: (octets: Int, dropped: Int) { (table.answers.octets, table.answers.droppedCount) }
 
@@ -382,10 +403,14 @@ package final class DNSView: RegistryObserver, Sendable {
         let hasContent: Bool
         /// The view's change count.
         let changes: UInt64
+        let hasPolicies: Bool
     }
 
     var base: Base {
-        state.withLock { Base(zones: $0.zones, hasContent: $0.hasContent, changes: $0.changes) }
+        state.withLock {
+            Base(
+                zones: $0.zones, hasContent: $0.hasContent, changes: $0.changes, hasPolicies: !$0.tree.policies.isEmpty)
+        }
     }
 
     /// Reads the tree under the lock. This blocks writers, so `body` should use only the limited operations in

@@ -2,18 +2,30 @@ import RegistryStore
 import SourceAttributes
 
 extension Change {
-    /// Whether the change leaves the entry's DNS records the same, apart from its lease. Examples are an identical put,
-    /// new metadata, or another Eureka or Consul status. Cached responses at its names then stay valid.
-    var hasSameRecords: Bool {
+    /// Whether both entries have the same DNS records while they are served, apart from their leases. Examples are an
+    /// identical put, new metadata, and another status or health state.
+    var hasSameRecordData: Bool {
         guard let previous, let current else { return false }
         return !contentChanged || previous.hasRecords(of: current)
+    }
+
+    /// For a change with `hasSameRecordData`, whether it affects only the instance's health and status. Synthesized
+    /// responses, which read other attributes too, then stay valid as well.
+    var changesOnlyHealth: Bool {
+        guard let one = previous?.instance, let other = current?.instance else { return false }
+        return previous?.derivedIdentity == current?.derivedIdentity && one.endpointType == other.endpointType
+            && one.origin == other.origin && one.extra == other.extra && one.metadata == other.metadata
+            && one.endpoint == other.endpoint
     }
 }
 
 extension Entry {
-    /// Whether both entries yield the same DNS records, ignoring their leases.
+    /// Whether the entry resolves at the name that its key spells.
+    var isNamedByKey: Bool { storedValue != nil || instance == nil }
+
+    /// Whether both entries yield the same DNS records, ignoring their leases and whether they are served.
     fileprivate func hasRecords(of other: Entry) -> Bool {
-        guard isAnswered == other.isAnswered, (storedValue == nil) == (other.storedValue == nil) else { return false }
+        guard (storedValue == nil) == (other.storedValue == nil) else { return false }
         var (own, others) = (registration, other.registration)
         guard own?.hasExplicitWeight == others?.hasExplicitWeight else { return false }
         let (instance, another) = (own?.instance, others?.instance)
@@ -21,7 +33,6 @@ extension Entry {
         others?.instance = nil
         guard own?.hasSameBytes(as: others) ?? (others == nil) else { return false }
         guard let instance, let another else { return instance == nil && another == nil }
-        return instance.hasSameNames(as: another) && instance.isAnswering == another.isAnswering
-            && instance.kubernetesNamespace == another.kubernetesNamespace
+        return instance.hasSameNames(as: another) && instance.kubernetesNamespace == another.kubernetesNamespace
     }
 }

@@ -7,16 +7,16 @@ struct EntryNames {
     let layout: KeyLayout
     let domains: Domains
 
-    /// Returns the names at which an entry is a leaf, or none if it is not served. Names in another tenant's domain are
-    /// excluded.
+    /// Returns the names at which an entry is a leaf, or none if it does not resolve without fail-open. Names in another
+    /// tenant's domain are excluded.
     func names(of entry: Entry) -> [[UInt8]] {
         entry.isAnswered ? possibleNames(of: entry) : []
     }
 
-    /// Whether two versions of one key are certain to have the same names. This holds for plain keys, whose name
+    /// Whether two versions of one key are certain to have the same possible names. This holds for plain keys, whose name
     /// depends only on the key.
     func areSame(_ one: Entry, _ other: Entry) -> Bool {
-        one.isAnswered == other.isAnswered && one.instance == nil && other.instance == nil
+        one.instance == nil && other.instance == nil
     }
 
     /// Returns the names that an entry would have if it were served.
@@ -80,11 +80,12 @@ struct EntryNames {
         name.append(contentsOf: label.utf8)
     }
 
-    /// Returns the address whose reverse name points to this entry. Only instances have one, not plain keys.
-    func reverseAddress(of entry: Entry) -> ServiceHost? {
-        guard let instance = entry.instance, instance.isAnswering, domains.number(of: entry.namespace) != nil,
-            let host = entry.host
-        else { return nil }
+    /// Returns the address whose reverse name points to this entry while it is served. Only instances have one, not
+    /// plain keys.
+    func possibleAddress(of entry: Entry) -> ServiceHost? {
+        guard entry.instance != nil, domains.number(of: entry.namespace) != nil, let host = entry.host else {
+            return nil
+        }
         switch host {
         case .ipv4, .ipv6: return host
         case .none, .name: return nil

@@ -7,13 +7,28 @@ struct NamedChange {
     /// The names of the previous and of the current entry.
     let before, after: [[UInt8]]
     let addressBefore, addressAfter: ServiceHost?
+    /// Whether the previous and the current entry resolve.
+    let wasServed, isServed: Bool
+    /// Whether cached responses at the entry's names stay valid, unless its lease has changed.
     let hasSameRecords: Bool
+    /// See `Change.affectsRouting`.
+    let affectsRouting: Bool
     /// The names that the previous and the current entry reserve; both are empty if they are known to be equal.
     let released, reserved: [Reservation]
 
+    /// Assumes that the entry's service is not failing open, which is known only under the lock.
     init(_ change: Change, _ names: EntryNames) {
+        self.init(
+            change, names, wasServed: change.previous?.isAnswered ?? false,
+            isServed: change.current?.isAnswered ?? false)
+    }
+
+    init(_ change: Change, _ names: EntryNames, wasServed: Bool, isServed: Bool) {
         self.change = change
-        hasSameRecords = change.hasSameRecords
+        self.wasServed = wasServed
+        self.isServed = isServed
+        affectsRouting = change.affectsRouting
+        hasSameRecords = wasServed == isServed && change.hasSameRecordData
         let isSameKey = change.previous.map(Self.isPlainKey) == true && change.current.map(Self.isPlainKey) == true
         if hasSameRecords || isSameKey {
             (released, reserved) = ([], [])
@@ -21,17 +36,18 @@ struct NamedChange {
             released = change.previous.map(names.reservations) ?? []
             reserved = change.current.map(names.reservations) ?? []
         }
-        after = change.current.map { names.names(of: $0) } ?? []
-        addressAfter = change.current.flatMap { names.reverseAddress(of: $0) }
-        guard let previous = change.previous else {
+        let served = isServed ? change.current : nil
+        after = served.map { names.possibleNames(of: $0) } ?? []
+        addressAfter = served.flatMap { names.possibleAddress(of: $0) }
+        guard wasServed, let previous = change.previous else {
             (before, addressBefore) = ([], nil)
             return
         }
         if hasSameRecords {
             (before, addressBefore) = (after, addressAfter)
         } else {
-            before = change.current.map { names.areSame(previous, $0) } ?? false ? after : names.names(of: previous)
-            addressBefore = names.reverseAddress(of: previous)
+            before = served.map { names.areSame(previous, $0) } ?? false ? after : names.possibleNames(of: previous)
+            addressBefore = names.possibleAddress(of: previous)
         }
     }
 

@@ -37,8 +37,8 @@ extension Resolver {
         let needsNames = lookup.type == .srv
         return readTree(&lookup) { tree in
             // The read holds the lock, so the change count matches the tree.
-            tree.plainMembers(below: node, isWildcard: location.isWildcard, changes: view.changeCount).map {
-                ($0, needsNames ? tree.names(of: $0) : [])
+            tree.plainMembers(below: node, isWildcard: location.isWildcard, changes: view.changeCount).flatMap {
+                tree.mayRoute($0) ? nil : ($0, needsNames ? tree.names(of: $0) : [])
             }
         }
     }

@@ -146,6 +146,9 @@ extension ViewTree {
     /// after `plainMembers`.
     func names(of members: [PlainMember]) -> [NameNode] { members.compactMap { self[$0.treeIndex].published } }
 
+    /// Returns a member's name. Call this without releasing the lock after `plainMembers`.
+    func name(of member: PlainMember) -> [UInt8] { name(of: member.treeIndex) }
+
     // MARK: Incremental updates
 
     private enum IncrementalResult {

@@ -29,7 +29,7 @@ package struct ServedNames: Sendable {
 extension ViewState {
     fileprivate func servedNames(of entry: Entry) -> [[UInt8]] {
         var found: [[UInt8]] = []
-        for name in names.names(of: entry) {
+        for name in serves(entry) ? names.possibleNames(of: entry) : [] {
             guard let index = tree.exactNode(of: name), tree[index].leaf.contains(entry) else { continue }
             if let above = TreeName.parent(of: name), !names.domains.isDomain(above) {
                 add(above, for: names.role(of: entry, at: name), to: &found)

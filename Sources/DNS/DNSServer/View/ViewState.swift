@@ -16,6 +16,9 @@ struct ViewState {
     var maxReadSteps = 0
     /// Whether the registry has been loaded.
     var hasContent = true
+    var failing = FailingInstances()
+    /// The services whose fail-open threshold must be evaluated at the end of the current batch.
+    var unsettled: Set<ServiceKey> = []
     private var synthesizedUse = SynthesizedNames.Usage()
     /// Large batches of removals that are applied in parts. Each belongs to a writer that is waiting for it.
     private var postponed: [ArraySlice<Change>] = []
@@ -44,7 +47,7 @@ struct ViewState {
         return apply(part)
     }
 
-    private static let removalsPerLock = 100
+    static let removalsPerLock = 100
 
     /// Applies changes in order and returns whether they are visible in the DNS.
     mutating func apply(_ changes: ArraySlice<Change>) -> Bool {
@@ -54,8 +57,7 @@ struct ViewState {
         }
         var isVisible = false
         for change in changes { isVisible = apply(NamedChange(change, names)) || isVisible }
-        tree.removeEmptied()
-        return isVisible
+        return finishBatch() || isVisible
     }
 
     /// Applies changes whose names are precomputed, and returns whether they are visible in the DNS.
@@ -63,8 +65,15 @@ struct ViewState {
         tree.upcomingChange = self.changes &+ 1
         var isVisible = false
         for change in changes { isVisible = apply(change) || isVisible }
+        return finishBatch() || isVisible
+    }
+
+    /// Does the work that is needed once per batch, and returns whether it is visible in the DNS.
+    private mutating func finishBatch() -> Bool {
+        let crossesThreshold = settleFailOpen()
+        let changesPolicy = tree.invalidateChangedPolicies()
         tree.removeEmptied()
-        return isVisible
+        return crossesThreshold || changesPolicy
     }
 
     /// The batch size from which using several threads pays off.
@@ -79,9 +88,9 @@ struct ViewState {
             // Use a span, because copying would retain every entry.
             let changes = changes.span
             for index in changes.indices {
-                guard let entry = changes[index].current, let address = names.reverseAddress(of: entry) else {
-                    continue
-                }
+                guard let entry = changes[index].current, entry.isAnswered,
+                    let address = names.possibleAddress(of: entry)
+                else { continue }
                 reverse.change(address) { $0.insert(entry) }
             }
             return reverse
@@ -90,19 +99,26 @@ struct ViewState {
         let parts = PrefetchingSequence(count: partCount) { number in
             var part: [(entry: Entry, name: NewName)] = []
             var reservations: [Reservation: UInt32] = [:]
+            var routing: [Change] = []
             let changes = changes.span
             let start = number * Self.namesPerPart
             let end = Swift.min(start + Self.namesPerPart, changes.count)
             part.reserveCapacity(end - start)
             for index in start..<end {
                 guard let entry = changes[index].current else { continue }
+                if !entry.isAnswered, changes[index].affectsRouting {
+                    routing.append(changes[index])
+                    continue
+                }
                 for name in names.names(of: entry) { part.append((entry, registeredNames.make(name))) }
                 for reservation in names.reservations(of: entry) { reservations[reservation, default: 0] += 1 }
             }
-            return (part, reservations)
+            return (part, reservations, routing)
         }
         var hasRoom = false
-        for (part, reservations) in parts {
+        var routing: [Change] = []
+        for (part, reservations, more) in parts {
+            routing += more
             for (reservation, count) in reservations {
                 let changed = tree.reserved.hold(reservation, count: count)
                 _ = tree.reservationsDidChange(changed)
@@ -114,11 +130,21 @@ struct ViewState {
             BackgroundResult.free(part)
         }
         reverse = byAddress.take()
+        for change in routing { _ = apply(NamedChange(change, names)) }
+        if !failing.isEmpty { unsettled.formUnion(tree.policies.keys) }
+        _ = finishBatch()
         return true
     }
 
     /// Applies one change and returns whether it is visible in the DNS.
     private mutating func apply(_ named: NamedChange) -> Bool {
+        let isVisible = named.affectsRouting ? applyRouting(named) : applyRecords(named)
+        noteForFailOpen(named.change)
+        return isVisible
+    }
+
+    /// Updates the tree, the reverse index and the reservations, and returns whether that is visible in the DNS.
+    mutating func applyRecords(_ named: NamedChange) -> Bool {
         let change = named.change
         guard !named.hasSameRecords else { return replaceEqual(named) }
         if let previous = change.previous {
@@ -163,7 +189,8 @@ struct ViewState {
     }
 
     /// Replaces an entry whose records are unchanged. Its cached responses survive unless the lease changed.
-    /// Synthesized responses, such as Consul's, may depend on other fields and are invalidated.
+    /// Synthesized responses, such as Consul's, may depend on other fields and are invalidated unless only the health
+    /// has changed.
     private mutating func replaceEqual(_ named: NamedChange) -> Bool {
         guard let previous = named.change.previous, let current = named.change.current else { return false }
         let sameLease = previous.deadlineSlot == current.deadlineSlot
@@ -171,7 +198,7 @@ struct ViewState {
         if let address = named.addressAfter {
             reverse.change(address) { if $0.remove(previous) { $0.insert(current) } }
         }
-        return current.isAnswered && (!sameLease || named.change.contentChanged)
+        return named.isServed && (!sameLease || named.change.contentChanged && !named.change.changesOnlyHealth)
     }
 
     // MARK: Reading

@@ -29,6 +29,8 @@ extension ViewTree {
         var isLarge = false
         /// Whether changes outside the name's subtree can change the result.
         var dependsOnOthers = false
+        /// The name after the last one of a sample.
+        var next: NameNode?
     }
 
     /// Returns a node's index, or nil if it has been removed.
@@ -62,6 +64,18 @@ extension ViewTree {
         return members(in: scope)
     }
 
+    /// Like `members(below:)`, but continues an earlier sample at its `Part.next`, regardless of other readers.
+    mutating func members(below node: NameNode, startingAt start: NameNode) -> Part<Found>? {
+        continueSamples(below: node, at: start)
+        return members(below: node)
+    }
+
+    /// Lets the next sample of a name begin at `start`, unless that has been removed.
+    mutating func continueSamples(below node: NameNode, at start: NameNode) {
+        guard let top = scope(of: node)?.top, let index = index(of: start), isAt(index, orBelow: top) else { return }
+        setCursor(of: top, to: index)
+    }
+
     /// The registrations below a name that its scope hides, or a sample of them, and the kind of their exclusion.
     mutating func hiddenMembers(below node: NameNode) -> (members: [Found], hidden: Hidden) {
         guard let index = index(of: node) else { return ([], .nothing) }
@@ -90,6 +104,7 @@ extension ViewTree {
             if next == start, part.elements.count > total / 4 { next = at }
         } while part.elements.count < Self.sampleMembers && at != start && steps < last
         part.isWhole = at == start
+        if !part.isWhole { part.next = self[at].published }
         if part.isLarge || !part.isWhole { setCursor(of: top, to: part.isWhole ? next : at) }
         return part
     }

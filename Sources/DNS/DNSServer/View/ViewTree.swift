@@ -100,6 +100,12 @@ struct ViewTree {
     /// The claims on each derived name.
     var claims: [[UInt8]: Claim] = [:]
     var reserved: ReservedNames
+    /// The routing policies (`ViewTree+Policies`).
+    var policies: [ServiceKey: RoutingPolicy] = [:]
+    /// The services whose responses must be invalidated at the end of the current batch.
+    var changedPolicies: Set<ServiceKey> = []
+    /// Whether any entry has ever been inserted at the name that its key spells.
+    private(set) var hasKeyNames = false
     let entryNames: EntryNames
     /// Lock-free access to the names.
     let names: RegisteredNames
@@ -130,6 +136,9 @@ struct ViewTree {
 
     /// Names in the trees, the roots included.
     var nameCount: Int { nodes.count - free.count }
+
+    /// The nodes that have children.
+    var parents: [Index] { branches.compactMap { $0.firstChild == Self.none ? nil : parent(of: $0.firstChild) } }
 
     /// Returns the node for an exact or derived name.
     func index(of name: [UInt8]) -> Index? { table.find(name)?.number }
@@ -272,6 +281,7 @@ struct ViewTree {
 
     mutating func insert(_ entry: Entry, at name: NewName) {
         let index = ensure(name)
+        if !hasKeyNames { hasKeyNames = entry.isNamedByKey }
         let counts = entryNames.counts(of: entry, at: name.name)
         nodes[Int(index)].leaf.insert(entry)
         walkUp(index) {
@@ -304,6 +314,7 @@ struct ViewTree {
         guard let index = exactNode(of: name), nodes[Int(index)].leaf.remove(previous) else { return }
         nodes[Int(index)].leaf.insert(current)
         guard !retainsResponses else { return }
+        if !hasKeyNames { hasKeyNames = current.isNamedByKey }
         let (before, after) = (entryNames.counts(of: previous, at: name), entryNames.counts(of: current, at: name))
         let renewed = renewedAnswer(at: index, current)
         guard before != after else { return walkUp(index, renewed: renewed) }
@@ -465,7 +476,7 @@ extension ViewTree {
         return at != Self.none && !name.isShort
     }
 
-    private func isAt(_ index: Index, orBelow top: Index) -> Bool {
+    func isAt(_ index: Index, orBelow top: Index) -> Bool {
         var at = index
         while at != Self.none && at != top { at = parent(of: at) }
         return at == top

@@ -1,0 +1,74 @@
+import RegistryStore
+
+/// The instances that do not resolve only because a check has failed, by service.
+///
+/// They are recorded whether or not their service has a fail-open policy, because the policy may arrive later and an
+/// observer cannot read the registry. A slot here is smaller than the tree nodes that the instance has while it is
+/// healthy, and healthy instances are never stored here.
+struct FailingInstances {
+    private struct Service {
+        /// The entries by key.
+        var entries: [[UInt8]: Entry] = [:]
+        /// Whether the service is failing open, so that the entries are in the tree.
+        var isOpen = false
+    }
+
+    private var services: [ServiceKey: Service] = [:]
+    /// The number of services that are failing open.
+    private(set) var openCount = 0
+
+    var isEmpty: Bool { services.isEmpty }
+
+    func count(of service: ServiceKey) -> Int { services[service]?.entries.count ?? 0 }
+
+    func isOpen(_ service: ServiceKey) -> Bool { services[service]?.isOpen ?? false }
+
+    mutating func insert(_ entry: Entry, of service: ServiceKey) {
+        services[service, default: Service()].entries[entry.key] = entry
+    }
+
+    mutating func remove(_ entry: Entry, of service: ServiceKey) {
+        services[service]?.entries[entry.key] = nil
+        guard count(of: service) == 0, let removed = services.removeValue(forKey: service) else { return }
+        if removed.isOpen { openCount -= 1 }
+        // Release the capacity that an outage of many services needed.
+        if services.isEmpty { services = [:] }
+    }
+
+    /// Sets whether a service is failing open. Returns the entries that must be added to the tree or removed from it.
+    mutating func setOpen(_ isOpen: Bool, _ service: ServiceKey) -> [Entry] {
+        guard let known = services[service], known.isOpen != isOpen else { return [] }
+        services[service]?.isOpen = isOpen
+        openCount += isOpen ? 1 : -1
+        return Array(known.entries.values)
+    }
+}
+
+/// The inputs and the result of a service's fail-open policy.
+struct FailOpenState: Sendable {
+    let percent: Int
+    let healthy: Int
+    let failing: Int
+
+    /// The instances that are UP, not drained and not waiting for their first successful check.
+    var eligible: Int { healthy + failing }
+
+    var isOpen: Bool { healthy * 100 < percent * eligible }
+}
+
+extension Entry {
+    /// Whether the entry would resolve if its failed checks were ignored, and fail-open may ignore them.
+    var canFailOpen: Bool {
+        guard !isAnswered, health?.allowsFailOpen == true, let registration = registration?.withHealth(nil) else {
+            return false
+        }
+        return registration.isAnswered
+    }
+
+    fileprivate var isPolicyOrFailing: Bool { !isAnswered && (namespace.kind == .policies || canFailOpen) }
+}
+
+extension Change {
+    /// Whether the change is about a routing policy or about an instance that can fail open.
+    var affectsRouting: Bool { previous?.isPolicyOrFailing == true || current?.isPolicyOrFailing == true }
+}
