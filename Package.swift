@@ -141,9 +141,8 @@ let apis: [Target] = [
     module(
         "APIs/ConsulAPI",
         [
-            "APISupport", "Basics", "Cryptography", "Files", "GRPC", "HTTPClient", "HTTPServer", "JSON", "Metrics",
-            "RegistryStore", "ServerRuntime", "Settings", "TLS", "Logging", "NIOCore", "NIOHTTP1", "NIOPosix",
-            "ServiceLifecycle",
+            "APISupport", "Basics", "HTTPClient", "HTTPServer", "HealthChecks", "JSON", "Metrics", "RegistryStore",
+            "ServerRuntime", "Logging", "NIOCore", "ServiceLifecycle",
         ]),
     module(
         "APIs/EtcdAPI",
@@ -272,8 +271,8 @@ let testTargets: [Target] = [
     tests(
         "ConsulAPITests",
         [
-            "APISupport", "ConsulAPI", "DNSWire", "HTTPAdmin", "HTTPServer", "JSON", "RegdnsTestKit", "RegistryStore",
-            "Logging", "NIOCore", "NIOPosix",
+            "APISupport", "ConsulAPI", "DNSWire", "HTTPAdmin", "HTTPServer", "HealthChecks", "JSON", "RegdnsTestKit",
+            "RegistryStore", "Logging",
         ]),
     tests("CryptographyTests", ["Cryptography", "RegdnsTestKit"]),
     tests(

@@ -1,7 +1,7 @@
+import HealthChecks
 import JSON
 import RegdnsTestKit
 import RegistryStore
-import Synchronization
 import Testing
 
 @testable import ConsulAPI
@@ -18,15 +18,11 @@ struct CheckTargetTests {
         return try #require(fixture.registry.entry(namespace: .default, id: "n1:web"))
     }
 
-    /// Runs the checks until the first result, and returns whether it came from a probe.
+    /// Returns whether the check is scheduled with a target that the policy allows.
     private static func isProbed(_ fixture: ConsulFixture) async throws -> Bool {
-        let task = Task { await fixture.api.runChecks { _ in .passing("probed") } }
-        defer { task.cancel() }
-        while true {
-            let output = try await fixture.json("/v1/health/checks/web").at("0 Output")?.stringValue ?? ""
-            if !output.isEmpty { return output == "probed" }
-            try await Task.sleep(for: .milliseconds(10))
-        }
+        await fixture.reconcile()
+        let target = try #require(fixture.scheduler.targets.first)
+        return (try? fixture.scheduler.policy.validate(target)) != nil
     }
 
     /// The registration of an entry after replacing text in its stored value.
@@ -45,9 +41,10 @@ struct CheckTargetTests {
         let original = try await Self.register(at: try ConsulFixture())
         let fixture = try ConsulFixture()
         try Self.store(.bytes(SkyDNSMessage.encode(try #require(original.registration))), at: original.key, in: fixture)
+        await fixture.reconcile()
+        #expect(fixture.scheduler.targets.isEmpty)
         try await fixture.put("/v1/agent/service/maintenance/web?enable=true")
         #expect(try await Self.isProbed(fixture) == false)
-        #expect(fixture.api.blockedProbeCount > 0)
 
         // Nor does an export, imported by a local client, make the check local.
         let entry = try #require(fixture.registry.entry(namespace: .default, id: "n1:web"))
@@ -82,7 +79,7 @@ struct CheckTargetTests {
         let record = try #require(ServiceRecord(try await Self.register(at: try ConsulFixture())))
         var check = try #require(record.checks.first)
         check.registrant = mark
-        #expect(!CheckRegistrants(node: "n1", sign: Self.signer).isLocal(check, of: record, in: .default))
+        #expect(!CheckRegistrants(node: "n1", sign: Self.signer).isLocal(check, of: record.checkSubject, in: .default))
     }
 
     @Test("A check that a service keeps when it moves does not probe the old address")
@@ -92,6 +89,28 @@ struct CheckTargetTests {
             #"{"Name":"web","Address":"10.1.0.1","Check":{"TCP":"10.1.0.1:80","Interval":"1s"}}"#)
         try await fixture.register(#"{"Name":"web","Address":"10.1.0.2"}"#)
         #expect(try await Self.isProbed(fixture) == false)
+    }
+
+    @Test("A remote client's check of a host name may not probe loopback")
+    func remoteName() async throws {
+        let fixture = try ConsulFixture()
+        let body = #"{"Name":"web","Address":"web.example","Check":{"TCP":"web.example:80","Interval":"1s"}}"#
+        #expect(await fixture.send(.put, "/v1/agent/service/register", body, peer: "10.7.0.1").status == .ok)
+        await fixture.reconcile()
+        #expect(fixture.scheduler.targets.map(\.hasLocalRegistrant) == [false])
+    }
+
+    @Test("A file cannot authorize a node's loopback check", arguments: [true, false])
+    func importedNode(isLocal: Bool) async throws {
+        let source = try ConsulFixture()
+        let body = #"{"Name":"front","TCP":"127.0.0.1:80","Interval":"1s"}"#
+        #expect(await source.send(.put, "/v1/agent/check/register", body, peer: "127.0.0.1").status == .ok)
+        #expect(try await Self.isProbed(source))
+        let entry = try #require(source.api.changes.node("n1", in: .default)?.entry)
+        let fixture = try ConsulFixture()
+        try await fixture.api.importNode(
+            try #require(source.api.exportedNode(entry)), isLocalRequest: isLocal, in: .default)
+        #expect(try await Self.isProbed(fixture) == isLocal)
     }
 
     @Test("Only a local client can import a loopback check")

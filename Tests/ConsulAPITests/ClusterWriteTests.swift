@@ -20,11 +20,7 @@ struct ClusterWriteTests {
     private func tick() { for fixture in [a, b] { fixture.clock.advance(milliseconds: 10) } }
 
     private func converge() throws {
-        for (from, to) in [(a, b), (b, a), (a, b)] {
-            var session = to.registry.beginSession()
-            var source = from.registry.openSync(to: session.context)
-            while let page = from.registry.nextPage(of: &source) { try to.registry.receive(page, in: &session) }
-        }
+        for (from, to) in [(a, b), (b, a), (a, b)] { try to.merge(from: from) }
         #expect(a.registry.summary() == b.registry.summary())
         tick()
     }

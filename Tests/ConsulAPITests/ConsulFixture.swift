@@ -1,5 +1,6 @@
 import DNSWire
 import HTTPAdmin
+import HealthChecks
 import JSON
 import Logging
 import RegdnsTestKit
@@ -12,7 +13,8 @@ import Testing
 
 /// A store on a virtual clock with the Consul API and the HTTP API, called without sockets.
 struct ConsulFixture {
-    let clock = VirtualClock()
+    let clock: VirtualClock
+    let scheduler = FakeScheduler()
     let registry: Registry
     let api: ConsulAPI
     let router: Router
@@ -20,13 +22,18 @@ struct ConsulFixture {
     init(
         authenticator: any Authenticator = OpenAuthenticator(), requiresTokens: Bool = false,
         limits: RegistryLimits = RegistryLimits(), checkSigner: ConsulAPI.CheckSigner? = nil,
-        maxWaiting: Int = 100, origin: UInt64 = 1, writer: ((Registry) -> any RegistryWriter)? = nil
+        maxWaiting: Int = 100, origin: UInt64 = 1, node: String = "n1",
+        membership: NodeMembership? = nil, clock: VirtualClock = VirtualClock(), registry: Registry? = nil,
+        writer: ((Registry) -> any RegistryWriter)? = nil
     ) throws {
+        self.clock = clock
         let counters = HTTPCounters()
         let dialect = Amalgam8Dialect(clock: clock.registryClock)
-        let registry = Registry(
-            layout: KeyLayout(prefix: "skydns", domain: try OwnerName("skydns.local")), node: "n1", origin: origin,
-            limits: limits, clock: clock.registryClock)
+        let registry =
+            try registry
+            ?? Registry(
+                layout: KeyLayout(prefix: "skydns", domain: OwnerName("skydns.local")), node: node, origin: origin,
+                limits: limits, clock: clock.registryClock)
         self.registry = registry
         var routes = RouteTable<APISupport.Operation>()
         Amalgam8API(
@@ -35,8 +42,9 @@ struct ConsulFixture {
         ).addRoutes(to: &routes)
         api = ConsulAPI(
             registry: registry, writer: writer?(registry) ?? registry,
-            agent: ConsulAgent(node: "n1", address: "10.0.0.1", version: "1"), dialect: dialect,
+            agent: ConsulAgent(node: node, address: "10.0.0.1", version: "1"), dialect: dialect,
             requiresTokens: requiresTokens, maxWaiting: maxWaiting, checkSigner: checkSigner,
+            scheduler: scheduler, membership: membership, clock: clock.registryClock,
             roundTrips: { ["Far": 900, "mid": 20] })
         api.addRoutes(to: &routes)
         router = Router(
@@ -77,6 +85,30 @@ struct ConsulFixture {
         let task = Task { await api.follow { Issue.record("\($0)") } }
         defer { task.cancel() }
         return try await body()
+    }
+
+    /// Does the agent's pending work on its own services, as `runChecks` would.
+    func reconcile() async {
+        for _ in 0..<3 {
+            api.inventory.refresh()
+            await api.reconcileChanged()
+        }
+    }
+
+    /// Reports a transition of every active check, and lets the agent store it.
+    func probe(_ state: HealthState, _ output: String = "probed") async {
+        await reconcile()
+        scheduler.report(state, output)
+        await reconcile()
+    }
+
+    func entry(_ id: String = "n1:web") -> Entry? { registry.entry(namespace: .default, id: id) }
+
+    /// Merges the other node's writes into this node's store.
+    func merge(from other: ConsulFixture) throws {
+        var session = registry.beginSession()
+        var source = other.registry.openSync(to: session.context)
+        while let page = other.registry.nextPage(of: &source) { try registry.receive(page, in: &session) }
     }
 
     /// Waits until a condition is true. The test's time limit applies if it never is.

@@ -1,7 +1,7 @@
 import Logging
 import Testing
 
-@testable import ConsulAPI
+@testable import HealthChecks
 
 @Suite("The key that signs loopback checks")
 struct CheckSigningKeyTests {

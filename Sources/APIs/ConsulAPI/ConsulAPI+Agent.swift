@@ -11,9 +11,10 @@ extension ConsulAPI {
     func registerAtAgent(_ request: ConsulRequest) async throws(APIError) -> HTTPResponse {
         let body = try ServiceRecord.members(of: request.body)
         var record = try ServiceRecord(body, nameMember: "Name", on: changes.agentNode)
+        record.isOfAgent = true
         try record.readChecks(body)
         for (index, check) in record.checks.enumerated() {
-            record.checks[index] = try admit(check, of: record, request)
+            record.checks[index] = try admit(check, of: record.checkSubject, request)
         }
         let replaces = try request.boolean("replace-existing-checks") ?? false
         try await changes.register(record, replacesChecks: replaces, in: request.namespace)
@@ -38,21 +39,27 @@ extension ConsulAPI {
     }
 
     /// Validates a new check and returns it as it is to be stored.
-    private func admit(_ check: Check, of record: ServiceRecord, _ request: ConsulRequest) throws(APIError) -> Check {
+    private func admit(_ check: Check, of subject: CheckSubject, _ request: ConsulRequest) throws(APIError) -> Check {
         try checkTTLIsSupported(check)
         guard check.ttl == nil else { return check }
-        guard let activeCheck = ActiveCheck(check) else {
-            throw APIError(.badRequest, "Invalid check", detail: "expected host:port to probe")
+        guard let probe = ProbeDefinition(check) else {
+            throw APIError(
+                .badRequest, "Invalid check",
+                detail: "expected an http:// or https:// URL in HTTP, or host:port in TCP or GRPC")
         }
-        try activeCheck.check(isAt: record.effectiveAddress, isLocalRequest: request.isLocalRequest)
+        try probe.validate(at: subject.address, isLocalRequest: request.isLocalRequest, policy: targetPolicy)
         var check = check
-        if request.isLocalRequest { changes.registrants.markLocal(&check, of: record, in: request.namespace) }
+        if request.isLocalRequest {
+            changes.registrants.markLocal(&check, of: subject, in: request.namespace)
+        } else if probe.needsLocalRegistrant {
+            check.registrant = CheckRegistrants.remote
+        }
         return check
     }
 
     /// Turns maintenance mode on or off. It is a critical check that hides a service, or all services of a node.
     func maintain(
-        _ request: ConsulRequest, _ holder: ConsulChanges.Holder, id: String, name: String
+        _ request: ConsulRequest, _ holder: CheckHolder, id: String, name: String
     ) async throws(APIError) -> HTTPResponse {
         guard request.value("enable")?.isEmpty == false, let isOn = try request.boolean("enable") else {
             throw APIError(.badRequest, "Missing value for enable", detail: "expected true or false")
@@ -72,24 +79,21 @@ extension ConsulAPI {
         try checkTTLIsSupported(check)
         let service = try body.string("ServiceID") ?? ""
         let storeID = ServiceRecord.storeID(node: agent.node, id: service)
-        let holder = service.isEmpty ? ConsulChanges.Holder.node(agent.node) : .service(storeID)
-        if check.ttl == nil {
-            guard
-                let record = changes.registry.entry(namespace: request.namespace, id: storeID)
-                    .flatMap({ ServiceRecord($0) })
-            else {
-                throw service.isEmpty
-                    ? APIError(.badRequest, "Invalid check", detail: "node checks must be TTL checks")
-                    : ConsulChanges.unknown(service: service)
+        let holder = service.isEmpty ? CheckHolder.node(agent.node) : .service(storeID)
+        if service.isEmpty {
+            check = try admit(check, of: changes.agentNode.checkSubject, request)
+        } else if check.ttl == nil {
+            guard let record = changes.record(ofService: storeID, in: request.namespace) else {
+                throw ConsulChanges.unknown(service: service)
             }
-            check = try admit(check, of: record, request)
+            check = try admit(check, of: record.checkSubject, request)
         }
         try await changes.set(check: check, id: check.id, of: holder, in: request.namespace)
         return Self.done
     }
 
     func deregisterCheck(_ request: ConsulRequest) async throws(APIError) -> HTTPResponse {
-        guard let holder = changes.holder(ofCheck: request.name, in: request.namespace) else {
+        guard let holder = inventory.holder(ofCheck: request.name, in: request.namespace) else {
             throw ConsulChanges.unknown(check: request.name)
         }
         try await changes.set(check: nil, id: request.name, of: holder, in: request.namespace)
@@ -108,7 +112,11 @@ extension ConsulAPI {
     func set(
         _ status: Check.Status, _ output: String, ofCheck id: String, _ request: ConsulRequest
     ) async throws(APIError) -> HTTPResponse {
-        try await changes.edit(check: id, in: request.namespace) { (check) throws(APIError) in
+        guard let holder = inventory.holder(ofCheck: id, in: request.namespace) else {
+            throw ConsulChanges.unknown(check: id)
+        }
+        try await changes.edit(check: id, of: holder, in: request.namespace, cause: .heartbeat) {
+            (check) throws(APIError) in
             guard check.ttl != nil else {
                 throw APIError(
                     .badRequest, "CheckID \"\(id)\" does not have associated TTL",
@@ -125,22 +133,25 @@ extension ConsulAPI {
     func register(_ request: ConsulRequest) async throws(APIError) -> HTTPResponse {
         let body = try ServiceRecord.members(of: request.body)
         try ConsulRequest.check(datacenter: try body.string("Datacenter"), is: agent.datacenter)
-        let node = try NodeRecord(body)
+        let skipsNode = try body.bool("SkipNodeUpdate") ?? false
+        var node = try NodeRecord(body, requiresAddress: !skipsNode)
+        if node.address.isEmpty { node.address = try address(ofNode: node.name, in: request.namespace) }
+        let service = try body.object("Service").map { (service) throws(APIError) in
+            try ServiceRecord(service, nameMember: "Service", on: node)
+        }
         var checks: [(check: Check, service: String)] = []
         for members in try Check.bodies(in: body) {
             let check = try Check(members, id: nil, name: try members.string("CheckID"), isOfAgent: false)
             checks.append((check, try members.string("ServiceID") ?? ""))
         }
-        let skipsNode = try body.bool("SkipNodeUpdate") ?? false
         let ofNode = checks.filter { $0.service.isEmpty }.map(\.check)
-        try await changes.change(node: node.name, in: request.namespace, heartbeats: []) { known in
+        try await changes.change(node: node.name, in: request.namespace, cause: .request) { known in
             var changed = skipsNode ? known ?? node : node
             changed.checks = ((known?.checks ?? []) + ofNode).withoutDuplicates
             return changed
         }
         var ofServices = checks.filter { !$0.service.isEmpty }
-        if let service = try body.object("Service") {
-            var record = try ServiceRecord(service, nameMember: "Service", on: node)
+        if var record = service {
             record.checks = ofServices.filter { $0.service == record.id }.map(\.check)
             ofServices.removeAll { $0.service == record.id }
             try await changes.register(record, replacesChecks: false, preservesStatus: false, in: request.namespace)
@@ -151,6 +162,15 @@ extension ConsulAPI {
             try await changes.replace(checks: checks.map(\.check), ofService: storeID, in: request.namespace)
         }
         return .boolean(true)
+    }
+
+    /// Returns the address of an existing node, for a registration with `SkipNodeUpdate` that has none.
+    private func address(ofNode name: String, in namespace: Namespace) throws(APIError) -> String {
+        if let node = changes.node(name, in: namespace) { return node.address }
+        if name == agent.node { return agent.address }
+        throw APIError(
+            .badRequest, "Must provide node and address",
+            detail: "Address: missing, and node \"\(name)\" is not registered")
     }
 
     /// Handles `catalog/deregister`: removes a service, a check or a whole node.
@@ -170,16 +190,6 @@ extension ConsulAPI {
             try await changes.deregister(node: node, in: request.namespace)
         }
         return .boolean(true)
-    }
-}
-
-extension Check {
-    /// The maximum size of a check's output in bytes, as in Consul.
-    private static let maxOutputBytes = 4096
-
-    static func truncated(output: String) -> String {
-        output.utf8.count <= maxOutputBytes
-            ? output : String(decoding: output.utf8.prefix(maxOutputBytes), as: UTF8.self)
     }
 }
 

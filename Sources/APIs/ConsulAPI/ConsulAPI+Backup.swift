@@ -59,22 +59,18 @@ extension ConsulAPI {
         }
         try Check.checkCount(record.checks.count)
         for check in record.checks { try checkTTLIsSupported(check) }
-        let savedHealth = (record.checks.status, record.isNodeCritical)
+        record.readOwnerStatus(of: instance)
+        let savedWeight = record.weight
         let current = changes.record(ofService: record.storeID, in: namespace)?.checks ?? []
         record.checks = record.checks.keepingStatus(of: current)
         record.isNodeCritical = changes.node(record.node, in: namespace)?.checks.status == .critical
-        let unauthorized = authorizeProbes(of: &record, current: current, isLocalClient: isLocalClient, in: namespace)
+        let subject = record.checkSubject
+        let unauthorized = authorizeProbes(
+            &record.checks, of: subject, current: current, isLocalClient: isLocalClient, in: namespace)
 
-        var registration = saved
-        var status = instance.status
-        if savedHealth != (record.checks.status, record.isNodeCritical) {
-            let derived = record.registration
-            (status, registration.weight) = (derived.instance?.status ?? status, derived.weight)
-        }
-        registration.instance = InstanceAttributes(
-            service: instance.service, id: instance.id, tags: instance.tags, status: status,
-            endpointType: instance.endpointType, endpoint: instance.endpoint, metadata: instance.metadata,
-            extra: record.extra.serialized(), origin: instance.origin)
+        var base = saved
+        if record.weight != savedWeight { base.weight = record.weight }
+        let registration = changes.registration(importing: record, from: base, in: namespace)
         let intents = changes.heartbeatIntents(
             record.checks.idsWithNewTTL(comparedTo: current), node: record.node, service: record.storeID, from: current,
             to: record.checks, in: namespace)
@@ -86,23 +82,25 @@ extension ConsulAPI {
     }
 
     /// Replaces every claim of a local registrant. Returns the ID of a check whose claim could not be confirmed.
-    private func authorizeProbes(
-        of record: inout ServiceRecord, current: [Check], isLocalClient: Bool, in namespace: Namespace
+    @discardableResult
+    func authorizeProbes(
+        _ checks: inout [Check], of subject: CheckSubject, current: [Check], isLocalClient: Bool,
+        in namespace: Namespace
     ) -> String? {
         var unauthorized: String?
         let currentByID = current.byID
-        for (index, saved) in record.checks.enumerated()
+        for (index, saved) in checks.enumerated()
         where saved.needsLocalRegistrant && CheckRegistrants.claimsLocal(saved) {
             var check = saved
-            if isLocalClient, record.node == agent.node {
-                changes.registrants.markLocal(&check, of: record, in: namespace)
+            if isLocalClient, subject.node == agent.node {
+                changes.registrants.markLocal(&check, of: subject, in: namespace)
             } else if let same = currentByID[check.id], same.hasSameProbe(as: check) {
                 check.registrant = same.registrant
             } else {
                 check.registrant = CheckRegistrants.remote
             }
             if check.registrant == CheckRegistrants.remote { unauthorized = check.id }
-            record.checks[index] = check
+            checks[index] = check
         }
         return unauthorized
     }
@@ -110,15 +108,20 @@ extension ConsulAPI {
     // MARK: Nodes
 
     /// Writes a node from a backup. Checks that still exist keep their current status.
-    package func restoreNode(_ value: JSONValue, isDryRun: Bool, in namespace: Namespace) async throws(APIError) {
+    package func restoreNode(
+        _ value: JSONValue, isDryRun: Bool, isLocalClient: Bool, in namespace: Namespace
+    ) async throws(APIError) {
         guard let saved = NodeRecord(stored: value), !saved.name.isEmpty,
             saved.checks.count == value.member("Checks")?.arrayValue?.count ?? 0
         else { throw APIError(.badRequest, "Invalid Consul node", detail: "expected a name in Node, and valid Checks") }
         guard !isDryRun else { return }
         let started = saved.checks.idsWithNewTTL(comparedTo: changes.node(saved.name, in: namespace)?.checks ?? [])
-        try await changes.change(node: saved.name, in: namespace, heartbeats: started) { current in
+        try await changes.change(node: saved.name, in: namespace, cause: .request, heartbeats: started) { current in
             var node = saved
             node.checks = saved.checks.keepingStatus(of: current?.checks ?? [])
+            authorizeProbes(
+                &node.checks, of: saved.checkSubject, current: current?.checks ?? [], isLocalClient: isLocalClient,
+                in: namespace)
             return node
         }
     }
@@ -129,7 +132,7 @@ extension ConsulAPI {
         guard let node = changes.node(name, in: namespace), node.name == name else { return }
         if !node.checks.isEmpty {
             // Otherwise a critical node check would keep the remaining services unhealthy.
-            try await changes.change(node: name, in: namespace, heartbeats: []) { _ in
+            try await changes.change(node: name, in: namespace, cause: .request) { _ in
                 NodeRecord(name: node.name, address: node.address)
             }
         }

@@ -11,17 +11,29 @@ extension ConsulAPI {
 
     /// The `extra` of a Consul service, with the registrant of each check in a form that another server understands.
     package func exportedExtra(of entry: Entry) -> [UInt8]? {
-        guard ServiceRecord.hasActiveChecks(entry), var record = ServiceRecord(entry)?.withoutDerivedChecks() else {
-            return entry.instance?.extra
-        }
-        for (index, check) in record.checks.enumerated() {
-            record.checks[index].registrant = changes.registrants.exportedMark(of: check, record, in: entry.namespace)
-        }
+        guard ServiceRecord.hasActiveChecks(entry) || ServiceRecord.isOfAgent(entry),
+            var record = ServiceRecord(consul: entry)
+        else { return entry.instance?.extra }
+        // The importing cluster may not have this agent, and must not mistake that for its failure.
+        record.isOfAgent = false
+        record.checks = exported(record.checks, of: record.checkSubject, in: entry.namespace)
         return record.extra.serialized()
     }
 
     /// A registered node with its checks; nil for other entries of `Namespace.Kind.consul`.
-    package func exportedNode(_ entry: Entry) -> JSONValue? { NodeRecord(entry)?.stored }
+    package func exportedNode(_ entry: Entry) -> JSONValue? {
+        guard var node = NodeRecord(entry) else { return nil }
+        node.checks = exported(node.checks, of: node.checkSubject, in: entry.namespace.with(.registrations))
+        return node.exported
+    }
+
+    private func exported(_ checks: [Check], of subject: CheckSubject, in namespace: Namespace) -> [Check] {
+        checks.map { stored in
+            var check = stored
+            check.registrant = changes.registrants.exportedMark(of: stored, subject, in: namespace)
+            return check
+        }
+    }
 
     /// A session; nil for other entries of `Namespace.Kind.consul`.
     package func exportedSession(_ entry: Entry) -> JSONValue? {
@@ -54,6 +66,7 @@ extension ConsulAPI {
         }
         try Check.checkCount(record.checks.count)
         let known = changes.record(ofService: record.storeID, in: namespace)
+        let subject = record.checkSubject
         let knownChecks = (known?.checks ?? []).byID
         for (index, check) in record.checks.enumerated() {
             try checkTTLIsSupported(check)
@@ -63,18 +76,14 @@ extension ConsulAPI {
                 let same = knownChecks[check.id].flatMap { $0.hasSameProbe(as: check) ? $0 : nil }
                 record.checks[index].registrant = same.map(\.registrant) ?? CheckRegistrants.remote
             } else if isLocalRequest {
-                changes.registrants.markLocal(&record.checks[index], of: record, in: namespace)
+                changes.registrants.markLocal(&record.checks[index], of: subject, in: namespace)
             } else {
                 throw Self.invalid(
                     "check \"\(check.id)\" probes loopback or a host name; run the import on the server's machine")
             }
         }
-        let isProbed = record.checks.contains { ActiveCheck($0) != nil }
-        var registration = registration
-        registration.instance = InstanceAttributes(
-            service: instance.service, id: instance.id, tags: instance.tags, status: instance.status,
-            endpointType: instance.endpointType, endpoint: instance.endpoint, metadata: instance.metadata,
-            extra: isProbed ? record.extra.serialized() : instance.extra, origin: instance.origin)
+        record.readOwnerStatus(of: instance)
+        let registration = changes.registration(importing: record, from: registration, in: namespace)
         let put = Intent.put(
             namespace: namespace, key: changes.registry.layout.primaryKey(service: instance.service, id: instance.id),
             value: .registration(registration), lease: lease)
@@ -84,11 +93,21 @@ extension ConsulAPI {
         try await changes.apply([put] + heartbeats)
     }
 
-    package func importNode(_ value: JSONValue, in namespace: Namespace) async throws(APIError) {
-        guard let node = NodeRecord(stored: value), !node.name.isEmpty,
-            node.checks.count == value.member("Checks")?.arrayValue?.count ?? 0
+    /// - Parameter isLocalRequest: Whether the importing client is on this machine, as checks of loopback require.
+    package func importNode(
+        _ value: JSONValue, isLocalRequest: Bool, in namespace: Namespace
+    ) async throws(APIError) {
+        guard let saved = NodeRecord(stored: value), !saved.name.isEmpty,
+            saved.checks.count == value.member("Checks")?.arrayValue?.count ?? 0
         else { throw Self.invalid("consul_node: expected a name in Node, and valid Checks") }
-        try await changes.change(node: node.name, in: namespace, heartbeats: node.checks.map(\.id)) { _ in node }
+        try await changes.change(node: saved.name, in: namespace, cause: .request, heartbeats: saved.checks.map(\.id)) {
+            current in
+            var node = saved
+            authorizeProbes(
+                &node.checks, of: saved.checkSubject, current: current?.checks ?? [], isLocalClient: isLocalRequest,
+                in: namespace)
+            return node
+        }
     }
 
     package func importSession(_ value: JSONValue, in namespace: Namespace) async throws(APIError) {

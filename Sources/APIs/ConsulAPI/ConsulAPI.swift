@@ -1,5 +1,6 @@
 package import APISupport
 import HTTPServer
+package import HealthChecks
 import JSON
 package import RegistryStore
 
@@ -13,7 +14,11 @@ package struct ConsulAPI: Sendable {
     let catalog: ConsulCatalog
     let keys: KeyValues
     let index: ChangeIndex
-    private let scheduler: CheckScheduler
+    let inventory: AgentInventory
+    let checks: AgentChecks
+    let recovery: AgentRecovery
+    let membership: NodeMembership
+    let targetPolicy: TargetPolicy
     private let writer: any RegistryWriter
     let dialect: ConsulDialect
     let roundTrips: @Sendable () async -> [String: Int64]
@@ -25,11 +30,14 @@ package struct ConsulAPI: Sendable {
     ///   - supportsConditionalWrites: Whether conditional writes are safe. False in a gossip cluster.
     ///   - maxWaiting: The maximum number of concurrent blocking queries.
     ///   - checkSigner: Required when clients can write the store directly; see `CheckRegistrants`.
+    ///   - scheduler: The server's scheduler, which runs the probes.
+    ///   - membership: The status of other nodes. The default is that of a standalone node.
     ///   - roundTrips: Returns the round-trip times to other nodes, by node name.
     package init(
         registry: Registry, writer: any RegistryWriter, agent: ConsulAgent, dialect: any APIDialect,
         requiresTokens: Bool, supportsConditionalWrites: Bool = true, maxWaiting: Int = 16_384,
-        checkSigner: CheckSigner? = nil,
+        checkSigner: CheckSigner? = nil, scheduler: any ProbeScheduling = CheckScheduler(),
+        membership: NodeMembership? = nil, clock: RegistryClock = .system,
         roundTrips: @escaping @Sendable () async -> [String: Int64] = { [:] }
     ) {
         self.roundTrips = roundTrips
@@ -37,11 +45,15 @@ package struct ConsulAPI: Sendable {
         self.writer = writer
         changes = ConsulChanges(
             registry: registry, writer: writer, agent: agent,
-            registrants: CheckRegistrants(node: agent.node, sign: checkSigner))
+            registrants: CheckRegistrants(node: agent.node, sign: checkSigner), clock: clock)
         catalog = ConsulCatalog(registry: registry, agent: agent)
         keys = KeyValues(registry: registry, writer: writer, supportsConditionalWrites: supportsConditionalWrites)
         index = ChangeIndex(registry: registry, maxWaiting: maxWaiting)
-        scheduler = CheckScheduler(catalog: catalog, changes: changes, index: index)
+        self.membership = membership ?? .standalone(agent.node)
+        targetPolicy = scheduler.policy
+        inventory = AgentInventory(registry: registry, index: index, node: agent.node, clock: clock)
+        checks = AgentChecks(changes: changes, inventory: inventory, scheduler: scheduler)
+        recovery = AgentRecovery(changes: changes, inventory: inventory, membership: self.membership)
         self.dialect = ConsulDialect(base: dialect, requiresTokens: requiresTokens)
     }
 
@@ -77,15 +89,8 @@ package struct ConsulAPI: Sendable {
         routes.add(method, pattern, operation)
     }
 
-    /// Runs the active checks until the task is cancelled.
-    package func runChecks(_ probe: @escaping @Sendable (ActiveCheck) async -> CheckOutcome) async {
-        await scheduler.run(probe)
-    }
-
     /// The number of active checks that this node runs.
-    package var checkCount: Int { scheduler.count }
-    /// Probes that were not sent because their target is not allowed.
-    package var blockedProbeCount: Int { scheduler.blockedCount }
+    package var checkCount: Int { checks.count }
 
     package var counts: ConsulStatistics { index.counts }
 
@@ -178,7 +183,10 @@ package struct ConsulAPI: Sendable {
     private func addAgentRoutes(to routes: inout RouteTable<Operation>) {
         let catalog = catalog
         func add(_ method: RequestMethod, _ pattern: String, _ name: String, _ handle: @escaping Handler) {
-            self.add(method, pattern, name, to: &routes, handle)
+            self.add(method, pattern, name, to: &routes) { request throws(APIError) in
+                if method != .get { await recoverBeforeWrite() }
+                return try await handle(request)
+            }
         }
         add(.get, "/v1/agent/services", "AgentServices") { request throws(APIError) in
             try catalog.agentServices(request)
@@ -201,8 +209,7 @@ package struct ConsulAPI: Sendable {
             let storeID = ServiceRecord.storeID(node: agent.node, id: request.name)
             return try await maintain(
                 request, .service(storeID), id: Check.serviceMaintenance + request.name,
-                name: "Service Maintenance Mode"
-            )
+                name: Check.serviceMaintenanceName)
         }
         add(.put, "/v1/agent/maintenance", "AgentMaintenance") { request throws(APIError) in
             try await maintain(request, .node(agent.node), id: Check.nodeMaintenance, name: "Node Maintenance Mode")

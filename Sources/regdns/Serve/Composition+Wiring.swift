@@ -67,12 +67,14 @@ extension Composition {
             defaultTTL: settings.dns.ttl, clock: clock)
     }
 
-    func makeConsul(_ registry: Registry, _ writer: any RegistryWriter, _ gossip: GossipService?) -> ConsulPart {
+    func makeConsul(
+        _ registry: Registry, _ writer: any RegistryWriter, _ gossip: GossipService?, _ health: HealthService
+    ) -> ConsulPart {
         ConsulPart(
             .init(
                 agent: settings.consulAgent, requiresTokens: !settings.access.isOpen,
-                supportsConditionalWrites: gossip == nil, signsChecks: settings.store.isEtcd),
-            context: context, registry: registry, writer: writer, dialect: Amalgam8Dialect(clock: clock)
+                supportsConditionalWrites: gossip == nil),
+            context: context, registry: registry, writer: writer, health: health, dialect: Amalgam8Dialect(clock: clock)
         ) {
             await gossip?.roundTripTimes() ?? [:]
         }

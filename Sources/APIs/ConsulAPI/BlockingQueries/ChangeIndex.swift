@@ -29,7 +29,7 @@ final class ChangeIndex: Sendable {
     /// unnecessary response.
     static let maxTopics = 131_072
 
-    /// The maximum length of `State.ended`.
+    /// The maximum size of `State.ended` and of `State.changedRecords`. Beyond it, their readers scan the store.
     private static let maxEndedEntries = 65_536
 
     fileprivate struct Waiter {
@@ -57,8 +57,8 @@ final class ChangeIndex: Sendable {
         /// Deleted or expired heartbeat entries and sessions, for `takeEnded`.
         var ended: [Entry] = []
         var needsFullScan = false
-        /// Whether a service with active checks has changed since the last call of `takeActiveChecksChanged`.
-        var activeChecksChanged = true
+        /// The services and nodes that have changed, for `takeChangedRecords`. Nil if they are unknown.
+        var changedRecords: Set<RecordKey>? = []
         /// The waiters that `follow` resumes after it has released the lock.
         var woken: [CheckedContinuation<Bool, Never>] = []
 
@@ -183,13 +183,13 @@ final class ChangeIndex: Sendable {
         }
     }
 
-    /// Returns whether the active checks must be reloaded: true at first, and after a service with active checks
-    /// changes.
-    func takeActiveChecksChanged() -> Bool {
+    /// Returns the Consul services and nodes that have changed since the last call, or nil if the caller must scan the
+    /// store.
+    func takeChangedRecords() -> Set<RecordKey>? {
         follow()
         return state.withLock { state in
-            defer { state.activeChecksChanged = false }
-            return state.activeChecksChanged
+            defer { state.changedRecords = [] }
+            return state.changedRecords
         }
     }
 
@@ -223,7 +223,7 @@ extension ChangeIndex.State {
         last = [:]
         shared = SharedResponses()
         needsFullScan = true
-        activeChecksChanged = true
+        changedRecords = nil
         woken += waiters.values.map(\.continuation)
         waiters = [:]
         waiting = [:]
@@ -240,12 +240,12 @@ extension ChangeIndex.State {
             guard !change.isRenewal else { continue }
             // A node of an earlier version created this session; the full scan extends its lease.
             if change.current.flatMap({ Session($0) })?.hasShortLease == true { needsFullScan = true }
-            if [change.previous, change.current].contains(where: { $0.map(ServiceRecord.hasActiveChecks) ?? false }) {
-                activeChecksChanged = true
-            }
+            if let key = change.current.flatMap(RecordKey.init) { changedRecords?.insert(key) }
+            if let key = change.previous.flatMap(RecordKey.init) { changedRecords?.insert(key) }
             guard isTracking else { continue }
             for topic in ChangeIndex.topics(of: change) { touch(topic, batch.revision) }
         }
+        if changedRecords?.count ?? 0 > ChangeIndex.maxEndedEntries { changedRecords = nil }
         if last.count > ChangeIndex.maxTopics { evictOlderHalf() }
     }
 

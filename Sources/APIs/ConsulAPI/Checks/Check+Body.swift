@@ -45,7 +45,8 @@ extension Check {
 
     /// The checks of a request: one in `Check`, several in `Checks`. Throws if there are too many.
     static func bodies(in body: JSONMembers) throws(APIError) -> [JSONMembers] {
-        let single = try body.object("Check").map { [$0] } ?? []
+        // Clients send an empty `Check` for a service that has none.
+        let single = try body.object("Check").flatMap { isPresent(body.any("Check")) ? [$0] : nil } ?? []
         try checkCount(single.count + (body.any("Checks")?.arrayValue?.count ?? 0))
         return single + (try body.objects("Checks") ?? [])
     }
@@ -68,9 +69,11 @@ extension Check {
         }
     }
 
+    /// Whether a value is anything but the zero value that Go clients send for an unset field.
     private static func isPresent(_ value: JSONValue?) -> Bool {
         switch value {
-        case nil, .string("")?, .array([])?: false
+        case nil, .null?, .string("")?, .array([])?, .bool(false)?, .number("0")?: false
+        case .object(let fields)?: fields.contains { isPresent($0.1) }
         default: true
         }
     }
@@ -96,14 +99,31 @@ extension Check {
         if let timeout = try body.milliseconds("Timeout"), timeout > 0 {
             definition.append(("Timeout", .string(DurationText.format(.milliseconds(timeout)))))
         }
-        for name in ["Method", "Body"] {
+        for name in ["Method", "Body", "TLSServerName"] {
             if let text = try body.string(name), !text.isEmpty { definition.append((name, .string(text))) }
         }
-        for name in ["TLSSkipVerify", "GRPCUseTLS"] where try body.bool(name) == true {
-            throw APIError(
-                .badRequest, "Invalid check",
-                detail: "\(name): not supported; HTTPS checks verify certificates, and gRPC checks do not use TLS")
+        for name in ["TLSSkipVerify", "GRPCUseTLS", "DisableRedirects"] where try body.bool(name) == true {
+            definition.append((name, .bool(true)))
         }
         if let header = body.any("Header") { definition.append(("Header", header)) }
+        try readThresholds(body)
+    }
+
+    private mutating func readThresholds(_ body: JSONMembers) throws(APIError) {
+        var counts: [String: Int64] = [:]
+        for name in ["SuccessBeforePassing", "FailuresBeforeWarning", "FailuresBeforeCritical"] {
+            guard let count = try body.integer(name, in: 0...Int64(ProbeDefinition.maxThreshold)), count > 0 else {
+                continue
+            }
+            counts[name] = count
+            definition.append((name, .number("\(count)")))
+        }
+        let beforeCritical = counts["FailuresBeforeCritical"] ?? 1
+        if let beforeWarning = counts["FailuresBeforeWarning"], beforeWarning > beforeCritical {
+            throw APIError(
+                .badRequest, "Invalid check",
+                detail: "FailuresBeforeWarning: \(beforeWarning), expected at most FailuresBeforeCritical "
+                    + "(\(beforeCritical))")
+        }
     }
 }

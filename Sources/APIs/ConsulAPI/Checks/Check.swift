@@ -33,6 +33,29 @@ struct Check: Sendable {
         throw APIError(.badRequest, "Too many checks", detail: "Checks: \(count), expected at most \(countLimit)")
     }
 
+    /// The maximum size of a check's output in bytes, as in Consul.
+    static let maxOutputBytes = 4_096
+
+    /// Truncates an output at the last character that fits.
+    static func truncated(output: String, to maxBytes: Int = maxOutputBytes) -> String {
+        guard output.utf8.count > maxBytes else { return output }
+        var end = output.utf8.index(output.startIndex, offsetBy: maxBytes)
+        while end > output.startIndex, UTF8.isContinuation(output.utf8[end]) { end = output.utf8.index(before: end) }
+        return String(decoding: output.utf8[..<end], as: UTF8.self)
+    }
+
+    /// The ID of the check that puts a node into maintenance mode.
+    static let nodeMaintenance = "_node_maintenance"
+    /// The prefix of the corresponding check ID for a service. The service ID follows it.
+    static let serviceMaintenance = "_service_maintenance:"
+    static let serviceMaintenanceName = "Service Maintenance Mode"
+
+    /// Whether this check represents maintenance mode for its service or node.
+    var isMaintenance: Bool { id == Self.nodeMaintenance || id.hasPrefix(Self.serviceMaintenance) }
+
+    /// Whether an agent probes the check or receives its heartbeats.
+    var isOfAgent: Bool { !type.isEmpty }
+
     /// How often the status is updated: the TTL or the probe interval, in whole seconds and at least 1.
     var intervalSeconds: UInt32? {
         let interval = definition.first { $0.0 == "Interval" }?.1.stringValue.flatMap { DurationText.parse($0) }
@@ -110,6 +133,9 @@ extension [Check] {
         var seen: Set<String> = []
         return reversed().filter { seen.insert($0.id).inserted }.reversed()
     }
+
+    /// The ID and status of each check, which is all that a node's services record about its checks.
+    var statuses: [String: Check.Status] { byID.mapValues(\.status) }
 
     /// The shortest `Check.intervalSeconds`.
     var intervalSeconds: UInt32? { compactMap(\.intervalSeconds).min() }

@@ -9,8 +9,10 @@ struct CheckHeartbeat: Sendable {
 
     let node: String
     let check: String
-    /// The store's id of the service; empty for a check of the node itself.
+    /// The ID of the service in the store. Empty for a check of the node itself.
     let service: String
+
+    var holder: CheckHolder { service.isEmpty ? .node(node) : .service(service) }
 
     static func isHeartbeat(_ entry: Entry) -> Bool {
         entry.key.starts(with: keyStart) && entry.namespace.kind == .consul

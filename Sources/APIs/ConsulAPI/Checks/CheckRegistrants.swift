@@ -2,7 +2,7 @@ import HTTPServer
 import JSON
 import RegistryStore
 
-/// Records which checks were registered by a client on this machine. Only those may probe loopback or a host name.
+/// Records which checks were registered by a client on this machine. Only those may probe loopback addresses.
 ///
 /// The record is `Check.registrant`, and clients must not be able to forge it:
 ///
@@ -20,15 +20,16 @@ struct CheckRegistrants: Sendable {
     let sign: ConsulAPI.CheckSigner?
 
     /// Marks the check as registered by a local client, if its target needs one.
-    func markLocal(_ check: inout Check, of record: ServiceRecord, in namespace: Namespace) {
+    func markLocal(_ check: inout Check, of subject: CheckSubject, in namespace: Namespace) {
         guard check.needsLocalRegistrant else { return }
-        check.registrant = signature(of: check, record, namespace) ?? Self.local
+        check.registrant = signature(of: check, subject, namespace) ?? Self.local
     }
 
     /// Whether a client on the machine of the service's node registered the check.
-    func isLocal(_ check: Check, of record: ServiceRecord, in namespace: Namespace) -> Bool {
-        guard let signature = signature(of: check, record, namespace) else { return Self.claimsLocal(check) }
-        return check.registrant == signature
+    func isLocal(_ check: Check, of subject: CheckSubject, in namespace: Namespace) -> Bool {
+        if let signature = signature(of: check, subject, namespace) { return check.registrant == signature }
+        // No version has accepted an active node check without marking it.
+        return subject.storeID.isEmpty ? check.registrant == Self.local : Self.claimsLocal(check)
     }
 
     /// Whether the check is marked as local without a signature. Checks stored by earlier versions have no mark; their
@@ -36,21 +37,38 @@ struct CheckRegistrants: Sendable {
     static func claimsLocal(_ check: Check) -> Bool { check.registrant == nil || check.registrant == local }
 
     /// The mark for an export file, which must never turn a remote check into a local one.
-    func exportedMark(of check: Check, _ record: ServiceRecord, in namespace: Namespace) -> String? {
+    func exportedMark(of check: Check, _ subject: CheckSubject, in namespace: Namespace) -> String? {
         guard check.needsLocalRegistrant else { return nil }
-        if isLocal(check, of: record, in: namespace) { return Self.local }
+        if isLocal(check, of: subject, in: namespace) { return Self.local }
         // Only the other node can verify its signature.
-        return record.node != node && !Self.claimsLocal(check) ? check.registrant : Self.remote
+        return subject.node != node && !Self.claimsLocal(check) ? check.registrant : Self.remote
     }
 
     /// Covers everything that determines the probe, so a signature cannot be moved to another target or service.
-    private func signature(of check: Check, _ record: ServiceRecord, _ namespace: Namespace) -> String? {
+    private func signature(of check: Check, _ subject: CheckSubject, _ namespace: Namespace) -> String? {
         guard let sign else { return nil }
-        let names = [node, namespace.text, record.storeID, check.id, check.type].map(JSONValue.string)
+        let names = [node, namespace.text, subject.storeID, check.id, check.type].map(JSONValue.string)
         return sign(JSONValue.array(names + [.object(check.definition)]).serialized())
     }
 }
 
+/// The service or node that a check reports on.
+struct CheckSubject: Sendable {
+    let node: String
+    /// The ID of the service in the store. Empty for a node.
+    let storeID: String
+    /// The address that its checks may probe.
+    let address: String
+}
+
+extension ServiceRecord {
+    var checkSubject: CheckSubject { CheckSubject(node: node, storeID: storeID, address: effectiveAddress) }
+}
+
+extension NodeRecord {
+    var checkSubject: CheckSubject { CheckSubject(node: name, storeID: "", address: address) }
+}
+
 extension Check {
-    var needsLocalRegistrant: Bool { ActiveCheck(self)?.needsLocalRegistrant ?? false }
+    var needsLocalRegistrant: Bool { ProbeDefinition(self)?.needsLocalRegistrant ?? false }
 }

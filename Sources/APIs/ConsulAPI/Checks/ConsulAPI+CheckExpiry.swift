@@ -16,7 +16,7 @@ extension ConsulAPI {
         var pending: [Entry] = []
         var needsFullScan = true
         while !Task.isCancelled {
-            index.follow()
+            inventory.refresh()
             let ended = index.takeEnded()
             let hadPending = !pending.isEmpty
             var failure: APIError?
@@ -71,11 +71,9 @@ extension ConsulAPI {
             return try await keys.releaseLocks(of: session, entry.namespace.with(.registrations))
         }
         guard let heartbeat = CheckHeartbeat(entry) else { return }
-        let holder: ConsulChanges.Holder =
-            heartbeat.service.isEmpty ? .node(heartbeat.node) : .service(heartbeat.service)
         do throws(APIError) {
             try await changes.edit(
-                check: heartbeat.check, of: holder, in: entry.namespace.with(.registrations)
+                check: heartbeat.check, of: heartbeat.holder, in: entry.namespace.with(.registrations), cause: .health
             ) { check in
                 // Do nothing if heartbeats have resumed or the check is already critical.
                 let hasResumed = changes.registry.entry(namespace: entry.namespace, key: entry.key) != nil
@@ -90,7 +88,8 @@ extension ConsulAPI {
     /// if no heartbeat arrives.
     private func restoreMissingHeartbeats() async throws(APIError) {
         for namespace in changes.registry.namespaces() where namespace.kind == .registrations {
-            for record in catalog.localServices(namespace) {
+            let entries = changes.registry.instances(namespace: namespace).filter { $0.storedValue == nil }
+            for record in catalog.localServices(among: entries) {
                 for check in record.checks where check.awaitsHeartbeats {
                     let heartbeat = CheckHeartbeat(node: record.node, check: check.id, service: record.storeID)
                     let key = CheckHeartbeat.key(node: record.node, check: check.id)

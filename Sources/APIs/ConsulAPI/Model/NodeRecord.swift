@@ -4,13 +4,15 @@ import RegistryStore
 
 /// A Consul node: a machine on which services run.
 struct NodeRecord: Sendable {
-    let name: String
+    var name: String
     var address: String
     var id = ""
     var taggedAddresses: JSONValue?
     var meta: [(name: String, text: String)] = []
     /// The node's own checks, excluding those of its services.
     var checks: [Check] = []
+    /// Whether the agent API wrote the record, so that it is removed together with the agent.
+    var isOfAgent = false
     /// The store entry; nil for a node that is not registered and is known only from its services.
     private(set) var entry: Entry?
 
@@ -33,16 +35,18 @@ struct NodeRecord: Sendable {
         key.starts(with: keyStart) ? KeyLayout.decode(key[keyStart.count...]) : nil
     }
 
-    var value: [UInt8] { stored.serialized() }
+    var value: [UInt8] { JSONValue.object(fields + (isOfAgent ? [("Agent", .bool(true))] : [])).serialized() }
 
-    /// The node as it is stored and exported.
-    var stored: JSONValue {
+    /// The node as it is exported.
+    var exported: JSONValue { .object(fields) }
+
+    private var fields: [(String, JSONValue)] {
         var members: [(String, JSONValue)] = [
             ("Node", .string(name)), ("Address", .string(address)), ("ID", .string(id)), ("Meta", metaShown),
             ("Checks", .array(checks.map(\.storedJSON))),
         ]
         if let taggedAddresses { members.append(("TaggedAddresses", taggedAddresses)) }
-        return .object(members)
+        return members
     }
 
     /// Returns nil if `entry` is not a node.
@@ -51,6 +55,7 @@ struct NodeRecord: Sendable {
             return nil
         }
         self.init(stored: value)
+        isOfAgent = value.member("Agent")?.boolValue ?? false
         self.entry = entry
     }
 

@@ -30,6 +30,16 @@ struct ServiceRecord: Sendable {
     var checks: [Check] = []
     /// Whether a check of its node is critical, which removes all of the node's services from the DNS.
     var isNodeCritical = false
+    /// Whether it was registered through the agent API. Earlier versions do not record that.
+    var isOfAgent = false
+    /// When its agent was found to have failed, in Unix milliseconds. Nil while the agent is alive.
+    var agentFailedSince: Int64?
+    /// The status that applies while no check is critical. Only other APIs set it to anything but `UP`.
+    var ownerStatus = "UP"
+    /// The typed health as it was read. `registration(from:replacing:_:)` derives the next one from it.
+    var health: InstanceHealth?
+    /// The checks that the API shows for a drain, for native checks and for the owner's status. They are never stored.
+    var derivedChecks: [Check] = []
 
     init(name: String, id: String, node: String, nodeAddress: String) {
         self.name = name
@@ -40,6 +50,12 @@ struct ServiceRecord: Sendable {
 
     /// The address of the service, or of its node if it has none.
     var effectiveAddress: String { address.isEmpty ? nodeAddress : address }
+
+    /// The DNS weight that the checks imply.
+    var weight: Int { !isNodeCritical && checks.status == .warning ? weights.warning : weights.passing }
+
+    /// Whether a check or the failure of its agent removes it from the DNS.
+    var isCritical: Bool { isNodeCritical || agentFailedSince != nil || checks.status == .critical }
 
     // MARK: Stored form
 
@@ -76,6 +92,12 @@ struct ServiceRecord: Sendable {
         return instance.extra?.contains(text: #""Interval":"#) ?? false
     }
 
+    /// Returns `isOfAgent` without parsing `extra`, in which it is the last field.
+    static func isOfAgent(_ entry: Entry) -> Bool {
+        let field = #","Agent":true}"#.utf8
+        return entry.instance?.extra?.suffix(field.count).elementsEqual(field) ?? false
+    }
+
     /// The field names in `extra`.
     private enum Member: String {
         case node = "Node"
@@ -87,25 +109,23 @@ struct ServiceRecord: Sendable {
         case enableTagOverride = "EnableTagOverride"
         case checks = "Checks"
         case isNodeCritical = "IsNodeCritical"
+        case isOfAgent = "Agent"
     }
 
-    /// The registration to store. It resolves unless a check is critical, to the node's address if the service has
-    /// none.
-    var registration: Registration {
+    /// The service's registration without `extra` and health, which `registration(from:replacing:_:)` adds. It resolves
+    /// to the node's address if the service has none.
+    var baseRegistration: Registration {
         let plainHost = effectiveAddress
         let isIPv6 = plainHost.contains(":") && !plainHost.hasPrefix("[")
         let host = isIPv6 ? "[\(plainHost)]" : plainHost
         var dnsHost = ServiceHost.none
         if case .parsed(let understood, _) = EndpointAddress(host) { dnsHost = understood }
-        let status = isNodeCritical ? .critical : checks.status
         let metadata = JSONValue.object(meta.map { ($0.name, .string($0.text)) })
         let attributes = InstanceAttributes(
-            service: name, id: storeID, tags: tags, status: status == .critical ? "DOWN" : "UP", endpointType: "tcp",
+            service: name, id: storeID, tags: tags, endpointType: "tcp",
             endpoint: port == 0 ? host : "\(host):\(port)", metadata: meta.isEmpty ? nil : metadata.serialized(),
-            extra: extra.serialized(), origin: Self.origin)
-        return Registration(
-            host: dnsHost, port: port, weight: status == .warning ? weights.warning : weights.passing,
-            instance: attributes)
+            origin: Self.origin)
+        return Registration(host: dnsHost, port: port, weight: weight, instance: attributes)
     }
 
     /// The Consul fields that a `Registration` has no property for. They are stored as `InstanceAttributes.extra`.
@@ -117,6 +137,7 @@ struct ServiceRecord: Sendable {
         ]
         if let taggedAddresses { members.append((.taggedAddresses, taggedAddresses)) }
         if isNodeCritical { members.append((.isNodeCritical, .bool(true))) }
+        if isOfAgent { members.append((.isOfAgent, .bool(true))) }
         return .object(members.map { ($0.0.rawValue, $0.1) })
     }
 
@@ -138,9 +159,13 @@ struct ServiceRecord: Sendable {
         if entry.storedValue != nil {
             for index in checks.indices { checks[index].registrant = CheckRegistrants.remote }
         }
-        if !instance.isAnswering, !isNodeCritical, checks.status != .critical {
-            checks.append(Self.otherStatus(instance.status, id))
-        }
+        readHealth(of: instance)
+    }
+
+    /// Returns nil unless `entry` is a service of the Consul API.
+    init?(consul entry: Entry) {
+        guard entry.instance?.origin == Self.origin else { return nil }
+        self.init(entry)
     }
 
     /// The Consul fields of an exported instance; nil if they are malformed or belong to another instance.
@@ -150,23 +175,6 @@ struct ServiceRecord: Sendable {
         read(extra)
         let checkCount = extra.member(Member.checks.rawValue)?.arrayValue?.count ?? 0
         guard storeID == instance.id, checks.count == checkCount else { return nil }
-    }
-
-    /// Returns a synthetic critical check for an instance whose status, set through another API, removes it from the
-    /// DNS.
-    private static func otherStatus(_ status: String, _ id: String) -> Check {
-        Check(
-            id: "\(otherStatusMark)\(id)", name: "Registered status", status: .critical,
-            output: "the instance status is \(status)")
-    }
-
-    private static let otherStatusMark = "_status:"
-
-    /// Returns the record without its synthetic checks, for writing back.
-    func withoutDerivedChecks() -> ServiceRecord {
-        var record = self
-        record.checks.removeAll { $0.id.hasPrefix(Self.otherStatusMark) }
-        return record
     }
 
     private mutating func read(_ extra: JSONValue) {
@@ -182,6 +190,7 @@ struct ServiceRecord: Sendable {
         enableTagOverride = extra.member(Member.enableTagOverride.rawValue)?.boolValue ?? false
         taggedAddresses = extra.member(Member.taggedAddresses.rawValue)
         isNodeCritical = extra.member(Member.isNodeCritical.rawValue)?.boolValue ?? false
+        isOfAgent = extra.member(Member.isOfAgent.rawValue)?.boolValue ?? false
         checks = (extra.member(Member.checks.rawValue)?.arrayValue ?? []).compactMap(Check.init)
     }
 
@@ -224,5 +233,4 @@ struct ServiceRecord: Sendable {
                 ("ServiceEnableTagOverride", .bool(enableTagOverride)),
             ] + indexes)
     }
-
 }

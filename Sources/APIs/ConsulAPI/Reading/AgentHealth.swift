@@ -14,7 +14,7 @@ extension ConsulAPI {
 
         /// - Parameter node: The node's checks, which apply to all of its services.
         init(_ record: ServiceRecord, _ node: [Check], on name: String) {
-            let checks = node + record.checks
+            let checks = node + record.shownChecks
             word = checks.contains(where: \.isMaintenance) ? "maintenance" : checks.status.rawValue
             status =
                 switch checks.status {
@@ -25,7 +25,7 @@ extension ConsulAPI {
             rendered = { [word] in
                 let shownChecks =
                     node.map { $0.rendered(node: name, service: nil, []) }
-                    + record.checks.map { $0.rendered(node: name, service: record, []) }
+                    + record.shownChecks.map { $0.rendered(node: name, service: record, []) }
                 return .object([
                     ("AggregatedStatus", .string(word)), ("Service", record.rendered([])),
                     ("Checks", .array(shownChecks)),
@@ -67,14 +67,4 @@ extension ConsulAPI {
         response.status = worst?.status ?? .notFound
         return response
     }
-}
-
-extension Check {
-    /// The ID of the check that puts a node into maintenance mode.
-    static let nodeMaintenance = "_node_maintenance"
-    /// The prefix of the corresponding check ID for a service. The service ID follows it.
-    static let serviceMaintenance = "_service_maintenance:"
-
-    /// Whether this check represents maintenance mode for its service or node.
-    fileprivate var isMaintenance: Bool { id == Self.nodeMaintenance || id.hasPrefix(Self.serviceMaintenance) }
 }

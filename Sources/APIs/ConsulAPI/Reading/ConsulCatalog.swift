@@ -16,13 +16,16 @@ struct ConsulCatalog: Sendable {
 
         var indexes: [(String, JSONValue)] { NodeRecord.indexes(of: entry) }
 
+        /// The node's checks, including `serfHealth` while its agent has failed.
+        var nodeChecks: [Check] { (record.agentFailedSince == nil ? [] : [.agentFailure]) + node.checks }
+
         /// The node's checks followed by the service's.
         var checks: [JSONValue] {
-            node.checks.map { $0.rendered(node: node.name, service: nil, NodeRecord.indexes(of: node.entry)) }
-                + record.checks.map { $0.rendered(node: node.name, service: record, indexes) }
+            nodeChecks.map { $0.rendered(node: node.name, service: nil, NodeRecord.indexes(of: node.entry)) }
+                + record.shownChecks.map { $0.rendered(node: node.name, service: record, indexes) }
         }
 
-        var status: Check.Status { (node.checks + record.checks).status }
+        var status: Check.Status { (nodeChecks + record.shownChecks).status }
     }
 
     // MARK: Nodes
@@ -201,7 +204,7 @@ struct ConsulCatalog: Sendable {
     }
 
     private func serviceChecks(_ item: Item) -> [JSONValue] {
-        item.record.checks.map { $0.rendered(node: item.node.name, service: item.record, item.indexes) }
+        item.record.shownChecks.map { $0.rendered(node: item.node.name, service: item.record, item.indexes) }
     }
 
     /// Responds with the checks of a node and of its services.
@@ -213,7 +216,15 @@ struct ConsulCatalog: Sendable {
 
     private func checks(_ ofNodes: some Sequence<JSONValue>, then items: AnySequence<Item>) -> some Sequence<JSONValue>
     {
-        [AnySequence(ofNodes), AnySequence(items.lazy.flatMap(serviceChecks))].joined()
+        // An agent's failure is stored with each of its services, and listed once.
+        var failedNodes: Set<String> = []
+        let ofItems = items.lazy.flatMap { item -> [JSONValue] in
+            guard item.record.agentFailedSince != nil, failedNodes.insert(item.node.name).inserted else {
+                return serviceChecks(item)
+            }
+            return [Check.agentFailure.rendered(node: item.node.name, service: nil, item.indexes)] + serviceChecks(item)
+        }
+        return [AnySequence(ofNodes), AnySequence(ofItems)].joined()
     }
 
     private func nodeLevelChecks(_ node: NodeRecord) -> [JSONValue] {
@@ -244,10 +255,8 @@ struct ConsulCatalog: Sendable {
     // MARK: The agent
 
     /// Returns the services registered at this agent.
-    func localServices(_ tenant: Namespace, where isWanted: (Entry) -> Bool = { _ in true }) -> AnySequence<
-        ServiceRecord
-    > {
-        localServices(among: registry.instances(namespace: tenant).filter(isWanted))
+    func localServices(_ tenant: Namespace) -> AnySequence<ServiceRecord> {
+        localServices(among: registry.instances(namespace: tenant))
     }
 
     func localServices(among entries: [Entry]) -> AnySequence<ServiceRecord> {
@@ -278,7 +287,7 @@ struct ConsulCatalog: Sendable {
             .flatMap { NodeRecord($0) }?.checks ?? []
         let ofNode = local.map { ($0.id, $0.rendered(node: agent.node, service: nil, [])) }
         let ofServices = localServices(request.namespace).lazy.flatMap { record in
-            record.checks.map { ($0.id, $0.rendered(node: agent.node, service: record, [])) }
+            record.shownChecks.map { ($0.id, $0.rendered(node: agent.node, service: record, [])) }
         }
         return try respond(fields: [AnySequence(ofNode), AnySequence(ofServices)].joined(), request)
     }

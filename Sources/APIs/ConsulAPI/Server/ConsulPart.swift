@@ -1,11 +1,11 @@
 package import APISupport
 import HTTPServer
+package import HealthChecks
 import Logging
 package import Metrics
 package import RegistryStore
 package import ServerRuntime
 import ServiceLifecycle
-import Settings
 
 /// The Consul API and its background work: running health checks and tracking their status.
 package struct ConsulPart: Service, ServerPart {
@@ -14,20 +14,18 @@ package struct ConsulPart: Service, ServerPart {
         let agent: ConsulAgent
         let requiresTokens: Bool
         let supportsConditionalWrites: Bool
-        let signsChecks: Bool
 
-        /// - Parameters:
-        ///   - supportsConditionalWrites: False in a gossip cluster, where two nodes could both accept such a write.
-        ///   - signsChecks: True if the store is etcd, where any client of the store could forge a check's origin.
-        package init(agent: ConsulAgent, requiresTokens: Bool, supportsConditionalWrites: Bool, signsChecks: Bool) {
+        /// - Parameter supportsConditionalWrites: False in a gossip cluster, where two nodes could both accept such a
+        ///   write.
+        package init(agent: ConsulAgent, requiresTokens: Bool, supportsConditionalWrites: Bool) {
             self.agent = agent
             self.requiresTokens = requiresTokens
             self.supportsConditionalWrites = supportsConditionalWrites
-            self.signsChecks = signsChecks
         }
     }
 
     package let api: ConsulAPI
+    private let scheduler: CheckScheduler
     private let logger: Logger
 
     /// - Parameters:
@@ -35,28 +33,26 @@ package struct ConsulPart: Service, ServerPart {
     ///   - roundTrips: Returns the round-trip time to each cluster member, by node name.
     package init(
         _ configuration: Configuration, context: ServerContext, registry: Registry, writer: any RegistryWriter,
-        dialect: any APIDialect, roundTrips: @escaping @Sendable () async -> [String: Int64]
+        health: HealthService, dialect: any APIDialect,
+        roundTrips: @escaping @Sendable () async -> [String: Int64]
     ) {
         logger = context.logs.logger("consul")
-        var signer: ConsulAPI.CheckSigner?
-        if configuration.signsChecks {
-            signer =
-                CheckSigningKey(node: context.node, environment: ProcessEnvironment.environment, logger: logger).sign
-        }
+        scheduler = health.scheduler
         api = ConsulAPI(
             registry: registry, writer: writer, agent: configuration.agent, dialect: dialect,
             requiresTokens: configuration.requiresTokens,
-            supportsConditionalWrites: configuration.supportsConditionalWrites, checkSigner: signer,
+            supportsConditionalWrites: configuration.supportsConditionalWrites, checkSigner: health.signer,
+            scheduler: health.scheduler, membership: health.membership,
             roundTrips: roundTrips)
     }
 
     package func run() async throws {
+        let report: @Sendable (APIError) -> Void = { error in
+            logger.warning("failed to update the status of Consul checks", metadata: ["reason": "\(error.detail)"])
+        }
         await cancelWhenGracefulShutdown {
-            async let checks: Void = api.runChecks(CheckProbe().run)
-            await api.follow { error in
-                logger.warning(
-                    "failed to update the status of Consul checks", metadata: ["reason": "\(error.detail)"])
-            }
+            async let checks: Void = api.runChecks(report: report)
+            await api.follow(report: report)
             await checks
         }
     }
@@ -69,8 +65,8 @@ package struct ConsulPart: Service, ServerPart {
                 value: api.checkCount),
             MetricFamily(
                 "regdns_consul_probes_blocked_total", .counter,
-                help: "Probes of Consul checks that were not sent because their target is not allowed.",
-                value: api.blockedProbeCount),
+                help: "Probes that were not sent because their target is not allowed, for checks of any API.",
+                value: scheduler.blockedCount),
             MetricFamily(
                 "regdns_consul_waiting", .gauge, help: "Consul blocking queries currently waiting.",
                 value: counts.waiting),

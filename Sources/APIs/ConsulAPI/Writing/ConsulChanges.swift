@@ -9,24 +9,28 @@ struct ConsulChanges: Sendable {
     let writer: any RegistryWriter
     let agent: ConsulAgent
     let registrants: CheckRegistrants
+    let clock: RegistryClock
 
     /// The maximum number of attempts when a write conflicts with a concurrent one.
     private static let maxAttempts = 8
 
-    /// The service or node that a check belongs to.
-    enum Holder: Sendable {
-        /// A service, identified by its ID in the store.
-        case service(String)
-        case node(String)
+    /// The reason for a write, which determines its precedence in a cluster.
+    enum Cause {
+        /// A client's request. It counts as a write even if it changes nothing.
+        case request
+        /// A client's update of a TTL check. It has the precedence of `health`, and restarts the TTL.
+        case heartbeat
+        /// A change of health that regdns observed. It loses to every later write of a client.
+        case health
     }
 
     var agentNode: NodeRecord { NodeRecord(name: agent.node, address: agent.address) }
 
     // MARK: Services
 
-    /// A service with its stored checks only.
+    /// Returns a service of the Consul API.
     func record(ofService storeID: String, in namespace: Namespace) -> ServiceRecord? {
-        registry.entry(namespace: namespace, id: storeID).flatMap { ServiceRecord($0) }?.withoutDerivedChecks()
+        registry.entry(namespace: namespace, id: storeID).flatMap { ServiceRecord(consul: $0) }
     }
 
     /// - Parameters:
@@ -35,18 +39,15 @@ struct ConsulChanges: Sendable {
     func register(
         _ record: ServiceRecord, replacesChecks: Bool, preservesStatus: Bool = true, in namespace: Namespace
     ) async throws(APIError) {
-        try await change(.service(record.storeID), in: namespace, heartbeats: record.checks.map(\.id)) { known in
+        try await seek(record.storeID, in: namespace)
+        let heartbeats = record.checks.map(\.id)
+        try await applyWithRetry {
             var record = record
-            guard let known else { return record }
-            let (oldChecks, newChecks) = (known.checks.byID, record.checks.byID)
-            for index in record.checks.indices where preservesStatus {
-                guard let old = oldChecks[record.checks[index].id] else { continue }
-                (record.checks[index].status, record.checks[index].output) = (old.status, old.output)
-            }
-            if !replacesChecks {
-                record.checks += known.checks.filter { newChecks[$0.id] == nil }
-            }
-            return record
+            let entry = registry.entry(namespace: namespace, id: record.storeID)
+            let known = entry.flatMap { ServiceRecord(consul: $0) }
+            record.health = InstanceHealth(drain: entry?.health?.drain)
+            if let known { record.inherit(from: known, checks: !replacesChecks, statuses: preservesStatus) }
+            return registrationIntents(record, over: entry, known, heartbeats: heartbeats, in: namespace)
         }
     }
 
@@ -81,62 +82,35 @@ struct ConsulChanges: Sendable {
 
     // MARK: Checks
 
-    /// Returns the service or node of this agent that has the check.
-    func holder(ofCheck id: String, in namespace: Namespace) -> Holder? {
-        let key = CheckHeartbeat.key(node: agent.node, check: id)
-        if let heartbeat = registry.entry(namespace: namespace.with(.consul), key: key).flatMap(CheckHeartbeat.init) {
-            return heartbeat.service.isEmpty ? .node(heartbeat.node) : .service(heartbeat.service)
-        }
-        func has(_ entry: Entry?) -> Bool {
-            entry.flatMap { ServiceRecord($0) }?.checks.contains { $0.id == id } ?? false
-        }
-        // Most check IDs contain their service's ID.
-        if id.hasPrefix("service:") {
-            let service = id.dropFirst("service:".count)
-            for name in [service, service.lastIndex(of: ":").map { service[..<$0] }].compactMap({ $0 }) {
-                let storeID = ServiceRecord.storeID(node: agent.node, id: String(name))
-                if has(registry.entry(namespace: namespace, id: storeID)) { return .service(storeID) }
-            }
-        }
-        // Search the bytes before parsing: a critical TTL check has no heartbeat entry, so each of its updates gets
-        // here.
-        let mark = JSONValue.string(id).serialized()
-        let services = registry.instances(namespace: namespace).filter { entry in
-            ServiceRecord.node(of: entry) == agent.node && entry.instance?.extra?.firstRange(of: mark) != nil
-        }
-        if let entry = services.first(where: { has($0) }), let id = entry.identity?.id { return .service(id) }
-        return node(agent.node, in: namespace)?.checks.contains { $0.id == id } == true ? .node(agent.node) : nil
-    }
-
-    /// Modifies an existing check and restarts its TTL.
+    /// Modifies an existing check. Does nothing but restart the TTL if `body` leaves it unchanged.
     func edit(
-        check id: String, in namespace: Namespace, by body: (inout Check) throws(APIError) -> Void
+        check id: String, of holder: CheckHolder, in namespace: Namespace, cause: Cause,
+        by body: (inout Check) throws(APIError) -> Void
     ) async throws(APIError) {
-        guard let holder = holder(ofCheck: id, in: namespace) else { throw Self.unknown(check: id) }
-        try await edit(check: id, of: holder, in: namespace, by: body)
-    }
-
-    func edit(
-        check id: String, of holder: Holder, in namespace: Namespace, by body: (inout Check) throws(APIError) -> Void
-    ) async throws(APIError) {
-        func changed(_ checks: [Check]) throws(APIError) -> [Check] {
+        let heartbeats = cause == .health ? [] : [id]
+        let exists = try await update(checksOf: holder, in: namespace, cause: cause, heartbeats: heartbeats) {
+            (checks) throws(APIError) in
             guard let index = checks.firstIndex(where: { $0.id == id }) else { throw Self.unknown(check: id) }
-            var checks = checks
             try body(&checks[index])
-            return checks
         }
+        if !exists { throw Self.unknown(check: id) }
+    }
+
+    /// Modifies the checks of a service or node. Returns false if it does not exist.
+    private func update(
+        checksOf holder: CheckHolder, in namespace: Namespace, cause: Cause, heartbeats: [String],
+        by body: (inout [Check]) throws(APIError) -> Void
+    ) async throws(APIError) -> Bool {
         switch holder {
-        case .service:
-            try await change(holder, in: namespace, heartbeats: [id], reasserts: false) { (known) throws(APIError) in
-                guard var record = known else { throw Self.unknown(check: id) }
-                record.checks = try changed(record.checks)
-                return record
+        case .service(let storeID):
+            try await update(service: storeID, in: namespace, cause: cause, heartbeats: heartbeats) {
+                (record, _) throws(APIError) in try body(&record.checks)
             }
         case .node(let name):
-            try await change(node: name, in: namespace, heartbeats: [id], reasserts: false) {
+            try await change(node: name, in: namespace, cause: cause, heartbeats: heartbeats) {
                 (known) throws(APIError) in
-                guard var record = known else { throw Self.unknown(check: id) }
-                record.checks = try changed(record.checks)
+                guard var record = known else { return nil }
+                try body(&record.checks)
                 return record
             }
         }
@@ -144,9 +118,7 @@ struct ConsulChanges: Sendable {
 
     /// Adds or replaces a check of a service or node, retaining the status of the check it replaces. Nil removes the
     /// check.
-    func set(
-        check: Check?, id: String, of holder: Holder, in namespace: Namespace
-    ) async throws(APIError) {
+    func set(check: Check?, id: String, of holder: CheckHolder, in namespace: Namespace) async throws(APIError) {
         func changed(_ checks: [Check]) -> [Check] {
             var checks = checks
             let index = checks.firstIndex { $0.id == id }
@@ -158,15 +130,15 @@ struct ConsulChanges: Sendable {
         }
         switch holder {
         case .service(let service):
-            try await change(holder, in: namespace, heartbeats: [id]) { (known) throws(APIError) in
-                guard var record = known else { throw Self.unknown(service: service) }
-                record.checks = changed(record.checks)
-                return record
+            let exists = try await update(service: service, in: namespace, cause: .request, heartbeats: [id]) {
+                record, _ in record.checks = changed(record.checks)
             }
+            if !exists { throw unknown(storeID: service, in: namespace) }
         case .node(let name):
-            try await change(node: name, in: namespace, heartbeats: [id]) { known in
+            try await change(node: name, in: namespace, cause: .request, heartbeats: [id]) { known in
                 var record = known ?? NodeRecord(name: name, address: agent.address)
                 record.checks = changed(record.checks)
+                if name == agent.node { record.isOfAgent = true }
                 return record
             }
         }
@@ -175,12 +147,12 @@ struct ConsulChanges: Sendable {
     /// Adds checks to a service. Each replaces the check with the same ID, including its status.
     func replace(checks: [Check], ofService service: String, in namespace: Namespace) async throws(APIError) {
         let checks = checks.withoutDuplicates
-        try await change(.service(service), in: namespace, heartbeats: checks.map(\.id)) { (known) throws(APIError) in
-            guard var record = known else { throw Self.unknown(service: service) }
+        let exists = try await update(service: service, in: namespace, cause: .request, heartbeats: checks.map(\.id)) {
+            record, _ in
             let (old, new) = (record.checks.byID, checks.byID)
             record.checks = record.checks.map { new[$0.id] ?? $0 } + checks.filter { old[$0.id] == nil }
-            return record
         }
+        if !exists { throw unknown(storeID: service, in: namespace) }
     }
 
     /// Removes a check from a node and from its services. Does nothing if it does not exist.
@@ -208,126 +180,17 @@ struct ConsulChanges: Sendable {
             detail: "ensure that the service ID is passed, not the service name, to the agent that has it")
     }
 
-    // MARK: Nodes
-
-    func node(_ name: String, in namespace: Namespace) -> NodeRecord? {
-        registry.entry(namespace: namespace.with(.consul), key: NodeRecord.key(of: name)).flatMap { NodeRecord($0) }
-    }
-
-    /// Passes the current node, or nil, to `body` and writes the result. Retries on a conflict.
-    ///
-    /// - Parameters:
-    ///   - heartbeats: The checks whose TTL restarts.
-    ///   - reasserts: Whether an unchanged record still counts as a write in a cluster. Check results do not.
-    func change(
-        node name: String, in namespace: Namespace, heartbeats: [String], reasserts: Bool = true,
-        by body: (NodeRecord?) throws(APIError) -> NodeRecord
-    ) async throws(APIError) {
-        let key = NodeRecord.key(of: name)
-        var affectsServices = false
-        try await applyWithRetry { () throws(APIError) in
-            let known = node(name, in: namespace)
-            let record = try body(known)
-            if record.checks.count > known?.checks.count ?? 0 { try Check.checkCount(record.checks.count) }
-            affectsServices =
-                (known?.checks.status == .critical) != (record.checks.status == .critical)
-                || known?.checks.intervalSeconds != record.checks.intervalSeconds
-            var intents: [Intent] = []
-            if known?.value != record.value {
-                intents.append(
-                    .put(
-                        namespace: namespace.with(.consul), key: key, value: .bytes(record.value), lease: .permanent,
-                        preconditions: [known?.entry.map { .modRevision($0.modRevision) } ?? .absent]))
-            } else if reasserts, registry.isReplicating {
-                intents.append(.reassert(namespace: namespace.with(.consul), key: key))
-            }
-            return intents
-                + self.heartbeatIntents(
-                    heartbeats, node: name, service: "", from: known?.checks ?? [], to: record.checks, in: namespace)
+    /// The error for a check of a service that does not exist, or whose checks belong to another API.
+    func unknown(storeID: String, in namespace: Namespace) -> APIError {
+        guard let instance = registry.entry(namespace: namespace, id: storeID)?.instance else {
+            return Self.unknown(service: storeID)
         }
-        if affectsServices { try await writeServices(ofNode: name, in: namespace) }
-    }
-
-    /// Rewrites a node's services so that they reflect the node's current checks.
-    private func writeServices(ofNode name: String, in namespace: Namespace) async throws(APIError) {
-        for entry in registry.instances(namespace: namespace)
-        where entry.instance?.origin == ServiceRecord.origin && ServiceRecord.node(of: entry) == name {
-            guard let id = entry.identity?.id else { continue }
-            do throws(APIError) {
-                try await change(.service(id), in: namespace, heartbeats: [], reasserts: false) {
-                    (known) throws(APIError) in
-                    guard let known else { throw Self.unknown(service: id) }
-                    return known
-                }
-            } catch  where error.status == .notFound {
-                // The service was deregistered in the meantime.
-            }
-        }
-    }
-
-    /// Deregisters a node and all of its services.
-    func deregister(node name: String, in namespace: Namespace) async throws(APIError) {
-        let entries = registry.instances(namespace: namespace).filter { ServiceRecord.node(of: $0) == name }
-        let heartbeats = KeyRange(prefix: CheckHeartbeat.key(node: name, check: ""))
-        var intents = entries.map { Intent.delete(namespace: namespace, key: $0.key) }
-        intents.append(.delete(namespace: namespace.with(.consul), key: NodeRecord.key(of: name)))
-        intents.append(
-            .deleteRange(namespace: namespace.with(.consul), lower: heartbeats.lower, upper: heartbeats.upper))
-        let services = DeleteSelector.idPrefix(ServiceRecord.storeID(node: name, id: ""), origin: ServiceRecord.origin)
-        intents += registry.intents(deletingUnseen: services, in: namespace)
-        try await apply(intents)
+        return APIError(
+            .badRequest, "Service \"\(storeID)\" was not registered through the Consul API",
+            detail: "its origin is \(instance.origin); use `regdns drain` to take it out of service")
     }
 
     // MARK: Writing
-
-    /// Passes the current service, or nil, to `body` and writes the result. Retries on a conflict.
-    ///
-    /// - Parameter reasserts: Whether an unchanged record still counts as a write in a cluster. Check results do not.
-    private func change(
-        _ holder: Holder, in namespace: Namespace, heartbeats: [String], reasserts: Bool = true,
-        by body: (ServiceRecord?) throws(APIError) -> ServiceRecord
-    ) async throws(APIError) {
-        guard case .service(let storeID) = holder else { return }
-        try await seek(storeID, in: namespace)
-        try await applyWithRetry { () throws(APIError) in
-            let entry = registry.entry(namespace: namespace, id: storeID)
-            let known = entry.flatMap { ServiceRecord($0) }?.withoutDerivedChecks()
-            var record = try body(known)
-            let nodeChecks = node(record.node, in: namespace)?.checks ?? []
-            record.isNodeCritical = nodeChecks.status == .critical
-            var registration = record.registration
-            // Resolvers must not cache the instance for longer than it takes a check to notice a failure.
-            registration.ttl = (nodeChecks + record.checks).intervalSeconds.map { min($0, agent.dnsTTL) } ?? 0
-            let key = registry.layout.primaryKey(service: record.name, id: storeID)
-            let lease = Self.lease(from: known?.checks, to: record.checks)
-            var intents: [Intent] = []
-            // Skip an unchanged registration, so that it wakes no blocking queries.
-            if entry?.registration != registration || lease != .keep {
-                let condition = entry.map { Precondition.modRevision($0.modRevision) }
-                if let entry, entry.key != key {
-                    intents.append(
-                        .delete(namespace: namespace, key: entry.key, preconditions: [condition].compactMap { $0 }))
-                }
-                intents.append(
-                    .put(
-                        namespace: namespace, key: key, value: .registration(registration), lease: lease,
-                        preconditions: intents.isEmpty ? [condition ?? .absent] : []))
-            } else if let entry, reasserts, registry.isReplicating {
-                intents.append(.reassert(namespace: namespace, key: entry.key))
-            }
-            return intents
-                + self.heartbeatIntents(
-                    heartbeats, node: record.node, service: storeID, from: known?.checks ?? [], to: record.checks,
-                    in: namespace)
-        }
-    }
-
-    /// Returns the lease that implements `DeregisterCriticalServiceAfter`. Nothing else makes a Consul service expire.
-    private static func lease(from old: [Check]?, to new: [Check]) -> LeaseRequest {
-        let after = new.deregisterAfter
-        if let old, old.deregisterAfter == after { return .keep }
-        return after.map { .own(milliseconds: $0) } ?? .permanent
-    }
 
     /// Returns the intents that restart the TTLs of the checks in `ids` and delete the heartbeat entries of removed
     /// checks.
@@ -354,7 +217,7 @@ struct ConsulChanges: Sendable {
     }
 
     /// Fetches a service from the external store, if there is one, when the local registry does not have it.
-    private func seek(_ storeID: String, in namespace: Namespace) async throws(APIError) {
+    func seek(_ storeID: String, in namespace: Namespace) async throws(APIError) {
         guard registry.entry(namespace: namespace, id: storeID) == nil else { return }
         try await writer.seek([storeID], in: namespace, failing: Self.failure)
     }

@@ -21,6 +21,11 @@ extension ServiceRecord {
         self.init(name: name, id: id.isEmpty ? name : id, node: node.name, nodeAddress: node.address)
         tags = try body.strings("Tags") ?? []
         address = try body.string("Address") ?? ""
+        guard !["0.0.0.0", "::", "[::]"].contains(address) else {
+            throw APIError(
+                .badRequest, "Invalid service address",
+                detail: "Address: \"\(address)\", expected an address that clients can connect to")
+        }
         port = Int(try body.integer("Port", in: 0...65_535) ?? 0)
         meta = try body.texts("Meta") ?? []
         if case .object(let members)? = body.any("TaggedAddresses") { taggedAddresses = .object(members) }
@@ -48,9 +53,9 @@ extension ServiceRecord {
 
 extension NodeRecord {
     /// Reads the node of a catalog registration.
-    init(_ body: JSONMembers) throws(APIError) {
+    init(_ body: JSONMembers, requiresAddress: Bool) throws(APIError) {
         let (name, address) = (try body.string("Node") ?? "", try body.string("Address") ?? "")
-        guard !name.isEmpty, !address.isEmpty else {
+        guard !name.isEmpty, !address.isEmpty || !requiresAddress else {
             throw APIError(.badRequest, "Must provide node and address", detail: "")
         }
         self.init(name: name, address: address)

@@ -133,7 +133,7 @@ struct NamespaceRestorer: Sendable {
             }
         case .consulNode(let node):
             try requireKeyStore()
-            try await transfer.consul.restoreNode(node, isDryRun: isDryRun, in: tenant)
+            try await transfer.consul.restoreNode(node, isDryRun: isDryRun, isLocalClient: isLocalClient, in: tenant)
             return RestoreResult(.ok)
         case .consulSession: throw Self.rejected.with(detail: "sessions are never restored")
         }

@@ -95,7 +95,10 @@ package struct TransferAPI: Sendable {
         switch entry.kind {
         case .instance(_, let details): try await write(instance: entry, details, invocation)
         case .key(let key): try await write(key, lease: entry.lease, in: namespace)
-        case .consulNode(let node): try await consul.importNode(node, in: namespace)
+        case .consulNode(let node):
+            let call = invocation.call
+            let isLocalRequest = PeerText.isLocalRequest(call.origin.peer) { call.headers[HeaderName($0)] }
+            try await consul.importNode(node, isLocalRequest: isLocalRequest, in: namespace)
         case .consulSession(let session): try await consul.importSession(session, in: namespace)
         case .drain(let record): try await write(record, in: namespace)
         case .policy(let service, let policy):

@@ -1,0 +1,193 @@
+import RegistryStore
+import Synchronization
+
+/// Indexes the Consul services and nodes in the store by their node, and this agent's checks by their ID.
+///
+/// A change rereads only the service or node that changed. Every table has at most one element for each of the store's
+/// Consul entries or checks, so the store's limits apply.
+final class AgentInventory: Sendable {
+    /// A record of this agent that another node has removed.
+    struct Removal: Sendable {
+        let entry: Entry
+        /// When this node noticed, in monotonic milliseconds.
+        let noticedAt: Int64
+    }
+
+    private struct CheckName: Hashable {
+        let namespace: Namespace
+        let id: String
+    }
+
+    private struct State {
+        /// The store's content at startup, until it has been read.
+        var initial: RegistrySnapshot?
+        var local: [RecordKey: (entry: Entry, checkIDs: [String])] = [:]
+        /// Consul requires a check's ID to be unique on its node, but regdns does not enforce that.
+        var holders: [CheckName: [CheckHolder]] = [:]
+        /// The records of all other nodes, by node name.
+        var remote: [String: Set<RecordKey>] = [:]
+        /// The names in the node records of `remote`, whose keys are lowercase.
+        var nodeNames: [RecordKey: String] = [:]
+        var changedLocal: Set<RecordKey> = []
+        var changedRemote: [String: Set<RecordKey>] = [:]
+        var removals: [RecordKey: Removal] = [:]
+        /// The last known entries of this node's former name, until they are adopted.
+        var former: [RecordKey: Entry] = [:]
+    }
+
+    /// Yields when `takeChangedLocal` has something to return.
+    let localChanges: AsyncStream<Void>
+    /// The name that this node had before it restarted, if it differs.
+    let formerNode: String?
+    private let continuation: AsyncStream<Void>.Continuation
+    private let registry: Registry
+    private let index: ChangeIndex
+    private let node: String
+    private let clock: RegistryClock
+    private let state: Mutex<State>
+
+    /// Call this before the node joins its cluster, so that it sees what the data directory contained.
+    init(registry: Registry, index: ChangeIndex, node: String, clock: RegistryClock) {
+        self.registry = registry
+        self.index = index
+        self.node = node
+        formerNode = registry.formerNode.flatMap { $0 == node ? nil : $0 }
+        self.clock = clock
+        state = Mutex(State(initial: registry.snapshot()))
+        (localChanges, continuation) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
+    }
+
+    /// Processes the changes in the store since the last call. This also wakes blocking queries.
+    func refresh() {
+        let hasLocalChanges = state.withLock { state in
+            if let snapshot = state.initial.take() {
+                for (key, entry) in Self.records(in: snapshot) { update(key, to: entry, &state) }
+                state.changedRemote = [:]
+            }
+            let changed = index.takeChangedRecords() ?? allKeys(state)
+            for key in changed { update(key, to: key.entry(in: registry), &state) }
+            return !state.changedLocal.isEmpty
+        }
+        if hasLocalChanges { continuation.yield() }
+    }
+
+    /// Returns the service or node of this agent that has the check.
+    func holder(ofCheck id: String, in namespace: Namespace) -> CheckHolder? {
+        let key = CheckHeartbeat.key(node: node, check: id)
+        if let heartbeat = registry.entry(namespace: namespace.with(.consul), key: key).flatMap(CheckHeartbeat.init) {
+            return heartbeat.holder
+        }
+        refresh()
+        return state.withLock { $0.holders[CheckName(namespace: namespace, id: id)]?.first }
+    }
+
+    // MARK: This agent
+
+    var hasLocalRecords: Bool { state.withLock { !$0.local.isEmpty } }
+
+    func takeChangedLocal() -> Set<RecordKey> {
+        state.withLock { state in
+            defer { state.changedLocal = [] }
+            return state.changedLocal
+        }
+    }
+
+    /// Makes the next `takeChangedLocal` return these records.
+    func markChanged(_ keys: some Collection<RecordKey>) {
+        guard !keys.isEmpty else { return }
+        state.withLock { $0.changedLocal.formUnion(keys) }
+        continuation.yield()
+    }
+
+    func localServices(in namespace: Namespace) -> [RecordKey] {
+        state.withLock { $0.local.keys.filter { $0.namespace == namespace && !$0.isNode } }
+    }
+
+    var removals: [RecordKey: Removal] { state.withLock { $0.removals } }
+    var formerRecords: [RecordKey: Entry] { state.withLock { $0.former } }
+
+    /// Drops a record from `removals` and `formerRecords`.
+    func forget(_ key: RecordKey) {
+        state.withLock { state in
+            state.removals[key] = nil
+            state.former[key] = nil
+        }
+    }
+
+    // MARK: Other nodes
+
+    var remoteNodes: [String] { state.withLock { Array($0.remote.keys) } }
+
+    var remoteNodeCount: Int { state.withLock { $0.remote.count } }
+
+    func records(ofNode name: String) -> Set<RecordKey> { state.withLock { $0.remote[name] ?? [] } }
+
+    /// Returns the records of other nodes that have changed since the last call, by node name.
+    func takeChangedRemote() -> [String: Set<RecordKey>] {
+        state.withLock { state in
+            defer { state.changedRemote = [:] }
+            return state.changedRemote
+        }
+    }
+
+    // MARK: Updating
+
+    private static func records(in snapshot: RegistrySnapshot) -> [(RecordKey, Entry)] {
+        var records: [(RecordKey, Entry)] = []
+        for namespace in snapshot.namespaces where namespace.kind == .registrations || namespace.kind == .consul {
+            for entry in snapshot.entries(in: namespace) {
+                if let key = RecordKey(entry) { records.append((key, entry)) }
+            }
+        }
+        return records
+    }
+
+    private func allKeys(_ state: State) -> Set<RecordKey> {
+        Set(Self.records(in: registry.snapshot()).map(\.0)).union(state.local.keys).union(state.remote.values.joined())
+    }
+
+    private func update(_ key: RecordKey, to entry: Entry?, _ state: inout State) {
+        let name: String
+        switch key.holder {
+        case .service(let id): name = NodeServiceID.node(of: id)
+        case .node(let lowercase) where lowercase == node.lowercased(): name = node
+        case .node:
+            if let old = state.nodeNames.removeValue(forKey: key) { removeRemote(key, ofNode: old, &state) }
+            guard let record = entry.flatMap({ NodeRecord($0) }) else { return }
+            (name, state.nodeNames[key]) = (record.name, record.name)
+        }
+        guard name != node else { return updateLocal(key, to: entry, &state) }
+        guard let entry else { return removeRemote(key, ofNode: name, &state) }
+        state.remote[name, default: []].insert(key)
+        state.changedRemote[name, default: []].insert(key)
+        if name == formerNode, entry.storedValue == nil || key.isNode { state.former[key] = entry }
+    }
+
+    private func removeRemote(_ key: RecordKey, ofNode name: String, _ state: inout State) {
+        state.remote[name]?.remove(key)
+        state.changedRemote[name]?.remove(key)
+        if state.remote[name]?.isEmpty == true { (state.remote[name], state.changedRemote[name]) = (nil, nil) }
+    }
+
+    private func updateLocal(_ key: RecordKey, to entry: Entry?, _ state: inout State) {
+        let old = state.local[key]
+        guard old?.entry !== entry else { return }
+        state.changedLocal.insert(key)
+        let checks = entry.flatMap { key.isNode ? NodeRecord($0)?.checks : ServiceRecord($0)?.checks } ?? []
+        let ids = checks.map(\.id)
+        state.local[key] = entry.map { ($0, ids) }
+        if entry != nil {
+            state.removals[key] = nil
+        } else if let old, registry.wasExpiredByPeer(old.entry) {
+            state.removals[key] = Removal(entry: old.entry, noticedAt: clock.monotonicMilliseconds())
+        }
+        guard old?.checkIDs != ids else { return }
+        let holder = key.isNode ? .node(node) : key.holder
+        for id in old?.checkIDs ?? [] {
+            let name = CheckName(namespace: key.namespace, id: id)
+            state.holders[name]?.removeAll { $0 == holder }
+            if state.holders[name]?.isEmpty == true { state.holders[name] = nil }
+        }
+        for id in ids { state.holders[CheckName(namespace: key.namespace, id: id), default: []].append(holder) }
+    }
+}

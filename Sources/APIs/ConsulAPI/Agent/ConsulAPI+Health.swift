@@ -1,0 +1,68 @@
+package import HTTPServer
+import HealthChecks
+import RegistryStore
+
+/// The background work of the agent.
+extension ConsulAPI {
+    /// The most services to write concurrently, which hides the latency of an external store.
+    private static let maxConcurrentWrites = 16
+    /// The pause after a batch of changes, so that a service with many checks is written once for many results.
+    private static let writeInterval = Duration.milliseconds(20)
+    /// How often to retry failed writes, and to look for failed agents, removed services and expired warnings.
+    private static let superviseInterval = Duration.milliseconds(500)
+
+    /// Runs the active checks and handles the failure of agents until the task is cancelled. It learns of changes from
+    /// `follow(report:)`, which must run too.
+    ///
+    /// - Parameter report: Called with the error each time writes start to fail.
+    package func runChecks(report: @escaping @Sendable (APIError) -> Void) async {
+        inventory.refresh()
+        await withDiscardingTaskGroup { group in
+            group.addTask { await supervise(report: report) }
+            for await _ in inventory.localChanges {
+                await reconcileChanged()
+                try? await Task.sleep(for: Self.writeInterval)
+            }
+        }
+    }
+
+    /// Reconciles the services and nodes of this agent that have changed.
+    func reconcileChanged() async {
+        membership.setNeedsPresence(inventory.hasLocalRecords, for: "consul")
+        let keys = inventory.takeChangedLocal()
+        await withTaskGroup(of: Void.self) { group in
+            for (index, key) in keys.enumerated() {
+                if index >= Self.maxConcurrentWrites { await group.next() }
+                group.addTask { await checks.reconcile(key) }
+            }
+        }
+    }
+
+    private func supervise(report: (APIError) -> Void) async {
+        var failures = AgentFailures(changes: changes, inventory: inventory, membership: membership)
+        var isFailing = false
+        while !Task.isCancelled {
+            let failure = await superviseOnce(&failures)
+            if let failure, !isFailing, !Task.isCancelled { report(failure) }
+            isFailing = failure != nil
+            try? await Task.sleep(for: Self.superviseInterval)
+        }
+    }
+
+    /// Does the periodic work. Returns the error of a write that has failed since the last call.
+    func superviseOnce(_ failures: inout AgentFailures) async -> APIError? {
+        checks.escalateWarnings()
+        var failure = checks.retryFailedWrites()
+        do throws(APIError) { try await recovery.step() } catch { failure = error }
+        do throws(APIError) { try await failures.step() } catch { failure = error }
+        return failure
+    }
+
+    /// Restores this agent's services before a client's write, which would otherwise miss them.
+    func recoverBeforeWrite() async {
+        guard inventory.formerNode != nil || changes.registry.isReplicating else { return }
+        inventory.refresh()
+        // `supervise` retries and reports a failure, which must not fail a write to another service.
+        try? await recovery.step(isUrgent: true)
+    }
+}

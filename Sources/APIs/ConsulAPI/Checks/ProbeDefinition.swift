@@ -1,0 +1,114 @@
+import Basics
+import HTTPClient
+import HTTPServer
+import HealthChecks
+import JSON
+import RegistryStore
+
+/// An HTTP, TCP or gRPC check, translated from Consul's fields for the server's scheduler.
+struct ProbeDefinition: Hashable, Sendable {
+    private(set) var check: HealthCheck
+    /// How long the check is a warning before it becomes critical: the probes from `FailuresBeforeWarning` to
+    /// `FailuresBeforeCritical`.
+    private(set) var warningPeriod = Duration.zero
+
+    /// The largest number of consecutive results that a check may wait for.
+    static let maxThreshold = 1_000_000
+    private static let defaultTimeout = Duration.seconds(10)
+    private static let minInterval = Duration.seconds(1)
+
+    /// Returns nil unless the check is an active check with a valid target.
+    init?(_ source: Check) {
+        guard source.isOfAgent, source.ttl == nil else { return nil }
+        let fields = JSONValue.object(source.definition)
+        func text(_ name: String) -> String { fields.member(name)?.stringValue ?? "" }
+        func flag(_ name: String) -> Bool { fields.member(name)?.boolValue ?? false }
+        func count(_ name: String) -> Int? {
+            fields.member(name)?.int64Value.map { min(max(Int(clamping: $0), 1), Self.maxThreshold) }
+        }
+        guard let interval = DurationText.parse(text("Interval")), interval > .zero else { return nil }
+        check = HealthCheck(id: source.id, kind: .tcp)
+        switch source.type {
+        case "http":
+            check.headers = Self.headers(fields.member("Header"))
+            guard setURL(text("HTTP")) else { return nil }
+            if !text("Method").isEmpty { check.method = text("Method").uppercased() }
+            (check.body, check.followsRedirects) = (text("Body"), !flag("DisableRedirects"))
+        case "tcp": guard setAddress(text("TCP")) else { return nil }
+        case "grpc":
+            let target = text("GRPC")
+            guard setAddress("grpc://\(target)") else { return nil }
+            (check.kind, check.grpcUsesTLS) = (.grpc, flag("GRPCUseTLS"))
+            check.grpcService = String(target.drop { $0 != "/" }.dropFirst())
+        default: return nil
+        }
+        check.tlsSkipsVerification = flag("TLSSkipVerify")
+        if !text("TLSServerName").isEmpty { check.tlsServerName = text("TLSServerName") }
+        check.interval = min(max(interval, Self.minInterval), HealthCheck.maxInterval)
+        let timeout = DurationText.parse(text("Timeout")).flatMap { $0 > .zero ? $0 : nil } ?? Self.defaultTimeout
+        check.timeout = min(timeout, HealthCheck.maxTimeout)
+        let beforeCritical = count("FailuresBeforeCritical") ?? 1
+        check.rise = count("SuccessBeforePassing") ?? 1
+        check.fall = min(count("FailuresBeforeWarning") ?? beforeCritical, beforeCritical)
+        warningPeriod = check.interval * (beforeCritical - check.fall)
+    }
+
+    /// - Parameter address: The address of the check's service or node.
+    func target(at address: String, hasLocalRegistrant: Bool) -> ProbeTarget {
+        let isBracketed = address.hasPrefix("[") && address.hasSuffix("]")
+        return ProbeTarget(
+            check: check,
+            instanceHost: ServiceHost(text: isBracketed ? String(address.dropFirst().dropLast()) : address),
+            instancePort: 0, hasLocalRegistrant: hasLocalRegistrant, outputBytes: Check.maxOutputBytes)
+    }
+
+    /// Whether the target is loopback, or a name that could resolve to it.
+    var needsLocalRegistrant: Bool { target(at: "", hasLocalRegistrant: false).mayNeedLocalRegistrant }
+
+    /// Rejects a target that could never be probed.
+    func validate(at address: String, isLocalRequest: Bool, policy: TargetPolicy) throws(APIError) {
+        do throws(RegistryError) {
+            try policy.validate(target(at: address, hasLocalRegistrant: isLocalRequest))
+        } catch {
+            guard case .invalid(let field, let value, let expected) = error else {
+                throw APIError(ofConsul: error, failing: "Invalid check")
+            }
+            throw APIError(
+                .badRequest, "Invalid check", detail: "the \(field), \"\(value)\", is not allowed: expected \(expected)"
+            )
+        }
+    }
+
+    private mutating func setAddress(_ text: String) -> Bool {
+        guard case .parsed(let host, let port) = EndpointAddress(text), port > 0 else { return false }
+        (check.host, check.port) = (host.text, port)
+        return true
+    }
+
+    /// Reads a URL. Its credentials become an `Authorization` header, unless the check has one.
+    private mutating func setURL(_ text: String) -> Bool {
+        guard let mark = text.firstRange(of: "://") else { return false }
+        var rest = text[mark.upperBound...].prefix { $0 != "#" }
+        if let end = rest.prefix(while: { $0 != "/" && $0 != "?" }).lastIndex(of: "@") {
+            let user = rest[..<end].contains(":") ? rest[..<end] : rest[..<end] + ":"
+            if !check.headers.contains(where: { $0.name.lowercased() == "authorization" }) {
+                let credentials = Base64Text.encode(PercentText.decode(Array(user.utf8)[...]) { _ in })
+                check.headers.append(HealthCheck.Header(name: "Authorization", value: "Basic \(credentials)"))
+            }
+            rest = rest[rest.index(after: end)...]
+        }
+        guard let url = HTTPURL(String(text[..<mark.upperBound] + rest)), setAddress(url.origin.authority) else {
+            return false
+        }
+        check.kind = url.origin.isSecure ? .https : .http
+        check.path = (url.path.isEmpty ? "/" : url.path) + (url.query.map { "?\($0)" } ?? "")
+        return true
+    }
+
+    private static func headers(_ value: JSONValue?) -> [HealthCheck.Header] {
+        guard case .object(let fields)? = value else { return [] }
+        return fields.flatMap { name, values in
+            (values.arrayValue ?? [values]).compactMap { $0.stringValue.map { .init(name: name, value: $0) } }
+        }
+    }
+}

@@ -1,0 +1,74 @@
+import HTTPServer
+import RegistryStore
+
+/// Writes node records.
+extension ConsulChanges {
+    func node(_ name: String, in namespace: Namespace) -> NodeRecord? {
+        registry.entry(namespace: namespace.with(.consul), key: NodeRecord.key(of: name)).flatMap { NodeRecord($0) }
+    }
+
+    /// Passes the current node, or nil, to `body` and writes the result. Retries on a conflict.
+    ///
+    /// - Parameter heartbeats: The checks whose TTL restarts.
+    /// - Returns: False if `body` returned nil, in which case nothing is written.
+    @discardableResult
+    func change(
+        node name: String, in namespace: Namespace, cause: Cause, heartbeats: [String] = [],
+        by body: (NodeRecord?) throws(APIError) -> NodeRecord?
+    ) async throws(APIError) -> Bool {
+        var (exists, affectsServices) = (false, false)
+        try await applyWithRetry { () throws(APIError) in
+            (exists, affectsServices) = (false, false)
+            let known = node(name, in: namespace)
+            let oldChecks = known?.checks ?? []
+            guard var record = try body(known) else { return [] }
+            if record.checks.count > oldChecks.count { try Check.checkCount(record.checks.count) }
+            if known?.isOfAgent == true { record.isOfAgent = true }
+            exists = true
+            affectsServices =
+                oldChecks.statuses != record.checks.statuses
+                || oldChecks.intervalSeconds != record.checks.intervalSeconds
+            let value = record.value
+            let write: Intent? =
+                if let known, let entry = known.entry {
+                    intent(writing: known.value == value ? nil : .bytes(value), over: entry, cause: cause, lease: .keep)
+                } else {
+                    .put(
+                        namespace: namespace.with(.consul), key: NodeRecord.key(of: name), value: .bytes(value),
+                        lease: .permanent, preconditions: [.absent])
+                }
+            return [write].compactMap(\.self)
+                + heartbeatIntents(
+                    heartbeats, node: name, service: "", from: oldChecks, to: record.checks, in: namespace)
+        }
+        if affectsServices { try await updateServices(ofNode: name, in: namespace) }
+        return exists
+    }
+
+    /// Amends a node's services so that they reflect the node's current checks.
+    private func updateServices(ofNode name: String, in namespace: Namespace) async throws(APIError) {
+        for entry in registry.instances(namespace: namespace) {
+            guard let instance = entry.instance, instance.origin == ServiceRecord.origin,
+                ServiceRecord.node(of: entry) == name
+            else { continue }
+            try await update(service: instance.id, in: namespace, cause: .health, updatesTTL: true)
+        }
+    }
+
+    /// Deregisters a node and all of its services.
+    func deregister(node name: String, in namespace: Namespace) async throws(APIError) {
+        let entries = registry.instances(namespace: namespace).filter { ServiceRecord.node(of: $0) == name }
+        let heartbeats = KeyRange(prefix: CheckHeartbeat.key(node: name, check: ""))
+        var intents = entries.map { Intent.delete(namespace: namespace, key: $0.key) }
+        intents.append(.delete(namespace: namespace.with(.consul), key: NodeRecord.key(of: name)))
+        intents.append(
+            .deleteRange(namespace: namespace.with(.consul), lower: heartbeats.lower, upper: heartbeats.upper))
+        intents += registry.intents(deletingUnseen: Self.selector(node: name), in: namespace)
+        try await apply(intents)
+    }
+
+    /// Selects all Consul services of a node.
+    static func selector(node: String) -> DeleteSelector {
+        .idPrefix(ServiceRecord.storeID(node: node, id: ""), origin: ServiceRecord.origin)
+    }
+}

@@ -1,0 +1,163 @@
+import HTTPServer
+import JSON
+import RegistryStore
+
+/// Turns service records into intents.
+extension ConsulChanges {
+    /// Returns the intents that write a whole registration as a client's request.
+    ///
+    /// - Parameters:
+    ///   - entry: The instance that has the service's ID, which may belong to another API.
+    ///   - known: That instance's record, if it is a Consul service.
+    ///   - heartbeats: The checks whose TTL restarts.
+    func registrationIntents(
+        _ record: ServiceRecord, over entry: Entry?, _ known: ServiceRecord?, heartbeats: [String],
+        in namespace: Namespace
+    ) -> [Intent] {
+        var record = record
+        let context = prepare(&record, in: namespace)
+        var base = record.baseRegistration
+        base.ttl = dnsTTL(of: record, context)
+        let registration = record.registration(from: base, replacing: known, context)
+        let key = registry.layout.primaryKey(service: record.name, id: record.storeID)
+        let lease = Self.lease(from: known?.checks, to: record.checks)
+        var intents: [Intent] = []
+        // Skip an unchanged registration, so that it wakes no blocking queries.
+        if entry?.registration != registration || lease != .keep {
+            let condition = entry.map { Precondition.modRevision($0.modRevision) } ?? .absent
+            if let entry, entry.key != key {
+                intents.append(.delete(namespace: namespace, key: entry.key, preconditions: [condition]))
+            }
+            intents.append(
+                .put(
+                    namespace: namespace, key: key, value: .registration(registration), lease: lease,
+                    preconditions: intents.isEmpty ? [condition] : []))
+        } else if let entry, registry.isReplicating {
+            intents.append(.reassert(namespace: namespace, key: entry.key))
+        }
+        return intents
+            + heartbeatIntents(
+                heartbeats, node: record.node, service: record.storeID, from: known?.checks ?? [], to: record.checks,
+                in: namespace)
+    }
+
+    /// Modifies the checks or the health of a service, and brings it up to date with its node's checks. Retries on a
+    /// conflict.
+    ///
+    /// - Parameters:
+    ///   - heartbeats: The checks whose TTL restarts.
+    ///   - updatesTTL: Whether to recompute the DNS TTL. A client's request always does.
+    /// - Returns: False if there is no such Consul service. For `Cause.health`, that includes a value that was written
+    ///   through the etcd API, which regdns never rewrites on its own initiative.
+    @discardableResult
+    func update(
+        service storeID: String, in namespace: Namespace, cause: Cause, heartbeats: [String] = [],
+        updatesTTL: Bool = false, by body: (inout ServiceRecord, Entry) throws(APIError) -> Void = { _, _ in }
+    ) async throws(APIError) -> Bool {
+        if cause != .health { try await seek(storeID, in: namespace) }
+        var exists = false
+        try await applyWithRetry { () throws(APIError) in
+            exists = false
+            guard let entry = registry.entry(namespace: namespace, id: storeID),
+                cause != .health || entry.storedValue == nil, let known = ServiceRecord(consul: entry)
+            else { return [] }
+            exists = true
+            var record = known
+            try body(&record, entry)
+            let registration = registration(record, over: entry, known, updatesTTL: updatesTTL || cause == .request)
+            let write = intent(
+                writing: registration.map(PutValue.registration), over: entry, cause: cause,
+                lease: Self.lease(from: known.checks, to: record.checks))
+            return [write].compactMap(\.self)
+                + heartbeatIntents(
+                    heartbeats, node: record.node, service: storeID, from: known.checks, to: record.checks,
+                    in: namespace)
+        }
+        return exists
+    }
+
+    /// Returns the intent that replaces an entry's value.
+    ///
+    /// - Parameter value: Nil if the value is unchanged.
+    func intent(writing value: PutValue?, over entry: Entry, cause: Cause, lease: LeaseRequest) -> Intent? {
+        let (namespace, key, revision) = (entry.namespace, entry.key, entry.modRevision)
+        guard let value else {
+            return cause == .request && registry.isReplicating ? .reassert(namespace: namespace, key: key) : nil
+        }
+        let isRawService = entry.storedValue != nil && entry.instance != nil
+        return cause != .request && !isRawService
+            ? .amend(namespace: namespace, key: key, value: value, modRevision: revision, lease: lease)
+            : .put(namespace: namespace, key: key, value: value, lease: lease, preconditions: [.modRevision(revision)])
+    }
+
+    /// Returns the entry's registration with the record's checks and health, or nil if they are unchanged. What other
+    /// APIs have set, such as the owner's status, is preserved.
+    private func registration(
+        _ record: ServiceRecord, over entry: Entry, _ known: ServiceRecord, updatesTTL: Bool
+    ) -> Registration? {
+        guard let stored = entry.registration else { return nil }
+        var record = record
+        let context = prepare(&record, in: entry.namespace)
+        var base = stored
+        if record.weight != known.weight { base.weight = record.weight }
+        if updatesTTL { base.ttl = dnsTTL(of: record, context) }
+        // A service of an earlier version gets typed health with its next change, and not before.
+        if known.health?.results.isEmpty != false, record.agentFailedSince == nil, base == stored,
+            record.extra == known.extra
+        {
+            return nil
+        }
+        var registration = record.registration(from: base, replacing: known, context)
+        if registration == stored { return nil }
+        if !record.isOfAgent, record.node == agent.node, record.checks.contains(where: \.isOfAgent) {
+            record.isOfAgent = true
+            registration = record.registration(from: base, replacing: known, context)
+        }
+        return registration == stored ? nil : registration
+    }
+
+    /// Returns the registration to write for a service from an export or a backup.
+    ///
+    /// A service in the format of an earlier version stays in it, so that importing it twice changes nothing and
+    /// exporting it again yields the same file.
+    func registration(importing saved: ServiceRecord, from base: Registration, in namespace: Namespace) -> Registration
+    {
+        let entry = registry.entry(namespace: namespace, id: saved.storeID)
+        let known = entry.flatMap { ServiceRecord(consul: $0) }
+        var record = saved
+        record.health = known?.health ?? InstanceHealth(drain: entry?.health?.drain)
+        (record.isOfAgent, record.agentFailedSince) = (known?.isOfAgent ?? false, known?.agentFailedSince)
+        let nodeChecks = node(record.node, in: namespace)?.checks ?? []
+        // Typed health can show a critical node only together with the node's check.
+        let lacksNodeCheck = record.isNodeCritical && nodeChecks.status != .critical
+        let untyped = record.untypedRegistration(from: base)
+        let isUntyped = untyped == entry?.registration || record.ownerStatus != base.instance?.ownerStatus
+        if lacksNodeCheck || isUntyped && known?.health?.results.isEmpty != false { return untyped }
+        record.isNodeCritical = nodeChecks.status == .critical
+        return record.registration(from: base, replacing: known, healthContext(nodeChecks))
+    }
+
+    /// Updates what a record stores about its node.
+    private func prepare(_ record: inout ServiceRecord, in namespace: Namespace) -> ServiceRecord.HealthContext {
+        let nodeChecks = node(record.node, in: namespace)?.checks ?? []
+        record.isNodeCritical = nodeChecks.status == .critical
+        if record.node == agent.node { record.agentFailedSince = nil }
+        return healthContext(nodeChecks)
+    }
+
+    private func healthContext(_ nodeChecks: [Check]) -> ServiceRecord.HealthContext {
+        .init(nodeChecks: nodeChecks, now: clock.unixMilliseconds(), maxBytes: registry.limits.maxRegistrationBytes)
+    }
+
+    /// Resolvers must not cache an instance for longer than it takes a check to notice a failure.
+    private func dnsTTL(of record: ServiceRecord, _ context: ServiceRecord.HealthContext) -> UInt32 {
+        (context.nodeChecks + record.checks).intervalSeconds.map { min($0, agent.dnsTTL) } ?? 0
+    }
+
+    /// Returns the lease that implements `DeregisterCriticalServiceAfter`.
+    private static func lease(from old: [Check]?, to new: [Check]) -> LeaseRequest {
+        let after = new.deregisterAfter
+        if let old, old.deregisterAfter == after { return .keep }
+        return after.map { .own(milliseconds: $0) } ?? .permanent
+    }
+}

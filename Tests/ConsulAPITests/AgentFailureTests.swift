@@ -1,0 +1,153 @@
+import HealthChecks
+import JSON
+import RegdnsTestKit
+import RegistryStore
+import Testing
+
+@testable import ConsulAPI
+@testable import HTTPServer
+
+@Suite("Agents that fail, leave, return or are renamed", .timeLimit(.minutes(1)))
+struct AgentFailureTests {
+    private static let checked = #"{"Name":"web","Address":"10.1.0.1","Check":{"TCP":"10.1.0.1:80","Interval":"1s"}}"#
+    private static let beating = #"{"Name":"db","Check":{"TTL":"10s","Status":"passing"}}"#
+
+    private let clock = VirtualClock()
+    private let agent: ConsulFixture
+    private let peer: ConsulFixture
+    private var failures: AgentFailures
+
+    init() throws {
+        agent = try ConsulFixture(clock: clock)
+        peer = try ConsulFixture(origin: 2, node: "n2", membership: .shared("n2"), clock: clock)
+        for fixture in [agent, peer] { fixture.registry.startReplicating() }
+        failures = AgentFailures(
+            changes: peer.api.changes, inventory: peer.api.inventory, membership: peer.api.membership)
+    }
+
+    /// Lets the peer see the agent in this state, or not at all, after some time.
+    private mutating func peerSees(_ state: MemberList.State?, after milliseconds: Int64 = 10) async throws {
+        clock.advance(milliseconds: milliseconds)
+        peer.api.membership.update(MemberList(nodes: state.map { ["n1": $0] } ?? [:]), now: clock.registryClock.now)
+        peer.api.inventory.refresh()
+        try await failures.step()
+    }
+
+    /// Merges both ways, and lets the agent repair its services.
+    private func heal() async throws {
+        try agent.merge(from: peer)
+        await agent.reconcile()
+        clock.advance(milliseconds: AgentRecovery.delayMilliseconds)
+        try await agent.api.recovery.step()
+        await agent.reconcile()
+        try peer.merge(from: agent)
+    }
+
+    private func register(_ bodies: String...) async throws {
+        for body in bodies { try await agent.register(body) }
+        await agent.probe(.passing)
+        try peer.merge(from: agent)
+    }
+
+    @Test("A failed agent's services are critical until it returns, and catalog nodes are not affected")
+    mutating func failure() async throws {
+        try await register(Self.checked, #"{"Name":"plain"}"#)
+        try await peer.put("/v1/catalog/register", #"{"Node":"far","Address":"10.9.0.1","Service":{"Service":"web"}}"#)
+        try await peerSees(.failed)
+        try await peerSees(.failed, after: 60_000)
+        #expect(peer.entry("n1:plain")?.isAnswered == false && peer.entry("far:web")?.isAnswered == true)
+        #expect(try await peer.json("/v1/health/service/web?passing").count == 1)
+        #expect(try await peer.json("/v1/health/service/plain").at("0 Checks 0 CheckID")?.stringValue == "serfHealth")
+        #expect(try await peer.json("/v1/health/state/critical").count == 1)
+        try await heal()
+        #expect(try await peer.json("/v1/health/service/web?passing").count == 2)
+        #expect(peer.entry("n1:plain")?.isAnswered == true && peer.entry("n1:plain")?.health == nil)
+    }
+
+    @Test("The successor clears the mark of an agent that is alive, because an earlier version does not")
+    mutating func clearedByPeer() async throws {
+        try await register(Self.checked)
+        try await peerSees(.failed)
+        try await peerSees(.alive)
+        #expect(peer.entry()?.isAnswered == true)
+    }
+
+    @Test("An agent that this node has never seen counts as failed")
+    mutating func absent() async throws {
+        try await register(Self.checked)
+        for _ in 0..<3 { try await peerSees(nil, after: 5_000) }
+        #expect(peer.entry()?.isAnswered == false)
+    }
+
+    @Test("Services are removed after a leave or after 72 hours, and restored", arguments: [true, false])
+    mutating func removal(hasLeft: Bool) async throws {
+        try await agent.put("/v1/agent/check/register", #"{"Name":"disk","TTL":"1000h","Status":"passing"}"#)
+        try await register(Self.checked)
+        let state: MemberList.State = hasLeft ? .left : .failed
+        try await peerSees(state)
+        try await peerSees(
+            state, after: (hasLeft ? AgentFailures.leaveMilliseconds : AgentFailures.reapMilliseconds) - 1)
+        #expect(peer.entry()?.isAnswered == false)
+        try await peerSees(state, after: 1)
+        #expect(peer.entry() == nil && peer.api.changes.node("n1", in: .default) == nil)
+        try await heal()
+        #expect(try await peer.json("/v1/health/service/web?passing").at("0 Checks")?.count == 2)
+        #expect(agent.api.checkCount == 1)
+    }
+
+    @Test(
+        "A service that a client deregistered while its agent was away stays gone",
+        arguments: [#"{"Node":"n1","ServiceID":"web"}"#, #"{"Node":"n1"}"#], [true, false])
+    mutating func deregistered(body: String, isAfterRemoval: Bool) async throws {
+        try await register(Self.checked)
+        try await peerSees(.left)
+        if isAfterRemoval { try await peerSees(.left, after: AgentFailures.leaveMilliseconds) }
+        try await peer.put("/v1/catalog/deregister", body)
+        await agent.probe(.critical)
+        try await heal()
+        #expect(agent.entry() == nil && peer.entry() == nil)
+    }
+
+    @Test("What the other side of a partition wrote loses to clients and to the agent's own results")
+    mutating func partition() async throws {
+        try await register(Self.checked, Self.beating, Self.beating.replacing("db", with: "moved"))
+        clock.advance(milliseconds: 10)
+        try await agent.register(#"{"Name":"moved","Address":"10.1.0.2"}"#)
+        await agent.probe(.warning, "slow")
+        for id in ["db", "moved"] {
+            try await peer.api.changes.edit(
+                check: "service:\(id)", of: .service("n1:\(id)"), in: .default, cause: .health
+            ) {
+                $0.status = .critical
+            }
+        }
+        try await peerSees(.failed)
+        try await heal()
+        #expect(peer.entry()?.health?.reason == "check service:web is warning: slow")
+        #expect(peer.entry("n1:db")?.isAnswered == true)
+        #expect(peer.entry("n1:moved")?.isAnswered == true && peer.entry("n1:moved")?.host?.text == "10.1.0.2")
+    }
+
+    @Test("A renamed node adopts its services, checks, drains and node record")
+    func renamed() async throws {
+        let old = try ConsulFixture(node: "old")
+        try await old.put("/v1/agent/check/register", #"{"Name":"disk","TTL":"1h","Status":"passing"}"#)
+        for body in [Self.checked, Self.beating] { try await old.register(body) }
+        try await old.put("/v1/catalog/register", #"{"Node":"far","Address":"10.9.0.1","Service":{"Service":"web"}}"#)
+        let drain = DrainRecord(.instance(id: "old:db"), reason: "repairs", since: 1)
+        try await old.api.changes.apply([
+            .put(
+                namespace: Namespace.default.with(.health), key: drain.target.key, value: .bytes(drain.value),
+                lease: .permanent)
+        ])
+        old.registry.setFormerNode("old")
+        let new = try ConsulFixture(clock: old.clock, registry: old.registry)
+        try await new.put("/v1/agent/check/pass/disk")
+        await new.probe(.passing)
+        let ids = new.registry.instances(namespace: .default).compactMap { $0.identity?.id }
+        #expect(ids.sorted() == ["far:web", "n1:db", "n1:web"])
+        #expect(new.entry()?.isAnswered == true && new.entry("n1:db")?.health?.reason == "repairs")
+        #expect(
+            new.registry.range(namespace: Namespace.default.with(.consul), lower: [], upper: nil).entries.count == 4)
+    }
+}
