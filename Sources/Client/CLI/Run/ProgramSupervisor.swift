@@ -41,6 +41,7 @@ struct ProgramSupervisor {
     private var program: ChildProgram?
     private var registration: Task<Void, Never>?
     private var hasRegistrationEnded = false
+    private var hasReceivedStopSignal = false
     /// The exit status that replaces the program's, because the registration was rejected.
     private var rejectionStatus: Int32?
     /// The subject of notices. It gains the instance ID once that is known.
@@ -106,6 +107,7 @@ struct ProgramSupervisor {
 
     /// Each SIGTERM or SIGINT advances the shutdown by one step.
     private mutating func handleStopSignal(_ signal: UnixSignal) {
+        defer { hasReceivedStopSignal = true }
         switch phase {
         case .registering: finish(status: 128 + signal.rawValue)
         case .running:
@@ -114,9 +116,9 @@ struct ProgramSupervisor {
         case .draining: stopProgram()
         case .stopping: program?.sendToGroup(SIGKILL)
         case .exiting:
-            // Ctrl-C reaches a program on a terminal too, and its exit may be noticed before the signal. The
-            // deregistration has its own timeout, so it is never abandoned.
-            break
+            // Ctrl-C reaches a program on a terminal too, and its exit may be noticed before the signal. Only a
+            // repeated signal therefore abandons the deregistration, which leaves the instance to its lease.
+            if hasReceivedStopSignal { hasRegistrationEnded = true }
         }
     }
 
