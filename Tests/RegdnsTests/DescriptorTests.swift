@@ -33,7 +33,8 @@ struct DescriptorTests {
 
     @Test("The listener pauses, logs once, and recovers automatically", arguments: ["dns", "etcd", "http"])
     func connectionsWait(listener: String) async throws {
-        let limit = try await openAtRest() + 30
+        // An eighth of the limit is set aside for health check probes.
+        let limit = (try await openAtRest() + 30) * 8 / 7
         let (process, addresses) = try await start(limit: limit)
         defer { process.signal(SIGKILL) }
         let address = try #require(addresses[listener].flatMap { SocketEndpoint.parse($0) }?.socketAddress)

@@ -58,7 +58,8 @@ struct Composition: Sendable {
         let context = ServerContext(
             node: settings.node, logs: logs, parts: ServerParts(statusOrder: .statusFields, metricsOrder: .metrics),
             connectionLimiter: ConnectionLimiter(
-                maxOutgoingSockets: ForwardingPart.maxOutgoingSockets, logger: logs.loggerForEventLoops("listeners")),
+                maxOutgoingSockets: ForwardingPart.maxOutgoingSockets + settings.health.probeSlots,
+                logger: logs.loggerForEventLoops("listeners")),
             sockets: settings.sockets)
         self.context = context
         leases = LeasePolicy(settings.registry.leaseBounds)

@@ -34,7 +34,7 @@ extension HealthService {
                 signer = CheckSigningKey(node: context.node, environment: environment, logger: logger).sign
             }
         }
-        let slots = configuration.concurrency ?? CheckScheduler.defaultSlots
+        let slots = configuration.probeSlots
         self.init(
             registry: registry, writer: writer, clock: clock, targetPolicy: configuration.targetPolicy,
             scheduler: CheckScheduler(policy: configuration.targetPolicy, slots: slots), membership: membership,
