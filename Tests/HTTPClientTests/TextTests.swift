@@ -52,6 +52,13 @@ struct TextTests {
         #expect(error?.kind == .request)
     }
 
+    @Test("A caller's Host header replaces the default one")
+    func host() throws {
+        let request = HTTPRequest(.GET, "/", headers: ["host": "web.example"])
+        let head = try request.singleUseHead(for: HTTPOrigin(host: "10.0.0.1", port: 80))
+        #expect(head.headers["Host"] == ["web.example"])
+    }
+
     @Test("Events are parsed regardless of chunk boundaries")
     func events() {
         let text =
