@@ -361,69 +361,70 @@ extension DescriptionText {
         h is served from the registry."},{"what":"instance","text":"web/i1 matches as an instance of the service; its \#
         TTL of 60 s is the time left on its lease.","key":"/skydns/local/skydns/web/i1","id":"i1","service":"web"}]}},\#
         "Reason":{"type":"object","description":"One step of the explanation","additionalProperties":false,"required":\#
-        ["what","text"],"properties":{"what":{"enum":["domain","name","instance","left_out","record","alias","part","t\#
-        tl","forward","access","nothing"],"description":"The topic: the domain or zone (domain), the meaning of the na\#
-        me (name), an included instance (instance), an omitted instance (left_out), zone file records (record), a CNAM\#
-        E (alias), a subset of a large result (part), the TTL (ttl), upstream servers (forward), access rules (access)\#
-        , or why there are no records (nothing)"},"text":{"type":"string","description":"A human-readable explanation"\#
-        },"key":{"type":"string","description":"Key of the instance concerned"},"id":{"type":"string"},"service":{"typ\#
-        e":"string"}}},"Uptime":{"type":"object","additionalProperties":false,"required":["UPTIME"],"properties":{"UPT\#
-        IME":{"type":"object","additionalProperties":false,"required":["healthy","properties"],"properties":{"healthy"\#
-        :{"type":"boolean"},"properties":{"type":"object","additionalProperties":false,"required":["uptime","load_1m",\#
-        "load_5m","load_15m","build_version","build_revision","build_date","build_goversion"],"properties":{"uptime":{\#
-        "type":"string","description":"A duration such as 1h2m3s"},"load_1m":{"type":"number"},"load_5m":{"type":"numb\#
-        er"},"load_15m":{"type":"number"},"build_version":{"type":"string"},"build_revision":{"type":"string"},"build_\#
-        date":{"type":"string"},"build_goversion":{"type":"string","description":"The Swift compiler version"}}}}}}},"\#
-        Readiness":{"type":"object","additionalProperties":false,"required":["ready","reasons"],"properties":{"ready":\#
-        {"type":"boolean"},"reasons":{"type":"array","items":{"type":"string"},"description":"Why the server is not re\#
-        ady"},"degraded":{"type":"array","items":{"type":"string"},"description":"Problems that do not affect readines\#
-        s"}}},"Status":{"type":"object","additionalProperties":false,"required":["node","version","ready","not_ready",\#
-        "uptime_seconds","revision","facts","counts","figures","degraded","warnings"],"properties":{"node":{"type":"st\#
-        ring"},"version":{"type":"string"},"ready":{"type":"boolean"},"not_ready":{"type":"array","items":{"type":"str\#
-        ing"}},"uptime_seconds":{"type":"integer"},"revision":{"type":"integer"},"facts":{"type":"object","additionalP\#
-        roperties":{"type":"string"}},"counts":{"type":"object","additionalProperties":{"type":"integer"},"description\#
-        ":"Numbers of services, instances, leases and other entries"},"figures":{"type":"object","additionalProperties\#
-        ":{"type":["number","null"]},"description":"Other metrics, such as queries per second and the number of member\#
-        s"},"degraded":{"type":"array","items":{"type":"object","additionalProperties":false,"required":["what","why"]\#
-        ,"properties":{"what":{"type":"string"},"why":{"type":"string"}}}},"warnings":{"type":"array","items":{"type":\#
-        "string"},"description":"Settings that are risky or have no effect"}}},"Source":{"type":"object","description"\#
-        :"A source that regdns discovers services from","additionalProperties":false,"required":["source","place","sta\#
-        te","writer","things","registrations","entries","complaints","counts"],"properties":{"source":{"type":"string"\#
-        },"place":{"type":"string"},"state":{"enum":["connecting","connected","lost"]},"problem":{"type":"string"},"wr\#
-        iter":{"type":"boolean","description":"Whether this node writes the instances of this source to the registry"}\#
-        ,"last_list":{"type":"string"},"things":{"type":"integer","description":"Number of objects in the source, such\#
-         as files or containers"},"registrations":{"type":"integer"},"entries":{"type":"integer"},"complaints":{"type"\#
-        :"array","items":{"type":"string"}},"counts":{"type":"object","additionalProperties":{"type":"integer"}}}},"UR\#
-        Ns":{"type":"object","description":"The URNs of the SSDP devices to register, in the format of RackHD's regist\#
-        ry.json","required":["ssdp"],"properties":{"ssdp":{"type":"object","required":["tags"],"properties":{"tags":{"\#
-        type":"object","description":"URNs by tag; each URN belongs to one tag","propertyNames":{"pattern":"^[^\\x00-\\#
-        \x20\\x7f]{1,64}$"},"additionalProperties":{"type":"array","items":{"type":"string","pattern":"^[^\\x00-\\x20\\#
-        \x7f]{1,255}$"}}}}}},"example":{"ssdp":{"tags":{"RackHD":["urn:schemas-upnp-org:service:api:2.0"]}}}},"Member"\#
-        :{"type":"object","additionalProperties":false,"required":["name","address","state","role","version","ready","\#
-        rtt_ms","since","incarnation","self","metadata"],"properties":{"name":{"type":"string"},"address":{"type":"str\#
-        ing"},"state":{"enum":["alive","suspect","dead","left"]},"role":{"type":"string"},"version":{"type":"string"},\#
-        "ready":{"type":["boolean","null"]},"rtt_ms":{"type":["number","null"]},"since":{"type":"string","description"\#
-        :"RFC 3339 time of the last state change"},"incarnation":{"type":"integer"},"self":{"type":"boolean"},"metadat\#
-        a":{"type":"object","additionalProperties":{"type":"string"}},"metadata_hex":{"type":"string"}}},"Sync":{"type\#
-        ":"object","additionalProperties":false,"required":["phase","origin","context_hash","entries_hash","origins","\#
-        peers","queues"],"properties":{"phase":{"type":"string"},"origin":{"type":"string"},"context_hash":{"type":"st\#
-        ring"},"entries_hash":{"type":"string"},"origins":{"type":"array","items":{"type":"object","additionalProperti\#
-        es":false,"required":["origin","head","floor","gaps","hash"],"properties":{"origin":{"type":"string"},"head":{\#
-        "type":"integer"},"floor":{"type":"integer"},"gaps":{"type":"integer"},"hash":{"type":"string"}}}},"peers":{"t\#
-        ype":"array","items":{"type":"object","additionalProperties":false,"required":["name","agreed"],"properties":{\#
-        "name":{"type":"string"},"agreed":{"type":["string","null"]}}}},"queues":{"type":"object","additionalPropertie\#
-        s":{"type":"integer"}}}},"Verification":{"type":"object","additionalProperties":false,"required":["equal","con\#
-        text_hash","entries_hash","members"],"properties":{"equal":{"type":"boolean"},"context_hash":{"type":"string"}\#
-        ,"entries_hash":{"type":"string"},"members":{"type":"array","items":{"type":"object","additionalProperties":fa\#
-        lse,"required":["name","verdict"],"properties":{"name":{"type":"string"},"verdict":{"enum":["equal","behind","\#
-        diverged","silent"]},"context_hash":{"type":"string"},"entries_hash":{"type":"string"}}}}}},"Keys":{"type":"ob\#
-        ject","additionalProperties":false,"required":["encrypted","epoch","kept","keys"],"properties":{"encrypted":{"\#
-        type":"boolean"},"epoch":{"type":"integer","description":"Index of the current key derived from the passphrase\#
-        "},"kept":{"type":"boolean","description":"Whether the keys are persisted across a restart"},"warning":{"type"\#
-        :"string"},"keys":{"type":"array","items":{"type":"object","additionalProperties":false,"required":["kind","fi\#
-        ngerprint","primary"],"properties":{"kind":{"enum":["key","passphrase"]},"fingerprint":{"type":"string"},"prim\#
-        ary":{"type":"boolean"}}}}}},"GossipKey":{"type":"object","required":["key"],"properties":{"key":{"type":"stri\#
-        ng","description":"16, 24 or 32 bytes in base64","pattern":"^([A-Za-z0-9+/]{22}==|[A-Za-z0-9+/]{32}|[A-Za-z0-9\#
-        +/]{43}=)$"}},"example":{"key":"MDEyMzQ1Njc4OWFiY2RlZg=="}}}}}
+        ["what","text"],"properties":{"what":{"enum":["domain","name","instance","left_out","health","policy","record"\#
+        ,"alias","part","ttl","forward","access","nothing"],"description":"The topic: the domain or zone (domain), the\#
+         meaning of the name (name), an included instance (instance), an omitted instance (left_out), an instance's he\#
+        alth, checks or drain (health), the routing policy (policy), zone file records (record), a CNAME (alias), a su\#
+        bset of a large result (part), the TTL (ttl), upstream servers (forward), access rules (access), or why there \#
+        are no records (nothing)"},"text":{"type":"string","description":"A human-readable explanation"},"key":{"type"\#
+        :"string","description":"Key of the instance concerned"},"id":{"type":"string"},"service":{"type":"string"}}},\#
+        "Uptime":{"type":"object","additionalProperties":false,"required":["UPTIME"],"properties":{"UPTIME":{"type":"o\#
+        bject","additionalProperties":false,"required":["healthy","properties"],"properties":{"healthy":{"type":"boole\#
+        an"},"properties":{"type":"object","additionalProperties":false,"required":["uptime","load_1m","load_5m","load\#
+        _15m","build_version","build_revision","build_date","build_goversion"],"properties":{"uptime":{"type":"string"\#
+        ,"description":"A duration such as 1h2m3s"},"load_1m":{"type":"number"},"load_5m":{"type":"number"},"load_15m"\#
+        :{"type":"number"},"build_version":{"type":"string"},"build_revision":{"type":"string"},"build_date":{"type":"\#
+        string"},"build_goversion":{"type":"string","description":"The Swift compiler version"}}}}}}},"Readiness":{"ty\#
+        pe":"object","additionalProperties":false,"required":["ready","reasons"],"properties":{"ready":{"type":"boolea\#
+        n"},"reasons":{"type":"array","items":{"type":"string"},"description":"Why the server is not ready"},"degraded\#
+        ":{"type":"array","items":{"type":"string"},"description":"Problems that do not affect readiness"}}},"Status":\#
+        {"type":"object","additionalProperties":false,"required":["node","version","ready","not_ready","uptime_seconds\#
+        ","revision","facts","counts","figures","degraded","warnings"],"properties":{"node":{"type":"string"},"version\#
+        ":{"type":"string"},"ready":{"type":"boolean"},"not_ready":{"type":"array","items":{"type":"string"}},"uptime_\#
+        seconds":{"type":"integer"},"revision":{"type":"integer"},"facts":{"type":"object","additionalProperties":{"ty\#
+        pe":"string"}},"counts":{"type":"object","additionalProperties":{"type":"integer"},"description":"Numbers of s\#
+        ervices, instances, leases and other entries"},"figures":{"type":"object","additionalProperties":{"type":["num\#
+        ber","null"]},"description":"Other metrics, such as queries per second and the number of members"},"degraded":\#
+        {"type":"array","items":{"type":"object","additionalProperties":false,"required":["what","why"],"properties":{\#
+        "what":{"type":"string"},"why":{"type":"string"}}}},"warnings":{"type":"array","items":{"type":"string"},"desc\#
+        ription":"Settings that are risky or have no effect"}}},"Source":{"type":"object","description":"A source that\#
+         regdns discovers services from","additionalProperties":false,"required":["source","place","state","writer","t\#
+        hings","registrations","entries","complaints","counts"],"properties":{"source":{"type":"string"},"place":{"typ\#
+        e":"string"},"state":{"enum":["connecting","connected","lost"]},"problem":{"type":"string"},"writer":{"type":"\#
+        boolean","description":"Whether this node writes the instances of this source to the registry"},"last_list":{"\#
+        type":"string"},"things":{"type":"integer","description":"Number of objects in the source, such as files or co\#
+        ntainers"},"registrations":{"type":"integer"},"entries":{"type":"integer"},"complaints":{"type":"array","items\#
+        ":{"type":"string"}},"counts":{"type":"object","additionalProperties":{"type":"integer"}}}},"URNs":{"type":"ob\#
+        ject","description":"The URNs of the SSDP devices to register, in the format of RackHD's registry.json","requi\#
+        red":["ssdp"],"properties":{"ssdp":{"type":"object","required":["tags"],"properties":{"tags":{"type":"object",\#
+        "description":"URNs by tag; each URN belongs to one tag","propertyNames":{"pattern":"^[^\\x00-\\x20\\x7f]{1,64\#
+        }$"},"additionalProperties":{"type":"array","items":{"type":"string","pattern":"^[^\\x00-\\x20\\x7f]{1,255}$"}\#
+        }}}}},"example":{"ssdp":{"tags":{"RackHD":["urn:schemas-upnp-org:service:api:2.0"]}}}},"Member":{"type":"objec\#
+        t","additionalProperties":false,"required":["name","address","state","role","version","ready","rtt_ms","since"\#
+        ,"incarnation","self","metadata"],"properties":{"name":{"type":"string"},"address":{"type":"string"},"state":{\#
+        "enum":["alive","suspect","dead","left"]},"role":{"type":"string"},"version":{"type":"string"},"ready":{"type"\#
+        :["boolean","null"]},"rtt_ms":{"type":["number","null"]},"since":{"type":"string","description":"RFC 3339 time\#
+         of the last state change"},"incarnation":{"type":"integer"},"self":{"type":"boolean"},"metadata":{"type":"obj\#
+        ect","additionalProperties":{"type":"string"}},"metadata_hex":{"type":"string"}}},"Sync":{"type":"object","add\#
+        itionalProperties":false,"required":["phase","origin","context_hash","entries_hash","origins","peers","queues"\#
+        ],"properties":{"phase":{"type":"string"},"origin":{"type":"string"},"context_hash":{"type":"string"},"entries\#
+        _hash":{"type":"string"},"origins":{"type":"array","items":{"type":"object","additionalProperties":false,"requ\#
+        ired":["origin","head","floor","gaps","hash"],"properties":{"origin":{"type":"string"},"head":{"type":"integer\#
+        "},"floor":{"type":"integer"},"gaps":{"type":"integer"},"hash":{"type":"string"}}}},"peers":{"type":"array","i\#
+        tems":{"type":"object","additionalProperties":false,"required":["name","agreed"],"properties":{"name":{"type":\#
+        "string"},"agreed":{"type":["string","null"]}}}},"queues":{"type":"object","additionalProperties":{"type":"int\#
+        eger"}}}},"Verification":{"type":"object","additionalProperties":false,"required":["equal","context_hash","ent\#
+        ries_hash","members"],"properties":{"equal":{"type":"boolean"},"context_hash":{"type":"string"},"entries_hash"\#
+        :{"type":"string"},"members":{"type":"array","items":{"type":"object","additionalProperties":false,"required":\#
+        ["name","verdict"],"properties":{"name":{"type":"string"},"verdict":{"enum":["equal","behind","diverged","sile\#
+        nt"]},"context_hash":{"type":"string"},"entries_hash":{"type":"string"}}}}}},"Keys":{"type":"object","addition\#
+        alProperties":false,"required":["encrypted","epoch","kept","keys"],"properties":{"encrypted":{"type":"boolean"\#
+        },"epoch":{"type":"integer","description":"Index of the current key derived from the passphrase"},"kept":{"typ\#
+        e":"boolean","description":"Whether the keys are persisted across a restart"},"warning":{"type":"string"},"key\#
+        s":{"type":"array","items":{"type":"object","additionalProperties":false,"required":["kind","fingerprint","pri\#
+        mary"],"properties":{"kind":{"enum":["key","passphrase"]},"fingerprint":{"type":"string"},"primary":{"type":"b\#
+        oolean"}}}}}},"GossipKey":{"type":"object","required":["key"],"properties":{"key":{"type":"string","descriptio\#
+        n":"16, 24 or 32 bytes in base64","pattern":"^([A-Za-z0-9+/]{22}==|[A-Za-z0-9+/]{32}|[A-Za-z0-9+/]{43}=)$"}},"\#
+        example":{"key":"MDEyMzQ1Njc4OWFiY2RlZg=="}}}}}
         """#
 }

@@ -1261,10 +1261,11 @@ components:
       required: [what, text]
       properties:
         what:
-          enum: [domain, name, instance, left_out, record, alias, part, ttl, forward, access, nothing]
+          enum: [domain, name, instance, left_out, health, policy, record, alias, part, ttl, forward, access, nothing]
           description: >-
             The topic: the domain or zone (domain), the meaning of the name (name), an included instance (instance), an
-            omitted instance (left_out), zone file records (record), a CNAME (alias), a subset of a large result (part), the
+            omitted instance (left_out), an instance's health, checks or drain (health), the routing policy (policy),
+            zone file records (record), a CNAME (alias), a subset of a large result (part), the
             TTL (ttl), upstream servers (forward), access rules (access), or why there are no records (nothing)
         text: {type: string, description: 'A human-readable explanation'}
         key: {type: string, description: 'Key of the instance concerned'}

@@ -70,7 +70,7 @@ struct RoutingTable {
         }
         let first = search(Field.weightEnd, for: Self.scale(high, to: word(Field.weightEnd, of: count &- 1)), from: 0)
         guard limit < count else {
-            // The remaining candidates stay in descending order of weight.
+            // Candidates that are lighter than the first stay at the end.
             return rotate(from: first, end: short(Field.equalWeightsEnd, of: first), limit: limit, choose)
         }
         let circle = word(Field.intervalEnd, of: count &- 1)
