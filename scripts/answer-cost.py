@@ -14,6 +14,10 @@ BARS = {
     "A": 800, "A, EDNS": 800, "SRV": 950, "SRV, EDNS": 950, "missing name, EDNS": 1500, "50 members, EDNS": 6500,
     "forwarded before, EDNS": 1800,
 }
+# Each of these services is measured without and then with a routing policy, which may multiply its count by POLICY_RATIO.
+POLICY_CASES = ("2 weighted", "50 weighted", "3 of 4", "3 of 4 weighted", "40 of 50 weighted", "3 of 4 SRV",
+                "4 with failover")
+POLICY_RATIO = 1.2
 # What a thread that answers never calls. A batch of 64 may: hence the tolerance.
 FORBIDDEN = re.compile(r"^(_?swift_(retain|release|allocObject|slowAlloc|beginAccess)\b.*|malloc|calloc|realloc)$")
 CALLS_MAX = 0.1
@@ -52,16 +56,20 @@ def read(profile: Path) -> tuple[int, int]:
 
 def main() -> int:
     failed = 0
+    # The services without a policy are only baselines, and get the limit of the largest one.
+    limits = BARS | {f"{case}, no policy": BARS["50 members, EDNS"] for case in POLICY_CASES}
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name)
         kinds = [line.split("\t") for line in measure(Path(sys.argv[1]), folder)]
-        print(f"{'question':<24}{'instructions':>14}{'at most':>9}{'forbidden calls':>17}")
+        print(f"{'query':<30}{'instructions':>14}{'at most':>9}{'forbidden calls':>17}")
         for number, (kind, count, _) in enumerate(kinds, 1):
             instructions, calls = (value / int(count) for value in read(folder / f"profile.{number}"))
-            holds = instructions <= BARS[kind] and calls <= CALLS_MAX
+            if kind.endswith(", no policy"):
+                limits[kind.replace("no policy", "policy")] = int(instructions * POLICY_RATIO)
+            holds = instructions <= limits[kind] and calls <= CALLS_MAX
             failed += not holds
-            print(f"{kind:<24}{instructions:>14.0f}{BARS[kind]:>9}{calls:>17.2f}{'' if holds else '  FAIL'}")
-    if {kind for kind, *_ in kinds} != BARS.keys():
+            print(f"{kind:<30}{instructions:>14.0f}{limits[kind]:>9}{calls:>17.2f}{'' if holds else '  FAIL'}")
+    if {kind for kind, *_ in kinds} != limits.keys():
         sys.exit("error: not all kinds of questions were measured")
     if len(sys.argv) > 2:
         Path(sys.argv[2]).write_text(f"{len(kinds) - failed} {failed} 0\n")

@@ -126,7 +126,7 @@ func name(_ number: Int) -> String {
     let (id, service, tag) = instance(number * 7 % names)
     return "\(id).\(service).\(tag).skydns.local"
 }
-let kinds: [(String, Questions)] = [
+var kinds: [(String, Questions)] = [
     ("A", try Questions(.a, edns: false, name: name)),
     ("A, EDNS", try Questions(.a, edns: true, name: name)),
     ("SRV", try Questions(.srv, edns: false, name: name)),
@@ -135,7 +135,17 @@ let kinds: [(String, Questions)] = [
     ("50 members, EDNS", try Questions(.a, edns: true) { _ in "fifty.skydns.local" }),
     ("forwarded before, EDNS", try Questions(.a, edns: true) { "www.host\($0 % names).example.org" }),
 ]
-for (kind, questions) in kinds {
+let firstPolicyKind = kinds.count
+for (index, policyCase) in PolicyCase.all.enumerated() {
+    for hasPolicy in [false, true] {
+        let service = PolicyCase.service(index, hasPolicy: hasPolicy)
+        let queries = try Questions(policyCase.type, edns: true) { _ in "\(service).skydns.local" }
+        kinds.append(("\(policyCase.title), \(hasPolicy ? "policy" : "no policy")", queries))
+    }
+}
+for (position, (kind, questions)) in kinds.enumerated() {
+    // More names would change the probe lengths in the hash table, and with them the counts of the earlier kinds.
+    if position == firstPolicyKind { try PolicyCase.register(in: registry) }
     // Warm up: the first pass composes and caches the responses.
     let octets = unsafe answer(questions, engine, out, now: now)
     guard unsafe octets == measure(questions, engine, out, now: now) else {
