@@ -5,6 +5,8 @@ A2  An entry has the value of its last acknowledged write or delete, whichever n
 A3  The same holds after a restart on data directories that are more than 30 days old.
 A4  A joining node responds with 503 until it is ready, and never returns an incomplete list.
 A5  Every resource type accepts writes, and no ready node fails a request.
+A6  Nodes that reach each other report the true health of every instance. Exactly one of them runs each check, except
+    that loopback checks never move. Once the health is true, nothing more is written.
 
 One client sends all requests in sequence, so the order of the history is the order of the writes. A write that
 returned 4xx has no effect. One that returned 5xx or timed out may or may not have been applied.
@@ -23,6 +25,7 @@ TITLES = {
     "A3": "old data directories lose nothing",
     "A4": "a joining node responds with 503",
     "A5": "every API accepts writes",
+    "A6": "health converges on the true state",
 }
 
 
@@ -65,6 +68,50 @@ class JoinProbe:
     was_ready: bool
     # The entries of a successful list request.
     entries: dict | None = None
+
+
+@dataclass(frozen=True)
+class Health:
+    """An instance as one node lists it."""
+
+    state: str
+    # The number of the node that runs its checks.
+    runner: int
+    is_up: bool
+
+
+@dataclass
+class Truth:
+    state: str
+    # The nodes that may run the instance's checks.
+    runners: set
+
+
+@dataclass
+class HealthSnapshot:
+    """What a group of connected nodes lists at the end of a phase: lists[node] is {name: Health}."""
+
+    phase: str
+    truths: dict
+    lists: dict
+    # By node: how many checks it runs.
+    scheduled: dict = field(default_factory=dict)
+    # The revisions that the nodes added in the seconds after the snapshot.
+    later_writes: int = 0
+
+    def checks(self):
+        """Yields whether each part of A6 holds, with the evidence if it does not."""
+        for name, truth in self.truths.items():
+            seen = {entries.get(name) for entries in self.lists.values()}
+            allowed = {Health(truth.state, runner, truth.state == "passing") for runner in truth.runners}
+            yield len(seen) == 1 and seen <= allowed, f"{self.phase}: {name} is {seen}; expected {truth}"
+        for node, count in self.scheduled.items():
+            assigned = sum(health.runner == node for health in self.lists[node].values())
+            yield count == assigned, f"{self.phase}: n{node} runs {count} checks; expected {assigned}"
+        yield self.later_writes == 0, f"{self.phase}: {self.later_writes} revisions followed without a cause"
+
+    def is_correct(self):
+        return all(holds for holds, _ in self.checks())
 
 
 @dataclass
@@ -134,6 +181,10 @@ class Judge:
         # Report each wrong value once, in the phase that caused it.
         self.allowed[key] |= seen
 
+    def health(self, snapshot):
+        for holds, evidence in snapshot.checks():
+            self.verdicts["A6"].check(holds, evidence)
+
     def join_probe(self, probe):
         verdict = self.verdicts["A4"]
         evidence = f"n{probe.node}: {probe.request} returned {probe.status}"
@@ -147,7 +198,13 @@ class Judge:
 def judge(history):
     """The verdicts by invariant name. An invariant that the history never exercised counts as violated."""
     state = Judge()
-    handlers = {Write: state.write, Snapshot: state.snapshot, Downtime: state.downtime, JoinProbe: state.join_probe}
+    handlers = {
+        Write: state.write,
+        Snapshot: state.snapshot,
+        Downtime: state.downtime,
+        JoinProbe: state.join_probe,
+        HealthSnapshot: state.health,
+    }
     for event in history:
         handlers[type(event)](event)
     for verdict in state.verdicts.values():

@@ -3,7 +3,7 @@
 
 import sys
 
-from api_judge import ABSENT, NO_RESPONSE, Downtime, JoinProbe, Snapshot, Write, judge
+from api_judge import ABSENT, NO_RESPONSE, Downtime, Health, HealthSnapshot, JoinProbe, Snapshot, Truth, Write, judge
 
 
 def write(node, value, status=200, is_leased=False):
@@ -20,9 +20,18 @@ def probe(status, was_ready, entries=None):
     return JoinProbe(3, "keys", "GET /keys", status, was_ready, entries)
 
 
+def health(*seen, **more):
+    """The nodes list these for an instance that is passing, and that n1 or n2 should check."""
+    lists = {node: {"a": entry} for node, entry in enumerate(seen, 1)}
+    return HealthSnapshot("test", {"a": Truth("passing", {1, 2})}, lists, **more)
+
+
+PASSING = Health("passing", 1, True)
+
+
 def history(before=(), after=(), downtime=None):
     """A correct history that exercises every invariant, with more events before and after its downtime."""
-    start = [Write(1, "keys", "b", 0, 200), snapshot(ABSENT, ABSENT), probe(503, False)]
+    start = [Write(1, "keys", "b", 0, 200), snapshot(ABSENT, ABSENT), probe(503, False), health(PASSING, PASSING)]
     # Lists another resource, so that the cases need no snapshot after the downtime.
     end = [Write(1, "other", "c", 0, 200), Snapshot("end", {1: {"other": {"c": 0}}})]
     return [*start, *before, downtime or Downtime(), *after, *end]
@@ -32,7 +41,7 @@ DELETE_THEN_EQUAL = [write(1, 0), write(1, ABSENT), write(2, 0)]
 LOST = snapshot(ABSENT, ABSENT)
 CASES = [
     ("a correct history", "", history()),
-    ("an empty history", "A1 A2 A3 A4 A5", []),
+    ("an empty history", "A1 A2 A3 A4 A5 A6", []),
     ("nodes differ", "A1 A2", history([write(1, 0), snapshot(0, ABSENT)])),
     ("an equal write wins over a delete", "", history([*DELETE_THEN_EQUAL, snapshot(0, 0)])),
     ("an equal write loses to a delete", "A2", history([*DELETE_THEN_EQUAL, LOST])),
@@ -63,6 +72,12 @@ CASES = [
         history([write(1, 0), write(1, ABSENT)], [snapshot(0, ABSENT)], Downtime({("keys", "a")})),
     ),
     ("a joining node returns an empty list", "A4", history([probe(200, False, {})])),
+    ("a healthy instance stays critical", "A6", history([health(Health("critical", 1, False))])),
+    ("a passing instance is not UP", "A6", history([health(Health("passing", 1, False))])),
+    ("a check stays on a failed node", "A6", history([health(Health("passing", 3, True))])),
+    ("nodes disagree on the runner", "A6", history([health(PASSING, Health("passing", 2, True))])),
+    ("two nodes run one check", "A6", history([health(PASSING, PASSING, scheduled={1: 1, 2: 1})])),
+    ("health writes never stop", "A6", history([health(PASSING, later_writes=2)])),
     ("a joining node returns 404", "A4", history([probe(404, False)])),
     ("a node is ready before it has the data", "A4", history([probe(200, True, {})])),
     ("a node becomes ready between two requests", "", history([probe(503, True), probe(200, True, {"b": 0})])),

@@ -57,17 +57,26 @@ class Node:
         if status != 0:
             raise SystemExit(f"n{self.number} exited with status {status} on SIGTERM; see {self.folder}")
 
+    def kill(self):
+        self.process.kill()
+        self.process.wait(TIMEOUT_SECONDS)
+
     def erase_data(self):
         shutil.rmtree(self.folder / "data")
 
-    def send(self, request):
-        """Returns the status and the body. The request starts in the node's namespace, so link faults spare it."""
+    def send(self, request, source=None):
+        """Returns the status and the body. The request starts in the node's namespace, so link faults spare it.
+
+        With the `source` address 127.0.0.1, the node treats the client as local.
+        """
         if self.process.poll() is not None:
             raise SystemExit(f"n{self.number} exited with status {self.process.returncode}; see {self.folder}")
         connection = http.client.HTTPConnection(self.address, request.port)
         connection.sock = self.new_socket()
         headers = {"Accept": "application/json", "Content-Type": request.content_type}
         try:
+            if source:
+                connection.sock.bind((source, 0))
             connection.sock.connect((self.address, request.port))
             connection.request(request.method, request.path, request.body, headers)
             response = connection.getresponse()

@@ -108,6 +108,34 @@ class InstanceStatus(Instance):
         return item["status"]
 
 
+class CheckedInstance(Instance):
+    """An instance whose address is unreachable, so that each write is followed by a health change."""
+
+    def document(self, name, address):
+        return {**super().document(name, address), "checks": [{"type": "tcp", "interval": "1s", "fall": 1}]}
+
+
+class HostDrain(Resource):
+    """The drain of a host that has no instances. The value is the reason."""
+
+    texts = ("reason-0", "reason-1")
+
+    def put(self, name, value):
+        return json_request("PUT", self.delete(name).path, {"reason": self.texts[value]})
+
+    def delete(self, name):
+        return Request("DELETE", f"/api/v1/hosts/{name}/drain")
+
+    def get(self, name):
+        return self.list()
+
+    def list(self):
+        return Request("GET", "/api/v1/drains")
+
+    def parse(self, document):
+        return [(item["host"], item["reason"]) for item in document["drains"] if "host" in item]
+
+
 class Definition(Resource):
     texts = ("hash-0", "hash-1")
 
@@ -272,6 +300,8 @@ RESOURCES = [
     Instance("http-instance"),
     LeasedInstance("http-leased"),
     InstanceStatus("http-status"),
+    CheckedInstance("http-checked"),
+    HostDrain("http-drain"),
     Definition("http-definition"),
     EurekaInstance("eureka-instance"),
     EurekaStatus("eureka-status"),

@@ -1,4 +1,4 @@
-"""Drives every API of a three-node cluster through conflicting writes, a join, and a restart on old disks.
+"""Drives every API of a three-node cluster through conflicting writes, failures, a join, and a restart on old disks.
 
 The workload only records what happens; api_judge.py decides whether it was correct.
 """
@@ -9,6 +9,7 @@ import time
 
 from api_judge import ABSENT, Downtime, JoinProbe, Snapshot, Write
 from api_resources import RESOURCES
+from health_workload import HealthWorkload
 
 # Tombstones of permanent entries last 30 days.
 DISK_AGE_DAYS = 31
@@ -40,6 +41,7 @@ class Workload:
         self.populate()
         self.conflict_on_slow_links()
         self.conflict_across_partition()
+        HealthWorkload(self).run(days_ago=DISK_AGE_DAYS)
         self.join_without_data()
         self.restart_on_old_disks()
 
