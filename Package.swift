@@ -123,6 +123,15 @@ let cluster: [Target] = [
         ])
 ]
 
+let health: [Target] = [
+    module(
+        "Health/HealthChecks",
+        [
+            "Basics", "Cryptography", "DNSWire", "Files", "GRPC", "HTTPClient", "JSON", "Metrics", "RegistryStore",
+            "ServerRuntime", "Settings", "TLS", "Logging", "NIOCore", "NIOHTTP1", "NIOPosix", "ServiceLifecycle",
+        ])
+]
+
 let apis: [Target] = [
     module(
         "APIs/Dashboard",
@@ -406,7 +415,8 @@ let package = Package(
         .package(url: "https://github.com/swiftlang/swift-subprocess", from: "1.0.2"),
     ],
     targets: [
-        support, runtime, networking, core, dns, storage, cluster, apis, discovery, client, [executable], testTargets,
+        support, runtime, networking, core, dns, storage, cluster, health, apis, discovery, client, [executable],
+        testTargets,
     ]
     .flatMap { $0 }
 )
