@@ -128,6 +128,20 @@ struct AgentFailureTests {
         #expect(peer.entry("n1:moved")?.isAnswered == true && peer.entry("n1:moved")?.host?.text == "10.1.0.2")
     }
 
+    @Test("A node that runs on a copy of another's data directory does not adopt its services when it fails")
+    func copy() async throws {
+        try await register(Self.checked)
+        peer.registry.setFormerNode("n1")
+        let membership = NodeMembership.shared("n2", formerNode: "n1")
+        let copy = try ConsulFixture(node: "n2", membership: membership, clock: clock, registry: peer.registry)
+        for state in [MemberList.State.alive, .failed] {
+            clock.advance(milliseconds: AgentRecovery.renameMilliseconds + 1)
+            membership.update(MemberList(nodes: ["n1": state]), now: clock.registryClock.now)
+            await copy.api.recoverBeforeWrite()
+        }
+        #expect(copy.entry("n1:web") != nil && copy.entry("n2:web") == nil)
+    }
+
     @Test("A renamed node adopts its services, checks, drains and node record")
     func renamed() async throws {
         let old = try ConsulFixture(node: "old")

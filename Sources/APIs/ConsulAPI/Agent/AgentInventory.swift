@@ -31,14 +31,13 @@ final class AgentInventory: Sendable {
         var changedLocal: Set<RecordKey> = []
         var changedRemote: [String: Set<RecordKey>] = [:]
         var removals: [RecordKey: Removal] = [:]
+        var formerNode: String?
         /// The last known entries of this node's former name, until they are adopted.
         var former: [RecordKey: Entry] = [:]
     }
 
     /// Yields when `takeChangedLocal` has something to return.
     let localChanges: AsyncStream<Void>
-    /// The name that this node had before it restarted, if it differs.
-    let formerNode: String?
     private let continuation: AsyncStream<Void>.Continuation
     private let registry: Registry
     private let index: ChangeIndex
@@ -51,9 +50,9 @@ final class AgentInventory: Sendable {
         self.registry = registry
         self.index = index
         self.node = node
-        formerNode = registry.formerNode.flatMap { $0 == node ? nil : $0 }
+        let formerNode = registry.formerNode.flatMap { $0 == node ? nil : $0 }
         self.clock = clock
-        state = Mutex(State(initial: registry.snapshot()))
+        state = Mutex(State(initial: registry.snapshot(), formerNode: formerNode))
         (localChanges, continuation) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
     }
 
@@ -105,6 +104,12 @@ final class AgentInventory: Sendable {
 
     var removals: [RecordKey: Removal] { state.withLock { $0.removals } }
     var formerRecords: [RecordKey: Entry] { state.withLock { $0.former } }
+
+    /// The name that this node had before it restarted, if it differs.
+    var formerNode: String? { state.withLock { $0.formerNode } }
+
+    /// Treats the former name like any other node from now on.
+    func forgetFormerNode() { state.withLock { ($0.formerNode, $0.former) = (nil, [:]) } }
 
     /// Drops a record from `removals` and `formerRecords`.
     func forget(_ key: RecordKey) {
@@ -160,7 +165,7 @@ final class AgentInventory: Sendable {
         guard let entry else { return removeRemote(key, ofNode: name, &state) }
         state.remote[name, default: []].insert(key)
         state.changedRemote[name, default: []].insert(key)
-        if name == formerNode, entry.storedValue == nil || key.isNode { state.former[key] = entry }
+        if name == state.formerNode, entry.storedValue == nil || key.isNode { state.former[key] = entry }
     }
 
     private func removeRemote(_ key: RecordKey, ofNode name: String, _ state: inout State) {

@@ -7,10 +7,22 @@ struct AgentRecovery: Sendable {
     /// How long to wait after a removal arrives, in milliseconds. A client's later deregistration can be further on in
     /// the same sync.
     static let delayMilliseconds: Int64 = 1_000
+    /// How long the former name can appear alive after a restart, in milliseconds. If it stays alive, it is another
+    /// node, and this one runs on a copy of its data directory.
+    static let renameMilliseconds: Int64 = 300_000
 
-    let changes: ConsulChanges
-    let inventory: AgentInventory
-    let membership: NodeMembership
+    private let changes: ConsulChanges
+    private let inventory: AgentInventory
+    private let membership: NodeMembership
+    /// Monotonic milliseconds.
+    private let startedAt: Int64
+
+    init(changes: ConsulChanges, inventory: AgentInventory, membership: NodeMembership) {
+        self.changes = changes
+        self.inventory = inventory
+        self.membership = membership
+        startedAt = changes.clock.monotonicMilliseconds()
+    }
 
     /// Restores and adopts the records that are due. One that fails is tried again by the next call.
     ///
@@ -20,13 +32,15 @@ struct AgentRecovery: Sendable {
         guard !removals.isEmpty || !former.isEmpty else { return }
         let view = membership.view
         var due: [(key: RecordKey, entry: Entry)] = []
-        let latest = changes.clock.monotonicMilliseconds() - Self.delayMilliseconds
+        let now = changes.clock.monotonicMilliseconds()
+        let latest = now - Self.delayMilliseconds
         for (key, removal) in removals where isUrgent || view.isSettled && removal.noticedAt <= latest {
             due.append((key, removal.entry))
         }
-        // The former name is still alive if this node runs on a copy of its data directory.
-        if let name = inventory.formerNode, view.state(of: name) == .formerSelf {
-            due += former.map { ($0.key, $0.value) }
+        switch inventory.formerNode.map(view.state) {
+        case .formerSelf: due += former.map { ($0.key, $0.value) }
+        case .alive where now - startedAt > Self.renameMilliseconds: inventory.forgetFormerNode()
+        default: break
         }
         var failure: APIError?
         // A service's health depends on its node's checks, so nodes come first.
