@@ -183,7 +183,7 @@ extension Check {
     }
 
     /// Creates the check that shows a drain. Consul's tools read the reason from `Notes`.
-    fileprivate init(_ drain: Drain, service: String) {
+    init(_ drain: Drain, service: String) {
         let reason = drain.reason.isEmpty ? "drained" : drain.reason
         self.init(
             id: Self.serviceMaintenance + service, name: Self.serviceMaintenanceName, status: .critical, output: reason)

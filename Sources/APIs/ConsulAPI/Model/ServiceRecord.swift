@@ -149,7 +149,11 @@ struct ServiceRecord: Sendable {
             name: identity.service, id: identity.id, node: Self.node(of: entry), nodeAddress: registration.host.text)
         tags = identity.tags
         port = registration.port
-        guard let instance = registration.instance else { return }
+        guard let instance = registration.instance else {
+            // A plain SkyDNS value has no status or checks, but it can be drained.
+            if let drain = entry.health?.drain { derivedChecks = [Check(drain, service: id)] }
+            return
+        }
         meta = Self.meta(instance.metadata)
         if Self.isDevice(instance) { (id, address) = (NodeServiceID(instance.id).id, nodeAddress) }
         if instance.origin == Self.origin, let extra = instance.extra.flatMap({ try? JSONValue.parse($0) }) {
