@@ -76,8 +76,8 @@ struct InstanceChanges: Sendable {
         return exists ? service : nil
     }
 
-    /// Returns the service to register an instance under. The service is part of the ID that a drain names, so a drained
-    /// instance retains its spelling until it is undrained.
+    /// Returns the service to register an instance under. The service is part of the ID that a drain names, so a
+    /// drained instance retains its spelling until it is undrained.
     private func service(for instance: EurekaInstance, replacing known: EurekaView?, _ request: EurekaRequest) -> String
     {
         let spellings = (known.map { [$0.service] } ?? []) + [instance.app, instance.app.lowercased()]

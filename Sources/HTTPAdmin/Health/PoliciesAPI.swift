@@ -105,7 +105,7 @@ package struct PoliciesAPI: Sendable {
 
     // MARK: Reading
 
-    /// Returns the policy's entry. On a miss it checks the external store, because another node may have just written it.
+    /// Returns the policy's entry. On a miss it checks the external store, where another node may have written it.
     private func find(_ invocation: Invocation, failing message: String) async throws(APIError) -> Entry {
         let (namespace, key) = (invocation.namespace.with(.policies), RoutingPolicy.key(of: invocation.parameters[0]))
         if let entry = registry.entry(namespace: namespace, key: key) { return entry }
