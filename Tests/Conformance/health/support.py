@@ -100,7 +100,7 @@ class Server:
             connection.request(method, path, body, headers or {})
             response = connection.getresponse()
             text = response.read().decode()
-            is_json = text and "json" in response.getheader("Content-Type", "")
+            is_json = text and "application/json" in response.getheader("Content-Type", "")
             return response.status, json.loads(text) if is_json else text
         finally:
             connection.close()
