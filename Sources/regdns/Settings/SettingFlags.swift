@@ -63,6 +63,7 @@ struct SettingOptions: ParsableArguments {
     @OptionGroup(title: DNSSection.title) var dns: SettingFlags<DNSSection>
     @OptionGroup(title: ForwardingSection.title) var forwarding: SettingFlags<ForwardingSection>
     @OptionGroup(title: RegistrySection.title) var registrations: SettingFlags<RegistrySection>
+    @OptionGroup(title: HealthSection.title) var health: SettingFlags<HealthSection>
     @OptionGroup(title: AccessSection.title) var access: SettingFlags<AccessSection>
     @OptionGroup(title: StorageSection.title) var store: SettingFlags<StorageSection>
     @OptionGroup(title: OperationSection.title) var operation: SettingFlags<OperationSection>
@@ -73,7 +74,7 @@ struct SettingOptions: ParsableArguments {
     var providedValues: [String: [String]] {
         [
             listeners.providedValues, dns.providedValues, forwarding.providedValues, registrations.providedValues,
-            access.providedValues, store.providedValues,
+            health.providedValues, access.providedValues, store.providedValues,
             operation.providedValues, cluster.providedValues, discovery.providedValues,
         ].reduce(into: [:]) { $0.merge($1) { first, _ in first } }
     }
