@@ -103,8 +103,15 @@ def flag(argument):
     return written + (f" \\fI{text(value)}\\fR" if argument["kind"] == "option" and value else "")
 
 
+def is_command(argument):
+    """Whether the argument is another program's command line, which follows all options."""
+    return argument.get("parsingStrategy") == "postTerminator"
+
+
 def operand(argument):
     value = f"\\fI{text(argument['valueName'])}\\fR" + (" ..." if argument.get("isRepeating") else "")
+    if is_command(argument):
+        return f"\\-\\- {value}"
     return f"[{value}]" if argument.get("isOptional") else value
 
 
@@ -135,8 +142,9 @@ def command_page(command, path, shared):
     flags = own_flags(command)
     operands = shown(command.get("arguments"), ("positional",))
     synopsis = " ".join(
-        ["\\fB" + text(" ".join(["regdns", *path])) + "\\fR", *(operand(one) for one in operands),
-         *(["[\\fIoptions\\fR]"] if flags or has_settings else [])])
+        ["\\fB" + text(" ".join(["regdns", *path])) + "\\fR", *(operand(one) for one in operands if not is_command(one)),
+         *(["[\\fIoptions\\fR]"] if flags or has_settings else []),
+         *(operand(one) for one in operands if is_command(one))])
     page = f".SS {synopsis}\n{paragraph(command.get('abstract'))}\n"
     # What is said of all settings is said in their own page.
     if command.get("discussion") and not has_settings:
