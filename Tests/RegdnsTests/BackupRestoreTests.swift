@@ -215,6 +215,9 @@ struct BackupRestoreTests {
         let (owner, other) = (try await RunningServer(["--node", "a"]), try await RunningServer(["--node", "b"]))
         let service = #"{"Name":"db","Check":{"TCP":"127.0.0.1:1","Interval":"1000000h"}}"#
         try await owner.call(.PUT, "/v1/agent/service/register", service)
+        try await eventually("the first probe has failed") {
+            try await owner.call(.GET, "/v1/agent/checks").contains("refused") ? () : nil
+        }
         let saved = try await owner.permanentEntries()
         #expect(saved.joined().contains(#":"local""#))
         #expect(try await owner.run("backup", file).status == 0)

@@ -31,6 +31,9 @@ struct LosslessTransferTests {
         try await send(
             server.http, .PUT, "/v1/agent/service/register",
             #"{"Name":"db","Port":1,"Meta":{"m":"\#(meta)"},"Weights":{"Passing":9,"Warning":2},"Checks":\#(checks)}"#)
+        try await eventually("the first probe has failed") {
+            try await send(server.http, .GET, "/v1/agent/checks").contains("refused") ? () : nil
+        }
         try await send(
             server.http, .PUT, "/v1/catalog/register",
             #"{"Node":"far","Address":"10.0.0.9","NodeMeta":{"rack":"1"},"Check":{"CheckID":"c"}}"#)
