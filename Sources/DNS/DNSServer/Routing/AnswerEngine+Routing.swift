@@ -44,6 +44,7 @@ struct RecordSelection {
 extension AnswerEngine {
     /// The distance from an SRV record's TTL to its target: the TTL, RDLENGTH, priority, weight and port.
     private static var targetDistance: Int { 12 }
+    private static var laneSize: Int { MemoryLayout<NameHash.Lane>.size }
 
     @inline(never)
     mutating func write(
@@ -63,7 +64,17 @@ extension AnswerEngine {
             wanted = min(wanted, AnswerBlock.maxAnswersWithoutEDNS)
         }
         let body = unsafe out + base
-        var (answers, bytes) = unsafe copyAnswers(wanted, of: block, to: body, room: room)
+        var (answers, bytes): (Int, Int)
+        // Addresses of one type and owner all have the size of the first.
+        let size = block.end(0)
+        if block.firstRotating == 0, parsed.qtype.rawValue != AnswerBlock.serviceType, size >= Self.laneSize,
+            size <= 2 &* Self.laneSize, size &* block.answerCount == block.bodyBytes, size &* wanted <= room
+        {
+            unsafe copyAddresses(wanted, size: size, of: block, to: body)
+            (answers, bytes) = (wanted, size &* wanted)
+        } else {
+            (answers, bytes) = unsafe copyAnswers(wanted, of: block, to: body, room: room)
+        }
         var additionals = 0
         // The owner names of additional records are pointers to the targets, which must be within their reach.
         if answers == selected, block.additionalCount > 0, base &+ bytes <= Int(WireFormat.pointerOffsetMask) {
@@ -97,6 +108,34 @@ extension AnswerEngine {
             count &+= 1
         }
         return count
+    }
+
+    /// A faster `copyAnswers` for a block whose records all have `size` bytes, from one to two lanes. The caller has
+    /// checked that `count` of them fit.
+    @inline(never)
+    private mutating func copyAddresses(
+        _ count: Int, size: Int, of block: AnswerBlock, to body: UnsafeMutableRawPointer
+    ) {
+        let (selection, slots, ttlOffset) = (selection, block.slots, block.ttlOffset(0))
+        let source = unsafe block.body
+        let isUniform = block.flags & AnswerBlock.Flag.uniformTTL != 0
+        var (shortest, left) = (block.ttlCap, Int64.max)
+        for position in 0..<count {
+            let record = selection.record(at: position)
+            let (from, to) = unsafe (source + record &* size, body + position &* size)
+            let ttl = unsafe UInt32(bigEndian: from.loadUnaligned(fromByteOffset: ttlOffset, as: UInt32.self))
+            let lease = deadlines.answerMilliseconds(block.slot(record, in: slots), now: now)
+            unsafe NameHash.copyLane(from, 0, to: to)
+            unsafe NameHash.copyLane(from, size &- Self.laneSize, to: to)
+            if isUniform {
+                (shortest, left) = (min(shortest, ttl), min(left, lease))
+            } else {
+                unsafe store(min(ttl, seconds(lease)), in: to, at: ttlOffset)
+            }
+        }
+        guard isUniform else { return }
+        shortest = min(shortest, seconds(left))
+        for position in 0..<count { unsafe store(shortest, in: body, at: position &* size &+ ttlOffset) }
     }
 
     /// Copies up to `wanted` selected records while they fit, and sets their TTLs. Returns their number and size.

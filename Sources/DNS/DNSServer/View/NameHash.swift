@@ -97,8 +97,9 @@ enum NameHash {
         return end(mix(hash, lane))
     }
 
+    /// Copies the 16 bytes at `offset` to the same offset of `target`.
     @inline(__always)
-    private static func copyLane(_ source: UnsafeRawPointer, _ offset: Int, to target: UnsafeMutableRawPointer) {
+    static func copyLane(_ source: UnsafeRawPointer, _ offset: Int, to target: UnsafeMutableRawPointer) {
         unsafe (target + offset).storeBytes(of: (source + offset).loadUnaligned(as: Lane.self), as: Lane.self)
     }
 
