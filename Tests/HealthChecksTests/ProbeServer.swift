@@ -98,6 +98,11 @@ extension ProbeNetwork {
     ) -> ProbeNetwork {
         ProbeNetwork(
             lookUp: { .addresses(resolve($0).map { ServiceHost(text: $0) }) },
+            openSocket: { address in
+                onConnect(address.ipAddress ?? "")
+                guard address.ipAddress == "127.0.0.1" else { return .failure(IOError(errnoCode: 111, reason: "")) }
+                return TCPConnector.openSocket(to: address)
+            },
             connect: { bootstrap, address in
                 onConnect(address.ipAddress ?? "")
                 if address.ipAddress == "127.0.0.1" { return bootstrap.connect(to: address) }

@@ -54,6 +54,7 @@ struct UnsafeCodeTests {
         "SystemResolver.swift",
         "SystemTime.swift",
         "TCPConnection.swift",
+        "TCPConnector.swift",
         "TLSContext.swift",
         "TLSSession.swift",
         "TapRing.swift",

@@ -42,11 +42,12 @@ final class Probe {
 
     /// Starts the probe. The completion handler may be called before this returns.
     func start() {
-        setTimer(deadline)
+        // `TCPConnector` enforces the deadline of its connections.
+        if target.check.kind != .tcp || target.host.isName { setTimer(deadline) }
         switch target.check.kind {
         case .tcp:
             summary = "TCP connect \(HostPort.text(target.host.text, target.port))"
-            connect(port: target.port, setup: nil) { _ in self.finish(ProbeOutcome(.passing, "Success")) }
+            resolve(then: connectTCP)
         case .http, .https: HTTPExchange(self).start()
         case .grpc: GRPCExchange(self).start()
         case .ttl: finish(ProbeOutcome(.skipped, "a TTL check is not probed"))
@@ -61,6 +62,7 @@ final class Probe {
         timer = nil
         if let pendingName { environment.resolver.cancel(pendingName, in: namespace, for: ObjectIdentifier(self)) }
         pendingName = nil
+        environment.tcp.cancel(for: ObjectIdentifier(self))
         disconnect()
     }
 
@@ -86,13 +88,18 @@ final class Probe {
 
     /// Closes any previous connection, resolves and verifies the target's host, and connects to a verified address.
     /// Finishes the probe if that fails.
-    func connect(port: Int, setup: ChannelSetup?, then connected: @escaping (any Channel) -> Void) {
+    func connect(port: Int, setup: @escaping ChannelSetup, then connected: @escaping (any Channel) -> Void) {
         disconnect()
+        resolve { self.connect(to: $0, port: port, setup: setup, then: connected) }
+    }
+
+    /// Passes on the allowed addresses of the target's host, or finishes the probe if the policy allows none.
+    private func resolve(then use: @escaping (ArraySlice<ServiceHost>) -> Void) {
         let host = target.host
         if let refusal = environment.policy.refusalWithoutResolving(target) {
             return finish(ProbeOutcome(.blocked, "\(host.text) \(refusal.explanation)"))
         }
-        guard case .name(let name) = host else { return connect(to: [host], port: port, setup: setup, then: connected) }
+        guard case .name(let name) = host else { return use([host]) }
         pendingName = name
         environment.resolver.resolve(name, in: namespace, for: ObjectIdentifier(self)) { [self] result in
             pendingName = nil
@@ -105,29 +112,39 @@ final class Probe {
                     let reason = "\(name) resolves to \(address.text), which \(refusal.explanation)"
                     return finish(ProbeOutcome(.blocked, reason))
                 }
-                connect(to: allowed.prefix(Self.maxAddresses), port: port, setup: setup, then: connected)
+                use(allowed.prefix(Self.maxAddresses))
             }
         }
     }
 
-    /// Tries the addresses in order. Each gets an equal share of the remaining time.
+    /// Tries the addresses in order, and passes if one of them accepts a connection.
+    private func connectTCP(to addresses: ArraySlice<ServiceHost>) {
+        guard completion != nil else { return }
+        guard let address = addresses.first?.socketAddress(port: target.port) else { return finish(.noAddress) }
+        let end = environment.loop.now + timeShare(among: addresses.count)
+        environment.tcp.connect(to: address, deadline: end, for: ObjectIdentifier(self)) { [self] error in
+            guard let error else { return finish(ProbeOutcome(.passing, "Success")) }
+            guard addresses.count > 1 else { return finish(ProbeOutcome(error)) }
+            connectTCP(to: addresses.dropFirst())
+        }
+    }
+
+    /// Opens a channel to the first address that accepts a connection.
     private func connect(
-        to addresses: ArraySlice<ServiceHost>, port: Int, setup: ChannelSetup?,
+        to addresses: ArraySlice<ServiceHost>, port: Int, setup: @escaping ChannelSetup,
         then connected: @escaping (any Channel) -> Void
     ) {
         guard completion != nil else { return }
-        guard let address = addresses.first?.socketAddress(port: port) else {
-            return finish(ProbeOutcome(.critical, "there is no address and port to connect to"))
-        }
+        guard let address = addresses.first?.socketAddress(port: port) else { return finish(.noAddress) }
         let loop = environment.loop
         let initialize = NIOLoopBound<ChannelSetup>(
             { channel in
                 guard self.completion != nil else { throw ChannelError.alreadyClosed }
                 self.channel = channel
-                try setup?(channel)
+                try setup(channel)
             }, eventLoop: loop)
         let bootstrap = ClientBootstrap(group: loop)
-            .connectTimeout(.nanoseconds((deadline - loop.now).nanoseconds / Int64(addresses.count)))
+            .connectTimeout(timeShare(among: addresses.count))
             .channelInitializer { channel in channel.eventLoop.makeCompletedFuture { try initialize.value(channel) } }
         environment.network.connect(bootstrap, address).assumeIsolated().whenComplete { [self] result in
             switch result {
@@ -150,6 +167,11 @@ final class Probe {
     }
 
     // MARK: Timeout
+
+    /// Returns the connection timeout for one address: an equal share of the remaining time.
+    private func timeShare(among addressCount: Int) -> TimeAmount {
+        .nanoseconds((deadline - environment.loop.now).nanoseconds / Int64(addressCount))
+    }
 
     private func setTimer(_ time: NIODeadline) {
         timer?.cancel()

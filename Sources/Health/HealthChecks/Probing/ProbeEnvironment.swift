@@ -6,6 +6,9 @@ import TLS
 struct ProbeNetwork: Sendable {
     /// Resolves a name. Called on a thread that may block.
     var lookUp: @Sendable (_ name: String) -> NameLookupResult = SystemResolver.lookUp
+    /// Starts the connection of a TCP probe, and returns its descriptor.
+    var openSocket: @Sendable (SocketAddress) -> Result<Int32, IOError> = TCPConnector.openSocket
+    /// Makes the connection of an HTTP or gRPC probe.
     var connect: @Sendable (ClientBootstrap, SocketAddress) -> EventLoopFuture<any Channel> = { $0.connect(to: $1) }
     /// The trusted CAs in PEM format, or nil for the system trust store.
     var trustedCAs: [UInt8]?
@@ -22,6 +25,7 @@ final class ProbeEnvironment {
     let policy: TargetPolicy
     let network: ProbeNetwork
     let resolver: NameResolver
+    let tcp: TCPConnector
     /// Created on first use, because loading the trust store is slow. There are at most four.
     private var tlsClients: [TLSOptions: ClientTLS] = [:]
 
@@ -30,6 +34,7 @@ final class ProbeEnvironment {
         self.policy = policy
         self.network = network
         resolver = NameResolver(loop: loop, lookUp: network.lookUp)
+        tcp = TCPConnector(loop: loop, open: network.openSocket)
     }
 
     func tls(applicationProtocol: String, verifiesServer: Bool) throws(TLSMaterialError) -> ClientTLS {

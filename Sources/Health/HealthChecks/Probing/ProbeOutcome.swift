@@ -54,6 +54,7 @@ struct ProbeOutcome: Hashable, Sendable {
     }
 
     static let closed = ProbeOutcome(.critical, "connection closed without a response")
+    static let noAddress = ProbeOutcome(.critical, "there is no address and port to connect to")
     static let outOfResources = ProbeOutcome(.skipped, "the server is out of file descriptors or memory")
 
     /// The state that the probe observed, or nil if it observed nothing.

@@ -1,0 +1,94 @@
+import Glibc
+import NIOCore
+
+/// Makes the connections of TCP probes, on plain sockets. Confined to one event loop.
+///
+/// A TCP probe sends no data, and a SwiftNIO channel would cost about as much again as the connection itself. One
+/// `poll` call collects all connections that have completed, so a batch of probes needs only a few wake-ups.
+final class TCPConnector {
+    private struct Attempt {
+        let descriptor: Int32
+        let deadline: NIODeadline
+        let completion: (IOError?) -> Void
+    }
+
+    /// While connections are pending, the time between two polls doubles from 1 ms up to this.
+    private static let maxDelay = TimeAmount.milliseconds(20)
+
+    private let loop: any EventLoop
+    private let open: @Sendable (SocketAddress) -> Result<Int32, IOError>
+    private var attempts: [ObjectIdentifier: Attempt] = [:]
+    private var timer: Scheduled<Void>?
+    private var delay = TimeAmount.zero
+
+    init(loop: any EventLoop, open: @escaping @Sendable (SocketAddress) -> Result<Int32, IOError>) {
+        self.loop = loop
+        self.open = open
+    }
+
+    /// Connects, closes the connection, and calls `completion` with nil or the error.
+    func connect(
+        to address: SocketAddress, deadline: NIODeadline, for owner: ObjectIdentifier,
+        completion: @escaping (IOError?) -> Void
+    ) {
+        switch open(address) {
+        case .failure(let error): completion(error)
+        case .success(let descriptor):
+            attempts[owner] = Attempt(descriptor: descriptor, deadline: deadline, completion: completion)
+            if timer == nil || delay != .zero { collect(after: .zero) }
+        }
+    }
+
+    /// Closes the owner's socket, if it still has one.
+    func cancel(for owner: ObjectIdentifier) {
+        if let attempt = attempts.removeValue(forKey: owner) { close(attempt.descriptor) }
+    }
+
+    private func collect(after delay: TimeAmount) {
+        timer?.cancel()
+        self.delay = delay
+        timer = loop.assumeIsolated().scheduleTask(in: delay) { self.collect() }
+    }
+
+    /// Completes the attempts that have connected, failed or timed out.
+    private func collect() {
+        timer = nil
+        let (pending, now) = (Array(attempts), loop.now)
+        var events = pending.map { pollfd(fd: $0.value.descriptor, events: Int16(POLLOUT), revents: 0) }
+        // SAFETY: `events` is a live array of `pending.count` elements, and the call keeps no pointer.
+        let hasPolled = unsafe poll(&events, nfds_t(pending.count), 0) >= 0
+        var finished: [(attempt: Attempt, errno: Int32)] = []
+        for ((owner, attempt), event) in zip(pending, events) where hasPolled {
+            guard event.revents != 0 || attempt.deadline <= now else { continue }
+            let isConnected = event.revents == Int16(POLLOUT)
+            finished.append(
+                (attempt, isConnected ? 0 : event.revents == 0 ? ETIMEDOUT : Self.error(attempt.descriptor)))
+            cancel(for: owner)
+        }
+        if !attempts.isEmpty { collect(after: min(max(delay * 2, .milliseconds(1)), Self.maxDelay)) }
+        for (attempt, code) in finished {
+            attempt.completion(code == 0 ? nil : IOError(errnoCode: code, reason: "connect"))
+        }
+    }
+
+    /// Returns why a socket did not connect, or 0 if it did.
+    private static func error(_ descriptor: Int32) -> Int32 {
+        var (code, length) = (Int32(0), socklen_t(MemoryLayout<Int32>.size))
+        // SAFETY: `code` and `length` are live locals, and `length` is the size of `code`.
+        guard unsafe getsockopt(descriptor, SOL_SOCKET, SO_ERROR, &code, &length) == 0 else { return errno }
+        // These mean that the target accepted the connection and has already reset it.
+        return code == ECONNRESET || code == EPIPE ? 0 : code
+    }
+
+    /// Opens a non-blocking socket and starts to connect it. The caller must close the descriptor.
+    static func openSocket(to address: SocketAddress) -> Result<Int32, IOError> {
+        let type = SOCK_STREAM.rawValue | SOCK_NONBLOCK.rawValue | SOCK_CLOEXEC.rawValue
+        let descriptor = socket(address.protocol.rawValue, Int32(type), 0)
+        guard descriptor >= 0 else { return .failure(IOError(errnoCode: errno, reason: "socket")) }
+        // SAFETY: The pointer and its length come from `address`, and are used only within the closure.
+        let code = unsafe address.withSockAddr { unsafe Glibc.connect(descriptor, $0, socklen_t($1)) == 0 ? 0 : errno }
+        guard code != 0, code != EINPROGRESS, code != EINTR else { return .success(descriptor) }
+        close(descriptor)
+        return .failure(IOError(errnoCode: code, reason: "connect"))
+    }
+}
