@@ -15,6 +15,7 @@ from pathlib import Path
 sys.dont_write_bytecode = True
 from harness import load  # noqa: E402
 from harness.alternatives import alternatives  # noqa: E402
+from harness.checks import checks  # noqa: E402
 from harness.churn import churn  # noqa: E402
 from harness.context import Context  # noqa: E402
 from harness.etcd import etcd  # noqa: E402
@@ -27,6 +28,7 @@ from harness.load import Tools  # noqa: E402
 from harness.million import memory, restart  # noqa: E402
 from harness.missing import missing  # noqa: E402
 from harness.names import SIZES, names  # noqa: E402
+from harness.policy import policy  # noqa: E402
 from harness.process import BenchError, cpu_plan  # noqa: E402
 from harness.report import Report  # noqa: E402
 from harness.service import service  # noqa: E402
@@ -38,8 +40,8 @@ from harness.zones import zones  # noqa: E402
 
 ROOT = Path(__file__).resolve().parent.parent
 SECTIONS = {section.__name__: section for section in (
-    alternatives, names, service, missing, tcp, forward, churn, heartbeats, etcd, writes, memory, restart, fresh, zones,
-    growth, gossip, xdp)}
+    alternatives, names, service, policy, missing, tcp, forward, churn, heartbeats, etcd, writes, memory, restart,
+    fresh, zones, checks, growth, gossip, xdp)}
 # Without them a run ends within half an hour, and needs no root.
 ON_DEMAND = {"growth", "gossip", "xdp"}
 

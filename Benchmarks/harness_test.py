@@ -8,13 +8,19 @@ import xml.etree.ElementTree
 from pathlib import Path
 
 sys.dont_write_bytecode = True
-from harness import data, filling, h2, picture, rounds, wire  # noqa: E402
+from harness import checks, data, filling, h2, picture, rounds, wire  # noqa: E402
 from harness.process import BenchError  # noqa: E402
 from harness.report import Spread  # noqa: E402
 
 # 1,000 answers in half a second: 3 ms of the DNS threads, 1 ms of the others, who did 100 things a second.
 BURST = {"answered": 1000, "seconds": 0.5, "cpu_ns": 4_000_000, "beside_a_second": 100, "ok": 1000, "octets": 90_000,
          "threads": [["dns-udp", 2_000_000], ["dns-tcp", 1_000_000], ["NIO-ELT-1-#1", 1_000_000]]}
+
+
+class CheckSchedule(unittest.TestCase):
+    def test_a_probe_counts_if_it_follows_the_previous_one_by_the_interval(self):
+        for arrivals, expected in (([95, 105], True), ([99.9, 110.2], True), ([95, 106], False), ([85, 95], False)):
+            self.assertEqual(checks.is_on_schedule(arrivals, 100, 110, 10), expected, arrivals)
 
 
 class Costs(unittest.TestCase):

@@ -4,6 +4,7 @@ import json
 import random
 import shutil
 import urllib.request
+from collections.abc import Mapping
 from pathlib import Path
 
 from . import data, peers, picture, rounds
@@ -72,7 +73,8 @@ def start_coredns(starter: Starter, zone: Path) -> Server:
     return Server("coredns", starter.spawn(["coredns", "-conf", corefile], directory), directory / "log", port)
 
 
-def start_consul(starter: Starter) -> Server:
+def start_consul(starter: Starter, binary: str = "consul", settings: Mapping[str, object] | None = None,
+                 seconds: float = 30) -> Server:
     """Starts a single in-memory Consul server that uses only loopback and does not check for updates."""
     directory = starter.room("consul")
     ports = {name: free_port() for name in ("dns", "http", "server", "serf_lan")}
@@ -80,14 +82,14 @@ def start_consul(starter: Starter) -> Server:
     config.write_text(json.dumps({
         "bind_addr": "127.0.0.1", "client_addr": "127.0.0.1", "ports": {**ports, "serf_wan": -1, "grpc": -1},
         "domain": data.DOMAIN, "disable_update_check": True, "connect": {"enabled": False}, "log_level": "err",
-        "dns_config": {"service_ttl": {"*": f"{TTL}s"}}}))
-    process = starter.spawn(["consul", "agent", "-dev", "-config-file", config], directory)
+        "dns_config": {"service_ttl": {"*": f"{TTL}s"}}, **(settings or {})}))
+    process = starter.spawn([binary, "agent", "-dev", "-config-file", config], directory)
     server = Server("consul", process, directory / "log", ports["dns"], ports["http"])
 
     def has_leader() -> bool:
         with urllib.request.urlopen(f"http://127.0.0.1:{server.http}/v1/status/leader", timeout=1) as response:
             return bool(json.load(response))
-    return peers.started(server, has_leader)
+    return peers.started(server, has_leader, seconds)
 
 
 def register_with_consul(server: Server, instances: list[data.Instance]) -> None:
