@@ -206,18 +206,18 @@ def play_cases(options, folder, check, places):
 
 
 def play_checks(options, folder, check, places):
-    """Consul is told which checks to run, and does: who is ill leaves the DNS."""
+    """Checks are registered with the Consul API, which runs them."""
     cases = [one for one in playing.cases(options.only) if one["rule"] == "check"]
     if not cases:
         return
     service = Service()
     now = Round(options, folder, "checked", [], places, address="127.0.0.1")
     now.processes = now.begin()
-    # What speaks neither TLS nor gRPC is ill, and so is who sends no heartbeats. A check that the registry refuses is
-    # left out, as programs are.
+    # The service supports neither TLS nor gRPC and sends no heartbeats. Script checks are not registered.
     states = {
         "check http": "passing", "check http default interval": "passing", "check https": "critical",
-        "check tcp": "passing", "check ttl": "critical", "check initial status and reaping": "passing"}
+        "check grpc": "critical", "check tcp": "passing", "check ttl": "critical",
+        "check initial status and reaping": "passing"}
     for case in [playing.here(one, service.port) for one in cases]:
         playing.play(now.engine, case, now.settle)
         now.compare(check, case)
