@@ -15,7 +15,8 @@ struct DeprecatedNamesTests {
 
         let instance = try #require(ServiceInstance(["id": "one", "service_name": "web", "dns_reason": "it is down"]))
         #expect(instance.silence == "it is down")
-        #expect(RegdnsClient.Grant(id: "one", lease: nil, names: [], dnsReason: "it is down").silence == "it is down")
+        let grant = RegdnsClient.Grant(id: "one", lease: nil, names: [], dnsReason: "it is down", health: nil)
+        #expect(grant.silence == "it is down")
     }
 
     @available(*, deprecated)
