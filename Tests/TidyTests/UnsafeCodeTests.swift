@@ -54,7 +54,6 @@ struct UnsafeCodeTests {
         "TapRing.swift",
         "TerminalDevice.swift",
         "TextFile.swift",
-        "TokenHash.swift",
         "TreeNode.swift",
         "UDPWorker.swift",
         "ViewTree.swift",

@@ -30,6 +30,7 @@ package struct KeyedHash: Sendable {
         v3 = key.high ^ 0x7465_6462_7974_6573
     }
 
+    @inline(__always)
     package mutating func append(_ word: UInt64) {
         words &+= 1
         compress(word)
@@ -37,16 +38,24 @@ package struct KeyedHash: Sendable {
 
     /// Appends bytes with a length prefix, so that different sequences of strings never produce the same input.
     package mutating func append(_ bytes: Span<UInt8>) {
-        append(UInt64(bytes.count))
-        var word: UInt64 = 0
-        for index in bytes.indices {
-            word |= UInt64(bytes[index]) << UInt64(8 * (index & 7))
-            if index & 7 == 7 {
-                append(word)
-                word = 0
-            }
+        // A local copy lets the compiler hold the state in registers.
+        var hash = self
+        hash.append(UInt64(bytes.count))
+        var rest = bytes
+        while rest.count >= 8 {
+            hash.append(Self.word(rest.extracting(first: 8)))
+            rest = rest.extracting(droppingFirst: 8)
         }
-        if bytes.count & 7 != 0 { append(word) }
+        if !rest.isEmpty { hash.append(Self.word(rest)) }
+        self = hash
+    }
+
+    /// Reads up to eight bytes as a little-endian number.
+    @inline(__always)
+    private static func word(_ bytes: Span<UInt8>) -> UInt64 {
+        var word: UInt64 = 0
+        for index in bytes.indices { word |= UInt64(bytes[index]) &<< UInt64(truncatingIfNeeded: 8 &* index) }
+        return word
     }
 
     package mutating func append(_ text: String) { append(text.utf8Span.span) }
@@ -61,6 +70,7 @@ package struct KeyedHash: Sendable {
         return last.v0 ^ last.v1 ^ last.v2 ^ last.v3
     }
 
+    @inline(__always)
     private mutating func compress(_ word: UInt64) {
         v3 ^= word
         round()
@@ -68,6 +78,7 @@ package struct KeyedHash: Sendable {
         v0 ^= word
     }
 
+    @inline(__always)
     private mutating func round() {
         v0 = v0 &+ v1
         v1 = Self.rotate(v1, 13) ^ v0

@@ -49,31 +49,31 @@ package struct TrustingAuthenticator: Authenticator {
 }
 
 /// Tries several authenticators in order. The first that recognizes the credentials decides.
-package struct AuthenticatorChain: Authenticator {
+package final class AuthenticatorChain: Authenticator {
     private let links: [any Authenticator]
 
     package init(_ links: [any Authenticator]) { self.links = links }
 
     package func authenticate(_ credentials: Credentials) -> Deferred<AuthenticationVerdict> {
-        Self.authenticateInOrder(links[...], credentials)
+        authenticate(credentials, startingAt: 0)
     }
 
-    private static func authenticateInOrder(
-        _ links: ArraySlice<any Authenticator>, _ credentials: Credentials
-    ) -> Deferred<AuthenticationVerdict> {
-        guard let link = links.first else { return .now(.notRecognised) }
-        switch link.authenticate(credentials) {
-        case .now(.notRecognised): return authenticateInOrder(links.dropFirst(), credentials)
-        case .now(let verdict): return .now(verdict)
-        case .later(let wait), .longPoll(let wait), .cancelOnDisconnect(let wait):
-            return .later {
-                let verdict = await wait()
-                guard case .notRecognised = verdict else { return verdict }
-                switch authenticateInOrder(links.dropFirst(), credentials) {
-                case .now(let verdict): return verdict
-                case .later(let wait), .longPoll(let wait), .cancelOnDisconnect(let wait): return await wait()
+    private func authenticate(_ credentials: Credentials, startingAt first: Int) -> Deferred<AuthenticationVerdict> {
+        for index in first..<links.count {
+            switch links[index].authenticate(credentials) {
+            case .now(.notRecognised): continue
+            case .now(let verdict): return .now(verdict)
+            case .later(let wait), .longPoll(let wait), .cancelOnDisconnect(let wait):
+                return .later { [self] in
+                    let verdict = await wait()
+                    guard case .notRecognised = verdict else { return verdict }
+                    switch authenticate(credentials, startingAt: index + 1) {
+                    case .now(let verdict): return verdict
+                    case .later(let wait), .longPoll(let wait), .cancelOnDisconnect(let wait): return await wait()
+                    }
                 }
             }
         }
+        return .now(.notRecognised)
     }
 }

@@ -1,8 +1,6 @@
 import Cryptography
 import RegistryStore
 
-// SAFETY: `unsafeLoadUnaligned` checks its offset, and every bit pattern is a valid `UInt64`.
-
 /// A 128-bit keyed hash of a token or password, used as a cache key so that caches hold no credentials.
 ///
 /// It consists of two SipHash-2-4 outputs under a key that is chosen at random for each process. A client that does not
@@ -15,17 +13,8 @@ struct TokenHash: Hashable, Sendable {
     private let second: UInt64
 
     init(_ token: String) {
-        let bytes = token.utf8Span.span
         var hash = KeyedHash(Self.key)
-        let tailOffset = bytes.count & ~7
-        for offset in stride(from: 0, to: tailOffset, by: 8) {
-            hash.append(unsafe bytes.bytes.unsafeLoadUnaligned(fromByteOffset: offset, as: UInt64.self))
-        }
-        // The last word holds the number of remaining bytes above those bytes, so that trailing zeros count.
-        var tail: UInt64 = 0
-        for offset in tailOffset..<bytes.count { tail = tail << 8 | UInt64(bytes[offset]) }
-        tail |= UInt64(bytes.count & 7) << 56
-        hash.append(tail)
+        hash.append(token)
         first = hash.value()
         // One more word makes it a different message, whose hash is independent of the first.
         hash.append(0)

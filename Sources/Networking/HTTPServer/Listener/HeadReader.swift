@@ -53,6 +53,8 @@ struct HeadReader {
     private var position = 0
     private var lineStart = 0
     private var start = 0
+    /// The number of control characters in the current line so far. A valid line has one, its carriage return.
+    private var controlCount = 0
     private var hasRequestLine = false
     private var fieldRanges: [HTTPFields.FieldRange] = []
     private var head = RequestHead()
@@ -99,12 +101,15 @@ struct HeadReader {
             guard position < bytes.count else { break }
             guard bytes[position] == 0x0a else {
                 position &+= 1
+                controlCount &+= 1
                 continue
             }
             let isEmpty = position == lineStart || position == lineStart + 1 && bytes[lineStart] == 0x0d
             let line = isEmpty ? 0..<0 : lineStart..<(position - 1)
             position &+= 1
             lineStart = position
+            let mayHaveControls = controlCount > 1
+            controlCount = 0
             if isEmpty {
                 if hasRequestLine, position - start >= 2, bytes[position - 2] == 0x0d { return true }
                 // Some clients send an extra empty line after a body.
@@ -118,7 +123,9 @@ struct HeadReader {
             guard line.count <= limits.headerFieldBytes, position - start <= limits.headerBytes else { throw .tooLong }
             if hasRequestLine {
                 guard fieldRanges.count < limits.headerFields else { throw .tooLong }
-                try readField(bytes, line)
+                let field = try Self.field(bytes, line, mayHaveControls: mayHaveControls)
+                fieldRanges.append(field)
+                try note(bytes.extracting(field.name), bytes.extracting(field.value))
             } else {
                 try readRequestLine(bytes, line)
                 hasRequestLine = true
@@ -205,15 +212,13 @@ struct HeadReader {
 
     // MARK: Headers
 
-    private mutating func readField(_ bytes: Span<UInt8>, _ line: Range<Int>) throws(RequestError) {
-        let field = try Self.field(bytes, line)
-        fieldRanges.append(field)
-        try note(bytes.extracting(field.name), bytes.extracting(field.value))
-    }
-
     /// Validates a header or trailer line, and locates its name and value.
+    ///
+    /// - Parameter mayHaveControls: False if the caller has already found the line free of control characters.
     @inline(__always)
-    static func field(_ bytes: Span<UInt8>, _ line: Range<Int>) throws(RequestError) -> HTTPFields.FieldRange {
+    static func field(
+        _ bytes: Span<UInt8>, _ line: Range<Int>, mayHaveControls: Bool = true
+    ) throws(RequestError) -> HTTPFields.FieldRange {
         var end = line.lowerBound
         while end < line.upperBound, HeaderBytes.isToken(bytes[end]) { end &+= 1 }
         guard end > line.lowerBound, end < line.upperBound, bytes[end] == UInt8(ascii: ":") else {
@@ -223,7 +228,7 @@ struct HeadReader {
         var value = (end + 1)..<line.upperBound
         while let first = value.first, HeaderBytes.isBlank(bytes[first]) { value.removeFirst() }
         while let last = value.last, HeaderBytes.isBlank(bytes[last]) { value.removeLast() }
-        guard HeaderBytes.controlIndex(in: bytes.extracting(value), from: 0) == value.count else {
+        guard !mayHaveControls || HeaderBytes.controlIndex(in: bytes.extracting(value), from: 0) == value.count else {
             throw .malformed(expected: "header values without control characters")
         }
         return HTTPFields.FieldRange(name: name, value: value)

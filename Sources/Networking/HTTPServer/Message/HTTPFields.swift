@@ -101,6 +101,21 @@ package struct HTTPFields: Equatable, Sendable, ExpressibleByDictionaryLiteral {
         }
     }
 
+    /// Passes the bytes of `self[name]` to `body`, usually without creating a string. Returns nil if there is no such
+    /// header.
+    func withValue<Result>(of name: HeaderName, _ body: (Span<UInt8>) -> Result) -> Result? {
+        guard written.isEmpty, let received else { return self[name].map { body($0.utf8Span.span) } }
+        var value: Range<Int>?
+        for range in received.fieldRanges
+        where range.name.count == name.text.utf8.count && received.isNamed(name, range) {
+            guard value == nil else { return self[name].map { body($0.utf8Span.span) } }
+            value = range.value
+        }
+        guard let value else { return nil }
+        let buffer = received.buffer
+        return body(buffer.readableBytesUInt8Span.extracting(value))
+    }
+
     /// Tests the bytes of the first header with this name, without creating a string. Returns false if there is none.
     func first(_ name: HeaderName, satisfies test: (Span<UInt8>) -> Bool) -> Bool {
         for field in written where HeaderBytes.isSame(field.name.utf8Span.span, name.text.utf8Span.span) {
@@ -140,7 +155,7 @@ enum HeaderBytes {
     /// Compares two byte sequences, ignoring ASCII case.
     static func isSame(_ a: Span<UInt8>, _ b: Span<UInt8>) -> Bool {
         guard a.count == b.count else { return false }
-        for index in 0..<a.count where lower(a[index]) != lower(b[index]) { return false }
+        for index in 0..<a.count where a[index] != b[index] && lower(a[index]) != lower(b[index]) { return false }
         return true
     }
 
@@ -164,14 +179,15 @@ enum HeaderBytes {
 
     /// Returns the index of the first control character at or after `start`, or `bytes.count` if there is none.
     static func controlIndex(in bytes: Span<UInt8>, from start: Int) -> Int {
-        var index = start
         // Long values, such as tokens, are skipped eight bytes at a time.
-        while bytes.count - index >= 8, isPrintableASCII(eight: bytes.extracting(index..<index + 8)) { index += 8 }
+        var rest = bytes.extracting(droppingFirst: start)
+        while rest.count >= 8, isPrintableASCII(eight: rest) { rest = rest.extracting(droppingFirst: 8) }
+        var index = bytes.count - rest.count
         while index < bytes.count, !isControl(bytes[index]) { index += 1 }
         return index
     }
 
-    /// Returns whether all eight bytes are between 0x20 and 0x7e.
+    /// Returns whether the first eight bytes are between 0x20 and 0x7e.
     @inline(__always)
     private static func isPrintableASCII(eight bytes: Span<UInt8>) -> Bool {
         // The compiler turns this loop into one load.
