@@ -10,8 +10,8 @@ struct RequestErrorResponseTests {
             (.hosts(0), 400, "400 Bad Request: missing required Host header"),
             (.hosts(2), 400, "400 Bad Request: too many Host headers"),
             (.malformed(expected: "a number"), 400, "400 Bad Request"), (.expectation, 417, "417 Expectation Failed"),
-            (.headTooLong(bound: 1), 431, "431 Request Header Fields Too Large"),
-            (.bodyTooLong(bound: 1), 413, "\"errorCode\":602"), (.noMemory(bytes: 1), 503, "\"errorCode\":"),
+            (.headTooLong(limit: 1), 431, "431 Request Header Fields Too Large"),
+            (.bodyTooLong(limit: 1), 413, "\"errorCode\":602"), (.noMemory(bytes: 1), 503, "\"errorCode\":"),
         ] as [(RequestRejection, Int, String)])
     func words(fault: RequestRejection, status: Int, text: String) throws {
         let answer = try #require(try EtcdFixture().handler.errorResponse(to: fault, of: nil))

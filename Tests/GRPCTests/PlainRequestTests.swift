@@ -38,7 +38,7 @@ struct PlainRequestTests {
                 case "/wait": break
                 case "/broken":
                     stream.send(status: 200, [], isLast: false)
-                    stream.breakOff()
+                    stream.abort()
                 case "/big":
                     stream.send(status: 200, [], isLast: false)
                     let bytes = [UInt8](repeating: 1, count: 200_000)

@@ -198,7 +198,7 @@ struct ConnectionTests {
         let answer = try connection.output()
         #expect(answer.hasPrefix("HTTP/1.1 413 "))
         #expect(answer.contains("Connection: close\r\n"))
-        #expect(answer.hasSuffix("bodyTooLong(bound: 1572864)"))
+        #expect(answer.hasSuffix("bodyTooLong(limit: 1572864)"))
         #expect(connection.takeJobs().isEmpty)
         #expect(connection.count(.bodyTooLarge) == 1)
         for _ in 0..<5 where connection.isOpen { try connection.send(repeatElement(0, count: 1_048_576)) }

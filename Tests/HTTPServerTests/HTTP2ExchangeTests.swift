@@ -25,7 +25,7 @@ struct HTTP2ExchangeTests {
             self.onWritten.append(onWritten)
         }
 
-        func breakOff() { sent.append("broken off") }
+        func abort() { sent.append("broken off") }
     }
 
     /// Rejects `/refused` from its head and reads every other request's body.
@@ -224,13 +224,13 @@ struct HTTP2ExchangeTests {
         let sink = try fixture.job().sink.value
         var done: [Bool] = []
         sink.stream(.head(HTTPResponse(status: .ok, body: .stream { _ in }))) { done.append($0) }
-        sink.stream(.piece([1, 2, 3])) { done.append($0) }
+        sink.stream(.chunk([1, 2, 3])) { done.append($0) }
         #expect(done == [true])
         #expect(fixture.budget.count == 3)
         fixture.stream.onWritten.last?(true)
         #expect(done == [true, true])
         #expect(fixture.budget.count == 0)
-        sink.stream(.piece([UInt8](repeating: 0, count: 11))) { done.append($0) }
+        sink.stream(.chunk([UInt8](repeating: 0, count: 11))) { done.append($0) }
         #expect(done == [true, true, false])
         #expect(fixture.stream.sent == ["200", "3 octets", "broken off"])
     }

@@ -97,7 +97,7 @@ struct ListenerTests {
         }
         let isHanging = Atomic<Bool>(false)
         var limits = HTTPLimits()
-        limits.healthTime = .milliseconds(10)
+        limits.hangCheckDelay = .milliseconds(10)
         let report = HangReport(paths: ["/health"]) {
             // The first check reports a healthy server, and later ones report a hang.
             guard isHanging.exchange(true, ordering: .relaxed) else { return nil }
@@ -172,7 +172,7 @@ struct ListenerTests {
             let declared = try await RawClient.exchange(
                 port: server.port, ["POST /echo/x HTTP/1.1\r\nHost: h\r\nContent-Length: 1001\r\n\r\n{"])
             #expect(declared.hasPrefix("HTTP/1.1 413"))
-            #expect(declared.hasSuffix("\r\n\r\nbodyTooLong(bound: 1000)"))
+            #expect(declared.hasSuffix("\r\n\r\nbodyTooLong(limit: 1000)"))
             let chunk = "1f4\r\n" + String(repeating: "x", count: 500) + "\r\n"
             let chunked = try await RawClient.exchange(
                 port: server.port,

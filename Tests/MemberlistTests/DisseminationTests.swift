@@ -109,7 +109,7 @@ import Testing
             table.update(name) { $0.incarnation += 1 }
             if random.oneIn(20) {
                 let limit = UInt32(random.below(8))
-                let dropped = table.renew(&random) { $0.incarnation < limit }
+                let dropped = table.pruneAndShuffle(&random) { $0.incarnation < limit }
                 #expect(dropped.allSatisfy { table[$0.name] == nil })
             }
             #expect(table.members.allSatisfy { table[$0.name] == $0 }, "seed \(random.seed), \(round)")
@@ -265,12 +265,12 @@ import Testing
     @Test("The peer peak covers the last hour")
     func peak() {
         var peak = PeerPeak()
-        peak.note(5, now: 0)
-        peak.note(3, now: 1_000)
+        peak.record(5, now: 0)
+        peak.record(3, now: 1_000)
         #expect(peak.count == 5)
-        peak.note(2, now: 3_500_000)
+        peak.record(2, now: 3_500_000)
         #expect(peak.count == 5)
-        peak.note(2, now: 3_900_001)
+        peak.record(2, now: 3_900_001)
         #expect(peak.count == 2)
         peak.leave()
         #expect(peak.count == 1)

@@ -26,12 +26,13 @@ package enum DNSExchange {
     ///
     /// - Parameter validate: Validates each received message on an event loop, given the number of messages ignored so
     ///   far. Returning nil ignores the message and keeps waiting.
-    package static func ask<Answer: Sendable>(
+    package static func ask<Response: Sendable>(
         _ query: [UInt8], at server: SocketAddress, over transport: DNSTransport, group: any EventLoopGroup,
-        until deadline: NIODeadline, validate: @escaping @Sendable (_ message: [UInt8], _ passedOver: Int) -> Answer?
-    ) async throws(Failure) -> Answer {
+        until deadline: NIODeadline,
+        validate: @escaping @Sendable (_ message: [UInt8], _ ignoredCount: Int) -> Response?
+    ) async throws(Failure) -> Response {
         let loop = group.next()
-        let promise = loop.makePromise(of: Result<Answer, Failure>.self)
+        let promise = loop.makePromise(of: Result<Response, Failure>.self)
         let connected: EventLoopFuture<any Channel>
         switch transport {
         case .udp:
@@ -40,7 +41,7 @@ package enum DNSExchange {
                 .channelOption(.recvAllocator, value: FixedSizeRecvByteBufferAllocator(capacity: maxDatagramSize))
                 .channelInitializer { channel in
                     channel.eventLoop.makeCompletedFuture {
-                        let handler = AnswerHandler(query, deadline: deadline, promise: promise, validate: validate)
+                        let handler = ResponseHandler(query, deadline: deadline, promise: promise, validate: validate)
                         try channel.pipeline.syncOperations.addHandlers([DatagramPayload(), handler])
                     }
                 }
@@ -51,7 +52,7 @@ package enum DNSExchange {
                 .channelOption(.tcpOption(.tcp_nodelay), value: 1)
                 .channelInitializer { channel in
                     channel.eventLoop.makeCompletedFuture {
-                        let handler = AnswerHandler(query, deadline: deadline, promise: promise, validate: validate)
+                        let handler = ResponseHandler(query, deadline: deadline, promise: promise, validate: validate)
                         let frames = ByteToMessageHandler(MessageFrameDecoder())
                         try channel.pipeline.syncOperations.addHandlers([frames, MessageFrameEncoder(), handler])
                     }
@@ -61,7 +62,7 @@ package enum DNSExchange {
         connected.whenFailure { error in
             promise.succeed(.failure(error is ChannelError ? .timedOut : .unreachable))
         }
-        let result: Result<Answer, Failure>
+        let result: Result<Response, Failure>
         do {
             result = try await promise.futureResult.get()
         } catch {
@@ -82,21 +83,21 @@ private final class DatagramPayload: ChannelInboundHandler {
 }
 
 /// Sends the query once the channel is active and waits for the matching response. Confined to one event loop.
-private final class AnswerHandler<Answer: Sendable>: ChannelInboundHandler {
+private final class ResponseHandler<Response: Sendable>: ChannelInboundHandler {
     typealias InboundIn = ByteBuffer
     typealias OutboundOut = ByteBuffer
 
     private let query: [UInt8]
     private let deadline: NIODeadline
-    private let promise: EventLoopPromise<Result<Answer, DNSExchange.Failure>>
-    private let validate: @Sendable ([UInt8], Int) -> Answer?
-    private var passedOver = 0
+    private let promise: EventLoopPromise<Result<Response, DNSExchange.Failure>>
+    private let validate: @Sendable ([UInt8], Int) -> Response?
+    private var ignoredCount = 0
     private var timer: Scheduled<Void>?
     private var isDone = false
 
     init(
-        _ query: [UInt8], deadline: NIODeadline, promise: EventLoopPromise<Result<Answer, DNSExchange.Failure>>,
-        validate: @escaping @Sendable ([UInt8], Int) -> Answer?
+        _ query: [UInt8], deadline: NIODeadline, promise: EventLoopPromise<Result<Response, DNSExchange.Failure>>,
+        validate: @escaping @Sendable ([UInt8], Int) -> Response?
     ) {
         self.query = query
         self.deadline = deadline
@@ -123,11 +124,11 @@ private final class AnswerHandler<Answer: Sendable>: ChannelInboundHandler {
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
         guard !isDone else { return }
-        guard let answer = validate(Array(unwrapInboundIn(data).readableBytesView), passedOver) else {
-            passedOver += 1
+        guard let response = validate(Array(unwrapInboundIn(data).readableBytesView), ignoredCount) else {
+            ignoredCount += 1
             return
         }
-        finish(.success(answer))
+        finish(.success(response))
         context.close(promise: nil)
     }
 
@@ -136,7 +137,7 @@ private final class AnswerHandler<Answer: Sendable>: ChannelInboundHandler {
         context.close(promise: nil)
     }
 
-    private func finish(_ result: Result<Answer, DNSExchange.Failure>) {
+    private func finish(_ result: Result<Response, DNSExchange.Failure>) {
         guard !isDone else { return }
         isDone = true
         timer?.cancel()

@@ -49,8 +49,8 @@ package struct NameServer: Sendable {
     /// Sends a query over one transport. A UDP response may be truncated.
     package func ask(_ question: Question, over transport: DNSTransport) async throws(Failure) -> Reply {
         switch try await verdict(on: question, over: transport) {
-        case .answer(let message): return Reply(message: message, transport: transport)
-        case .other(let why): throw Failure(overTCP: why)
+        case .response(let message): return Reply(message: message, transport: transport)
+        case .invalid(let why): throw Failure(overTCP: why)
         }
     }
 
@@ -67,7 +67,7 @@ package struct NameServer: Sendable {
                 ) { octets, _ in
                     let verdict = Verdict(octets, id: id, question)
                     // A mismatched datagram may be spoofed, so keep waiting. A TCP message does come from the server.
-                    if transport == .udp, case .other = verdict { return Verdict?.none }
+                    if transport == .udp, case .invalid = verdict { return Verdict?.none }
                     return verdict
                 }
             } catch {
@@ -79,22 +79,22 @@ package struct NameServer: Sendable {
 
     /// Whether a received message is the response to our query.
     private enum Verdict: Sendable {
-        case answer(Message)
-        case other(why: String)
+        case response(Message)
+        case invalid(why: String)
 
         init(_ octets: [UInt8], id: UInt16, _ question: Question) {
             do {
                 let message = try Message(reading: octets)
                 self =
-                    Self.answers(message, id: id, question)
-                    ? .answer(message) : .other(why: "sent a response that does not match the query")
+                    Self.isResponse(message, id: id, to: question)
+                    ? .response(message) : .invalid(why: "sent a response that does not match the query")
             } catch {
-                self = .other(why: "sent a malformed response: \(error)")
+                self = .invalid(why: "sent a malformed response: \(error)")
             }
         }
 
         /// Whether `message` matches the query. A server that cannot parse a query may omit the question section.
-        private static func answers(_ message: Message, id: UInt16, _ question: Question) -> Bool {
+        private static func isResponse(_ message: Message, id: UInt16, to question: Question) -> Bool {
             guard message.id == id, message.flags.contains(.response) else { return false }
             guard let echoed = message.questions.first else { return message.rcode != .noError }
             return echoed.name.folded == question.name.folded && echoed.type == question.type

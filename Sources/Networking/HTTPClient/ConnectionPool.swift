@@ -6,17 +6,17 @@ final class ConnectionPool: Sendable {
         /// A stack: the most recently used connection is reused first.
         var connections: [HTTPConnection] = []
         /// Whether the pool has been closed.
-        var isOver = false
+        var isClosed = false
     }
 
     let max: Int
     /// How long a connection may stay idle in the pool.
-    let time: Duration
+    let idleTimeout: Duration
     private let state = Mutex(State())
 
-    init(max: Int, time: Duration) {
+    init(max: Int, idleTimeout: Duration) {
         self.max = max
-        self.time = time
+        self.idleTimeout = idleTimeout
     }
 
     var count: Int { state.withLock { $0.connections.count } }
@@ -26,7 +26,7 @@ final class ConnectionPool: Sendable {
     /// Adds an idle connection. Returns false if the pool is full or closed.
     func add(_ connection: HTTPConnection) -> Bool {
         state.withLock { state in
-            guard !state.isOver, state.connections.count < max else { return false }
+            guard !state.isClosed, state.connections.count < max else { return false }
             state.connections.append(connection)
             return true
         }
@@ -39,7 +39,7 @@ final class ConnectionPool: Sendable {
     /// Closes the idle connections and stops accepting new ones.
     func close() {
         let connections = state.withLock { state in
-            defer { state = State(isOver: true) }
+            defer { state = State(isClosed: true) }
             return state.connections
         }
         for connection in connections { connection.close() }

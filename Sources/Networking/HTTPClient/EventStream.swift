@@ -33,9 +33,9 @@ package struct EventStreamParser: Sendable {
     package init() {}
 
     /// Parses a chunk and returns the events that it completes.
-    package mutating func feed(_ piece: some Sequence<UInt8>) -> [ServerSentEvent] {
+    package mutating func feed(_ chunk: some Sequence<UInt8>) -> [ServerSentEvent] {
         var events: [ServerSentEvent] = []
-        for byte in piece {
+        for byte in chunk {
             if byte == UInt8(ascii: "\n"), sawCarriageReturn {
                 sawCarriageReturn = false
                 continue

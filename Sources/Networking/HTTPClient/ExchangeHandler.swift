@@ -18,7 +18,7 @@ final class ExchangeHandler: ChannelInboundHandler {
     private var transportError: HTTPTransportError?
 
     /// A generation counter, incremented after each response so that handles to earlier requests become inert.
-    private(set) var number = 0
+    private(set) var generation = 0
     private var isBusy = false
     private var hasWritten = false
     private var hasHead = false
@@ -30,7 +30,7 @@ final class ExchangeHandler: ChannelInboundHandler {
     private var waiter: EventLoopPromise<HTTPClientResponsePart>?
     /// Timeouts for the next response part, the whole exchange, and an idle connection.
     private var (partTimer, totalTimer, idleTimer): (Scheduled<Void>?, Scheduled<Void>?, Scheduled<Void>?)
-    private var whenClosed: (() -> Void)?
+    private var onClose: (() -> Void)?
 
     init(_ eventLoop: any EventLoop, isSecure: Bool) {
         ready = eventLoop.makePromise()
@@ -42,17 +42,19 @@ final class ExchangeHandler: ChannelInboundHandler {
     /// Sends a request. After the response, the connection is returned to `pool` if it is reusable, and closed
     /// otherwise.
     func begin(
-        _ head: HTTPRequestHead, _ body: [UInt8]?, _ timeouts: HTTPTimeouts, until end: NIODeadline?,
+        _ head: HTTPRequestHead, _ body: [UInt8]?, _ timeouts: HTTPTimeouts, until deadline: NIODeadline?,
         pool: ConnectionPool?
     ) {
         idleTimer?.cancel()
-        whenClosed = nil
+        onClose = nil
         guard let context, transportError == nil else { return }
         self.timeouts = timeouts
         self.pool = pool
         (isBusy, hasWritten, hasHead) = (true, false, false)
-        if let end, let limit = timeouts.total {
-            totalTimer = context.eventLoop.assumeIsolated().scheduleTask(deadline: end) { self.fail(.late(limit)) }
+        if let deadline, let limit = timeouts.total {
+            totalTimer = context.eventLoop.assumeIsolated().scheduleTask(deadline: deadline) {
+                self.fail(.responseTimeout(limit))
+            }
         }
         context.write(wrapOutboundOut(.head(head)), promise: nil)
         if let body { context.write(wrapOutboundOut(.body(.byteBuffer(ByteBuffer(bytes: body)))), promise: nil) }
@@ -66,12 +68,12 @@ final class ExchangeHandler: ChannelInboundHandler {
     func next() -> EventLoopFuture<HTTPClientResponsePart> {
         let promise = ready.futureResult.eventLoop.makePromise(of: HTTPClientResponsePart.self)
         if let part = parts.popFirst() {
-            take(part, promise)
+            deliver(part, promise)
         } else if let context, transportError == nil {
             waiter = promise
             let limit = hasHead ? timeouts.silence : timeouts.answer
             if let limit {
-                let transportError: HTTPTransportError = hasHead ? .silent(limit) : .late(limit)
+                let transportError: HTTPTransportError = hasHead ? .readTimeout(limit) : .responseTimeout(limit)
                 partTimer = context.eventLoop.assumeIsolated().scheduleTask(in: TimeAmount(limit)) {
                     self.fail(transportError)
                 }
@@ -83,7 +85,7 @@ final class ExchangeHandler: ChannelInboundHandler {
         return promise.futureResult
     }
 
-    private func take(_ part: HTTPClientResponsePart, _ promise: EventLoopPromise<HTTPClientResponsePart>) {
+    private func deliver(_ part: HTTPClientResponsePart, _ promise: EventLoopPromise<HTTPClientResponsePart>) {
         switch part {
         case .head(let head): (hasHead, keepAlive) = (true, head.isKeepAlive)
         case .body: break
@@ -95,13 +97,15 @@ final class ExchangeHandler: ChannelInboundHandler {
 
     private func release() {
         totalTimer?.cancel()
-        number += 1
+        generation += 1
         guard let context, let pool, transportError == nil, hasWritten, keepAlive else { return fail(.closed) }
         let connection = HTTPConnection(self, context)
         guard pool.add(connection) else { return fail(.closed) }
         isBusy = false
-        whenClosed = { pool.remove(connection) }
-        idleTimer = context.eventLoop.assumeIsolated().scheduleTask(in: TimeAmount(pool.time)) { self.fail(.closed) }
+        onClose = { pool.remove(connection) }
+        idleTimer = context.eventLoop.assumeIsolated().scheduleTask(in: TimeAmount(pool.idleTimeout)) {
+            self.fail(.closed)
+        }
         context.read()
     }
 
@@ -114,19 +118,19 @@ final class ExchangeHandler: ChannelInboundHandler {
 
     /// Closes the connection and fails any pending read.
     func fail(_ transportError: HTTPTransportError) {
-        stop(transportError)
+        markClosed(transportError)
         context?.close(promise: nil)
     }
 
-    private func stop(_ transportError: HTTPTransportError) {
+    private func markClosed(_ transportError: HTTPTransportError) {
         guard self.transportError == nil else { return }
         self.transportError = transportError
         for timer in [partTimer, totalTimer, idleTimer] { timer?.cancel() }
         ready.fail(transportError)
-        let (waiter, whenClosed) = (waiter, whenClosed)
-        (self.waiter, self.whenClosed) = (nil, nil)
+        let (waiter, onClose) = (waiter, onClose)
+        (self.waiter, self.onClose) = (nil, nil)
         waiter?.fail(transportError)
-        whenClosed?()
+        onClose?()
     }
 
     // MARK: Channel events
@@ -137,7 +141,7 @@ final class ExchangeHandler: ChannelInboundHandler {
     }
 
     func handlerRemoved(context: ChannelHandlerContext) {
-        stop(.closed)
+        markClosed(.closed)
         self.context = nil
     }
 
@@ -157,7 +161,7 @@ final class ExchangeHandler: ChannelInboundHandler {
         guard let waiter else { return parts.append(part) }
         self.waiter = nil
         partTimer?.cancel()
-        take(part, waiter)
+        deliver(part, waiter)
     }
 
     func channelReadComplete(context: ChannelHandlerContext) {
@@ -169,7 +173,7 @@ final class ExchangeHandler: ChannelInboundHandler {
     func errorCaught(context: ChannelHandlerContext, error: any Error) { fail(HTTPTransportError(error)) }
 
     func channelInactive(context: ChannelHandlerContext) {
-        stop(isBusy ? .cut : .closed)
+        markClosed(isBusy ? .truncated : .closed)
         context.fireChannelInactive()
     }
 }

@@ -44,10 +44,10 @@ package final class HTTPAgent: Sendable {
 
     package let origin: HTTPOrigin
     /// The server's address and TLS settings.
-    private let way: HTTPDestination
+    private let server: HTTPDestination
     private let settings: Settings
     private let pool: ConnectionPool
-    private let counted = Mutex(Counts())
+    private let counters = Mutex(Counts())
 
     /// - Parameters:
     ///   - tls: The TLS configuration for `https`. It should offer `http/1.1` through ALPN.
@@ -57,13 +57,13 @@ package final class HTTPAgent: Sendable {
     ) {
         self.origin = origin
         self.settings = settings
-        way = HTTPDestination(origin: origin, tls: tls, serverName: serverName)
-        pool = ConnectionPool(max: settings.maxIdleConnections, time: settings.idleTimeout)
+        server = HTTPDestination(origin: origin, tls: tls, serverName: serverName)
+        pool = ConnectionPool(max: settings.maxIdleConnections, idleTimeout: settings.idleTimeout)
     }
 
     deinit { pool.close() }
 
-    package var counts: Counts { counted.withLock { $0 } }
+    package var counts: Counts { counters.withLock { $0 } }
     /// The number of idle connections in the pool.
     package var idleConnections: Int { pool.count }
 
@@ -74,51 +74,52 @@ package final class HTTPAgent: Sendable {
         var (head, body) = try await open(request)
         defer { body.finish() }
         var bytes: [UInt8] = []
-        while let piece = try await body.next() {
-            guard bytes.count + piece.readableBytes <= settings.maxBodyBytes else {
+        while let chunk = try await body.next() {
+            guard bytes.count + chunk.readableBytes <= settings.maxBodyBytes else {
                 throw failure(.tooLong(settings.maxBodyBytes), request)
             }
-            bytes.append(contentsOf: piece.readableBytesView)
+            bytes.append(contentsOf: chunk.readableBytesView)
         }
         return HTTPReply(status: Int(head.status.code), headers: head.headers, body: bytes)
     }
 
-    /// Sends a request and streams the response to `take`, with backpressure. If `take` returns before the end of the
-    /// response, the connection is closed.
+    /// Sends a request and streams the response to `consume`, with backpressure. If `consume` returns before the end
+    /// of the response, the connection is closed.
     package func stream<Result>(
-        _ request: HTTPRequest, _ take: (HTTPResponseHead, inout HTTPBody) async throws -> Result
+        _ request: HTTPRequest, _ consume: (HTTPResponseHead, inout HTTPBody) async throws -> Result
     ) async throws -> Result {
         var (head, body) = try await open(request)
         defer { body.finish() }
-        return try await take(head, &body)
+        return try await consume(head, &body)
     }
 
     /// Sends a request and returns the response head and a streaming body. The caller must call `finish` on the body
     /// when done.
     package func open(_ request: HTTPRequest) async throws(HTTPRequestError) -> (HTTPResponseHead, HTTPBody) {
-        counted.withLock { $0.requests += 1 }
-        let end = request.timeouts.total.map { NIODeadline.now() + TimeAmount($0) }
+        counters.withLock { $0.requests += 1 }
+        let deadline = request.timeouts.total.map { NIODeadline.now() + TimeAmount($0) }
         do {
-            return try await follow(request, until: end)
+            return try await sendFollowingRedirects(request, until: deadline)
         } catch {
             throw failure(error, request)
         }
     }
 
     private func failure(_ transportError: HTTPTransportError, _ request: HTTPRequest) -> HTTPRequestError {
-        counted.withLock { $0.failures += 1 }
+        counters.withLock { $0.failures += 1 }
         return HTTPRequestError(transportError, origin, request)
     }
 
-    /// Sends a request and follows its redirects. `end` is the deadline for all of them together.
-    private func follow(
-        _ request: HTTPRequest, until end: NIODeadline?
+    /// Sends a request and follows its redirects. `deadline` is the deadline for all of them together.
+    private func sendFollowingRedirects(
+        _ request: HTTPRequest, until deadline: NIODeadline?
     ) async throws(HTTPTransportError) -> (HTTPResponseHead, HTTPBody) {
-        var (destination, next, followed) = (way, request, 0)
+        var (destination, next, redirectCount) = (server, request, 0)
         while true {
-            let (head, connection) = try await exchange(next, destination, until: end)
+            let (head, connection) = try await exchange(next, destination, until: deadline)
             do {
-                guard followed < settings.maxRedirects, let redirect = try Redirect(head, of: next, from: destination)
+                guard redirectCount < settings.maxRedirects,
+                    let redirect = try Redirect(head, of: next, from: destination)
                 else {
                     return (head, HTTPBody(connection) { self.failure($0, request) })
                 }
@@ -127,49 +128,52 @@ package final class HTTPAgent: Sendable {
                 connection.close()
                 throw error
             }
-            followed += 1
-            counted.withLock { $0.redirects += 1 }
+            redirectCount += 1
+            counters.withLock { $0.redirects += 1 }
             connection.finish()
         }
     }
 
     /// Sends one request on a pooled or new connection, and waits for the response head.
     private func exchange(
-        _ request: HTTPRequest, _ destination: HTTPDestination, until end: NIODeadline?
+        _ request: HTTPRequest, _ destination: HTTPDestination, until deadline: NIODeadline?
     ) async throws(HTTPTransportError) -> (HTTPResponseHead, HTTPConnection) {
         // Connections to redirect targets are not pooled.
         let pool = destination.origin == origin && settings.maxIdleConnections > 0 ? pool : nil
         let head = try request.head(for: destination.origin, keepAlive: pool != nil)
         if request.isIdempotent, let connection = pool?.take() {
-            counted.withLock { $0.reuses += 1 }
+            counters.withLock { $0.reuses += 1 }
             do {
                 return (
-                    try await connection.begin(head, request.body, request.timeouts, until: end, pool: pool), connection
+                    try await connection.begin(head, request.body, request.timeouts, until: deadline, pool: pool),
+                    connection
                 )
             } catch {
                 guard error.kind == .connection else { throw error }
-                counted.withLock { $0.repeats += 1 }
+                counters.withLock { $0.repeats += 1 }
             }
         }
-        let connection = try await connect(destination, request.timeouts, until: end)
-        counted.withLock { $0.connections += 1 }
-        return (try await connection.begin(head, request.body, request.timeouts, until: end, pool: pool), connection)
+        let connection = try await connect(destination, request.timeouts, until: deadline)
+        counters.withLock { $0.connections += 1 }
+        return (
+            try await connection.begin(head, request.body, request.timeouts, until: deadline, pool: pool), connection
+        )
     }
 
     private func connect(
-        _ destination: HTTPDestination, _ timeouts: HTTPTimeouts, until end: NIODeadline?
+        _ destination: HTTPDestination, _ timeouts: HTTPTimeouts, until deadline: NIODeadline?
     ) async throws(HTTPTransportError) -> HTTPConnection {
-        guard let end, let total = timeouts.total else {
+        guard let deadline, let total = timeouts.total else {
             return try await HTTPConnection(destination, within: timeouts.connection)
         }
-        let left = Duration(end - .now())
-        guard left < timeouts.connection else {
+        let remaining = Duration(deadline - .now())
+        guard remaining < timeouts.connection else {
             return try await HTTPConnection(destination, within: timeouts.connection)
         }
         do {
-            return try await HTTPConnection(destination, within: max(left, .zero))
+            return try await HTTPConnection(destination, within: max(remaining, .zero))
         } catch {
-            throw end <= .now() ? .late(total) : error
+            throw deadline <= .now() ? .responseTimeout(total) : error
         }
     }
 }

@@ -4,7 +4,7 @@ package import NIOCore
 package struct HTTPBody: Sendable {
     private let connection: HTTPConnection
     private let failure: @Sendable (HTTPTransportError) -> HTTPRequestError
-    private var isOver = false
+    private var isFinished = false
 
     /// - Parameter failure: Adds the server and the request to an error.
     init(_ connection: HTTPConnection, failure: @escaping @Sendable (HTTPTransportError) -> HTTPRequestError) {
@@ -14,29 +14,29 @@ package struct HTTPBody: Sendable {
 
     /// Returns the next chunk, or nil at the end. Throws on a timeout or if the connection closes early.
     package mutating func next() async throws(HTTPRequestError) -> ByteBuffer? {
-        guard !isOver else { return nil }
+        guard !isFinished else { return nil }
         do {
-            let piece = try await connection.next()
-            isOver = piece == nil
-            return piece
+            let chunk = try await connection.next()
+            isFinished = chunk == nil
+            return chunk
         } catch {
-            isOver = true
+            isFinished = true
             throw failure(error)
         }
     }
 
-    /// Calls `take` for each line, without its newline. Bytes after the last newline are dropped, because they may be
-    /// an incomplete line.
+    /// Calls `handleLine` for each line, without its newline. Bytes after the last newline are dropped, because they
+    /// may be an incomplete line.
     ///
     /// - Parameter max: The maximum line length in bytes. A longer line causes an error.
-    package mutating func forEachLine(max: Int, _ take: ([UInt8]) async throws -> Void) async throws {
+    package mutating func forEachLine(max: Int, _ handleLine: ([UInt8]) async throws -> Void) async throws {
         var line: [UInt8] = []
-        while let piece = try await next() {
-            var rest = piece.readableBytesView[...]
+        while let chunk = try await next() {
+            var rest = chunk.readableBytesView[...]
             while let end = rest.firstIndex(of: UInt8(ascii: "\n")) {
                 line += rest[..<end]
                 rest = rest[(end + 1)...]
-                try await take(line)
+                try await handleLine(line)
                 line.removeAll(keepingCapacity: true)
             }
             line += rest
@@ -45,5 +45,5 @@ package struct HTTPBody: Sendable {
     }
 
     /// Abandons the rest of the body.
-    package func finish() { if !isOver { connection.finish() } }
+    package func finish() { if !isFinished { connection.finish() } }
 }

@@ -19,33 +19,33 @@ struct HTTPConnection: Sendable {
     let channel: any Channel
     private let handler: NIOLoopBound<ExchangeHandler>
     /// The handler's generation counter when this handle was created. The handle is inert once they differ.
-    private let number: Int
+    private let generation: Int
 
     // MARK: Connecting
 
     /// - Parameter limit: The timeout for connecting, including the TLS handshake.
-    init(_ way: HTTPDestination, within limit: Duration) async throws(HTTPTransportError) {
-        guard !way.origin.isSecure || way.tls != nil else {
+    init(_ destination: HTTPDestination, within limit: Duration) async throws(HTTPTransportError) {
+        guard !destination.origin.isSecure || destination.tls != nil else {
             throw HTTPTransportError(.request, "requires TLS, which is not configured")
         }
         let loop = MultiThreadedEventLoopGroup.singleton.any()
         let attempt = Attempt(promise: loop.makePromise())
-        let end = NIODeadline.now() + TimeAmount(limit)
+        let deadline = NIODeadline.now() + TimeAmount(limit)
         // Connect from the event loop. From another thread, the callback could run after the server has closed the
         // connection and the handler that knows the reason has been removed.
         loop.execute {
-            Self.connect(way, on: loop, within: limit).whenComplete { result in
+            Self.connect(destination, on: loop, within: limit).whenComplete { result in
                 do {
                     let channel = try result.get()
                     let handler = try channel.pipeline.syncOperations.handler(type: ExchangeHandler.self)
                     let connection = HTTPConnection(handler, channel)
-                    let timer = loop.assumeIsolated().scheduleTask(deadline: end) { handler.fail(.unconnected) }
+                    let timer = loop.assumeIsolated().scheduleTask(deadline: deadline) { handler.fail(.connectTimeout) }
                     handler.ready.futureResult.assumeIsolated().whenComplete { result in
                         timer.cancel()
-                        if !attempt.end(result.map { connection }) { handler.fail(.cancelled) }
+                        if !attempt.complete(result.map { connection }) { handler.fail(.cancelled) }
                     }
                 } catch {
-                    attempt.end(.failure(error))
+                    attempt.complete(.failure(error))
                 }
             }
         }
@@ -53,7 +53,7 @@ struct HTTPConnection: Sendable {
             self = try await withTaskCancellationHandler {
                 try await attempt.result.get()
             } onCancel: {
-                attempt.end(.failure(HTTPTransportError.cancelled))
+                attempt.complete(.failure(HTTPTransportError.cancelled))
             }
         } catch {
             throw HTTPTransportError(error)
@@ -63,7 +63,7 @@ struct HTTPConnection: Sendable {
     private init(_ handler: ExchangeHandler, _ channel: any Channel) {
         self.channel = channel
         self.handler = NIOLoopBound(handler, eventLoop: channel.eventLoop)
-        number = handler.number
+        generation = handler.generation
     }
 
     /// Creates the handle for the next request. Must be called on the connection's event loop.
@@ -80,7 +80,7 @@ struct HTTPConnection: Sendable {
         }
 
         /// Completes the attempt. Returns false if it was already complete.
-        @discardableResult func end(_ result: Result<HTTPConnection, any Error>) -> Bool {
+        @discardableResult func complete(_ result: Result<HTTPConnection, any Error>) -> Bool {
             let promise = promise.withLock { promise in
                 defer { promise = nil }
                 return promise
@@ -97,29 +97,29 @@ struct HTTPConnection: Sendable {
     }()
 
     private static func connect(
-        _ way: HTTPDestination, on loop: any EventLoop, within limit: Duration
+        _ destination: HTTPDestination, on loop: any EventLoop, within limit: Duration
     ) -> EventLoopFuture<any Channel> {
         let bootstrap = ClientBootstrap(group: loop)
             .connectTimeout(TimeAmount(limit))
             .channelOption(.autoRead, value: false)
             .channelInitializer { channel in
                 channel.eventLoop.makeCompletedFuture {
-                    if way.origin.isSecure, case .network(let host, _) = way.origin.address {
-                        try way.tls?.secure(channel, host: way.serverName ?? host)
+                    if destination.origin.isSecure, case .network(let host, _) = destination.origin.address {
+                        try destination.tls?.secure(channel, host: destination.serverName ?? host)
                     }
                     let pipeline = channel.pipeline.syncOperations
                     try pipeline.addHTTPClientHandlers(decoderLimitConfiguration: headLimits)
-                    try pipeline.addHandler(ExchangeHandler(channel.eventLoop, isSecure: way.origin.isSecure))
+                    try pipeline.addHandler(ExchangeHandler(channel.eventLoop, isSecure: destination.origin.isSecure))
                 }
             }
-        return switch way.origin.address {
-        case .network(let host, let port): watched(bootstrap).connect(host: host, port: port)
+        return switch destination.origin.address {
+        case .network(let host, let port): withKeepAlive(bootstrap).connect(host: host, port: port)
         case .socket(let path): bootstrap.connect(unixDomainSocketPath: path)
         }
     }
 
     /// Enables TCP keepalive, so that a dead server is detected.
-    private static func watched(_ bootstrap: ClientBootstrap) -> ClientBootstrap {
+    private static func withKeepAlive(_ bootstrap: ClientBootstrap) -> ClientBootstrap {
         TCPKeepAlive.options.reduce(bootstrap.channelOption(.socketOption(.so_keepalive), value: 1)) {
             $0.channelOption(.tcpOption(NIOBSDSocket.Option(rawValue: $1.name)), value: $1.value)
         }
@@ -131,11 +131,11 @@ struct HTTPConnection: Sendable {
     ///
     /// - Parameter pool: The pool to return the connection to, or nil to close it afterwards.
     func begin(
-        _ head: HTTPRequestHead, _ body: [UInt8]?, _ timeouts: HTTPTimeouts, until end: NIODeadline?,
+        _ head: HTTPRequestHead, _ body: [UInt8]?, _ timeouts: HTTPTimeouts, until deadline: NIODeadline?,
         pool: ConnectionPool?
     ) async throws(HTTPTransportError) -> HTTPResponseHead {
         let part = try await part { handler in
-            handler.begin(head, body, timeouts, until: end, pool: pool)
+            handler.begin(head, body, timeouts, until: deadline, pool: pool)
             return handler.next()
         }
         guard case .head(let head) = part, head.status != .switchingProtocols else {
@@ -147,7 +147,7 @@ struct HTTPConnection: Sendable {
 
     /// Returns the next chunk of the response body, or nil at the end.
     func next() async throws(HTTPTransportError) -> ByteBuffer? {
-        if case .body(let piece) = try await part({ $0.next() }) { piece } else { nil }
+        if case .body(let chunk) = try await part({ $0.next() }) { chunk } else { nil }
     }
 
     /// Runs `operation` on the event loop and waits for its response part. Throws if the handle is inert.
@@ -157,7 +157,7 @@ struct HTTPConnection: Sendable {
         do {
             return try await withTaskCancellationHandler {
                 try await channel.eventLoop.flatSubmit {
-                    guard handler.value.number == number else {
+                    guard handler.value.generation == generation else {
                         return channel.eventLoop.makeFailedFuture(HTTPTransportError.closed)
                     }
                     return operation(handler.value)
@@ -176,6 +176,6 @@ struct HTTPConnection: Sendable {
     func close(_ transportError: HTTPTransportError = .closed) { perform { $0.fail(transportError) } }
 
     private func perform(_ work: @escaping @Sendable (ExchangeHandler) -> Void) {
-        channel.eventLoop.execute { if handler.value.number == number { work(handler.value) } }
+        channel.eventLoop.execute { if handler.value.generation == generation { work(handler.value) } }
     }
 }

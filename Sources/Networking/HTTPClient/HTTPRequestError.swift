@@ -51,15 +51,15 @@ struct HTTPTransportError: Error, Hashable {
 
     static let cancelled = HTTPTransportError(.cancelled, "had not responded when the request was cancelled")
     static let closed = HTTPTransportError(.connection, "closed the connection")
-    static let cut = HTTPTransportError(.connection, "closed the connection before the response was complete")
+    static let truncated = HTTPTransportError(.connection, "closed the connection before the response was complete")
 
-    static let unconnected = HTTPTransportError(.connection, "did not accept the connection in time")
+    static let connectTimeout = HTTPTransportError(.connection, "did not accept the connection in time")
 
-    static func late(_ limit: Duration) -> HTTPTransportError {
+    static func responseTimeout(_ limit: Duration) -> HTTPTransportError {
         HTTPTransportError(.time(limit: limit), "did not respond within \(limit)")
     }
 
-    static func silent(_ limit: Duration) -> HTTPTransportError {
+    static func readTimeout(_ limit: Duration) -> HTTPTransportError {
         HTTPTransportError(.time(limit: limit), "sent nothing for \(limit) in the middle of the response")
     }
 
@@ -72,12 +72,12 @@ struct HTTPTransportError: Error, Hashable {
         switch error {
         case let transportError as HTTPTransportError: self = transportError
         case is CancellationError: self = .cancelled
-        case HTTPParserError.invalidEOFState: self = .cut
+        case HTTPParserError.invalidEOFState: self = .truncated
         case HTTPParserError.headerOverflow: self.init(.reply, "sent too many response headers")
         case is HTTPParserError, is NIOHTTPDecoderError: self.init(.reply, "does not speak HTTP")
-        case let error as NIOConnectionError: self.init(.connection, Self.words(error))
-        case let error as IOError: self.init(.connection, Self.words(error))
-        case ChannelError.connectTimeout: self = .unconnected
+        case let error as NIOConnectionError: self.init(.connection, Self.reason(for: error))
+        case let error as IOError: self.init(.connection, Self.reason(for: error))
+        case ChannelError.connectTimeout: self = .connectTimeout
         case is ChannelError: self = .closed
         // TLS errors already describe what is wrong with which certificate.
         default:
@@ -86,14 +86,14 @@ struct HTTPTransportError: Error, Hashable {
         }
     }
 
-    private static func words(_ error: NIOConnectionError) -> String {
+    private static func reason(for error: NIOConnectionError) -> String {
         if error.dnsAError != nil || error.dnsAAAAError != nil, error.connectionErrors.isEmpty {
             return "cannot be resolved"
         }
         return error.connectionErrors.first.map { HTTPTransportError($0.error).why } ?? "cannot be reached"
     }
 
-    private static func words(_ error: IOError) -> String {
+    private static func reason(for error: IOError) -> String {
         // Linux errno values, in order: ENOENT, EACCES, ECONNREFUSED, ECONNRESET, EPIPE, ENETUNREACH, EHOSTUNREACH.
         switch error.errnoCode {
         case 2: "cannot be reached: no such socket"

@@ -6,7 +6,7 @@ final class RESPChannel: ChannelInboundHandler {
     typealias InboundIn = ByteBuffer
     typealias OutboundOut = ByteBuffer
 
-    typealias Answer = Result<RESPReplies, RESPError>
+    typealias ExchangeResult = Result<RESPReplies, RESPError>
 
     /// Commands that were sent together.
     private struct Exchange {
@@ -14,8 +14,8 @@ final class RESPChannel: ChannelInboundHandler {
         let count: Int
         let byteCount: Int
         let serial: UInt64
-        var answers: [RESPValue] = []
-        let complete: @Sendable (Answer) -> Void
+        var replies: [RESPValue] = []
+        let complete: @Sendable (ExchangeResult) -> Void
     }
 
     private let configuration: RESPConfiguration
@@ -46,7 +46,7 @@ final class RESPChannel: ChannelInboundHandler {
     /// - Parameter listener: Receives the replies and all later values. The first reply completes the exchange.
     func send(
         _ commands: [RESPCommand], listener: (@Sendable (RESPValue) -> Void)? = nil,
-        complete: @escaping @Sendable (Answer) -> Void
+        complete: @escaping @Sendable (ExchangeResult) -> Void
     ) {
         guard let context, closeReason == nil else {
             return complete(.failure(.unavailable(closeReason ?? "the connection is closed")))
@@ -121,7 +121,7 @@ final class RESPChannel: ChannelInboundHandler {
         var buffer = unwrapInboundIn(data)
         if received.readableBytes == 0 { received = buffer } else { received.writeBuffer(&buffer) }
         do throws(RESPParseError) {
-            while closeReason == nil, let value = try reader.next(&received) { take(value) }
+            while closeReason == nil, let value = try reader.next(&received) { handleReply(value) }
         } catch {
             fail("\(error)")
         }
@@ -129,22 +129,22 @@ final class RESPChannel: ChannelInboundHandler {
     }
 
     /// Adds a reply to the oldest pending exchange, and completes the exchange once it has all its replies.
-    private func take(_ value: RESPValue) {
+    private func handleReply(_ value: RESPValue) {
         listener?(value)
         if listener == nil, case .push = value { return }
         guard var exchange = pending.popFirst() else {
             return listener == nil ? fail("the server sent an unexpected response") : ()
         }
-        exchange.answers.append(value)
-        guard exchange.answers.count == exchange.count else { return pending.prepend(exchange) }
+        exchange.replies.append(value)
+        guard exchange.replies.count == exchange.count else { return pending.prepend(exchange) }
         pendingCommands -= exchange.count
         pendingBytes -= exchange.byteCount
-        exchange.complete(.success(RESPReplies(values: exchange.answers, serial: exchange.serial)))
-        let refusals = exchange.answers.lazy.compactMap { answer -> RESPErrorReply? in
-            if case .refusal(let refusal) = answer { return refusal }
+        exchange.complete(.success(RESPReplies(values: exchange.replies, serial: exchange.serial)))
+        let errorReplies = exchange.replies.lazy.compactMap { reply -> RESPErrorReply? in
+            if case .refusal(let errorReply) = reply { return errorReply }
             return nil
         }
-        if let refusal = refusals.first(where: \.meansServerCannotServe) { fail(refusal.description) }
+        if let errorReply = errorReplies.first(where: \.meansServerCannotServe) { fail(errorReply.description) }
     }
 }
 

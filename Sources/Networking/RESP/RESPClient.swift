@@ -7,7 +7,7 @@ package final class RESPClient: Sendable {
         var connection: RESPConnection?
         /// The current or most recently tried server.
         var server = ""
-        var problem = "not connected yet"
+        var unavailableReason = "not connected yet"
     }
 
     package let configuration: RESPConfiguration
@@ -28,7 +28,7 @@ package final class RESPClient: Sendable {
     /// Returns the current connection. Throws `unavailable` if there is none.
     package func connection() throws(RESPError) -> RESPConnection {
         try state.withLock { state throws(RESPError) in
-            guard let connection = state.connection else { throw .unavailable(state.problem) }
+            guard let connection = state.connection else { throw .unavailable(state.unavailableReason) }
             return connection
         }
     }
@@ -62,7 +62,7 @@ package final class RESPClient: Sendable {
         use: @Sendable (RESPConnection) async throws(RESPError) -> Void
     ) async {
         var random = SystemRandomNumberGenerator()
-        var pauses = configuration.pauses
+        var backoff = configuration.pauses
         // Selects the candidate. Each client starts at a random one and then tries them in rotation.
         var attempt = Int.random(in: 0..<1_024, using: &random)
         while !Task.isCancelled {
@@ -76,12 +76,12 @@ package final class RESPClient: Sendable {
                 reason = await runSession(connection, use)
             } catch {
                 reason = error.description
-                state.withLock { $0.problem = reason }
+                state.withLock { $0.unavailableReason = reason }
             }
             guard !Task.isCancelled else { return }
             attempt &+= 1
-            let use = startedAt.map { Int64((ContinuousClock.now - $0) / .milliseconds(1)) } ?? 0
-            let pause = pauses.next(afterUse: use, random: &random)
+            let uptime = startedAt.map { Int64((ContinuousClock.now - $0) / .milliseconds(1)) } ?? 0
+            let pause = backoff.next(afterUse: uptime, random: &random)
             lost(reason, pause)
             await backOff(milliseconds: pause, after: Set(candidates))
         }
@@ -118,11 +118,11 @@ package final class RESPClient: Sendable {
                     return "\(connection.server): \(error)"
                 }
             } onCancel: {
-                connection.cut("stopping")
+                connection.abort("stopping")
             }
             state.withLock { state in
                 state.connection = nil
-                state.problem = reason
+                state.unavailableReason = reason
             }
             group.cancelAll()
             await connection.close(reason)
@@ -142,7 +142,7 @@ package final class RESPClient: Sendable {
         await sentinels.wait { !$0.masters.contains(connection.server) }
         guard !Task.isCancelled else { return }
         let master = sentinels.reports.masters.first?.description ?? "another server"
-        connection.cut("Sentinel reports \(master) as the new master")
+        connection.abort("Sentinel reports \(master) as the new master")
     }
 
     private func open(_ server: RESPConfiguration.Server) async throws(RESPError) -> RESPConnection {

@@ -43,7 +43,7 @@ package final class RESPConnection: Sendable {
         }
         do throws(RESPError) {
             if isSentinel { return connection }
-            try await connection.begin(configuration)
+            try await connection.handshake(configuration)
         } catch {
             await connection.close()
             throw .unavailable("\(server): \(error)")
@@ -52,14 +52,15 @@ package final class RESPConnection: Sendable {
     }
 
     /// Negotiates the protocol version, authenticates and selects the database.
-    private func begin(_ configuration: RESPConfiguration) async throws(RESPError) {
+    private func handshake(_ configuration: RESPConfiguration) async throws(RESPError) {
         let credentials = configuration.credentials
         let login = credentials.map {
             [Array("AUTH".utf8), Array(($0.user ?? "default").utf8), Array($0.password.utf8)]
         }
         switch try await send([RESPCommand("HELLO 3", login ?? [])]).values.first {
-        case .refusal(let refusal)? where refusal.code == "NOAUTH": throw .unavailable("the server requires a password")
-        case .refusal(let refusal)? where refusal.code == "WRONGPASS": throw .refused(refusal)
+        case .refusal(let errorReply)? where errorReply.code == "NOAUTH":
+            throw .unavailable("the server requires a password")
+        case .refusal(let errorReply)? where errorReply.code == "WRONGPASS": throw .refused(errorReply)
         // Fall back to RESP2 before Redis 6, or if HELLO is not permitted.
         case .refusal?: if let credentials { try await authenticate(credentials) }
         case let greeting?:
@@ -81,9 +82,9 @@ package final class RESPConnection: Sendable {
     /// Asks for the server's role, and closes the connection if it is a replica or does not respond. `HELLO` is used
     /// because, unlike `ROLE` and `PING`, it needs no further permission.
     func closeUnlessMaster() async {
-        // A missing reply closes the connection by itself. A refusal shows that the server is alive.
+        // A missing reply closes the connection by itself. An error reply shows that the server is alive.
         guard let greeting = try? await call(RESPCommand("HELLO 3")) else { return }
-        if let problem = Self.roleProblem(in: greeting) { cut(problem) }
+        if let problem = Self.roleProblem(in: greeting) { abort(problem) }
     }
 
     func authenticate(_ credentials: RESPConfiguration.Credentials) async throws(RESPError) {
@@ -101,20 +102,20 @@ package final class RESPConnection: Sendable {
     private func exchange(
         _ commands: [RESPCommand], _ listener: (@Sendable (RESPValue) -> Void)?
     ) async throws(RESPError) -> RESPReplies {
-        let answer: RESPChannel.Answer = await withCheckedContinuation { continuation in
+        let result: RESPChannel.ExchangeResult = await withCheckedContinuation { continuation in
             channel.eventLoop.execute { [handler] in
                 handler.value.send(commands, listener: listener) { continuation.resume(returning: $0) }
             }
         }
-        return try answer.get()
+        return try result.get()
     }
 
     /// Sends one command. Throws an error reply.
     package func call(_ command: RESPCommand) async throws(RESPError) -> RESPValue {
-        let answers = try await send([command])
-        guard let answer = answers.values.first else { throw .lost("no response") }
-        if case .refusal(let refusal) = answer { throw .refused(refusal) }
-        return answer
+        let replies = try await send([command])
+        guard let reply = replies.values.first else { throw .lost("no response") }
+        if case .refusal(let errorReply) = reply { throw .refused(errorReply) }
+        return reply
     }
 
     /// Sends a command such as `SUBSCRIBE` and waits for its first reply. The listener then receives every value on the
@@ -134,12 +135,12 @@ package final class RESPConnection: Sendable {
 
     /// Closes the connection. Pending commands fail with `lost` and the reason.
     package func close(_ reason: String = "the connection was closed") async {
-        cut(reason)
+        abort(reason)
         await closed()
     }
 
     /// Like `close`, but does not wait for the connection to close.
-    func cut(_ reason: String) { channel.eventLoop.execute { [handler] in handler.value.fail(reason) } }
+    func abort(_ reason: String) { channel.eventLoop.execute { [handler] in handler.value.fail(reason) } }
 
     /// Waits until either side has closed the connection.
     package func closed() async {

@@ -23,7 +23,7 @@ package enum RESPParseError: Error, Hashable, Sendable, CustomStringConvertible 
     package var description: String {
         switch self {
         case .malformed(let what): "invalid RESP from the server: \(what)"
-        case .beyondLimit(let name, let bound): "the response has more than \(bound) \(name)"
+        case .beyondLimit(let name, let limit): "the response has more than \(limit) \(name)"
         }
     }
 }
@@ -38,14 +38,14 @@ package struct RESPReader {
     }
 
     /// An aggregate whose elements have not all arrived.
-    private struct Open {
+    private struct PartialAggregate {
         let kind: Kind
         var missing: Int
         var elements: [RESPValue] = []
     }
 
     /// A string whose length is known but whose bytes have not all arrived.
-    private struct Awaited {
+    private struct PartialString {
         let type: UInt8
         let count: Int
     }
@@ -57,8 +57,8 @@ package struct RESPReader {
     }
 
     private let limits: RESPLimits
-    private var open: [Open] = []
-    private var awaited: Awaited?
+    private var openAggregates: [PartialAggregate] = []
+    private var partialString: PartialString?
     // Totals for the reply being parsed.
     private var values = 0
     private var byteCount = 0
@@ -68,7 +68,7 @@ package struct RESPReader {
     /// Returns the next complete reply, or nil if more bytes are needed. Consumes the parsed bytes from `buffer`.
     package mutating func next(_ buffer: inout ByteBuffer) throws(RESPParseError) -> RESPValue? {
         while let item = try readItem(&buffer) {
-            guard case .value(let value) = item, let completed = close(value) else { continue }
+            guard case .value(let value) = item, let completed = addToAggregate(value) else { continue }
             (values, byteCount) = (0, 0)
             return completed
         }
@@ -78,13 +78,13 @@ package struct RESPReader {
     }
 
     /// Adds a value to the innermost open aggregate. Returns the reply if it is now complete.
-    private mutating func close(_ value: RESPValue) -> RESPValue? {
+    private mutating func addToAggregate(_ value: RESPValue) -> RESPValue? {
         var value = value
-        while var last = open.popLast() {
+        while var last = openAggregates.popLast() {
             last.elements.append(value)
             last.missing -= 1
             guard last.missing == 0 else {
-                open.append(last)
+                openAggregates.append(last)
                 return nil
             }
             switch last.kind {
@@ -98,7 +98,7 @@ package struct RESPReader {
     }
 
     private mutating func readItem(_ buffer: inout ByteBuffer) throws(RESPParseError) -> Item? {
-        if let awaited { return try readString(awaited, &buffer) }
+        if let partialString { return try readString(partialString, &buffer) }
         guard let line = try readLine(&buffer) else { return nil }
         values += 1
         guard values <= limits.values else { throw .beyondLimit("values", limits.values) }
@@ -163,18 +163,20 @@ package struct RESPReader {
         guard let count = try Self.count(line.dropFirst()) else { return .value(.null) }
         guard count <= limits.maxBytes - byteCount else { throw .beyondLimit("bytes", limits.maxBytes) }
         byteCount += count
-        let string = Awaited(type: line[0], count: count)
-        awaited = string
+        let string = PartialString(type: line[0], count: count)
+        partialString = string
         return try readString(string, &buffer)
     }
 
-    private mutating func readString(_ string: Awaited, _ buffer: inout ByteBuffer) throws(RESPParseError) -> Item? {
+    private mutating func readString(_ string: PartialString, _ buffer: inout ByteBuffer) throws(RESPParseError)
+        -> Item?
+    {
         guard buffer.readableBytes >= string.count + 2 else { return nil }
         let bytes = buffer.readBytes(length: string.count) ?? []
         guard buffer.readBytes(length: 2) == [0x0d, 0x0a] else {
             throw .malformed("a string that exceeds its declared length")
         }
-        awaited = nil
+        partialString = nil
         switch string.type {
         case UInt8(ascii: "!"): return .value(.refusal(RESPErrorReply(String(decoding: bytes, as: UTF8.self))))
         // Drop the `txt:` or `mkd:` format prefix.
@@ -188,7 +190,7 @@ package struct RESPReader {
     private mutating func begin(_ kind: Kind, count digits: ArraySlice<UInt8>) throws(RESPParseError) -> Item? {
         guard let count = try Self.count(digits) else { return .value(.null) }
         guard count <= limits.values - values else { throw .beyondLimit("values", limits.values) }
-        guard open.count < limits.depth else { throw .beyondLimit("nesting levels", limits.depth) }
+        guard openAggregates.count < limits.depth else { throw .beyondLimit("nesting levels", limits.depth) }
         if count == 0 {
             switch kind {
             case .array: return .value(.array([]))
@@ -198,7 +200,7 @@ package struct RESPReader {
             }
         }
         let hasPairs = kind == .map || kind == .attribute
-        open.append(Open(kind: kind, missing: hasPairs ? 2 * count : count))
+        openAggregates.append(PartialAggregate(kind: kind, missing: hasPairs ? 2 * count : count))
         return .opened
     }
 }

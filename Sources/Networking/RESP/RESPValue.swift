@@ -75,7 +75,7 @@ package enum RESPError: Error, Hashable, Sendable, CustomStringConvertible {
 
     package var description: String {
         switch self {
-        case .refused(let refusal): refusal.description
+        case .refused(let errorReply): errorReply.description
         case .unavailable(let reason), .lost(let reason): reason
         }
     }

@@ -55,9 +55,9 @@ final class SentinelMonitor: Sendable {
 
     private func monitor(_ sentinel: Server) async {
         var random = SystemRandomNumberGenerator()
-        var pauses = configuration.pauses
+        var backoff = configuration.pauses
         // A Sentinel that comes back may be the only one that knows about a failover.
-        pauses.longest = min(pauses.longest, Int64(configuration.pollInterval / .milliseconds(1)))
+        backoff.longest = min(backoff.longest, Int64(configuration.pollInterval / .milliseconds(1)))
         while !Task.isCancelled {
             do throws(RESPError) {
                 try await withConnection(to: sentinel) { (queries) throws(RESPError) in
@@ -70,7 +70,7 @@ final class SentinelMonitor: Sendable {
                 update { $0.record(failure: "Sentinel \(error)", of: sentinel) }
             }
             // Cancellation cuts the pause short, and the loop then exits.
-            try? await Task.sleep(for: .milliseconds(pauses.next(afterUse: 0, random: &random)))
+            try? await Task.sleep(for: .milliseconds(backoff.next(afterUse: 0, random: &random)))
         }
     }
 
@@ -102,7 +102,7 @@ final class SentinelMonitor: Sendable {
         let replies = try await connection.send([
             RESPCommand("SENTINEL master", name), RESPCommand("SENTINEL get-master-addr-by-name", name),
         ]).values
-        if case .refusal(let refusal)? = replies.last { throw .refused(refusal) }
+        if case .refusal(let errorReply)? = replies.last { throw .refused(errorReply) }
         guard let parts = replies.last?.elements, parts.count == 2, let host = parts[0].string,
             let port = parts[1].number, (1...65_535).contains(port)
         else { throw .unavailable("no master named \(masterName) is monitored") }
@@ -127,7 +127,7 @@ final class SentinelMonitor: Sendable {
                 return error
             }
         } onCancel: {
-            connection.cut("stopping")
+            connection.abort("stopping")
         }
         await connection.close()
         guard let reason = failure?.description else { return }
@@ -142,13 +142,14 @@ final class SentinelMonitor: Sendable {
                 try await connection.authenticate(credentials)
             } catch {
                 // A Sentinel that has no password yet rejects AUTH with ERR and still accepts commands.
-                guard case .refused(let refusal) = error, refusal.code == "ERR" else { throw error }
+                guard case .refused(let errorReply) = error, errorReply.code == "ERR" else { throw error }
             }
             return
         }
         let probe = RESPCommand("SENTINEL get-master-addr-by-name", [Array(masterName.utf8)])
         guard let credentials = configuration.credentials,
-            case .refusal(let refusal)? = try await connection.send([probe]).values.first, refusal.code == "NOAUTH"
+            case .refusal(let errorReply)? = try await connection.send([probe]).values.first,
+            errorReply.code == "NOAUTH"
         else { return }
         do throws(RESPError) {
             try await connection.authenticate(credentials)

@@ -38,7 +38,7 @@ import NIOCore
     var notBefore: (isPast: Bool, text: String) { unsafe Self.read(X509_get0_notBefore(pointer)) }
 
     /// The expiry time, in Unix seconds.
-    var end: Int64 {
+    var expiry: Int64 {
         let start = unsafe ASN1_TIME_set(nil, 0)
         defer { unsafe ASN1_STRING_free(start) }
         var (days, seconds): (Int32, Int32) = (0, 0)
@@ -49,9 +49,9 @@ import NIOCore
     @unsafe private static func read(_ time: UnsafePointer<ASN1_TIME>?) -> (isPast: Bool, text: String) {
         var parts = unsafe tm()
         guard unsafe ASN1_TIME_to_tm(time, &parts) == 1 else { return (false, "an invalid time") }
-        func two(_ number: Int32) -> String { number < 10 ? "0\(number)" : "\(number)" }
-        let day = unsafe "\(parts.tm_year + 1_900)-\(two(parts.tm_mon + 1))-\(two(parts.tm_mday))"
-        let text = unsafe "\(day)T\(two(parts.tm_hour)):\(two(parts.tm_min)):\(two(parts.tm_sec))Z"
+        func twoDigits(_ number: Int32) -> String { number < 10 ? "0\(number)" : "\(number)" }
+        let day = unsafe "\(parts.tm_year + 1_900)-\(twoDigits(parts.tm_mon + 1))-\(twoDigits(parts.tm_mday))"
+        let text = unsafe "\(day)T\(twoDigits(parts.tm_hour)):\(twoDigits(parts.tm_min)):\(twoDigits(parts.tm_sec))Z"
         return (unsafe X509_cmp_current_time(time) < 0, text)
     }
 
@@ -62,11 +62,13 @@ import NIOCore
         if index >= 0 {
             names.commonName = unsafe Self.text(X509_NAME_ENTRY_get_data(X509_NAME_get_entry(subject, index)))
         }
-        let others = unsafe OpaquePointer(X509_get_ext_d2i(pointer, NID_subject_alt_name, nil, nil))
-        defer { unsafe GENERAL_NAMES_free(others) }
-        for index in 0..<max(0, unsafe copenssl_count(others)) {
+        let alternativeNames = unsafe OpaquePointer(X509_get_ext_d2i(pointer, NID_subject_alt_name, nil, nil))
+        defer { unsafe GENERAL_NAMES_free(alternativeNames) }
+        for index in 0..<max(0, unsafe copenssl_count(alternativeNames)) {
             var kind: Int32 = 0
-            guard let value = unsafe GENERAL_NAME_get0_value(copenssl_name(others, index), &kind) else { continue }
+            guard let value = unsafe GENERAL_NAME_get0_value(copenssl_name(alternativeNames, index), &kind) else {
+                continue
+            }
             switch kind {
             case GEN_DNS:
                 if let name = unsafe Self.text(value.assumingMemoryBound(to: ASN1_STRING.self)) {
@@ -106,10 +108,10 @@ package struct CertificateNames: Sendable, Hashable {
 extension CertificateNames: CustomStringConvertible {
     /// `common_name=…, alternative_names=…,…`. Control characters are replaced, because the names are untrusted.
     package var description: String {
-        let others = dnsNames + addresses
+        let alternativeNames = dnsNames + addresses
         let text = [
             commonName.map { "common_name=\($0)" },
-            others.isEmpty ? nil : "alternative_names=\(others.joined(separator: ","))",
+            alternativeNames.isEmpty ? nil : "alternative_names=\(alternativeNames.joined(separator: ","))",
         ].compactMap(\.self).joined(separator: ", ")
         var line = String.UnicodeScalarView()
         for scalar in text.unicodeScalars { line.append(scalar.properties.generalCategory == .control ? "?" : scalar) }

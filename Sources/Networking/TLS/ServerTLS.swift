@@ -14,24 +14,24 @@ package final class ServerTLS: Sendable {
     private let context: Mutex<TLSContext>
 
     /// - Parameters:
-    ///   - parts: The certificate and key, and the CA bundle if client certificates are requested.
+    ///   - material: The certificate and key, and the CA bundle if client certificates are requested.
     ///   - protocols: The ALPN protocols (RFC 7301) in order of preference. A client that offers only other protocols
     ///     is rejected; one that offers none is accepted.
     ///   - handshakeLimit: The handshake timeout, or nil if the caller enforces its own.
     package init(
-        _ parts: TLSMaterial, protocols: [String], clients: ClientCertificates = .none,
+        _ material: TLSMaterial, protocols: [String], clients: ClientCertificates = .none,
         handshakeLimit: TimeAmount? = .seconds(10)
     ) throws(TLSMaterialError) {
         self.protocols = protocols
         self.clients = clients
         self.handshakeLimit = handshakeLimit
-        context = Mutex(try Self.context(parts, clients, protocols))
+        context = Mutex(try Self.context(material, clients, protocols))
     }
 
     /// Replaces the certificates for new connections, which can no longer resume earlier sessions. Existing connections
     /// are unaffected. If this throws, nothing changes.
-    package func renew(_ parts: TLSMaterial) throws(TLSMaterialError) {
-        let new = try Self.context(parts, clients, protocols)
+    package func renew(_ material: TLSMaterial) throws(TLSMaterialError) {
+        let new = try Self.context(material, clients, protocols)
         context.withLock { $0 = new }
     }
 
@@ -47,16 +47,16 @@ package final class ServerTLS: Sendable {
     }
 
     private static func context(
-        _ parts: TLSMaterial, _ clients: ClientCertificates, _ protocols: [String]
+        _ material: TLSMaterial, _ clients: ClientCertificates, _ protocols: [String]
     ) throws(TLSMaterialError) -> TLSContext {
-        guard parts.certificate != nil else {
+        guard material.certificate != nil else {
             throw TLSMaterialError(part: .certificate, why: "is not set", expected: "the server's certificate (PEM)")
         }
-        guard clients == .none || parts.authorities != nil else {
+        guard clients == .none || material.authorities != nil else {
             // Never fall back to the system CAs, which issue certificates to anyone.
             throw TLSMaterialError(
                 part: .authorities, why: "is not set", expected: "the CA bundle for client certificates")
         }
-        return try TLSContext(.server(clients), parts, protocols: protocols)
+        return try TLSContext(.server(clients), material, protocols: protocols)
     }
 }

@@ -31,7 +31,7 @@ final class TLSHandler: ChannelDuplexHandler {
     private static let maxUnreadControlBytes = 1 << 16
 
     /// Nil until the handshake completes.
-    private(set) var agreement: TLSHandshakeResult?
+    private(set) var handshakeResult: TLSHandshakeResult?
 
     private let session: TLSSession
     /// The host that a client connects to. Nil on a server.
@@ -41,20 +41,20 @@ final class TLSHandler: ChannelDuplexHandler {
     private var timer: Scheduled<Void>?
 
     /// Outbound plaintext that has not been encrypted yet. `promise` completes when it has been written.
-    private var text = ByteBuffer()
+    private var plaintext = ByteBuffer()
     private var promise: EventLoopPromise<Void>?
     /// A flush and an output close that were requested during the handshake.
-    private var waitingFlush = false
+    private var hasPendingFlush = false
     private var pendingShutdown: (isRequested: Bool, promise: EventLoopPromise<Void>?) = (false, nil)
 
     /// Whether close_notify has been sent, received, and reported to the pipeline, respectively.
-    private var hasSentEnd = false
-    private var hasReceivedEnd = false
-    private var hasReportedEnd = false
+    private var hasSentCloseNotify = false
+    private var hasReceivedCloseNotify = false
+    private var hasReportedCloseNotify = false
     /// Whether a `read` is outstanding that has not produced plaintext yet.
     private var wantsPlaintext = false
     /// Whether a fatal alert has been sent and further input is being discarded.
-    private var isRefusing = false
+    private var isDiscardingInput = false
     /// The bytes of TLS control messages written since the channel was last writable.
     private var unreadControlBytes = 0
 
@@ -108,41 +108,41 @@ final class TLSHandler: ChannelDuplexHandler {
         if state == .handshaking {
             do {
                 guard try session.handshake() else {
-                    send(context)
+                    sendControlMessages(context)
                     return
                 }
             } catch {
                 return fail(context, TLSError(error, session.context, host: host))
             }
-            send(context)
-            open(context)
+            sendControlMessages(context)
+            completeHandshake(context)
         }
         guard state == .active else { return }
-        var text = context.channel.allocator.buffer(capacity: 0)
-        let reading = session.read(into: &text)
-        let words = send(context)
-        unreadControlBytes = context.channel.isWritable ? 0 : unreadControlBytes + words
+        var plaintext = context.channel.allocator.buffer(capacity: 0)
+        let readResult = session.read(into: &plaintext)
+        let controlBytes = sendControlMessages(context)
+        unreadControlBytes = context.channel.isWritable ? 0 : unreadControlBytes + controlBytes
         guard unreadControlBytes <= Self.maxUnreadControlBytes else {
             return fail(context, TLSError("the peer keeps sending TLS control messages without reading the replies"))
         }
-        if text.readableBytes > 0 {
+        if plaintext.readableBytes > 0 {
             wantsPlaintext = false
-            context.fireChannelRead(wrapInboundOut(text))
+            context.fireChannelRead(wrapInboundOut(plaintext))
         }
-        switch reading {
+        switch readResult {
         case .needsMoreData: return
-        case .closed: hasReceivedEnd = true
+        case .closed: hasReceivedCloseNotify = true
         case .failed(let failure): fail(context, TLSError(failure, session.context, host: host))
         }
     }
 
-    private func open(_ context: ChannelHandlerContext) {
+    private func completeHandshake(_ context: ChannelHandlerContext) {
         timer?.cancel()
         state = .active
-        let agreement = session.agreement
-        self.agreement = agreement
-        context.fireUserInboundEventTriggered(agreement)
-        if waitingFlush { flush(context: context) }
+        let handshakeResult = session.handshakeResult
+        self.handshakeResult = handshakeResult
+        context.fireUserInboundEventTriggered(handshakeResult)
+        if hasPendingFlush { flush(context: context) }
         if pendingShutdown.isRequested {
             let promise = pendingShutdown.promise
             pendingShutdown.promise = nil
@@ -158,7 +158,7 @@ final class TLSHandler: ChannelDuplexHandler {
     }
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-        guard state == .handshaking || state == .active, !hasReceivedEnd else { return }
+        guard state == .handshaking || state == .active, !hasReceivedCloseNotify else { return }
         do {
             try session.receive(unwrapInboundIn(data))
         } catch {
@@ -169,17 +169,17 @@ final class TLSHandler: ChannelDuplexHandler {
 
     func channelReadComplete(context: ChannelHandlerContext) {
         // Keep reading if the bytes produced no plaintext for an outstanding `read`.
-        if state == .handshaking || isRefusing || wantsPlaintext, !hasReceivedEnd { context.read() }
+        if state == .handshaking || isDiscardingInput || wantsPlaintext, !hasReceivedCloseNotify { context.read() }
         context.fireChannelReadComplete()
         // Report the end after `channelReadComplete`, on which later handlers flush their responses.
-        if hasReceivedEnd, !hasReportedEnd { reportEnd(context) }
+        if hasReceivedCloseNotify, !hasReportedCloseNotify { reportCloseNotify(context) }
     }
 
     /// Handles the peer's close_notify as a half-close if that is allowed, and otherwise closes the channel.
-    private func reportEnd(_ context: ChannelHandlerContext) {
-        hasReportedEnd = true
+    private func reportCloseNotify(_ context: ChannelHandlerContext) {
+        hasReportedCloseNotify = true
         let allowsHalfClosure = try? context.channel.syncOptions?.getOption(.allowRemoteHalfClosure)
-        if allowsHalfClosure == true, !hasSentEnd {
+        if allowsHalfClosure == true, !hasSentCloseNotify {
             context.fireUserInboundEventTriggered(ChannelEvent.inputClosed)
         } else {
             close(context: context, mode: .all, promise: nil)
@@ -188,13 +188,13 @@ final class TLSHandler: ChannelDuplexHandler {
 
     func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
         guard event as? ChannelEvent == .inputClosed else { return context.fireUserInboundEventTriggered(event) }
-        if isRefusing { return context.close(promise: nil) }
+        if isDiscardingInput { return context.close(promise: nil) }
         // A TCP half-close is redundant after close_notify, and is a truncation without it.
-        cut(context)
+        handleEndOfInput(context)
     }
 
     func channelInactive(context: ChannelHandlerContext) {
-        cut(context)
+        handleEndOfInput(context)
         stop(ChannelError.ioOnClosedChannel)
         context.fireChannelInactive()
     }
@@ -203,12 +203,12 @@ final class TLSHandler: ChannelDuplexHandler {
 
     func errorCaught(context: ChannelHandlerContext, error: any Error) {
         // Treat a reset during the handshake like a close.
-        if state == .handshaking, error is IOError { cut(context) } else { context.fireErrorCaught(error) }
+        if state == .handshaking, error is IOError { handleEndOfInput(context) } else { context.fireErrorCaught(error) }
     }
 
     /// Handles the end of the TCP input, which is an error unless close_notify came first.
-    private func cut(_ context: ChannelHandlerContext) {
-        guard !hasReceivedEnd else { return }
+    private func handleEndOfInput(_ context: ChannelHandlerContext) {
+        guard !hasReceivedCloseNotify else { return }
         switch state {
         case .handshaking: fail(context, .interruptedHandshake(session.context))
         case .active: fail(context, .truncated(session.context))
@@ -219,16 +219,16 @@ final class TLSHandler: ChannelDuplexHandler {
     // MARK: Writing
 
     func write(context: ChannelHandlerContext, data: NIOAny, promise: EventLoopPromise<Void>?) {
-        guard state != .closed, !hasSentEnd, !pendingShutdown.isRequested else {
+        guard state != .closed, !hasSentCloseNotify, !pendingShutdown.isRequested else {
             promise?.fail(state == .closed ? ChannelError.ioOnClosedChannel : ChannelError.outputClosed)
             return
         }
         var added = unwrapOutboundIn(data)
         self.promise.setOrCascade(to: promise)
-        if text.readableBytes == 0 { text = added } else { text.writeBuffer(&added) }
+        if plaintext.readableBytes == 0 { plaintext = added } else { plaintext.writeBuffer(&added) }
         if state == .active {
-            if text.readableBytes >= Self.recordBytes { encrypt(context) }
-        } else if text.readableBytes > Self.maxPendingBytes {
+            if plaintext.readableBytes >= Self.recordBytes { encrypt(context) }
+        } else if plaintext.readableBytes > Self.maxPendingBytes {
             fail(
                 context,
                 TLSError("more than \(Self.maxPendingBytes) bytes were queued before the TLS handshake completed"))
@@ -237,7 +237,7 @@ final class TLSHandler: ChannelDuplexHandler {
 
     func flush(context: ChannelHandlerContext) {
         guard state == .active else {
-            waitingFlush = true
+            hasPendingFlush = true
             return
         }
         encrypt(context)
@@ -246,29 +246,31 @@ final class TLSHandler: ChannelDuplexHandler {
 
     /// Encrypts the buffered plaintext and writes it to the channel.
     private func encrypt(_ context: ChannelHandlerContext) {
-        var text = ByteBuffer()
-        swap(&text, &self.text)
+        var plaintext = ByteBuffer()
+        swap(&plaintext, &self.plaintext)
         let promise = promise
         self.promise = nil
-        while let piece = text.readSlice(length: min(text.readableBytes, Self.chunkBytes)), piece.readableBytes > 0 {
+        while let chunk = plaintext.readSlice(length: min(plaintext.readableBytes, Self.chunkBytes)),
+            chunk.readableBytes > 0
+        {
             do {
-                try session.write(piece)
+                try session.write(chunk)
             } catch {
                 let tlsError = TLSError(error, session.context, host: host)
                 promise?.fail(tlsError)
                 return fail(context, tlsError)
             }
             guard let bytes = session.takeOutput(context.channel.allocator) else { continue }
-            context.write(wrapOutboundOut(bytes), promise: text.readableBytes == 0 ? promise : nil)
-            if text.readableBytes == 0 { return }
+            context.write(wrapOutboundOut(bytes), promise: plaintext.readableBytes == 0 ? promise : nil)
+            if plaintext.readableBytes == 0 { return }
         }
         // There was no data, but the promise must still complete in order.
-        if let promise { context.write(wrapOutboundOut(text), promise: promise) }
+        if let promise { context.write(wrapOutboundOut(plaintext), promise: promise) }
     }
 
     /// Sends pending TLS control messages and returns their size.
     @discardableResult
-    private func send(_ context: ChannelHandlerContext) -> Int {
+    private func sendControlMessages(_ context: ChannelHandlerContext) -> Int {
         guard let bytes = session.takeOutput(context.channel.allocator) else { return 0 }
         context.writeAndFlush(wrapOutboundOut(bytes), promise: nil)
         return bytes.readableBytes
@@ -278,7 +280,7 @@ final class TLSHandler: ChannelDuplexHandler {
 
     func close(context: ChannelHandlerContext, mode: CloseMode, promise: EventLoopPromise<Void>?) {
         switch (mode, state) {
-        case (.output, .active), (.all, .active): end(context, mode, promise)
+        case (.output, .active), (.all, .active): closeGracefully(context, mode, promise)
         case (.output, .handshaking): pendingShutdown = (true, promise)
         default:
             if mode == .all { stop(ChannelError.ioOnClosedChannel) }
@@ -287,11 +289,13 @@ final class TLSHandler: ChannelDuplexHandler {
     }
 
     /// Sends close_notify, and closes when it has been written.
-    private func end(_ context: ChannelHandlerContext, _ mode: CloseMode, _ promise: EventLoopPromise<Void>?) {
+    private func closeGracefully(
+        _ context: ChannelHandlerContext, _ mode: CloseMode, _ promise: EventLoopPromise<Void>?
+    ) {
         // Unflushed writes are dropped, as they are without TLS.
-        failWaiting(mode == .all ? ChannelError.ioOnClosedChannel : ChannelError.outputClosed)
-        if !hasSentEnd { session.end() }
-        hasSentEnd = true
+        failPendingWrites(mode == .all ? ChannelError.ioOnClosedChannel : ChannelError.outputClosed)
+        if !hasSentCloseNotify { session.queueCloseNotify() }
+        hasSentCloseNotify = true
         let sent = context.eventLoop.makePromise(of: Void.self)
         if mode == .all {
             state = .closed
@@ -315,15 +319,15 @@ final class TLSHandler: ChannelDuplexHandler {
     /// Closes the connection with an error.
     private func fail(_ context: ChannelHandlerContext, _ tlsError: TLSError) {
         guard state != .closed else { return }
-        let isRefusal = state == .handshaking && !session.context.side.isClient
+        let isRejectingClient = state == .handshaking && !session.context.side.isClient
         // Send the alert, if OpenSSL produced one.
-        let hasAlert = send(context) > 0
+        let hasAlert = sendControlMessages(context) > 0
         stop(tlsError)
         context.fireErrorCaught(tlsError)
-        guard isRefusal, hasAlert, context.channel.isActive else { return context.close(promise: nil) }
+        guard isRejectingClient, hasAlert, context.channel.isActive else { return context.close(promise: nil) }
         // The client may already have sent its request. Closing with unread input would reset the connection, and the
         // client could lose the alert.
-        isRefusing = true
+        isDiscardingInput = true
         timer = context.eventLoop.assumeIsolated().scheduleTask(in: Self.alertTimeout) { context.close(promise: nil) }
         context.close(mode: .output, promise: nil)
         context.read()
@@ -333,15 +337,15 @@ final class TLSHandler: ChannelDuplexHandler {
     private func stop(_ error: any Error) {
         state = .closed
         timer?.cancel()
-        failWaiting(error)
+        failPendingWrites(error)
         let promise = pendingShutdown.promise
         pendingShutdown.promise = nil
         promise?.fail(error)
     }
 
     /// Discards the buffered plaintext and fails its write promises.
-    private func failWaiting(_ error: any Error) {
-        text = ByteBuffer()
+    private func failPendingWrites(_ error: any Error) {
+        plaintext = ByteBuffer()
         let promise = promise
         self.promise = nil
         promise?.fail(error)

@@ -18,7 +18,7 @@ extension TLSHandshakeResult {
     /// Returns a channel's handshake result, or nil before the handshake or without TLS. Must be called on the
     /// channel's event loop.
     package static func of(_ channel: any Channel) -> TLSHandshakeResult? {
-        (try? channel.pipeline.syncOperations.handler(type: TLSHandler.self))?.agreement
+        (try? channel.pipeline.syncOperations.handler(type: TLSHandler.self))?.handshakeResult
     }
 }
 

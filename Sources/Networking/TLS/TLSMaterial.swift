@@ -31,7 +31,7 @@ extension TLSMaterial {
 
     /// The earliest expiry time in the local certificate chain, in Unix seconds. Nil without a certificate.
     package var certificateExpiry: Int64? {
-        get throws(TLSMaterialError) { try readCertificate()?.map(\.end).min() }
+        get throws(TLSMaterialError) { try readCertificate()?.map(\.expiry).min() }
     }
 
     /// Parses the local certificate chain, leaf first.

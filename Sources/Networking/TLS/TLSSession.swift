@@ -11,7 +11,7 @@ import NIOCore
 
 /// The TLS state of one connection, without I/O: an OpenSSL SSL object over two memory BIOs.
 @safe final class TLSSession {
-    enum Reading {
+    enum ReadResult {
         /// More input is needed.
         case needsMoreData
         /// The peer sent close_notify.
@@ -22,25 +22,25 @@ import NIOCore
     let context: TLSContext
     private let ssl: OpaquePointer
     /// The BIO that holds ciphertext from the peer.
-    private let received: OpaquePointer
+    private let inputBIO: OpaquePointer
     /// The BIO that holds ciphertext for the peer.
-    private let sends: OpaquePointer
+    private let outputBIO: OpaquePointer
 
     /// - Parameter host: For a client, the host that the server's certificate must match.
     init(_ context: TLSContext, host: TLSHost?) throws(TLSFailure) {
         ERR_clear_error()
         guard let ssl = unsafe SSL_new(context.pointer) else { throw .newest() }
-        guard let received = unsafe BIO_new(BIO_s_mem()), let sends = unsafe BIO_new(BIO_s_mem()) else {
+        guard let inputBIO = unsafe BIO_new(BIO_s_mem()), let outputBIO = unsafe BIO_new(BIO_s_mem()) else {
             unsafe SSL_free(ssl)
             throw .newest()
         }
         self.context = context
-        unsafe (self.ssl, self.received, self.sends) = (ssl, received, sends)
-        unsafe copenssl_wait_when_empty(received)
-        unsafe SSL_set_bio(ssl, received, sends)
+        unsafe (self.ssl, self.inputBIO, self.outputBIO) = (ssl, inputBIO, outputBIO)
+        unsafe copenssl_wait_when_empty(inputBIO)
+        unsafe SSL_set_bio(ssl, inputBIO, outputBIO)
         if context.side.isClient {
             unsafe SSL_set_connect_state(ssl)
-            try demand(host)
+            try requireHost(host)
         } else {
             unsafe SSL_set_accept_state(ssl)
         }
@@ -52,10 +52,10 @@ import NIOCore
     }
 
     /// Requires the server's certificate to match `host`. A host name is also sent as SNI.
-    private func demand(_ host: TLSHost?) throws(TLSFailure) {
+    private func requireHost(_ host: TLSHost?) throws(TLSFailure) {
         let parameters = unsafe SSL_get0_param(ssl)
         unsafe X509_VERIFY_PARAM_set_hostflags(parameters, UInt32(X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS))
-        let isPossible =
+        let isValidHost =
             switch host {
             case .address(let address): unsafe X509_VERIFY_PARAM_set1_ip_asc(parameters, address) == 1
             // OpenSSL would treat a leading dot as matching every subdomain.
@@ -64,7 +64,7 @@ import NIOCore
                     && X509_VERIFY_PARAM_set1_host(parameters, name, 0) == 1 && copenssl_set_server_name(ssl, name) == 1
             case nil: false
             }
-        guard isPossible else { throw .impossibleName }
+        guard isValidHost else { throw .impossibleName }
     }
 
     /// Feeds in bytes received from the peer.
@@ -72,17 +72,17 @@ import NIOCore
         let count = Int32(clamping: bytes.readableBytes)
         guard count > 0 else { return }
         ERR_clear_error()
-        let written = unsafe bytes.withUnsafeReadableBytes { unsafe BIO_write(received, $0.baseAddress, count) }
+        let written = unsafe bytes.withUnsafeReadableBytes { unsafe BIO_write(inputBIO, $0.baseAddress, count) }
         guard written == count else { throw .newest() }
     }
 
     /// Returns the bytes to send to the peer, or nil if there are none.
     func takeOutput(_ allocator: ByteBufferAllocator) -> ByteBuffer? {
-        let count = unsafe BIO_ctrl_pending(sends)
+        let count = unsafe BIO_ctrl_pending(outputBIO)
         guard count > 0 else { return nil }
         var bytes = allocator.buffer(capacity: count)
         _ = unsafe bytes.writeWithUnsafeMutableBytes(minimumWritableBytes: count) { space in
-            max(0, Int(unsafe BIO_read(sends, space.baseAddress, Int32(clamping: count))))
+            max(0, Int(unsafe BIO_read(outputBIO, space.baseAddress, Int32(clamping: count))))
         }
         return bytes
     }
@@ -97,13 +97,13 @@ import NIOCore
     }
 
     /// Decrypts all available input and appends it to `text`.
-    func read(into text: inout ByteBuffer) -> Reading {
+    func read(into text: inout ByteBuffer) -> ReadResult {
         while true {
             var count = 0
             var result: Int32 = 0
             ERR_clear_error()
             // Plaintext is never longer than its ciphertext; `SSL_pending` adds the rest of a partly read record.
-            let space = max(512, unsafe BIO_ctrl_pending(received) + Int(SSL_pending(ssl)))
+            let space = max(512, unsafe BIO_ctrl_pending(inputBIO) + Int(SSL_pending(ssl)))
             _ = unsafe text.writeWithUnsafeMutableBytes(minimumWritableBytes: space) { space in
                 result = unsafe SSL_read_ex(ssl, space.baseAddress, space.count, &count)
                 return count
@@ -129,14 +129,14 @@ import NIOCore
     }
 
     /// Queues close_notify. The peer may still send.
-    func end() {
+    func queueCloseNotify() {
         // This fails only if the session has already failed, so the result is ignored.
         _ = unsafe SSL_shutdown(ssl)
         ERR_clear_error()
     }
 
     /// The negotiated parameters. Valid only after the handshake.
-    var agreement: TLSHandshakeResult {
+    var handshakeResult: TLSHandshakeResult {
         var (start, count): (UnsafePointer<UInt8>?, UInt32) = (nil, 0)
         unsafe SSL_get0_alpn_selected(ssl, &start, &count)
         let name = unsafe String(decoding: UnsafeBufferPointer(start: start, count: Int(count)), as: UTF8.self)

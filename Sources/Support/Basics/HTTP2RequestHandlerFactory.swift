@@ -62,5 +62,5 @@ package protocol HTTP2Stream: AnyObject {
     func send(_ bytes: [UInt8], isLast: Bool, onWritten: @escaping (Bool) -> Void)
 
     /// Aborts the response in a way that the client can detect.
-    func breakOff()
+    func abort()
 }

@@ -35,5 +35,5 @@ final class PlainStream: ConnectionStream, HTTP2Stream {
         connection.send(bytes, isLast: isLast, on: self, onWritten: onWritten)
     }
 
-    func breakOff() { connection?.breakOff(self, .internalError) }
+    func abort() { connection?.abort(self, .internalError) }
 }

@@ -62,7 +62,7 @@ extension ServerConnection {
     }
 
     /// Resets a stream and drops the rest of its response.
-    func breakOff(_ stream: PlainStream, _ code: HTTP2ErrorCode) {
+    func abort(_ stream: PlainStream, _ code: HTTP2ErrorCode) {
         stream.isFinished = true
         reset(stream, code)
         flushSoon()
@@ -76,7 +76,7 @@ extension ServerConnection {
         }
         metrics.count { $0.deadlinesSending += 1 }
         stream.isUnread = true
-        breakOff(stream, .enhanceYourCalm)
+        abort(stream, .enhanceYourCalm)
     }
 
     func closed(_ stream: PlainStream) {

@@ -34,14 +34,14 @@ final class ConnectionGuard: ChannelInboundHandler {
 
     private let limits: HTTPLimits
     /// The two timeouts that every request uses, converted once.
-    private let idleTime: TimeAmount
-    private let headTime: TimeAmount
+    private let idleTimeout: TimeAmount
+    private let headTimeout: TimeAmount
     private let counters: HTTPCounters
     private(set) var phase = Phase.undecided
     private var context: ChannelHandlerContext?
     private var deadline: NIODeadline?
     /// The pending timer, which may be earlier than `deadline`.
-    private var alarm: (at: NIODeadline, task: Scheduled<Void>)?
+    private var timer: (at: NIODeadline, task: Scheduled<Void>)?
     /// How much more input is discarded during a lingering close before the connection is closed outright.
     private var lingerBytesLeft = 4_194_304
     /// Whether the last response has been completely written to the socket.
@@ -69,8 +69,8 @@ final class ConnectionGuard: ChannelInboundHandler {
 
     init(limits: HTTPLimits, counters: HTTPCounters, tls: TLSHooks? = nil) {
         self.limits = limits
-        idleTime = TimeAmount(limits.idleTimeout)
-        headTime = TimeAmount(limits.headTimeout)
+        idleTimeout = TimeAmount(limits.idleTimeout)
+        headTimeout = TimeAmount(limits.headTimeout)
         self.counters = counters
         self.tls = tls
     }
@@ -94,8 +94,8 @@ final class ConnectionGuard: ChannelInboundHandler {
 
     func handlerRemoved(context: ChannelHandlerContext) {
         endHandshake()
-        alarm?.task.cancel()
-        alarm = nil
+        timer?.task.cancel()
+        timer = nil
         deadline = nil
         onQuiesce = nil
         onBodyTimeout = nil
@@ -105,22 +105,22 @@ final class ConnectionGuard: ChannelInboundHandler {
     /// Enters a phase and replaces the current deadline with the phase's.
     func enter(_ phase: Phase) {
         self.phase = phase
-        guard let context, let time = time(for: phase) else {
+        guard let context, let timeout = timeout(for: phase) else {
             deadline = nil
             return
         }
-        let deadline = context.eventLoop.now + time
+        let deadline = context.eventLoop.now + timeout
         self.deadline = deadline
         // Keep an earlier timer, which reschedules itself when it fires. Most phases end long before their deadline.
-        if alarm.map({ $0.at > deadline }) ?? true { scheduleTimer(deadline, on: context.eventLoop) }
+        if timer.map({ $0.at > deadline }) ?? true { scheduleTimer(deadline, on: context.eventLoop) }
     }
 
-    private func time(for phase: Phase) -> TimeAmount? {
+    private func timeout(for phase: Phase) -> TimeAmount? {
         switch phase {
         case .handshake: TimeAmount(limits.handshakeTimeout)
         case .undecided: TimeAmount(limits.undecidedTimeout)
-        case .idle: idleTime
-        case .head: headTime
+        case .idle: idleTimeout
+        case .head: headTimeout
         case .body: TimeAmount(limits.bodyTimeout)
         case .handling: nil
         case .sending: TimeAmount(limits.writeTimeout)
@@ -129,12 +129,12 @@ final class ConnectionGuard: ChannelInboundHandler {
     }
 
     private func scheduleTimer(_ deadline: NIODeadline, on eventLoop: any EventLoop) {
-        alarm?.task.cancel()
-        alarm = (deadline, eventLoop.assumeIsolated().scheduleTask(deadline: deadline) { self.timerFired() })
+        timer?.task.cancel()
+        timer = (deadline, eventLoop.assumeIsolated().scheduleTask(deadline: deadline) { self.timerFired() })
     }
 
     private func timerFired() {
-        alarm = nil
+        timer = nil
         guard let deadline, let context else { return }
         let now = context.eventLoop.now
         guard now >= deadline else { return scheduleTimer(deadline, on: context.eventLoop) }

@@ -19,22 +19,22 @@ struct ConnectionSetup: Sendable {
 
     /// Adds the handlers of a new connection. Must be called on its event loop.
     func configure(_ channel: any Channel) throws {
-        var refusal: HTTPResponse?
+        var rejectionResponse: HTTPResponse?
         switch connections.admit(channel) {
         case .admitted: counters.count(.accepted)
         case .closing: return channel.close(promise: nil)
         case .full:
             counters.count(.refused)
             // With TLS, just close: an error response would need a costly handshake.
-            refusal = tls == nil ? responder.errorResponse(to: .tooManyConnections, of: nil) : nil
-            if refusal == nil { return channel.close(promise: nil) }
+            rejectionResponse = tls == nil ? responder.errorResponse(to: .tooManyConnections, of: nil) : nil
+            if rejectionResponse == nil { return channel.close(promise: nil) }
         }
         counters.openConnection()
         channel.closeFuture.whenComplete { [counters] _ in counters.closeConnection() }
         let connectionGuard = ConnectionGuard(limits: limits, counters: counters, tls: tls)
         try channel.pipeline.syncOperations.addHandler(connectionGuard)
-        guard refusal == nil, tls != nil || http2 != nil else {
-            return try addHTTP1(channel, connectionGuard, refusal: refusal)
+        guard rejectionResponse == nil, tls != nil || http2 != nil else {
+            return try addHTTP1(channel, connectionGuard, rejectionResponse: rejectionResponse)
         }
         guard tls == nil || connectionGuard.beginHandshake() else { return channel.close(promise: nil) }
         if tls == nil { connectionGuard.enter(.undecided) }
@@ -42,14 +42,15 @@ struct ConnectionSetup: Sendable {
             ProtocolSniffer(expectsTLS: tls != nil) { try add($0, to: $1, connectionGuard) })
     }
 
-    private func add(_ found: ProtocolSniffer.Found, to channel: any Channel, _ connectionGuard: ConnectionGuard) throws
-    {
-        switch found {
+    private func add(
+        _ detected: ProtocolSniffer.DetectedProtocol, to channel: any Channel, _ connectionGuard: ConnectionGuard
+    ) throws {
+        switch detected {
         case .tls: try tls?.secure(channel)
         case .noTLS:
             counters.count(.withoutTLS)
             connectionGuard.endHandshake()
-            try addHTTP1(channel, connectionGuard, refusal: .needsTLS)
+            try addHTTP1(channel, connectionGuard, rejectionResponse: .needsTLS)
         case .http2:
             guard let http2 else { return try addHTTP1(channel, connectionGuard) }
             counters.count(.http2)
@@ -61,10 +62,10 @@ struct ConnectionSetup: Sendable {
     }
 
     private func addHTTP1(
-        _ channel: any Channel, _ connectionGuard: ConnectionGuard, refusal: HTTPResponse? = nil
+        _ channel: any Channel, _ connectionGuard: ConnectionGuard, rejectionResponse: HTTPResponse? = nil
     ) throws {
         try channel.pipeline.syncOperations.addHandler(
-            HTTPConnection(connectionGuard: connectionGuard, setup: self, refusal: refusal))
+            HTTPConnection(connectionGuard: connectionGuard, setup: self, rejectionResponse: rejectionResponse))
         connectionGuard.enter(.head)
     }
 
@@ -91,7 +92,7 @@ struct ConnectionSetup: Sendable {
         let call = HTTPCall(
             method: head.method, target: head.target, headers: head.fields, bodyLength: head.bodyLength, origin: origin)
         if case .known(let length) = call.bodyLength, length > limits.bodyLimit(of: call) {
-            return .refused(.bodyTooLong(bound: limits.bodyLimit(of: call)), call)
+            return .refused(.bodyTooLong(limit: limits.bodyLimit(of: call)), call)
         }
         let checksHost = head.usesDomainName && origin.isLoopback
         guard head.isFromBrowser || checksHost else { return .accepted(call, responder.plan(call)) }
@@ -110,9 +111,10 @@ struct ConnectionSetup: Sendable {
 
 /// Appends the HTTP/2 handlers to a channel's pipeline. Called on the channel's event loop.
 ///
-/// `requests` handles the requests that are not gRPC calls. `farewell` closes the connection gracefully after the last
+/// `requests` handles the requests that are not gRPC calls. `closeGracefully` closes the connection after the last
 /// frame has been flushed, because a plain close could discard that frame.
 package typealias HTTP2Setup =
     @Sendable (
-        _ channel: any Channel, _ requests: any HTTP2RequestHandlerFactory, _ farewell: @escaping (any Channel) -> Void
+        _ channel: any Channel, _ requests: any HTTP2RequestHandlerFactory,
+        _ closeGracefully: @escaping (any Channel) -> Void
     ) throws -> Void

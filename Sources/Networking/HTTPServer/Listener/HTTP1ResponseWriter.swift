@@ -18,7 +18,7 @@ struct HTTP1ResponseWriter {
 
     /// The space reserved for a head, besides the response's own headers and status text. The fixed parts need at most
     /// 150 bytes.
-    private static let frameBytes = 256
+    private static let fixedHeadBytes = 256
 
     /// Writes the response head, and the body unless it is streamed.
     ///
@@ -30,7 +30,7 @@ struct HTTP1ResponseWriter {
         let date = date.value
         let reason = response.status == .ok ? "" : "\(response.status.code) \(response.status.reason)\r\n"
         let fields = response.headers.written
-        var length = Self.frameBytes + reason.utf8.count
+        var length = Self.fixedHeadBytes + reason.utf8.count
         for field in fields { length += field.name.utf8.count + field.value.utf8.count + 4 }
         // Write the head into one span: most responses are short, and serializing them costs more than computing them.
         output.writeWithOutputRawSpan(minimumWritableBytes: length) { head in

@@ -1,8 +1,8 @@
 import Basics
 import NIOCore
 
-/// Serves the plain requests of one HTTP/2 connection through the same path as HTTP/1.1. Confined to the connection's
-/// event loop.
+/// Serves the non-gRPC requests of one HTTP/2 connection through the same path as HTTP/1.1. Confined to the
+/// connection's event loop.
 final class HTTP2Exchanges: HTTP2RequestHandlerFactory {
     let setup: ConnectionSetup
     let origin: HTTPCall.Origin
@@ -18,35 +18,40 @@ final class HTTP2Exchanges: HTTP2RequestHandlerFactory {
     func request(on stream: any HTTP2Stream) -> any HTTP2Request { HTTP2Exchange(self, stream) }
 
     /// The total body bytes of requests that have no response yet.
-    private var bodies = 0
+    private var pendingBodyBytes = 0
 
     /// Reserves memory for part of a body. Returns false if the shared budget or the connection's share is exhausted.
-    func reserve(ofBody octets: Int) -> Bool {
-        guard bodies + octets <= setup.limits.connectionBodyBytes, setup.budget.reserve(octets) else { return false }
-        bodies += octets
+    func reserve(ofBody byteCount: Int) -> Bool {
+        guard pendingBodyBytes + byteCount <= setup.limits.connectionBodyBytes, setup.budget.reserve(byteCount) else {
+            return false
+        }
+        pendingBodyBytes += byteCount
         return true
     }
 
     /// Returns bytes to the connection's share only. The caller releases them from the shared budget.
-    func forget(ofBody octets: Int) { bodies -= octets }
+    func releaseShare(ofBody byteCount: Int) { pendingBodyBytes -= byteCount }
 
     /// The total bytes of large responses that the client has not read yet.
-    private var answers = 0
+    private var unreadResponseBytes = 0
     private static let largeResponseBytes = 1 << 16
 
     /// Reserves memory for a response. The per-connection limit ignores small responses and always admits one large
     /// one.
-    func reserve(ofResponse octets: Int) -> Bool {
-        guard octets > Self.largeResponseBytes else { return setup.budget.reserve(octets) }
-        guard answers == 0 || answers + octets <= setup.limits.connectionResponseBytes, setup.budget.reserve(octets)
+    func reserve(ofResponse byteCount: Int) -> Bool {
+        guard byteCount > Self.largeResponseBytes else { return setup.budget.reserve(byteCount) }
+        guard unreadResponseBytes == 0 || unreadResponseBytes + byteCount <= setup.limits.connectionResponseBytes,
+            setup.budget.reserve(byteCount)
         else {
             return false
         }
-        answers += octets
+        unreadResponseBytes += byteCount
         return true
     }
 
-    func forget(ofResponse octets: Int) { if octets > Self.largeResponseBytes { answers -= octets } }
+    func releaseShare(ofResponse byteCount: Int) {
+        if byteCount > Self.largeResponseBytes { unreadResponseBytes -= byteCount }
+    }
 }
 
 /// One HTTP/2 request and its response.
@@ -95,10 +100,10 @@ final class HTTP2Exchange: HTTP2Request {
         do {
             head = try HTTP2HeadReader(limits: setup.limits).read(request)
         } catch {
-            return refuse(error.rejection(setup.limits))
+            return reject(error.rejection(setup.limits))
         }
         switch setup.plan(head, from: connection.origin) {
-        case .refused(let fault, let call): return refuse(fault, of: call)
+        case .refused(let rejection, let call): return reject(rejection, of: call)
         case .accepted(_, .respond(let response)): return send(response)
         case .accepted(let call, let plan): self.request = (call, plan)
         }
@@ -107,22 +112,22 @@ final class HTTP2Exchange: HTTP2Request {
         timer = connection.eventLoop.assumeIsolated().scheduleTask(in: TimeAmount(setup.limits.bodyTimeout)) {
             guard case .receiving = self.state else { return }
             self.setup.counters.count(.bodyTimeout)
-            self.refuse(.bodyTooSlow, of: self.request?.call)
+            self.reject(.bodyTooSlow, of: self.request?.call)
         }
     }
 
-    func received(_ octets: [UInt8]) {
+    func received(_ bytes: [UInt8]) {
         guard case .receiving = state else { return }
         let limit = setup.limits.bodyLimit(of: request?.call)
-        guard body.count + octets.count <= limit else {
-            return refuse(.bodyTooLong(bound: limit), of: request?.call)
+        guard body.count + bytes.count <= limit else {
+            return reject(.bodyTooLong(limit: limit), of: request?.call)
         }
-        guard connection.reserve(ofBody: octets.count) else {
-            return refuse(.noMemory(bytes: octets.count), of: request?.call)
+        guard connection.reserve(ofBody: bytes.count) else {
+            return reject(.noMemory(bytes: bytes.count), of: request?.call)
         }
-        reservedBytes += octets.count
-        bodyByteCount += octets.count
-        body += octets
+        reservedBytes += bytes.count
+        bodyByteCount += bytes.count
+        body += bytes
     }
 
     func ended() { if case .receiving = state { dispatch() } }
@@ -136,14 +141,14 @@ final class HTTP2Exchange: HTTP2Request {
         swap(&call.body, &body)
         let sink = LoopBoundSink(self, on: connection.eventLoop)
         setup.submit(HTTPJob(call: call, handle: handle, sink: sink))
-        if case .handling = state, setup.hangReport.covers(call.target) { checkHealth() }
+        if case .handling = state, setup.hangReport.covers(call.target) { scheduleHangCheck() }
     }
 
-    /// Sends the hang report if a status request is still pending after `healthTime` and the server has hung.
-    private func checkHealth() {
-        timer = connection.eventLoop.assumeIsolated().scheduleTask(in: TimeAmount(setup.limits.healthTime)) {
+    /// Sends the hang report if a status request is still pending after `hangCheckDelay` and the server has hung.
+    private func scheduleHangCheck() {
+        timer = connection.eventLoop.assumeIsolated().scheduleTask(in: TimeAmount(setup.limits.hangCheckDelay)) {
             guard case .handling = self.state else { return }
-            guard let response = self.setup.hangReport.response() else { return self.checkHealth() }
+            guard let response = self.setup.hangReport.response() else { return self.scheduleHangCheck() }
             self.send(response)
         }
     }
@@ -168,7 +173,7 @@ final class HTTP2Exchange: HTTP2Request {
         timer = nil
         request = nil
         body = []
-        connection.forget(ofBody: bodyByteCount)
+        connection.releaseShare(ofBody: bodyByteCount)
         bodyByteCount = 0
         let cancelWork = cancelWork
         self.cancelWork = nil
@@ -176,18 +181,18 @@ final class HTTP2Exchange: HTTP2Request {
     }
 
     private func release(_ bytes: Int) {
-        connection.forget(ofResponse: responseByteCount)
+        connection.releaseShare(ofResponse: responseByteCount)
         responseByteCount = 0
         let released = min(bytes, reservedBytes)
         setup.budget.release(released)
         reservedBytes -= released
     }
 
-    private func refuse(_ fault: RequestRejection, of call: HTTPCall? = nil) {
-        setup.counters.count(fault)
-        if let response = setup.response(to: fault, of: call) { return send(response) }
+    private func reject(_ rejection: RequestRejection, of call: HTTPCall? = nil) {
+        setup.counters.count(rejection)
+        if let response = setup.response(to: rejection, of: call) { return send(response) }
         finish()
-        stream.breakOff()
+        stream.abort()
     }
 
     // MARK: Response
@@ -196,25 +201,26 @@ final class HTTP2Exchange: HTTP2Request {
     private func send(_ response: HTTPResponse) {
         finish()
         release(reservedBytes)
-        let octets = isHead || !response.status.mayHaveBody ? [] : response.bytes
-        if !octets.isEmpty {
-            guard connection.reserve(ofResponse: octets.count) else {
+        let bytes = isHead || !response.status.mayHaveBody ? [] : response.bytes
+        if !bytes.isEmpty {
+            guard connection.reserve(ofResponse: bytes.count) else {
                 setup.counters.count(.answerRefused)
-                guard let refusal = setup.responder.errorResponse(to: .noMemory(bytes: octets.count), of: nil) else {
-                    return stream.breakOff()
+                guard let errorResponse = setup.responder.errorResponse(to: .noMemory(bytes: bytes.count), of: nil)
+                else {
+                    return stream.abort()
                 }
                 // The error is small, so it bypasses the memory budget.
-                sendHead(of: refusal, isLast: false)
-                return sendBody(refusal.bytes)
+                sendHead(of: errorResponse, isLast: false)
+                return sendBody(errorResponse.bytes)
             }
-            (reservedBytes, responseByteCount) = (octets.count, octets.count)
+            (reservedBytes, responseByteCount) = (bytes.count, bytes.count)
         }
-        sendHead(of: response, isLast: octets.isEmpty)
-        if !octets.isEmpty { sendBody(octets) }
+        sendHead(of: response, isLast: bytes.isEmpty)
+        if !bytes.isEmpty { sendBody(bytes) }
     }
 
-    private func sendBody(_ octets: [UInt8]) {
-        stream.send(octets, isLast: true) { _ in self.release(self.reservedBytes) }
+    private func sendBody(_ bytes: [UInt8]) {
+        stream.send(bytes, isLast: true) { _ in self.release(self.reservedBytes) }
     }
 
     private func sendHead(of response: HTTPResponse, isLast: Bool) {
@@ -252,25 +258,25 @@ extension HTTP2Exchange: ResponseSink {
             release(reservedBytes)
             sendHead(of: response, isLast: false)
             done(true)
-        case (.piece(let octets), .streaming):
-            if isHead || octets.isEmpty { return done(true) }
-            guard setup.budget.reserve(octets.count) else {
+        case (.chunk(let bytes), .streaming):
+            if isHead || bytes.isEmpty { return done(true) }
+            guard setup.budget.reserve(bytes.count) else {
                 setup.counters.count(.answerRefused)
-                stream.breakOff()
+                stream.abort()
                 return done(false)
             }
-            reservedBytes += octets.count
-            stream.send(octets, isLast: false) { isTaken in
-                self.release(octets.count)
-                done(isTaken)
+            reservedBytes += bytes.count
+            stream.send(bytes, isLast: false) { isWritten in
+                self.release(bytes.count)
+                done(isWritten)
             }
         case (.end, .streaming):
             cancelWork = nil
             finish()
             stream.send([], isLast: true) { _ in }
             done(true)
-        case (.breakOff, .streaming):
-            stream.breakOff()
+        case (.abort, .streaming):
+            stream.abort()
             done(true)
         default:
             done(false)

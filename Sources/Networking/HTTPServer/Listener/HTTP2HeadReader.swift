@@ -28,7 +28,7 @@ struct HTTP2HeadReader {
         var fields: HTTPFields = [:]
         if let authority = request.authority {
             guard !authority.isEmpty else { throw .malformed(expected: "a host in :authority") }
-            try head.noteAuthority(authority.utf8Span.span)
+            try head.parseAuthority(authority.utf8Span.span)
             fields.append(.host, authority)
             head.hosts = 1
         }
@@ -41,14 +41,14 @@ struct HTTP2HeadReader {
         _ request: HTTP2Head, _ head: inout RequestHead, _ fields: inout HTTPFields
     ) throws(RequestError) {
         guard request.fields.count <= limits.headerFields else { throw .tooLong }
-        var octets = request.path.utf8.count + (request.authority?.utf8.count ?? 0)
-        guard octets <= limits.headerFieldBytes else { throw .tooLong }
+        var headerBytes = request.path.utf8.count + (request.authority?.utf8.count ?? 0)
+        guard headerBytes <= limits.headerFieldBytes else { throw .tooLong }
         var hasLength = false
         for (name, value) in request.fields {
             // Add the colon, space and CRLF, as in HTTP/1.1.
             let count = name.utf8.count + value.utf8.count + 4
-            octets += count
-            guard count <= limits.headerFieldBytes, octets <= limits.headerBytes else { throw .tooLong }
+            headerBytes += count
+            guard count <= limits.headerFieldBytes, headerBytes <= limits.headerBytes else { throw .tooLong }
             guard Self.isValue(value.utf8Span.span) else {
                 throw .malformed(expected: "header values without control characters or surrounding whitespace")
             }
@@ -61,7 +61,7 @@ struct HTTP2HeadReader {
                     continue
                 }
                 head.hosts += 1
-                try head.noteAuthority(value.utf8Span.span)
+                try head.parseAuthority(value.utf8Span.span)
             case "origin", "sec-fetch-site": head.isFromBrowser = true
             case "expect":
                 if value.lowercased() == "100-continue" {
@@ -82,15 +82,15 @@ struct HTTP2HeadReader {
     }
 
     private static func isTarget(_ head: RequestHead) -> Bool {
-        let octets = head.target.utf8Span.span
-        for place in 0..<octets.count where octets[place] <= 0x20 || octets[place] >= 0x7f { return false }
+        let bytes = head.target.utf8Span.span
+        for index in 0..<bytes.count where bytes[index] <= 0x20 || bytes[index] >= 0x7f { return false }
         return head.target.utf8.first == UInt8(ascii: "/") || head.target == "*" && head.method == .options
             || head.method.text == "CONNECT" && !head.target.isEmpty
     }
 
-    private static func isValue(_ octets: Span<UInt8>) -> Bool {
-        guard octets.count > 0 else { return true }
-        for place in 0..<octets.count where HeaderBytes.isControl(octets[place]) { return false }
-        return !HeaderBytes.isBlank(octets[0]) && !HeaderBytes.isBlank(octets[octets.count - 1])
+    private static func isValue(_ bytes: Span<UInt8>) -> Bool {
+        guard bytes.count > 0 else { return true }
+        for index in 0..<bytes.count where HeaderBytes.isControl(bytes[index]) { return false }
+        return !HeaderBytes.isBlank(bytes[0]) && !HeaderBytes.isBlank(bytes[bytes.count - 1])
     }
 }

@@ -11,21 +11,21 @@ final class HTTPConnection: ChannelDuplexHandler {
     typealias OutboundOut = ByteBuffer
 
     /// The number of response bytes that one write timeout covers.
-    static let pieceBytes = 262_144
+    static let writeChunkBytes = 262_144
     /// The maximum size of a batch of responses. Batching matters because a system call costs more than the rest of a
     /// small response. A response that does not fit is sent on its own, and the next request waits for it.
     static let maxBatchBytes = 65_536
     /// How many bytes of bodiless responses may be written without a promise, which costs as much as such a response.
     private static let maxUnconfirmedBytes = 32_768
     /// The assumed size of a response head, for the two limits above.
-    private static let headBytes = 512
+    private static let estimatedHeadBytes = 512
     /// How much input is buffered while a request is being handled, before reading pauses.
-    private static let unreadBytes = 65_536
+    private static let maxUnreadBytes = 65_536
 
     private let connectionGuard: ConnectionGuard
     private let setup: ConnectionSetup
     /// If set, the response to the first request, after which the connection closes.
-    private let refusal: HTTPResponse?
+    private let rejectionResponse: HTTPResponse?
     private var state = HTTPConnectionState.idle
     private var requests: RequestReader
     /// The current request. `exchange` holds what affects its response, and `request` holds the call and its plan.
@@ -59,16 +59,16 @@ final class HTTPConnection: ChannelDuplexHandler {
     /// A handle to this connection for other threads. Nil after the handler is removed.
     private var loopBoundSink: LoopBoundSink?
     private var origin = HTTPCall.Origin()
-    private var healthCheck: Scheduled<Void>?
+    private var hangCheck: Scheduled<Void>?
     /// Cancels the task that is producing or streaming the current response.
     private var cancelWork: (@Sendable () -> Void)?
     private var cancelsOnShutdown = true
 
     /// - Parameter refusal: The error response for a connection that is over the limit or lacks required TLS.
-    init(connectionGuard: ConnectionGuard, setup: ConnectionSetup, refusal: HTTPResponse? = nil) {
+    init(connectionGuard: ConnectionGuard, setup: ConnectionSetup, rejectionResponse: HTTPResponse? = nil) {
         self.connectionGuard = connectionGuard
         self.setup = setup
-        self.refusal = refusal
+        self.rejectionResponse = rejectionResponse
         requests = RequestReader(limits: setup.limits)
     }
 
@@ -81,7 +81,7 @@ final class HTTPConnection: ChannelDuplexHandler {
         }
         connectionGuard.onBodyTimeout = { [weak self] in
             guard let self, case .receiving = state else { return false }
-            return refuse(.bodyTooSlow, context: context)
+            return reject(.bodyTooSlow, context: context)
         }
         loopBoundSink = LoopBoundSink(Sink(self, context), on: context.eventLoop)
         origin = setup.origin(of: context.channel)
@@ -92,7 +92,7 @@ final class HTTPConnection: ChannelDuplexHandler {
         cancelWork?()
         cancelWork = nil
         loopBoundSink = nil
-        healthCheck?.cancel()
+        hangCheck?.cancel()
     }
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
@@ -115,7 +115,7 @@ final class HTTPConnection: ChannelDuplexHandler {
 
     func read(context: ChannelHandlerContext) {
         hasPendingRead =
-            requests.unread > Self.unreadBytes && (isWaitingForWrite || state != .idle && state != .receiving)
+            requests.unread > Self.maxUnreadBytes && (isWaitingForWrite || state != .idle && state != .receiving)
         if !hasPendingRead { context.read() }
     }
 
@@ -171,7 +171,7 @@ final class HTTPConnection: ChannelDuplexHandler {
                     break
                 }
             } catch {
-                refuse(error, context)
+                reject(error, context)
             }
         }
         isProcessing = false
@@ -188,17 +188,17 @@ final class HTTPConnection: ChannelDuplexHandler {
     /// Handles the client's half-close.
     private func endOfInput(_ context: ChannelHandlerContext) {
         if state == .receiving || requests.hasBegun {
-            refuse(.malformed(expected: "a complete request"), context: context)
+            reject(.malformed(expected: "a complete request"), context: context)
         } else if batch.bytes == 0 {
             closeAfterWrites(context)
         }
     }
 
-    private func refuse(_ error: RequestError, _ context: ChannelHandlerContext) {
+    private func reject(_ error: RequestError, _ context: ChannelHandlerContext) {
         // The head could not be parsed, so its version and method are unknown.
         if case .idle = state { exchange = Exchange() }
-        if let refusal { return sendAndClose(refusal, context: context) }
-        refuse(error.rejection(setup.limits), context: context)
+        if let rejectionResponse { return sendAndClose(rejectionResponse, context: context) }
+        reject(error.rejection(setup.limits), context: context)
     }
 
     private func receive(_ head: RequestHead, _ context: ChannelHandlerContext) {
@@ -206,11 +206,11 @@ final class HTTPConnection: ChannelDuplexHandler {
             isHTTP10: head.isHTTP10, isHead: head.method == .head,
             // After an upgrade request or CONNECT, the client may continue in another protocol.
             keepAlive: head.keepAlive && !head.requestsUpgrade && head.method.text != "CONNECT")
-        if let refusal { return sendAndClose(refusal, context: context) }
+        if let rejectionResponse { return sendAndClose(rejectionResponse, context: context) }
         let (call, plan): (HTTPCall, HTTPPlan)
         switch setup.plan(head, from: origin) {
-        case .refused(let rejection, let refused):
-            refuse(rejection, of: refused, context: context)
+        case .refused(let rejection, let rejected):
+            reject(rejection, of: rejected, context: context)
             return
         case .accepted(let accepted, let acceptedPlan): (call, plan) = (accepted, acceptedPlan)
         }
@@ -233,11 +233,11 @@ final class HTTPConnection: ChannelDuplexHandler {
             guard case .read = request?.plan else { continue }
             let limit = setup.limits.bodyLimit(of: request?.call)
             guard body.count + chunk.readableBytes <= limit else {
-                refuse(.bodyTooLong(bound: limit), of: request?.call, context: context)
+                reject(.bodyTooLong(limit: limit), of: request?.call, context: context)
                 return false
             }
             guard setup.budget.reserve(chunk.readableBytes) else {
-                refuse(.noMemory(bytes: chunk.readableBytes), of: request?.call, context: context)
+                reject(.noMemory(bytes: chunk.readableBytes), of: request?.call, context: context)
                 return false
             }
             reservedBytes += chunk.readableBytes
@@ -256,15 +256,15 @@ final class HTTPConnection: ChannelDuplexHandler {
         }
         guard case .handling = state else { return }
         connectionGuard.enter(.handling)
-        if setup.hangReport.covers(request.call.target) { checkHealth(context) }
+        if setup.hangReport.covers(request.call.target) { scheduleHangCheck(context) }
     }
 
-    /// Sends the hang report if a status request is still pending after `healthTime` and the server has hung.
-    private func checkHealth(_ context: ChannelHandlerContext) {
-        healthCheck?.cancel()
-        healthCheck = context.eventLoop.assumeIsolated().scheduleTask(in: TimeAmount(setup.limits.healthTime)) {
+    /// Sends the hang report if a status request is still pending after `hangCheckDelay` and the server has hung.
+    private func scheduleHangCheck(_ context: ChannelHandlerContext) {
+        hangCheck?.cancel()
+        hangCheck = context.eventLoop.assumeIsolated().scheduleTask(in: TimeAmount(setup.limits.hangCheckDelay)) {
             guard case .handling = self.state else { return }
-            guard let response = self.setup.hangReport.response() else { return self.checkHealth(context) }
+            guard let response = self.setup.hangReport.response() else { return self.scheduleHangCheck(context) }
             self.sendAndClose(response, context: context)
         }
     }
@@ -290,10 +290,12 @@ final class HTTPConnection: ChannelDuplexHandler {
         }
     }
 
-    private func onClose(_ orStop: Bool, _ context: ChannelHandlerContext, _ cancel: @escaping @Sendable () -> Void) {
-        guard context.channel.isActive, !inputClosed, !isStopping || !orStop else { return cancel() }
+    private func onClose(
+        _ cancelsOnShutdown: Bool, _ context: ChannelHandlerContext, _ cancel: @escaping @Sendable () -> Void
+    ) {
+        guard context.channel.isActive, !inputClosed, !isStopping || !cancelsOnShutdown else { return cancel() }
         switch state {
-        case .handling, .streaming: (self.cancelWork, self.cancelsOnShutdown) = (cancel, orStop)
+        case .handling, .streaming: (self.cancelWork, self.cancelsOnShutdown) = (cancel, cancelsOnShutdown)
         case .idle, .receiving, .sending, .finished: cancel()
         }
     }
@@ -301,26 +303,26 @@ final class HTTPConnection: ChannelDuplexHandler {
     private func respond(_ response: HTTPResponse, context: ChannelHandlerContext) {
         guard case .handling = state, !isClosed, isProcessing || context.channel.isActive else { return }
         cancelWork = nil
-        healthCheck?.cancel()
-        healthCheck = nil
+        hangCheck?.cancel()
+        hangCheck = nil
         // A response to HEAD has no body.
         let size = exchange.isHead ? 0 : response.bytes.count
         // Release the request body's memory.
         if reservedBytes > batch.reserved { release(reservedBytes - batch.reserved) }
         if size > 0 {
             guard setup.budget.reserve(size) else {
-                refuse(.noMemory(bytes: size), context: context)
+                reject(.noMemory(bytes: size), context: context)
                 return
             }
             reservedBytes += size
         }
         let keepAlive = exchange.keepAlive && hasMoreRequests && !isStopping
-        guard keepAlive, batch.bytes + Self.headBytes + size <= Self.maxBatchBytes else {
+        guard keepAlive, batch.bytes + Self.estimatedHeadBytes + size <= Self.maxBatchBytes else {
             state = keepAlive ? .sending : .finished
             return send(response, keepAlive: keepAlive, context)
         }
         writer.write(response, to: exchange, keepAlive: true, into: &output)
-        batch = (batch.bytes + Self.headBytes + size, batch.reserved + size)
+        batch = (batch.bytes + Self.estimatedHeadBytes + size, batch.reserved + size)
         state = .idle
         guard !isProcessing else { return }
         connectionGuard.enter(.idle)
@@ -384,8 +386,8 @@ final class HTTPConnection: ChannelDuplexHandler {
             // HTTP/1.0 has no chunked encoding, so closing the connection ends the body.
             if exchange.isHTTP10 { exchange.keepAlive = false }
             writer.write(response, to: exchange, keepAlive: exchange.keepAlive && !isStopping, into: &output)
-            sendPiece(reserved: 0, context, done)
-        case (.piece(let bytes), .streaming) where context.channel.isActive:
+            sendChunk(reserved: 0, context, done)
+        case (.chunk(let bytes), .streaming) where context.channel.isActive:
             if exchange.isHead || bytes.isEmpty { return done(true) }
             guard setup.budget.reserve(bytes.count) else {
                 setup.counters.count(.answerRefused)
@@ -398,14 +400,14 @@ final class HTTPConnection: ChannelDuplexHandler {
             } else {
                 HTTP1ResponseWriter.writeChunk(bytes, into: &output)
             }
-            sendPiece(reserved: bytes.count, context, done)
+            sendChunk(reserved: bytes.count, context, done)
         case (.end, .streaming):
             cancelWork = nil
             if !exchange.isHead, !exchange.isHTTP10 { output.writeString(HTTP1ResponseWriter.lastChunk) }
             state = exchange.keepAlive ? .sending : .finished
-            sendLastPiece(takeOutput(), keepAlive: exchange.keepAlive, context)
+            sendLastChunk(takeOutput(), keepAlive: exchange.keepAlive, context)
             done(true)
-        case (.breakOff, .streaming):
+        case (.abort, .streaming):
             close(context)
             done(true)
         case (.head, _):
@@ -417,7 +419,7 @@ final class HTTPConnection: ChannelDuplexHandler {
         }
     }
 
-    private func sendPiece(reserved: Int, _ context: ChannelHandlerContext, _ done: @escaping (Bool) -> Void) {
+    private func sendChunk(reserved: Int, _ context: ChannelHandlerContext, _ done: @escaping (Bool) -> Void) {
         connectionGuard.enter(.sending)
         context.writeAndFlush(wrapOutboundOut(takeOutput())).assumeIsolated().whenComplete { result in
             self.release(reserved)
@@ -432,18 +434,18 @@ final class HTTPConnection: ChannelDuplexHandler {
         flushBatch(context)
         connectionGuard.enter(.sending)
         writer.write(response, to: exchange, keepAlive: keepAlive, withBody: false, into: &output)
-        var piece = takeOutput()
+        var chunk = takeOutput()
         var rest = ByteBuffer(bytes: exchange.body(of: response))
-        while let next = rest.readSlice(length: min(Self.pieceBytes, rest.readableBytes)), next.readableBytes > 0 {
+        while let next = rest.readSlice(length: min(Self.writeChunkBytes, rest.readableBytes)), next.readableBytes > 0 {
             let connectionGuard = connectionGuard
-            context.write(wrapOutboundOut(piece)).assumeIsolated().whenSuccess { connectionGuard.enter(.sending) }
-            piece = next
+            context.write(wrapOutboundOut(chunk)).assumeIsolated().whenSuccess { connectionGuard.enter(.sending) }
+            chunk = next
         }
-        sendLastPiece(piece, keepAlive: keepAlive, context)
+        sendLastChunk(chunk, keepAlive: keepAlive, context)
     }
 
-    private func sendLastPiece(_ piece: ByteBuffer, keepAlive: Bool, _ context: ChannelHandlerContext) {
-        context.writeAndFlush(wrapOutboundOut(piece)).assumeIsolated().whenComplete { _ in
+    private func sendLastChunk(_ chunk: ByteBuffer, keepAlive: Bool, _ context: ChannelHandlerContext) {
+        context.writeAndFlush(wrapOutboundOut(chunk)).assumeIsolated().whenComplete { _ in
             self.responseWritten(keepAlive: keepAlive, context)
         }
     }
@@ -477,7 +479,7 @@ final class HTTPConnection: ChannelDuplexHandler {
     /// Sends an error response and then closes the connection. Returns false, and closes it immediately, if the
     /// responder has no such response.
     @discardableResult
-    private func refuse(_ reason: RequestRejection, of call: HTTPCall? = nil, context: ChannelHandlerContext) -> Bool {
+    private func reject(_ reason: RequestRejection, of call: HTTPCall? = nil, context: ChannelHandlerContext) -> Bool {
         setup.counters.count(reason)
         guard let response = setup.response(to: reason, of: call) else {
             close(context)

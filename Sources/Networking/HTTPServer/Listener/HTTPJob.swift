@@ -38,10 +38,10 @@ struct HTTPJob: Sendable {
     /// One step of a streamed response.
     enum Part: Sendable {
         case head(HTTPResponse)
-        case piece([UInt8])
+        case chunk([UInt8])
         case end
         /// Aborts the response so that the client can see it is incomplete.
-        case breakOff
+        case abort
     }
 
     /// Runs the handler. Returns the remaining asynchronous work for a deferred or streamed response, or nil if the
@@ -86,13 +86,13 @@ struct HTTPJob: Sendable {
     ) async {
         guard await stream(.head(response)) else { return }
         do {
-            try await produce { piece in guard await stream(.piece(piece)) else { throw CancellationError() } }
+            try await produce { chunk in guard await stream(.chunk(chunk)) else { throw CancellationError() } }
             _ = await stream(.end)
         } catch is CancellationError {
             // The client disconnected or the server is shutting down, so end the body normally.
             _ = await stream(.end)
         } catch {
-            _ = await stream(.breakOff)
+            _ = await stream(.abort)
         }
     }
 

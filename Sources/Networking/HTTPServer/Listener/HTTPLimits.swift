@@ -32,7 +32,7 @@ package struct HTTPLimits: Sendable {
     /// The time allowed for a client to read each 256 KiB of a response.
     package var writeTimeout: Duration = .seconds(30)
     /// How long a status request may be pending before the listener checks whether the server has hung.
-    package var healthTime: Duration = .seconds(1)
+    package var hangCheckDelay: Duration = .seconds(1)
     /// How long a closing connection keeps reading, so that a TCP reset does not discard its last response.
     package var lingerTimeout: Duration = .seconds(2)
     /// The time allowed for requests in flight to finish during shutdown.

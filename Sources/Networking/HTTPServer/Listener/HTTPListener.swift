@@ -61,11 +61,11 @@ package final class HTTPListener: Service {
             connections: ConnectionSet(limit: limits.connections), tls: tls, http2: http2, browserGuard: browserGuard,
             submit: { queue.submit($0) })
         // Accepted connections inherit the listening socket's TCP keepalive options.
-        let watched = TCPKeepAlive.options.reduce(
+        let keepAliveBootstrap = TCPKeepAlive.options.reduce(
             ServerBootstrap(group: eventLoopGroup).serverChannelOption(.socketOption(.so_keepalive), value: 1)
         ) { $0.serverChannelOption(.tcpOption(NIOBSDSocket.Option(rawValue: $1.name)), value: $1.value) }
         let bootstrap =
-            watched
+            keepAliveBootstrap
             .serverChannelOption(.backlog, value: 1024)
             .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
             .childChannelOption(.tcpOption(.tcp_nodelay), value: 1)
@@ -86,12 +86,12 @@ package final class HTTPListener: Service {
     }
 
     private static func listen(at address: ListenAddress, _ bootstrap: ServerBootstrap) async throws -> any Channel {
-        guard let open = address.socket else {
+        guard let descriptor = address.socket else {
             return try await bootstrap.bind(host: address.host, port: address.port).get()
         }
-        let socket = try await bootstrap.withBoundSocket(open).get()
+        let socket = try await bootstrap.withBoundSocket(descriptor).get()
         // Restore the backlog that NIO shortened. Clients queue in it while the server restarts.
-        _ = Glibc.listen(open, 4096)
+        _ = Glibc.listen(descriptor, 4096)
         return socket
     }
 

@@ -10,7 +10,7 @@ enum RequestError: Error {
     func rejection(_ limits: HTTPLimits) -> RequestRejection {
         switch self {
         case .malformed(let expected): .malformed(expected: expected)
-        case .tooLong: .headTooLong(bound: limits.headerBytes)
+        case .tooLong: .headTooLong(limit: limits.headerBytes)
         case .unsupportedTransferCoding: .unsupportedTransferCoding
         }
     }
@@ -36,7 +36,7 @@ struct RequestHead {
     var isFromBrowser = false
 
     /// Validates and classifies the value of `Host` or `:authority`, or the authority of a full URL.
-    mutating func noteAuthority(_ authority: Span<UInt8>) throws(RequestError) {
+    mutating func parseAuthority(_ authority: Span<UInt8>) throws(RequestError) {
         guard let kind = HostSyntax.kind(of: authority) else {
             throw .malformed(expected: "a host name or IP address with an optional port in Host and the authority")
         }
@@ -79,12 +79,12 @@ struct HeadReader {
         }
         head.fields = HTTPFields(bytes, fieldRanges)
         if head.isHTTP10, !requestsKeepAlive { head.keepAlive = false }
-        defer { begin() }
+        defer { reset() }
         return head
     }
 
     /// Resets the parser for the next head.
-    private mutating func begin() {
+    private mutating func reset() {
         (position, lineStart, start) = (0, 0, 0)
         (hasRequestLine, hasLength, requestsKeepAlive) = (false, false, false)
         fieldRanges = []
@@ -125,7 +125,7 @@ struct HeadReader {
                 guard fieldRanges.count < limits.headerFields else { throw .tooLong }
                 let field = try Self.field(bytes, line, mayHaveControls: mayHaveControls)
                 fieldRanges.append(field)
-                try note(bytes.extracting(field.name), bytes.extracting(field.value))
+                try interpretHeader(bytes.extracting(field.name), bytes.extracting(field.value))
             } else {
                 try readRequestLine(bytes, line)
                 hasRequestLine = true
@@ -180,7 +180,7 @@ struct HeadReader {
             guard start <= url.count, Self.isNamed(url.extracting(0..<start), scheme) else { continue }
             var end = start
             while end < url.count, url[end] != UInt8(ascii: "/"), url[end] != UInt8(ascii: "?") { end &+= 1 }
-            try head.noteAuthority(url.extracting(start..<end))
+            try head.parseAuthority(url.extracting(start..<end))
             head.target = scheme + HeaderBytes.text(url.extracting(start..<url.count))
             return
         }
@@ -235,12 +235,12 @@ struct HeadReader {
     }
 
     /// Records the headers that affect framing, the connection, and the Origin and Host checks.
-    private mutating func note(_ name: Span<UInt8>, _ value: Span<UInt8>) throws(RequestError) {
+    private mutating func interpretHeader(_ name: Span<UInt8>, _ value: Span<UInt8>) throws(RequestError) {
         // Each number is the length of the header's name, which rules out most headers without comparing bytes.
         switch name.count {
         case 4 where Self.isNamed(name, "host"):
             head.hosts += 1
-            try head.noteAuthority(value)
+            try head.parseAuthority(value)
         case 6 where Self.isNamed(name, "origin"), 14 where Self.isNamed(name, "sec-fetch-site"):
             head.isFromBrowser = true
         case 6 where Self.isNamed(name, "expect"):
@@ -262,13 +262,13 @@ struct HeadReader {
             }
             hasLength = true
             if length > 0 { head.bodyLength = .known(length) }
-        case 17 where Self.isNamed(name, "transfer-encoding"): try noteTransferEncoding(value)
+        case 17 where Self.isNamed(name, "transfer-encoding"): try parseTransferEncoding(value)
         default: break
         }
     }
 
     /// Accepts exactly one `chunked` in HTTP/1.1. A proxy might frame anything else differently (RFC 9112 section 6.1).
-    private mutating func noteTransferEncoding(_ value: Span<UInt8>) throws(RequestError) {
+    private mutating func parseTransferEncoding(_ value: Span<UInt8>) throws(RequestError) {
         guard !head.isHTTP10 else { throw .malformed(expected: "no Transfer-Encoding in HTTP/1.0") }
         let error = RequestError.malformed(expected: "Transfer-Encoding: chunked, once and without Content-Length")
         var (start, isChunked, hasOtherCoding) = (0, head.bodyLength == .chunked, false)
@@ -304,9 +304,9 @@ struct HeadReader {
         var number = 0
         for index in 0..<bytes.count {
             guard bytes[index] >= 0x30, bytes[index] <= 0x39 else { return nil }
-            let (tens, first) = number.multipliedReportingOverflow(by: 10)
-            let (sum, second) = tens.addingReportingOverflow(Int(bytes[index] - 0x30))
-            number = first || second ? .max : sum
+            let (tens, productOverflows) = number.multipliedReportingOverflow(by: 10)
+            let (sum, sumOverflows) = tens.addingReportingOverflow(Int(bytes[index] - 0x30))
+            number = productOverflows || sumOverflows ? .max : sum
         }
         return number
     }

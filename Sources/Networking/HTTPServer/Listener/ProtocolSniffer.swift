@@ -10,7 +10,7 @@ final class ProtocolSniffer: ChannelInboundHandler, RemovableChannelHandler {
     typealias InboundIn = ByteBuffer
     typealias InboundOut = ByteBuffer
 
-    enum Found { case tls, noTLS, http1, http2 }
+    enum DetectedProtocol { case tls, noTLS, http1, http2 }
 
     static let preface = Array("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".utf8)
     /// How long a connected client has to start its request during shutdown, so that it is not dropped unserved.
@@ -22,11 +22,11 @@ final class ProtocolSniffer: ChannelInboundHandler, RemovableChannelHandler {
     private var isDecided = false
     private var expectsTLS: Bool
     private var isQuiescing = false
-    private let configure: (Found, any Channel) throws -> Void
+    private let configure: (DetectedProtocol, any Channel) throws -> Void
 
     /// - Parameter configure: Appends a protocol's handlers to the pipeline, or prepends TLS. Called on the event loop,
     ///   once for TLS if it is used and once for the protocol.
-    init(expectsTLS: Bool = false, configure: @escaping (Found, any Channel) throws -> Void) {
+    init(expectsTLS: Bool = false, configure: @escaping (DetectedProtocol, any Channel) throws -> Void) {
         self.expectsTLS = expectsTLS
         self.configure = configure
     }
@@ -60,10 +60,10 @@ final class ProtocolSniffer: ChannelInboundHandler, RemovableChannelHandler {
         context.channel.pipeline.syncOperations.fireChannelRead(data)
     }
 
-    private func decide(_ found: Found, context: ChannelHandlerContext) {
+    private func decide(_ detected: DetectedProtocol, context: ChannelHandlerContext) {
         isDecided = true
         do {
-            try configure(found, context.channel)
+            try configure(detected, context.channel)
         } catch {
             return context.close(promise: nil)
         }

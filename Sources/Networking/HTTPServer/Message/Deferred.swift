@@ -1,20 +1,20 @@
 /// A result that is either available immediately or produced asynchronously.
-package enum Deferred<Answer: Sendable>: Sendable {
-    case now(Answer)
-    case later(@Sendable () async -> Answer)
+package enum Deferred<Value: Sendable>: Sendable {
+    case now(Value)
+    case later(@Sendable () async -> Value)
     /// A long poll. Its task is cancelled when the client disconnects or the server shuts down.
-    case longPoll(@Sendable () async -> Answer)
+    case longPoll(@Sendable () async -> Value)
     /// Slow work. Its task is cancelled when the client disconnects, but may finish during shutdown.
-    case cancelOnDisconnect(@Sendable () async -> Answer)
+    case cancelOnDisconnect(@Sendable () async -> Value)
 }
 
 extension Deferred {
-    package func map<Other: Sendable>(_ change: @escaping @Sendable (Answer) -> Other) -> Deferred<Other> {
+    package func map<Other: Sendable>(_ transform: @escaping @Sendable (Value) -> Other) -> Deferred<Other> {
         switch self {
-        case .now(let response): .now(change(response))
-        case .later(let wait): .later { change(await wait()) }
-        case .longPoll(let wait): .longPoll { change(await wait()) }
-        case .cancelOnDisconnect(let wait): .cancelOnDisconnect { change(await wait()) }
+        case .now(let value): .now(transform(value))
+        case .later(let wait): .later { transform(await wait()) }
+        case .longPoll(let wait): .longPoll { transform(await wait()) }
+        case .cancelOnDisconnect(let wait): .cancelOnDisconnect { transform(await wait()) }
         }
     }
 }

@@ -74,7 +74,7 @@ package struct HTTPCall: Sendable {
     }
 
     /// The target without scheme and authority.
-    private var local: Substring {
+    private var pathAndQuery: Substring {
         guard target.utf8.first != UInt8(ascii: "/"), let scheme = target.firstRange(of: "://") else {
             return target[...]
         }
@@ -83,20 +83,22 @@ package struct HTTPCall: Sendable {
 
     /// The path as it was sent: percent escapes kept, no query.
     package var path: Substring {
-        let local = local
-        let bytes = local.utf8Span.span
+        let pathAndQuery = pathAndQuery
+        let bytes = pathAndQuery.utf8Span.span
         var length = 0
         while length < bytes.count, bytes[length] != UInt8(ascii: "?") { length &+= 1 }
-        return length == 0 ? "/" : local[..<local.utf8.index(local.startIndex, offsetBy: length)]
+        return length == 0 ? "/" : pathAndQuery[..<pathAndQuery.utf8.index(pathAndQuery.startIndex, offsetBy: length)]
     }
 
     /// The query as it was sent, without the question mark; nil when there was none.
     package var query: String? {
-        let local = local
-        return local.utf8.firstIndex(of: UInt8(ascii: "?")).map { String(local[local.utf8.index(after: $0)...]) }
+        let pathAndQuery = pathAndQuery
+        return pathAndQuery.utf8.firstIndex(of: UInt8(ascii: "?")).map {
+            String(pathAndQuery[pathAndQuery.utf8.index(after: $0)...])
+        }
     }
 
-    /// Host and port that the client addressed: the Host field, or the authority of a whole URL. May be empty.
+    /// Host and port that the client addressed: the `Host` header, or the authority of a full URL. May be empty.
     package var authority: String {
         guard !target.hasPrefix("/"), let scheme = target.firstRange(of: "://") else { return headers[.host] ?? "" }
         return String(target[scheme.upperBound...].prefix { $0 != "/" && $0 != "?" })

@@ -4,14 +4,14 @@ package import JSON
 /// The fields of a JSON object, decoded as Go's encoding/json decodes a struct: names are case-insensitive, the last
 /// duplicate wins, null leaves a field unset, unknown fields are ignored, and types must match exactly.
 package struct JSONMembers: Sendable {
-    private struct Member: Sendable {
+    private struct Field: Sendable {
         let name: String
         let value: JSONValue
         /// The value's byte range in the body. Empty for nested fields, where it is not needed.
         let text: Range<Int>
     }
 
-    private let members: [Member]
+    private let fields: [Field]
     private let body: [UInt8]
     /// The prefix for field names in errors.
     private let path: String
@@ -27,7 +27,7 @@ package struct JSONMembers: Sendable {
         self.ignoresUnderscores = ignoresUnderscores
         path = ""
         do throws(JSONError) {
-            members = try Self.read(body)
+            fields = try Self.read(body)
         } catch {
             throw failure.with(detail: "body \(error)")
         }
@@ -36,22 +36,22 @@ package struct JSONMembers: Sendable {
 
     /// Returns the error detail that names the first invalid byte. JSON must be UTF-8 (RFC 8259 section 8.1).
     private func notUTF8(at offset: Int) -> String {
-        let position = members.first { $0.text.contains(offset) }?.name ?? "body"
+        let position = fields.first { $0.text.contains(offset) }?.name ?? "body"
         let byte = HexText.upper([body[offset]])
         return "\(position): invalid UTF-8 byte 0x\(byte) at offset \(offset); encode the body as UTF-8"
     }
 
-    private init(_ members: [(String, JSONValue)], path: String, in parent: JSONMembers) {
-        self.members = members.map { Member(name: $0.0, value: $0.1, text: 0..<0) }
+    private init(_ fields: [(String, JSONValue)], path: String, in parent: JSONMembers) {
+        self.fields = fields.map { Field(name: $0.0, value: $0.1, text: 0..<0) }
         self.path = path
         failure = parent.failure
         ignoresUnderscores = parent.ignoresUnderscores
         body = []
     }
 
-    private static func read(_ body: [UInt8]) throws(JSONError) -> [Member] {
+    private static func read(_ body: [UInt8]) throws(JSONError) -> [Field] {
         var reader = JSONReader(body, skipsByteOrderMark: true)
-        var members: [Member] = []
+        var fields: [Field] = []
         if reader.peek() == UInt8(ascii: "n") {
             // Go leaves the struct as it is when the whole body is null.
             _ = try reader.readValue()
@@ -60,11 +60,11 @@ package struct JSONMembers: Sendable {
                 _ = reader.peek()
                 let start = reader.offset
                 let value = try reader.readValue()
-                members.append(Member(name: name, value: value, text: start..<reader.offset))
+                fields.append(Field(name: name, value: value, text: start..<reader.offset))
             }
         }
         try reader.finish()
-        return members
+        return fields
     }
 
     package func string(_ name: String) throws(APIError) -> String? {
@@ -115,8 +115,8 @@ package struct JSONMembers: Sendable {
 
     package func object(_ name: String) throws(APIError) -> JSONMembers? {
         guard let value = value(name) else { return nil }
-        guard case .object(let members) = value else { throw mismatch(name, value, expected: "an object") }
-        return JSONMembers(members, path: "\(path)\(name).", in: self)
+        guard case .object(let fields) = value else { throw mismatch(name, value, expected: "an object") }
+        return JSONMembers(fields, path: "\(path)\(name).", in: self)
     }
 
     package func objects(_ name: String) throws(APIError) -> [JSONMembers]? {
@@ -124,8 +124,8 @@ package struct JSONMembers: Sendable {
         guard case .array(let elements) = value else { throw mismatch(name, value, expected: "an array of objects") }
         var objects: [JSONMembers] = []
         for (index, element) in elements.enumerated() {
-            guard case .object(let members) = element else { throw mismatch(name, element, expected: "objects only") }
-            objects.append(JSONMembers(members, path: "\(path)\(name).\(index).", in: self))
+            guard case .object(let fields) = element else { throw mismatch(name, element, expected: "objects only") }
+            objects.append(JSONMembers(fields, path: "\(path)\(name).\(index).", in: self))
         }
         return objects
     }
@@ -133,13 +133,13 @@ package struct JSONMembers: Sendable {
     /// Returns the entries of a string-to-string map.
     package func texts(_ name: String) throws(APIError) -> [(name: String, text: String)]? {
         guard let value = value(name) else { return nil }
-        guard case .object(let members) = value else { throw mismatch(name, value, expected: "an object") }
+        guard case .object(let fields) = value else { throw mismatch(name, value, expected: "an object") }
         var texts: [(name: String, text: String)] = []
-        for (member, text) in members {
+        for (key, text) in fields {
             switch text {
-            case .string(let text): texts.append((member, text))
-            case .null: texts.append((member, ""))
-            default: throw mismatch("\(name).\(member)", text, expected: "a string")
+            case .string(let text): texts.append((key, text))
+            case .null: texts.append((key, ""))
+            default: throw mismatch("\(name).\(key)", text, expected: "a string")
             }
         }
         return texts
@@ -166,17 +166,17 @@ package struct JSONMembers: Sendable {
 
     /// Returns the source bytes of a top-level field, including `null`, like Go's `json.RawMessage`.
     package func raw(_ name: String) -> [UInt8]? {
-        members.last { JSONText.matches($0.name, field: name) }.map { Array(body[$0.text]) }
+        fields.last { JSONText.matches($0.name, field: name) }.map { Array(body[$0.text]) }
     }
 
     private func value(_ name: String) -> JSONValue? {
-        members.last { $0.value != .null && isNamed($0, name) }?.value
+        fields.last { $0.value != .null && isNamed($0, name) }?.value
     }
 
-    private func isNamed(_ member: Member, _ name: String) -> Bool {
-        if JSONText.matches(member.name, field: name) { return true }
-        return ignoresUnderscores && member.name.utf8.contains(UInt8(ascii: "_"))
-            && JSONText.matches(member.name.filter { $0 != "_" }, field: name)
+    private func isNamed(_ field: Field, _ name: String) -> Bool {
+        if JSONText.matches(field.name, field: name) { return true }
+        return ignoresUnderscores && field.name.utf8.contains(UInt8(ascii: "_"))
+            && JSONText.matches(field.name.filter { $0 != "_" }, field: name)
     }
 
     /// The error for a field whose value has the wrong type.

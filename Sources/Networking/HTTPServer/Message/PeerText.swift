@@ -2,8 +2,8 @@
 package enum PeerText {
     /// Converts an IPv4-mapped IPv6 address, as dual-stack listeners report it, to plain IPv4.
     package static func plain(_ peer: String) -> Substring {
-        let mark = "::ffff:"
-        return peer.hasPrefix(mark) && peer.contains(".") ? peer.dropFirst(mark.count) : peer[...]
+        let mappedPrefix = "::ffff:"
+        return peer.hasPrefix(mappedPrefix) && peer.contains(".") ? peer.dropFirst(mappedPrefix.count) : peer[...]
     }
 
     package static func isLoopback(_ peer: String) -> Bool { peer == "::1" || plain(peer).hasPrefix("127.") }

@@ -14,8 +14,8 @@ package enum RequestRejection: Error {
     case crossOrigin(origin: String?)
     /// It arrived over loopback with a `Host` that is not allowed, and without a valid token.
     case foreignHost(String)
-    case headTooLong(bound: Int)
-    case bodyTooLong(bound: Int)
+    case headTooLong(limit: Int)
+    case bodyTooLong(limit: Int)
     case bodyTooSlow
     case tooManyConnections
     /// This many more bytes would exceed the memory budget for bodies and responses.

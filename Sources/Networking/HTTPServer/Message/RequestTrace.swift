@@ -26,7 +26,7 @@ package final class RequestTrace: Sendable {
     package let state: String?
     /// Whether the span is exported. Log lines carry the IDs either way.
     package let isSampled: Bool
-    private let waited = Mutex<[Wait]>([])
+    private let recordedWaits = Mutex<[Wait]>([])
 
     package init(trace: UInt128, span: UInt64, parent: UInt64?, state: String?, isSampled: Bool) {
         self.trace = trace
@@ -44,9 +44,9 @@ package final class RequestTrace: Sendable {
         return String(repeating: "0", count: max(0, id.bitWidth / 4 - digits.utf8.count)) + digits
     }
 
-    package var waits: [Wait] { waited.withLock { $0 } }
+    package var waits: [Wait] { recordedWaits.withLock { $0 } }
 
-    package func add(_ wait: Wait) { waited.withLock { if $0.count < Self.maxWaits { $0.append(wait) } } }
+    package func add(_ wait: Wait) { recordedWaits.withLock { if $0.count < Self.maxWaits { $0.append(wait) } } }
 }
 
 extension RequestTrace.Wait {

@@ -5,8 +5,8 @@ package enum URLText {
     /// The error detail for text that cannot be decoded.
     package static let invalidEncodingDetail = "invalid percent-encoding, or the decoded text is not valid UTF-8"
 
-    /// Decodes percent escapes of a path segment; nil when an escape is cut or not hexadecimal, or the result is not
-    /// UTF-8.
+    /// Decodes percent escapes of a path segment; nil when an escape is truncated or not hexadecimal, or the result is
+    /// not UTF-8.
     package static func decodePathSegment(_ text: Substring) -> String? {
         text.utf8.contains(UInt8(ascii: "%")) ? decode(text.utf8, plusIsSpace: false) : String(text)
     }

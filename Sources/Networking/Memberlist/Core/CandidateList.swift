@@ -29,7 +29,7 @@ struct CandidateList: Sendable {
     }
 
     /// Records a peer that joined or failed.
-    mutating func note(_ name: NodeName, at address: GossipAddress, now: Milliseconds) {
+    mutating func record(_ name: NodeName, at address: GossipAddress, now: Milliseconds) {
         peers.removeAll { $0.name == name }
         peers.append(Peer(name: name, address: address, lastSeenAt: now))
         if peers.count > limits.candidates { peers.removeFirst(peers.count - limits.candidates) }
@@ -58,7 +58,7 @@ struct PeerPeak: Sendable {
     private static let buckets = 12
     private var peaks: [(start: Milliseconds, count: Int)] = []
 
-    mutating func note(_ count: Int, now: Milliseconds) {
+    mutating func record(_ count: Int, now: Milliseconds) {
         let start = now - now % Self.bucket
         if let last = peaks.last, last.start == start {
             peaks[peaks.count - 1].count = max(last.count, count)

@@ -18,32 +18,35 @@ package struct Member: Hashable, Sendable {
 /// The time that a suspect has to refute, which shrinks with each independent confirmation (Lifeguard).
 struct Suspicion: Hashable, Sendable {
     var start: Milliseconds
-    let shortest: Milliseconds
-    let longest: Milliseconds
+    let minTimeout: Milliseconds
+    let maxTimeout: Milliseconds
     /// The number of confirmations at which the timeout reaches its minimum.
-    let wanted: Int
+    let expectedConfirmations: Int
     /// The first accuser, followed by the nodes that confirmed.
     private(set) var accusers: [NodeName]
 
-    init(by accuser: NodeName, start: Milliseconds, shortest: Milliseconds, longest: Milliseconds, wanted: Int) {
+    init(
+        by accuser: NodeName, start: Milliseconds, minTimeout: Milliseconds, maxTimeout: Milliseconds,
+        expectedConfirmations: Int
+    ) {
         self.start = start
-        self.shortest = shortest
-        self.longest = longest
-        self.wanted = wanted
+        self.minTimeout = minTimeout
+        self.maxTimeout = maxTimeout
+        self.expectedConfirmations = expectedConfirmations
         accusers = [accuser]
     }
 
     var deadline: Milliseconds {
         start
             + GossipFormulas.suspicion(
-                min: shortest, max: longest, confirmations: accusers.count - 1, wanted: wanted)
+                min: minTimeout, max: maxTimeout, confirmations: accusers.count - 1, wanted: expectedConfirmations)
     }
 
     /// Records a confirmation.
     ///
     /// - Returns: Whether it was new and still needed, in which case it should be gossiped.
     mutating func confirm(_ accuser: NodeName) -> Bool {
-        guard accusers.count - 1 < wanted, !accusers.contains(accuser) else { return false }
+        guard accusers.count - 1 < expectedConfirmations, !accusers.contains(accuser) else { return false }
         accusers.append(accuser)
         return true
     }

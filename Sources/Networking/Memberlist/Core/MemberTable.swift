@@ -28,7 +28,7 @@ struct MemberTable: Sendable {
     /// Removes the members that match `isForgotten` and shuffles the rest.
     ///
     /// - Returns: The removed members.
-    mutating func renew(
+    mutating func pruneAndShuffle(
         _ random: inout some RandomNumberGenerator, isForgotten: (Member) -> Bool
     ) -> [Member] {
         let dropped = members.filter(isForgotten)

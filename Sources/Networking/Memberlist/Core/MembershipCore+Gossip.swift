@@ -105,7 +105,7 @@ extension MembershipCore {
             member.state = .left
             member.since = now
         }
-        viewHasChanged()
+        invalidateViewDigest()
         broadcasts.removeAll()
         userBroadcasts.removeAll()
     }
@@ -121,16 +121,16 @@ extension MembershipCore {
         phase = .running
         forgetOthers()
         meta = new
-        returnToTable()
+        markSelfAlive()
         startTimers()
         // Delay automatic rejoining, so that only the addresses of the following `join` are dialled at first.
-        timers.rejoin = now + Self.rejoinSlowly
+        timers.rejoin = now + Self.slowRejoinInterval
         if settings.dialect == .serf { broadcastJoinIntent() }
     }
 
     private mutating func forgetOthers() {
         let own = name
-        _ = table.renew(&generator) { $0.name != own }
+        _ = table.pruneAndShuffle(&generator) { $0.name != own }
         suspects = []
         probe = nil
         probeIndex = 0
@@ -144,7 +144,7 @@ extension MembershipCore {
     /// missed it.
     mutating func forceLeave(_ name: NodeName) {
         guard !isOwn(name), table[name]?.state.isDeadOrLeft == true else { return }
-        giveUp(name)
+        markLeft(name)
         if settings.dialect == .serf { broadcastLeaveIntent(of: name) }
     }
 

@@ -1,14 +1,15 @@
-// The merge rules for alive, suspect and dead messages.
+// The merge rules for alive, suspect and dead messages. Each carries the member's incarnation, a counter that
+// only the member itself raises. A message with an older incarnation than the known one is ignored.
 
 extension MembershipCore {
     /// The most that one accusation can raise this node's incarnation. Otherwise a forged value near 2^32 would make
     /// further refutations impossible.
-    static let incarnationStep: UInt32 = 1 << 24
+    static let maxIncarnationJump: UInt32 = 1 << 24
 
     // MARK: Alive
 
     /// Validates an alive message and merges it into the member table.
-    mutating func take(_ alive: Alive) {
+    mutating func mergeAlive(_ alive: Alive) {
         guard !(isOwn(alive.node) && hasBegunToLeave) else { return }
         guard let versions = alive.versions, versions.isUsable,
             let address = GossipAddress(ip: alive.address ?? [], port: alive.port), address.port > 0,
@@ -19,13 +20,13 @@ extension MembershipCore {
             return
         }
         if let known = table[alive.node] {
-            take(alive, versions, address, known: known)
+            mergeAlive(alive, versions, address, known: known)
         } else {
-            takeNew(alive, versions, address)
+            addMember(alive, versions, address)
         }
     }
 
-    private mutating func takeNew(_ alive: Alive, _ versions: ProtocolVersions, _ address: GossipAddress) {
+    private mutating func addMember(_ alive: Alive, _ versions: ProtocolVersions, _ address: GossipAddress) {
         guard alive.incarnation > 0 else { return }
         guard table.count < settings.limits.members else {
             counters.membersBeyondLimit += 1
@@ -40,12 +41,12 @@ extension MembershipCore {
         notify(.joined(member))
     }
 
-    private mutating func take(
+    private mutating func mergeAlive(
         _ alive: Alive, _ versions: ProtocolVersions, _ address: GossipAddress, known: Member
     ) {
         // A known name at a different address is a conflict, unless the name may be reused.
-        let moves = address != known.address
-        if moves, !isReclaimable(known) {
+        let hasNewAddress = address != known.address
+        if hasNewAddress, !isReclaimable(known) {
             counters.conflicts += 1
             notify(.conflict(known, other: address))
             return
@@ -56,8 +57,8 @@ extension MembershipCore {
             if !isEcho { refute(alive.incarnation) }
             return
         }
-        guard alive.incarnation > known.incarnation || moves else { return }
-        if known.state == .dead, alive.incarnation > known.incarnation, !moves { counters.falseDeaths += 1 }
+        guard alive.incarnation > known.incarnation || hasNewAddress else { return }
+        if known.state == .dead, alive.incarnation > known.incarnation, !hasNewAddress { counters.falseDeaths += 1 }
         let now = now
         table.update(alive.node) { member in
             member.incarnation = alive.incarnation
@@ -77,7 +78,7 @@ extension MembershipCore {
         recordAlive(member)
         if known.state.isDeadOrLeft {
             notify(.joined(member))
-        } else if known.meta != member.meta || moves {
+        } else if known.meta != member.meta || hasNewAddress {
             notify(.updated(member))
         }
     }
@@ -89,10 +90,10 @@ extension MembershipCore {
     }
 
     private mutating func recordAlive(_ member: Member) {
-        learned += 1
-        viewHasChanged()
-        candidates.note(member.name, at: member.address, now: now)
-        peak.note(peerCount, now: now)
+        aliveUpdateCount += 1
+        invalidateViewDigest()
+        candidates.record(member.name, at: member.address, now: now)
+        peak.record(peerCount, now: now)
     }
 
     // MARK: Suspect
@@ -111,13 +112,13 @@ extension MembershipCore {
             return
         }
         gossip(.suspect(accusation), about: known.name)
-        let shortest = GossipFormulas.minSuspicionTimeout(timing, nodes: table.count)
-        let wanted = timing.suspicionMultiplier - 2
+        let minTimeout = GossipFormulas.minSuspicionTimeout(timing, nodes: table.count)
+        let expectedConfirmations = timing.suspicionMultiplier - 2
         let suspicion = Suspicion(
-            by: accusation.from, start: now, shortest: shortest,
-            longest: shortest * Milliseconds(timing.suspicionMaxMultiplier),
+            by: accusation.from, start: now, minTimeout: minTimeout,
+            maxTimeout: minTimeout * Milliseconds(timing.suspicionMaxMultiplier),
             // Require no confirmations if the cluster is too small to provide them.
-            wanted: table.count - 2 < wanted ? 0 : wanted)
+            expectedConfirmations: table.count - 2 < expectedConfirmations ? 0 : expectedConfirmations)
         table.update(known.name) { member in
             member.incarnation = accusation.incarnation
             member.state = .suspect
@@ -139,7 +140,7 @@ extension MembershipCore {
         }
     }
 
-    var nextSuspicionEnd: Milliseconds? { suspects.compactMap { table[$0]?.suspicion?.deadline }.min() }
+    var nextSuspicionDeadline: Milliseconds? { suspects.compactMap { table[$0]?.suspicion?.deadline }.min() }
 
     // MARK: Dead
 
@@ -161,7 +162,7 @@ extension MembershipCore {
             member.suspicion = nil
         }
         suspects.removeAll { $0 == known.name }
-        viewHasChanged()
+        invalidateViewDigest()
         guard let member = table[known.name], !isOwn(known.name) else { return }
         if hasLeft {
             candidates.forget(known.name)
@@ -169,14 +170,14 @@ extension MembershipCore {
             notify(.left(member))
         } else {
             counters.deaths += 1
-            candidates.note(known.name, at: known.address, now: now)
-            hurryRejoin()
+            candidates.record(known.name, at: known.address, now: now)
+            expediteRejoin()
             notify(.failed(member))
         }
     }
 
     /// Changes a dead member's state to left.
-    mutating func giveUp(_ name: NodeName) {
+    mutating func markLeft(_ name: NodeName) {
         guard table[name]?.state == .dead else { return }
         table.update(name) { $0.state = .left }
         candidates.forget(name)
@@ -198,7 +199,7 @@ extension MembershipCore {
     private mutating func refute(_ accused: UInt32) {
         var next = incarnation.addingClamped(1)
         if accused >= next {
-            if accused - next < Self.incarnationStep {
+            if accused - next < Self.maxIncarnationJump {
                 next = accused.addingClamped(1)
             } else {
                 notify(.incarnationRefused(accused))
@@ -206,7 +207,7 @@ extension MembershipCore {
         }
         counters.refutations += 1
         changeHealth(by: 1)
-        beAlive(incarnation: next)
+        announceAlive(incarnation: next)
         notify(.refuted(incarnation: next))
     }
 
@@ -216,28 +217,28 @@ extension MembershipCore {
             return
         }
         meta = new
-        beAlive(incarnation: incarnation.addingClamped(1))
+        announceAlive(incarnation: incarnation.addingClamped(1))
     }
 
     /// Marks this node alive again after a leave, with a higher incarnation than the one that left.
-    mutating func returnToTable() {
+    mutating func markSelfAlive() {
         let now = now
         table.update(name) { member in
             member.state = .alive
             member.since = now
         }
-        beAlive(incarnation: incarnation.addingClamped(1))
+        announceAlive(incarnation: incarnation.addingClamped(1))
         if let own = table[name] { notify(.joined(own)) }
     }
 
-    private mutating func beAlive(incarnation next: UInt32) {
+    private mutating func announceAlive(incarnation next: UInt32) {
         incarnation = next
         let meta = meta
         table.update(name) { member in
             member.incarnation = next
             member.meta = meta
         }
-        viewHasChanged()
+        invalidateViewDigest()
         broadcastOwnAlive()
     }
 

@@ -1,4 +1,5 @@
 // Failure detection. One node is probed at a time: directly, then indirectly and over a stream.
+// An indirect ping asks another member (a helper) to ping the target. A stream is a TCP connection.
 
 /// The probe in progress.
 struct Probe: Sendable {
@@ -109,7 +110,7 @@ extension MembershipCore {
 
     private mutating func forgetDead() {
         let (own, now, gossipToDead) = (name, now, timing.gossipToDead)
-        _ = table.renew(&generator) { member in
+        _ = table.pruneAndShuffle(&generator) { member in
             member.state.isDeadOrLeft && now - member.since > gossipToDead && member.name != own
         }
     }
@@ -161,11 +162,11 @@ extension MembershipCore {
 
     // MARK: Receiving acks
 
-    mutating func take(_ ack: Ack) {
+    mutating func receive(_ ack: Ack) {
         if let running = probe, running.sequence == ack.sequence {
             probe = nil
             changeHealth(by: -1)
-            let payload = takeDigest(of: ack.payload ?? [], from: running.node)
+            let payload = checkDigest(of: ack.payload ?? [], from: running.node)
             if !payload.isEmpty { notify(.ackPayload(payload, from: running.node)) }
         } else if let index = relays.firstIndex(where: { $0.sequence == ack.sequence }) {
             let relay = relays.remove(at: index)
@@ -173,7 +174,7 @@ extension MembershipCore {
         }
     }
 
-    mutating func take(_ nack: Nack) {
+    mutating func receive(_ nack: Nack) {
         guard probe?.sequence == nack.sequence else { return }
         probe?.nacks += 1
     }
@@ -187,13 +188,13 @@ extension MembershipCore {
 
     private func isForThisNode(_ ping: Ping) -> Bool { ping.node.bytes.isEmpty || isOwn(ping.node) }
 
-    mutating func answer(_ ping: Ping, from sender: GossipAddress) {
+    mutating func respond(to ping: Ping, from sender: GossipAddress) {
         guard isForThisNode(ping) else { return }
         send(
             .ack(Ack(sequence: ping.sequence, payload: ownAckPayload())), to: ping.source.replyAddress ?? sender)
     }
 
-    mutating func answer(_ ping: Ping, stream: UInt64) {
+    mutating func respond(to ping: Ping, stream: UInt64) {
         guard isForThisNode(ping) else {
             effects.append(.close(stream: stream))
             return

@@ -1,4 +1,5 @@
-// Full state exchange over streams: joining, anti-entropy and reconnecting to lost peers.
+// A push/pull exchanges two nodes' full member lists over a stream (a TCP connection). It is used for joining,
+// anti-entropy and reconnecting to lost peers.
 
 /// An outbound stream.
 struct Dial: Sendable {
@@ -33,7 +34,7 @@ struct QuickPulls: Sendable {
     /// When the next push/pull is due, or nil if no burst is running.
     var next: Milliseconds?
     /// The number of consecutive push/pulls that brought no new information.
-    var quiet = 0
+    var quietRounds = 0
 }
 
 extension MembershipCore {
@@ -69,7 +70,7 @@ extension MembershipCore {
         }
     }
 
-    var nextDialEnd: Milliseconds? { dials.map { $0.deadline + Self.dialGrace }.min() }
+    var nextDialDeadline: Milliseconds? { dials.map { $0.deadline + Self.dialGrace }.min() }
 
     mutating func pushPull(with address: GossipAddress, _ purpose: Dial.Purpose, isJoin: Bool) {
         let deadline = now + timing.streamTimeout
@@ -125,7 +126,7 @@ extension MembershipCore {
     }
 
     private mutating func startQuickPulls(besides address: GossipAddress?) {
-        quickPulls.quiet = 0
+        quickPulls.quietRounds = 0
         quickPulls.next = now + QuickPulls.interval
         for peer in randomPeers(QuickPulls.fanout, besides: address) {
             pushPull(with: peer.address, .quickPull, isJoin: false)
@@ -137,20 +138,20 @@ extension MembershipCore {
     /// Dials one missing candidate.
     mutating func rejoinTick() {
         candidates.forgetOld(now: now)
-        peak.note(peerCount, now: now)
+        peak.record(peerCount, now: now)
         let missing = candidates.missing(in: table, own: settings.address)
         guard let address = missing.randomElement(using: &generator) else { return }
         pushPull(with: address, .rejoin, isJoin: true)
     }
 
     /// Whether this node is alone or has fewer peers than at its peak in the last hour.
-    var isShortOfPeers: Bool { peerCount == 0 || peerCount < peak.count }
+    var isMissingPeers: Bool { peerCount == 0 || peerCount < peak.count }
 
     // MARK: Responses
 
     mutating func pushPullCompleted(_ id: UInt64, _ state: PushPull?) {
         guard let dial = endDial(id), dial.purpose != .ping else { return }
-        let before = learned
+        let before = aliveUpdateCount
         let isMerged = state.map { merge($0) } ?? false
         if !isMerged { counters.failedPushPulls += 1 }
         switch dial.purpose {
@@ -158,11 +159,11 @@ extension MembershipCore {
             notify(.joinCompleted(address, isMerged: isMerged))
             if isMerged { startQuickPulls(besides: address) }
         case .rejoin:
-            if isMerged, learned != before { startQuickPulls(besides: nil) }
+            if isMerged, aliveUpdateCount != before { startQuickPulls(besides: nil) }
         case .quickPull:
-            quickPulls.quiet = learned == before && isMerged ? quickPulls.quiet + 1 : 0
-            if quickPulls.quiet >= QuickPulls.maxQuietRounds { quickPulls.next = nil }
-        case .viewRepair: viewIsRepaired(hadUpdates: learned != before)
+            quickPulls.quietRounds = aliveUpdateCount == before && isMerged ? quickPulls.quietRounds + 1 : 0
+            if quickPulls.quietRounds >= QuickPulls.maxQuietRounds { quickPulls.next = nil }
+        case .viewRepair: viewRepairCompleted(hadUpdates: aliveUpdateCount != before)
         case .repair, .ping: break
         }
     }
@@ -170,7 +171,7 @@ extension MembershipCore {
     /// Handles a message on an inbound stream.
     mutating func receive(_ message: StreamMessage, stream: UInt64, from sender: GossipAddress) {
         switch message {
-        case .ping(let ping): answer(ping, stream: stream)
+        case .ping(let ping): respond(to: ping, stream: stream)
         case .pushPull(let state):
             // Respond with the state before the merge. A response does not imply that the peer's state was accepted.
             effects.append(.answer(stream: stream, .pushPull(ownState(isJoin: state.join))))
@@ -188,13 +189,13 @@ extension MembershipCore {
     ///
     /// - Returns: False if the state was rejected.
     private mutating func merge(_ view: PushPull) -> Bool {
-        if let clash = versionMismatch(with: view.nodes) {
+        if let mismatch = versionMismatch(with: view.nodes) {
             counters.refusedMerges += 1
-            notify(.mergeRefused(clash))
+            notify(.mergeRefused(mismatch))
             return false
         }
         for node in view.nodes { merge(node) }
-        let state = settings.dialect == .serf ? serf.takeState(view.userState) : view.userState
+        let state = settings.dialect == .serf ? serf.readState(view.userState) : view.userState
         if let state, !state.isEmpty { notify(.userState(state, isJoin: view.join)) }
         return true
     }
@@ -206,14 +207,14 @@ extension MembershipCore {
         }
         switch node.state {
         case .alive:
-            take(
+            mergeAlive(
                 Alive(
                     incarnation: node.incarnation, node: node.name, address: node.address, port: node.port,
                     meta: node.meta, versions: node.versions))
         case .left: markDead(Accusation(incarnation: node.incarnation, node: node.name, from: node.name))
         // Treat a peer's dead state as a suspicion, so that the member can still refute it.
         case .dead, .suspect:
-            noteClaim(node)
+            detectNameConflict(node)
             suspect(Accusation(incarnation: node.incarnation, node: node.name, from: name))
         case nil: counters.invalidMembers += 1
         }
@@ -221,7 +222,7 @@ extension MembershipCore {
 
     /// Reports a conflict if a peer lists this node's name as dead or suspect at another address. That is either a
     /// previous run of this node or another, slow node. Conflicts with live nodes are detected from alive messages.
-    private mutating func noteClaim(_ node: PushPullNode) {
+    private mutating func detectNameConflict(_ node: PushPullNode) {
         guard isOwn(node.name), !hasBegunToLeave, let own = table[name],
             let other = GossipAddress(ip: node.address ?? [], port: node.port), other != own.address
         else { return }
@@ -240,11 +241,11 @@ extension MembershipCore {
         let protocolMax = all.map(\.1.protocolMax).min() ?? .max
         let delegateMin = all.map(\.1.delegateMin).max() ?? 0
         let delegateMax = all.map(\.1.delegateMax).min() ?? .max
-        let clashing = all.first { _, versions in
+        let incompatible = all.first { _, versions in
             versions.protocolNow < protocolMin || versions.protocolNow > protocolMax
                 || versions.delegateNow < delegateMin || versions.delegateNow > delegateMax
         }
-        return clashing.map { name, versions in
+        return incompatible.map { name, versions in
             VersionMismatch(
                 name: name, versions: versions, protocolMin: protocolMin, protocolMax: protocolMax,
                 delegateMin: delegateMin, delegateMax: delegateMax)

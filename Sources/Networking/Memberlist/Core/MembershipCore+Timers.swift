@@ -11,18 +11,18 @@ struct Timers: Sendable {
 
 extension MembershipCore {
     /// The interval between dials to lost peers while some are missing, and otherwise.
-    static let rejoinQuickly: Milliseconds = 5_000
-    static let rejoinSlowly: Milliseconds = 30_000
+    static let fastRejoinInterval: Milliseconds = 5_000
+    static let slowRejoinInterval: Milliseconds = 30_000
 
     /// Starts each timer at a random phase, so that nodes started together do not act in lockstep.
     mutating func startTimers() {
-        timers.probe = now + offset(timing.probeInterval)
-        timers.gossip = now + offset(timing.gossipInterval)
-        timers.repair = now + offset(repairInterval)
-        timers.rejoin = now + offset(Self.rejoinQuickly)
+        timers.probe = now + randomPhase(timing.probeInterval)
+        timers.gossip = now + randomPhase(timing.gossipInterval)
+        timers.repair = now + randomPhase(repairInterval)
+        timers.rejoin = now + randomPhase(Self.fastRejoinInterval)
     }
 
-    private mutating func offset(_ period: Milliseconds) -> Milliseconds {
+    private mutating func randomPhase(_ period: Milliseconds) -> Milliseconds {
         Milliseconds.random(in: 0..<max(period, 1), using: &generator)
     }
 
@@ -31,7 +31,7 @@ extension MembershipCore {
     }
 
     /// Brings the next rejoin attempt forward after a peer has failed.
-    mutating func hurryRejoin() { timers.rejoin = min(timers.rejoin, now + Self.rejoinQuickly) }
+    mutating func expediteRejoin() { timers.rejoin = min(timers.rejoin, now + Self.fastRejoinInterval) }
 
     // MARK: Running
 
@@ -54,7 +54,7 @@ extension MembershipCore {
         if let next = quickPulls.next, next <= now { quickPullTick() }
         if timers.rejoin <= now {
             rejoinTick()
-            timers.rejoin = now + (isShortOfPeers ? Self.rejoinQuickly : Self.rejoinSlowly)
+            timers.rejoin = now + (isMissingPeers ? Self.fastRejoinInterval : Self.slowRejoinInterval)
         }
     }
 
@@ -68,7 +68,7 @@ extension MembershipCore {
     // MARK: Waking
 
     /// Emits a `wake` effect for the earliest due time, unless the driver already has that time.
-    mutating func announceWake() {
+    mutating func scheduleWake() {
         var times = [timers.gossip]
         if !hasBegunToLeave {
             times += [timers.repair, timers.rejoin]
@@ -80,7 +80,7 @@ extension MembershipCore {
         case .announcingLeave(let until), .leaving(let until): times.append(until)
         case .created, .running, .left: break
         }
-        times += [nextSuspicionEnd, nextRelayTime, nextDialEnd].compactMap { $0 }
+        times += [nextSuspicionDeadline, nextRelayTime, nextDialDeadline].compactMap { $0 }
         guard let earliest = times.min() else { return }
         let wake = max(earliest, now + 1)
         guard wake != plannedWake else { return }
@@ -94,11 +94,11 @@ extension MembershipCore {
     /// abandons the current probe.
     mutating func compensateForStall() {
         guard let planned = plannedWake else { return }
-        let late = now - planned
-        guard late > max(timing.probeTimeout, timing.gossipInterval * 2) else { return }
+        let stallDuration = now - planned
+        guard stallDuration > max(timing.probeTimeout, timing.gossipInterval * 2) else { return }
         counters.pauses += 1
         changeHealth(by: 1)
-        for name in suspects { table.update(name) { $0.suspicion?.start += late } }
+        for name in suspects { table.update(name) { $0.suspicion?.start += stallDuration } }
         probe = nil
     }
 }

@@ -6,7 +6,7 @@ import Basics
 /// Rate-limits the push/pulls that a digest mismatch triggers. "View" here means a node's member list.
 struct ViewRepair: Sendable {
     /// The prefix of the digest in an ack. No serf payload starts with it.
-    static let mark: [UInt8] = [0xd0, 0x01]
+    static let digestPrefix: [UInt8] = [0xd0, 0x01]
     static let digestBytes = 8
     /// How long the member list must be stable first. While it changes, gossip is still in flight.
     static let settleTime: Milliseconds = 1_000
@@ -18,7 +18,7 @@ struct ViewRepair: Sendable {
     var lastChange: Milliseconds = 0
     var notBefore: Milliseconds = 0
     /// The current backoff between such push/pulls.
-    var wait = Self.minBackoff
+    var backoff = Self.minBackoff
     /// The cached digest of the member list.
     var digest: UInt64?
 }
@@ -26,7 +26,7 @@ struct ViewRepair: Sendable {
 extension MembershipCore {
     private var sharesView: Bool { settings.sharesView && settings.dialect == .plain }
 
-    mutating func viewHasChanged() {
+    mutating func invalidateViewDigest() {
         viewRepair.digest = nil
         viewRepair.lastChange = now
     }
@@ -50,33 +50,37 @@ extension MembershipCore {
         guard sharesView else { return ackPayload }
         let digest = viewDigest()
         let bytes = (0..<ViewRepair.digestBytes).map { UInt8(truncatingIfNeeded: digest >> UInt64(8 * $0)) }
-        return ViewRepair.mark + bytes + (ackPayload ?? [])
+        return ViewRepair.digestPrefix + bytes + (ackPayload ?? [])
     }
 
     /// Compares the digest in an ack payload with the local one.
     ///
     /// - Returns: The application's part of the payload.
-    mutating func takeDigest(of payload: [UInt8], from name: NodeName) -> [UInt8] {
-        let head = ViewRepair.mark.count + ViewRepair.digestBytes
-        guard sharesView, payload.starts(with: ViewRepair.mark), payload.count >= head else { return payload }
-        let digest = payload[ViewRepair.mark.count..<head].reversed().reduce(0 as UInt64) { $0 << 8 | UInt64($1) }
+    mutating func checkDigest(of payload: [UInt8], from name: NodeName) -> [UInt8] {
+        let headerLength = ViewRepair.digestPrefix.count + ViewRepair.digestBytes
+        guard sharesView, payload.starts(with: ViewRepair.digestPrefix), payload.count >= headerLength else {
+            return payload
+        }
+        let digest = payload[ViewRepair.digestPrefix.count..<headerLength].reversed().reduce(0 as UInt64) {
+            $0 << 8 | UInt64($1)
+        }
         if digest != viewDigest() { repairView(with: name) }
-        return Array(payload[head...])
+        return Array(payload[headerLength...])
     }
 
     private mutating func repairView(with name: NodeName) {
         guard !hasBegunToLeave, now - viewRepair.lastChange >= ViewRepair.settleTime, now >= viewRepair.notBefore,
             let member = table[name], member.state == .alive
         else { return }
-        viewRepair.notBefore = now + viewRepair.wait
+        viewRepair.notBefore = now + viewRepair.backoff
         counters.viewRepairs += 1
         pushPull(with: member.address, .viewRepair, isJoin: false)
     }
 
     /// Doubles the backoff after a push/pull that brought nothing new, and otherwise resets it.
-    mutating func viewIsRepaired(hadUpdates: Bool) {
-        viewRepair.wait = hadUpdates ? ViewRepair.minBackoff : min(viewRepair.wait * 2, ViewRepair.maxBackoff)
-        viewRepair.notBefore = now + viewRepair.wait
+    mutating func viewRepairCompleted(hadUpdates: Bool) {
+        viewRepair.backoff = hadUpdates ? ViewRepair.minBackoff : min(viewRepair.backoff * 2, ViewRepair.maxBackoff)
+        viewRepair.notBefore = now + viewRepair.backoff
     }
 }
 

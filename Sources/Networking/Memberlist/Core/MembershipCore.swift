@@ -2,6 +2,9 @@ import Basics
 
 /// The memberlist (SWIM) protocol of one node as a pure state machine. It has no clock, socket or randomness of its
 /// own: the same events, times and generator always produce the same effects.
+///
+/// The caller, known as the driver, owns the sockets and the clock. It passes each event to `step` and performs the
+/// effects that it returns.
 package struct MembershipCore: Sendable {
     package let settings: CoreSettings
     package internal(set) var counters = CoreCounters()
@@ -23,7 +26,7 @@ package struct MembershipCore: Sendable {
     /// The suspected members, oldest suspicion first.
     var suspects: [NodeName] = []
     /// Incremented whenever a merge brings a new or newer live member.
-    var learned: UInt64 = 0
+    var aliveUpdateCount: UInt64 = 0
 
     var broadcasts: BroadcastQueue
     var userBroadcasts: BroadcastQueue
@@ -113,7 +116,7 @@ package struct MembershipCore: Sendable {
             handle(event)
         }
         runTimers()
-        announceWake()
+        scheduleWake()
         defer { effects = [] }
         return effects
     }
@@ -142,12 +145,12 @@ package struct MembershipCore: Sendable {
 
     private mutating func receive(_ message: Message, from sender: GossipAddress) {
         switch message {
-        case .ping(let ping): answer(ping, from: sender)
+        case .ping(let ping): respond(to: ping, from: sender)
         case .indirectPing(let ping): relay(ping, from: sender)
-        case .ack(let ack): take(ack)
-        case .nack(let nack): take(nack)
+        case .ack(let ack): receive(ack)
+        case .nack(let nack): receive(nack)
         case .suspect(let accusation): suspect(accusation)
-        case .alive(let alive): take(alive)
+        case .alive(let alive): mergeAlive(alive)
         case .dead(let accusation): markDead(accusation)
         case .user(let bytes): receive(user: bytes, from: sender)
         }

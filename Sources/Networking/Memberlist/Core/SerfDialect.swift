@@ -93,7 +93,7 @@ struct SerfState: Sendable {
     /// Parses a peer's serf state and witnesses its clock.
     ///
     /// - Returns: The application state if the peer is a regdns node, otherwise nil.
-    mutating func takeState(_ bytes: [UInt8]) -> [UInt8]? {
+    mutating func readState(_ bytes: [UInt8]) -> [UInt8]? {
         guard bytes.first == SerfType.pushPull.rawValue else { return nil }
         var reader = MessagePackReader(bytes, at: 1)
         var time: UInt64 = 0
@@ -155,16 +155,16 @@ extension MembershipCore {
         counters.relayedUserMessages += 1
         broadcast(user: bytes)
         guard type == .leave || type == .join, let intent = SerfState.intent(bytes) else { return }
-        follow(type, intent.name, intent.time)
+        applyIntent(type, intent.name, intent.time)
     }
 
     /// Applies a join or leave intent.
-    private mutating func follow(_ type: SerfType, _ member: NodeName, _ time: UInt64) {
+    private mutating func applyIntent(_ type: SerfType, _ member: NodeName, _ time: UInt64) {
         serf.witness(time)
         switch type {
         case .leave where !isOwn(member):
             table.update(member) { $0.leaveTime = max($0.leaveTime ?? 0, time) }
-            giveUp(member)
+            markLeft(member)
         case .leave where phase == .running:
             // Refute a leave intent about this node.
             broadcastJoinIntent()

@@ -13,7 +13,7 @@ package struct GossipKey: Hashable, Sendable {
         self.cipher = cipher
     }
 
-    package static func == (one: GossipKey, other: GossipKey) -> Bool { one.bytes == other.bytes }
+    package static func == (lhs: GossipKey, rhs: GossipKey) -> Bool { lhs.bytes == rhs.bytes }
 
     package func hash(into hasher: inout Hasher) { hasher.combine(bytes) }
 }

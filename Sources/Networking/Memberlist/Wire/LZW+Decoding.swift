@@ -11,7 +11,7 @@ extension LZW {
         var prefix = [UInt16](repeating: 0, count: 4_096)
         var suffix = [UInt8](repeating: 0, count: 4_096)
         // The expansion of the current code, in reverse order.
-        var text: [UInt8] = []
+        var expansion: [UInt8] = []
         var bits = BitReader(input)
         var width = 9
         var last = noCode
@@ -27,23 +27,23 @@ extension LZW {
             }
             if code == end { return output }
             guard code <= high else { throw .badLZW(offset: bits.offset) }
-            text.removeAll(keepingCapacity: true)
-            var walk = code
+            expansion.removeAll(keepingCapacity: true)
+            var cursor = code
             if code == high, last != noCode {
                 // The KwKwK case: this step defines the code as the previous expansion plus its first byte.
-                walk = last
-                text.append(firstByte(of: walk, prefix))
+                cursor = last
+                expansion.append(firstByte(of: cursor, prefix))
             }
             // Every entry points to a smaller code, so the walk ends.
-            while walk > end {
-                text.append(suffix[walk])
-                walk = Int(prefix[walk])
+            while cursor > end {
+                expansion.append(suffix[cursor])
+                cursor = Int(prefix[cursor])
             }
-            let first = UInt8(truncatingIfNeeded: walk)
-            text.append(first)
-            guard text.count <= limit - output.count else { throw .tooMuch(.plainBytes, limit: limit) }
-            text.reverse()
-            output += text
+            let first = UInt8(truncatingIfNeeded: cursor)
+            expansion.append(first)
+            guard expansion.count <= limit - output.count else { throw .tooMuch(.plainBytes, limit: limit) }
+            expansion.reverse()
+            output += expansion
             if last != noCode {
                 suffix[high] = first
                 prefix[high] = UInt16(last)
@@ -63,16 +63,16 @@ extension LZW {
     }
 
     private static func firstByte(of code: Int, _ prefix: [UInt16]) -> UInt8 {
-        var walk = code
-        while walk > end { walk = Int(prefix[walk]) }
-        return UInt8(truncatingIfNeeded: walk)
+        var cursor = code
+        while cursor > end { cursor = Int(prefix[cursor]) }
+        return UInt8(truncatingIfNeeded: cursor)
     }
 
     private struct BitReader {
         private let input: [UInt8]
         private(set) var offset = 0
         /// Bits that have been read from the input but not returned yet. `count` is their number.
-        private var held: UInt32 = 0
+        private var bitBuffer: UInt32 = 0
         private var count = 0
 
         init(_ input: [UInt8]) { self.input = input }
@@ -80,15 +80,15 @@ extension LZW {
         mutating func next(_ width: Int) throws(GossipWireError) -> Int {
             while count < width {
                 guard offset < input.count else { throw .badLZW(offset: offset) }
-                held |= UInt32(input[offset]) << UInt32(count)
+                bitBuffer |= UInt32(input[offset]) << UInt32(count)
                 offset += 1
                 count += 8
             }
             defer {
-                held >>= UInt32(width)
+                bitBuffer >>= UInt32(width)
                 count -= width
             }
-            return Int(held & (1 << UInt32(width) - 1))
+            return Int(bitBuffer & (1 << UInt32(width) - 1))
         }
     }
 }

@@ -81,23 +81,23 @@ package enum LZW {
     private struct BitWriter {
         private var output: [UInt8] = []
         /// Bits that do not fill a byte yet. `count` is their number.
-        private var held: UInt32 = 0
+        private var bitBuffer: UInt32 = 0
         private var count = 0
 
         init(capacity: Int) { output.reserveCapacity(capacity) }
 
         mutating func put(_ code: Int, _ width: Int) {
-            held |= UInt32(code) << UInt32(count)
+            bitBuffer |= UInt32(code) << UInt32(count)
             count += width
             while count >= 8 {
-                output.append(UInt8(truncatingIfNeeded: held))
-                held >>= 8
+                output.append(UInt8(truncatingIfNeeded: bitBuffer))
+                bitBuffer >>= 8
                 count -= 8
             }
         }
 
         mutating func finish() -> [UInt8] {
-            if count > 0 { output.append(UInt8(truncatingIfNeeded: held)) }
+            if count > 0 { output.append(UInt8(truncatingIfNeeded: bitBuffer)) }
             return output
         }
     }

@@ -1,10 +1,10 @@
 /// Encodes tags as member metadata in serf's format: the byte `ff` followed by a msgpack map of strings.
 package enum MemberTags {
-    private static let mark: UInt8 = 0xff
+    private static let magicByte: UInt8 = 0xff
 
     /// Encodes the tags, sorted by name.
     package static func encode(_ tags: [String: String]) -> [UInt8] {
-        var writer = MessagePackWriter(type: mark)
+        var writer = MessagePackWriter(type: magicByte)
         writer.map(tags.count)
         for (name, value) in tags.sorted(by: { Array($0.key.utf8).lexicographicallyPrecedes(Array($1.key.utf8)) }) {
             writer.text(name.utf8)
@@ -16,7 +16,7 @@ package enum MemberTags {
     /// Decodes tags, or returns nil if the metadata has another format. Invalid UTF-8 is replaced, and the last of
     /// duplicate names wins.
     package static func decode(_ meta: [UInt8]) -> [String: String]? {
-        guard meta.first == mark else { return nil }
+        guard meta.first == magicByte else { return nil }
         var reader = MessagePackReader(meta, at: 1)
         do {
             guard case .map(let count) = try reader.head() else { return nil }

@@ -2,7 +2,7 @@
 
 extension PingSource {
     /// Reads the field if it belongs to the ping source, and returns whether it did.
-    fileprivate mutating func take(
+    fileprivate mutating func readField(
         _ field: Field, _ reader: inout MessagePackReader
     ) throws(GossipWireError) -> Bool {
         switch field {
@@ -22,7 +22,7 @@ extension Ping {
             switch field {
             case .seqNo: ping.sequence = try reader.number(field)
             case .node: ping.node = NodeName(bytes: try reader.text(field))
-            default: if try !ping.source.take(field, &reader) { try reader.skip() }
+            default: if try !ping.source.readField(field, &reader) { try reader.skip() }
             }
         }
         self = ping
@@ -39,7 +39,7 @@ extension IndirectPing {
             case .port: ping.port = try reader.number(field)
             case .node: ping.node = NodeName(bytes: try reader.text(field))
             case .nack: ping.wantsNack = try reader.bool(field)
-            default: if try !ping.source.take(field, &reader) { try reader.skip() }
+            default: if try !ping.source.readField(field, &reader) { try reader.skip() }
             }
         }
         self = ping

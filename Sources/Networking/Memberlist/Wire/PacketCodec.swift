@@ -51,16 +51,16 @@ package struct PacketCodec: Sendable {
     /// recursion.
     private func unwrap(_ message: [UInt8]) -> Contents {
         var contents = Contents()
-        var plainLeft = Compression.packetLimit
-        var waiting = [(bytes: message, depth: 0)]
-        while let (bytes, depth) = waiting.popLast() {
+        var decompressionBudget = Compression.packetLimit
+        var stack = [(bytes: message, depth: 0)]
+        while let (bytes, depth) = stack.popLast() {
             guard contents.messages.count + contents.problems.count < Self.maxMessages else {
                 contents.problems.append(.tooMuch(.messages, limit: Self.maxMessages))
                 break
             }
             do {
-                for part in try layer(bytes, depth, &plainLeft, &contents).reversed() {
-                    waiting.append((part, depth + 1))
+                for part in try unwrapLayer(bytes, depth, &decompressionBudget, &contents).reversed() {
+                    stack.append((part, depth + 1))
                 }
             } catch {
                 contents.problems.append(error)
@@ -70,8 +70,8 @@ package struct PacketCodec: Sendable {
     }
 
     /// Returns the parts inside one wrapper. A plain message is appended to `contents` instead.
-    private func layer(
-        _ bytes: [UInt8], _ depth: Int, _ plainLeft: inout Int, _ contents: inout Contents
+    private func unwrapLayer(
+        _ bytes: [UInt8], _ depth: Int, _ decompressionBudget: inout Int, _ contents: inout Contents
     ) throws(GossipWireError) -> [[UInt8]] {
         switch bytes.first.flatMap(MessageType.init) {
         case .compound:
@@ -82,8 +82,8 @@ package struct PacketCodec: Sendable {
         case .compress:
             guard depth < Self.maxDepth else { throw .tooDeep(limit: Self.maxDepth) }
             var reader = MessagePackReader(bytes, at: 1)
-            let plain = try Compression.decode(&reader, limit: plainLeft)
-            plainLeft -= plain.count
+            let plain = try Compression.decode(&reader, limit: decompressionBudget)
+            decompressionBudget -= plain.count
             return [plain]
         default:
             contents.messages.append(try Message(reading: bytes))

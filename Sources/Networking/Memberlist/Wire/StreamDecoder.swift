@@ -74,7 +74,7 @@ package struct StreamDecoder: Sendable {
             needed = 1
             return nil
         case .first:
-            return try first()
+            return try readFirstType()
         case .message:
             return try plainMessage(input, isComplete: false)
         case .done:
@@ -82,7 +82,7 @@ package struct StreamDecoder: Sendable {
         }
     }
 
-    private mutating func first() throws(GossipWireError) -> StreamMessage? {
+    private mutating func readFirstType() throws(GossipWireError) -> StreamMessage? {
         switch input.first {
         case MessageType.encrypt.rawValue:
             guard !security.keys.isEmpty else { throw .sealedWithoutKeys }
