@@ -25,25 +25,25 @@ struct UserDirectoryTests {
             now: { [clock] in Double(clock.now) / 1_000 })
     }
 
-    private func holder(_ verdict: UserDirectory.Verdict?) -> UserDirectory.Holder? {
-        if case .known(let holder)? = verdict { return holder }
+    private func identity(_ verdict: UserDirectory.Verdict?) -> UserDirectory.Identity? {
+        if case .known(let identity)? = verdict { return identity }
         return nil
     }
 
     @Test("A password is valid only for its user, and root's password is the operator token")
     func passwords() async {
         let directory = directory()
-        for _ in 0..<2 { #expect(holder(await directory.check("a", "good")) == .user("a")) }
-        #expect(holder(await directory.check("root", "operators")) == .operators)
+        for _ in 0..<2 { #expect(identity(await directory.check("a", "good")) == .user("a")) }
+        #expect(identity(await directory.check("root", "operators")) == .operators)
         for (name, password) in [("a", "bad"), ("a", "operators"), ("b", "good"), ("root", "good"), ("a\0go", "od")] {
-            #expect(holder(await directory.check(name, password)) == nil, "\(name)")
+            #expect(identity(await directory.check(name, password)) == nil, "\(name)")
         }
         #expect(directory.counts.refused == 5 && directory.counts.waiting == 0)
     }
 
     @Test("A password check in progress is repeated against the new users after a reload")
     func change() async {
-        for (users, expected) in [(nil, .user("a")), (UserFile(), nil)] as [(UserFile?, UserDirectory.Holder?)] {
+        for (users, expected) in [(nil, .user("a")), (UserFile(), nil)] as [(UserFile?, UserDirectory.Identity?)] {
             var isMeanwhile = false
             while !isMeanwhile {
                 let directory = directory()
@@ -55,7 +55,7 @@ struct UserDirectoryTests {
                 directory.use(users)
                 // On a busy machine the check may finish before the reload, in which case the loop retries.
                 isMeanwhile = directory.counts.waiting > 0
-                let found = holder(await verdict)
+                let found = identity(await verdict)
                 if isMeanwhile { #expect(found == expected) }
             }
         }
@@ -67,17 +67,17 @@ struct UserDirectoryTests {
         let token = directory.openSession(.user("a"))
         for _ in 0..<3 {
             clock.advance(milliseconds: 299_000)
-            #expect(holder(directory.holder(ofSession: token)) == .user("a"))
+            #expect(identity(directory.identity(ofSession: token)) == .user("a"))
         }
         clock.advance(milliseconds: 300_000)
-        guard case .refused? = directory.holder(ofSession: token) else {
+        guard case .refused? = directory.identity(ofSession: token) else {
             Issue.record("it has ended")
             return
         }
-        #expect(directory.holder(ofSession: "team") == nil)
+        #expect(directory.identity(ofSession: "team") == nil)
         let other = directory.openSession(.operators)
         directory.use(nil)
-        #expect(holder(directory.holder(ofSession: other)) == nil && directory.user("a") != nil)
+        #expect(identity(directory.identity(ofSession: other)) == nil && directory.user("a") != nil)
         directory.use(UserFile())
         #expect(directory.user("a") == nil)
     }

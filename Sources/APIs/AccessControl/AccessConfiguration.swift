@@ -93,10 +93,10 @@ package struct AccessConfiguration: Sendable {
         let modes = values.list(AccessSettings.auth)
         let isTrusting = modes.contains("trusted")
         guard isTrusting || modes.contains("none") else { return [] }
-        let what = isTrusting ? "accepts any token" : "has no authentication"
+        let problem = isTrusting ? "accepts any token" : "has no authentication"
         return listeners.flatMap { name, endpoints in
             endpoints.filter { !$0.isLoopback }.map { endpoint in
-                "\(values.location(of: name)) \(endpoint) \(what): anyone who can connect can change or delete "
+                "\(values.location(of: name)) \(endpoint) \(problem): anyone who can connect can change or delete "
                     + "any registration; use --auth jwt, listen on 127.0.0.1, or restrict access with a firewall"
             }
         }
@@ -107,11 +107,11 @@ package struct AccessConfiguration: Sendable {
     /// Amalgam8's registry is open by default, so a listener configured through its variable only gets a warning.
     package static func refuseOpenListener(_ listeners: [SocketEndpoint], _ values: SettingValues) throws(UserError) {
         guard values.list(AccessSettings.auth).contains("none"), values.value(RuntimeSettings.insecure) != true,
-            let open = listeners.first(where: { !$0.isLoopback }),
+            let exposed = listeners.first(where: { !$0.isLoopback }),
             !values.isFromDropInVariable(HTTPSettings.http.spec)
         else { return }
         throw UserError(
-            what: values.location(of: "http") + " \(open)",
+            what: values.location(of: "http") + " \(exposed)",
             why: "with --auth none, anyone on the network could change registrations",
             remedy: "use --auth jwt, listen on 127.0.0.1, or add --insecure to allow this")
     }

@@ -6,8 +6,8 @@ import RegistryStore
 extension AccessControl: EtcdAuthenticator {
     package func admit(token: String?) -> EtcdAdmission {
         guard let token else { return admission(authenticator.authenticate(.none)) }
-        if let operatorToken, operatorToken.isSame(token) { return .admitted(.operators) }
-        if let verdict = users?.holder(ofSession: token) { return admission(verdict) }
+        if let operatorToken, operatorToken.matches(token) { return .admitted(.operators) }
+        if let verdict = users?.identity(ofSession: token) { return admission(verdict) }
         return admission(authenticator.authenticate(.token(token)))
     }
 
@@ -19,7 +19,7 @@ extension AccessControl: EtcdAuthenticator {
     package func openSession(user: String, password: String) async -> EtcdSession {
         guard let users else { return .refused }
         switch await users.check(user, password) {
-        case .known(let holder): return .open(token: users.openSession(holder))
+        case .known(let identity): return .open(token: users.openSession(identity))
         case .refused: return .refused
         case .busy: return .busy
         }

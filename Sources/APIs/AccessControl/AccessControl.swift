@@ -23,7 +23,7 @@ package final class AccessControl: ServerPart {
     private let proxies: ProxyList
     private let logger: Logger
     /// The errors from the last reload, one for each file whose previous version is still in use.
-    private let problems = Mutex<[UserError]>([])
+    private let reloadErrors = Mutex<[UserError]>([])
 
     package init(_ configuration: AccessConfiguration, clock: RegistryClock, logger: Logger) throws(UserError) {
         self.configuration = configuration
@@ -52,11 +52,11 @@ package final class AccessControl: ServerPart {
             }
         // Authenticators that recognise only their own credentials go first, because `none` accepts any password and
         // `trusted` treats any token as a namespace name.
-        var links: [any Authenticator] = []
-        if let operatorToken { links.append(operatorToken) }
-        if let users { links.append(UserAuthenticator(users: users)) }
-        links += modes
-        authenticator = links.count == 1 ? links[0] : AuthenticatorChain(links)
+        var chain: [any Authenticator] = []
+        if let operatorToken { chain.append(operatorToken) }
+        if let users { chain.append(UserAuthenticator(users: users)) }
+        chain += modes
+        authenticator = chain.count == 1 ? chain[0] : AuthenticatorChain(chain)
         self.tokens = tokens
         self.operatorToken = operatorToken
         self.users = users
@@ -64,7 +64,7 @@ package final class AccessControl: ServerPart {
         let proxies = ProxyList(configuration.trustedProxies)
         self.proxies = proxies
         var rules = RequestRules(proxies: TrustedProxies { proxies.includes($0) })
-        if !configuration.isOpen { rules.operators = Operators(isOperatorToken: operatorToken.map { $0.isSame }) }
+        if !configuration.isOpen { rules.operators = Operators(isOperatorToken: operatorToken.map { $0.matches }) }
         rules.requiresHTTPS = configuration.requiresHTTPS
         quota = RequestQuota(perSecond: configuration.requestsPerSecond, now: clock.monotonicMilliseconds)
         rules.quota = quota
@@ -77,8 +77,8 @@ package final class AccessControl: ServerPart {
         switch credentials {
         case .none, .malformed: return .now(false)
         case .token(let token):
-            if operatorToken?.isSame(token) == true { return .now(true) }
-            if case .known? = users?.holder(ofSession: token) { return .now(true) }
+            if operatorToken?.matches(token) == true { return .now(true) }
+            if case .known? = users?.identity(ofSession: token) { return .now(true) }
             if case .now(.namespace)? = tokens?.authenticate(credentials) { return .now(true) }
             return .now(false)
         case .password(let name, let password):
@@ -103,33 +103,33 @@ package final class AccessControl: ServerPart {
     }
 
     package func reload() async {
-        var found: [UserError] = []
+        var errors: [UserError] = []
         if let files = configuration.tokens, let tokens {
             do throws(UserError) {
                 tokens.use(try files.read())
             } catch {
-                found.append(error)
+                errors.append(error)
             }
         }
         if let file = configuration.operatorToken, let operatorToken {
             do throws(UserError) {
                 operatorToken.use(try AccessConfiguration.operatorToken(file))
             } catch {
-                found.append(error)
+                errors.append(error)
             }
         }
         do throws(UserError) {
             users?.use(try configuration.users?.read())
         } catch {
             users?.use(nil)
-            found.append(error)
+            errors.append(error)
         }
-        for error in found { logger.error("\(error.line); still using the previous version") }
-        problems.withLock { $0 = found }
+        for error in errors { logger.error("\(error.line); still using the previous version") }
+        reloadErrors.withLock { $0 = errors }
     }
 
     package var degradations: [Degradation] {
-        problems.withLock { $0 }.map {
+        reloadErrors.withLock { $0 }.map {
             Degradation(what: "access", why: "\($0.line); still using the previous version")
         }
     }

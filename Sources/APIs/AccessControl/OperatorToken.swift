@@ -12,14 +12,14 @@ final class OperatorToken: Authenticator {
 
     func use(_ token: SecretBytes) { self.token.withLock { $0 = token } }
 
-    func isSame(_ text: String) -> Bool {
+    func matches(_ text: String) -> Bool {
         let token = token.withLock { $0 }
         // The length is not secret. Checking it first saves copying every JWT that passes through the chain.
         return token.count == text.utf8.count && token == SecretBytes(text.utf8)
     }
 
     func authenticate(_ credentials: Credentials) -> Deferred<AuthenticationVerdict> {
-        guard case .token(let text) = credentials, isSame(text) else { return .now(.notRecognised) }
+        guard case .token(let text) = credentials, matches(text) else { return .now(.notRecognised) }
         return .now(.operator)
     }
 }

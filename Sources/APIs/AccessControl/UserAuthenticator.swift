@@ -12,7 +12,7 @@ struct UserAuthenticator: Authenticator {
     func authenticate(_ credentials: Credentials) -> Deferred<AuthenticationVerdict> {
         switch credentials {
         case .password(let name, let password): .later { verdict(await users.check(name, password)) }
-        case .token(let token): .now(users.holder(ofSession: token).map(verdict) ?? .notRecognised)
+        case .token(let token): .now(users.identity(ofSession: token).map(verdict) ?? .notRecognised)
         case .none, .malformed: .now(.notRecognised)
         }
     }

@@ -9,14 +9,15 @@ import Synchronization
 /// send theirs with every request.
 final class UserDirectory: Sendable {
     /// The identity that a verified password or a session token belongs to.
-    enum Holder: Hashable, Sendable {
+    enum Identity: Hashable, Sendable {
         case user(String)
         /// A client that presented the operator token.
         case operators
     }
 
+    /// The result of checking a password or session token. `busy` means that it cannot be checked right now.
     enum Verdict: Sendable {
-        case known(Holder)
+        case known(Identity)
         case refused, busy
     }
 
@@ -24,8 +25,8 @@ final class UserDirectory: Sendable {
         var users: UserFile
         /// Incremented when the users or the operator token change, which invalidates checks that are in progress.
         var generation = 0
-        var passwords = TokenCache<Holder>(capacity: 16_384)
-        var sessions = TokenCache<Holder>()
+        var passwords = TokenCache<Identity>(capacity: 16_384)
+        var sessions = TokenCache<Identity>()
         /// The number of password checks that are running or queued.
         var waiting = 0
         var refused = 0
@@ -76,20 +77,20 @@ final class UserDirectory: Sendable {
     func check(_ name: String, _ password: String) async -> Verdict {
         let hash = TokenHash("\(name)\0\(password)")
         let now = now()
-        let (known, user, generation, isBusy) = state.withLock { state in
-            let known = state.passwords.content(of: hash, at: now)
-            let isBusy = known == nil && state.waiting >= maxPendingChecks
-            if known == nil, !isBusy { state.waiting += 1 }
-            return (known, state.users.users[name], state.generation, isBusy)
+        let (cached, user, generation, isBusy) = state.withLock { state in
+            let cached = state.passwords.content(of: hash, at: now)
+            let isBusy = cached == nil && state.waiting >= maxPendingChecks
+            if cached == nil, !isBusy { state.waiting += 1 }
+            return (cached, state.users.users[name], state.generation, isBusy)
         }
-        if let known { return .known(known) }
+        if let cached { return .known(cached) }
         if isBusy { return .busy }
         let verdict = await verdict(user, name, password)
         let isCurrent = state.withLock { state in
             state.waiting -= 1
             guard state.generation == generation else { return false }
             switch verdict {
-            case .known(let holder): state.passwords.insert(holder, until: now + Self.sessionSeconds, of: hash)
+            case .known(let identity): state.passwords.insert(identity, until: now + Self.sessionSeconds, of: hash)
             case .refused: state.refused += 1
             case .busy: break
             }
@@ -102,7 +103,7 @@ final class UserDirectory: Sendable {
     private func verdict(_ user: UserFile.User?, _ name: String, _ password: String) async -> Verdict {
         // `root` with the operator token as its password needs no entry in the user file. This is the only way for
         // etcd's own tools to send that token.
-        if user == nil, name == "root", operatorToken?.isSame(password) ?? false { return .known(.operators) }
+        if user == nil, name == "root", operatorToken?.matches(password) ?? false { return .known(.operators) }
         return await withCheckedContinuation { continuation in
             queue.async {
                 do throws(CryptographyError) {
@@ -124,21 +125,21 @@ final class UserDirectory: Sendable {
     // MARK: Sessions
 
     /// Returns a new session token for a client whose password has been verified.
-    func openSession(_ holder: Holder) -> String {
+    func openSession(_ identity: Identity) -> String {
         let token = Self.sessionPrefix + Base64URL.encode([UInt8].random(count: 32))
-        let end = now() + Self.sessionSeconds
-        state.withLock { $0.sessions.insert(holder, until: end, of: TokenHash(token)) }
+        let expiry = now() + Self.sessionSeconds
+        state.withLock { $0.sessions.insert(identity, until: expiry, of: TokenHash(token)) }
         return token
     }
 
     /// Looks up a session token and extends its lifetime. Returns nil if `token` is not a session token.
-    func holder(ofSession token: String) -> Verdict? {
+    func identity(ofSession token: String) -> Verdict? {
         guard token.hasPrefix(Self.sessionPrefix) else { return nil }
         let (hash, now) = (TokenHash(token), now())
         return state.withLock { state in
-            guard let holder = state.sessions.content(of: hash, at: now) else { return .refused }
-            state.sessions.insert(holder, until: now + Self.sessionSeconds, of: hash)
-            return .known(holder)
+            guard let identity = state.sessions.content(of: hash, at: now) else { return .refused }
+            state.sessions.insert(identity, until: now + Self.sessionSeconds, of: hash)
+            return .known(identity)
         }
     }
 }

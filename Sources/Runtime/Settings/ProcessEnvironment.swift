@@ -6,17 +6,17 @@ package enum ProcessEnvironment {
     /// The process environment, merged with the variables that were translated from the command line of a program that
     /// regdns emulates.
     package static var environment: [String: String] {
-        let (own, added) = (ProcessInfo.processInfo.environment, added.withLock { $0 })
-        return added.defaults.merging(own) { $1 }.merging(added.typed) { $1 }
+        let (real, added) = (ProcessInfo.processInfo.environment, added.withLock { $0 })
+        return added.defaults.merging(real) { $1 }.merging(added.overrides) { $1 }
     }
 
-    /// The variables from `addVariables`. The real environment overrides `defaults`, and `typed` overrides both.
-    private static let added = Mutex<(defaults: [String: String], typed: [String: String])>(([:], [:]))
+    /// The variables from `addVariables`. The real environment overrides `defaults`, and `overrides` overrides both.
+    private static let added = Mutex<(defaults: [String: String], overrides: [String: String])>(([:], [:]))
 
     /// - Parameter overriding: Whether `variables` override those in the real environment.
     package static func addVariables(_ variables: [String: String], overriding: Bool) {
         added.withLock { added in
-            if overriding { added.typed.merge(variables) { $1 } } else { added.defaults.merge(variables) { $1 } }
+            if overriding { added.overrides.merge(variables) { $1 } } else { added.defaults.merge(variables) { $1 } }
         }
     }
 

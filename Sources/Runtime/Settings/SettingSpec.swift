@@ -46,15 +46,16 @@ package struct SettingSpec: Sendable {
     /// A note that the setting, or some of its choices, is not available in this version. Nil if it is fully supported.
     package var missing: String? {
         guard case .later(let harmless) = availability else { return nil }
-        let words = placeholder?.split(separator: "|").map(String.init) ?? []
-        let absent = words.filter { $0 != defaultText && !harmless.contains($0) }
-        let areAllAbsent = absent.count == words.count
+        let choices = placeholder?.split(separator: "|").map(String.init) ?? []
+        let absent = choices.filter { $0 != defaultText && !harmless.contains($0) }
+        let areAllAbsent = absent.count == choices.count
         return "\(areAllAbsent ? "" : absent.joined(separator: ", ") + " ")not available in this version"
     }
 }
 
 /// How far this version supports a setting.
 package enum Availability: Sendable {
+    /// Fully supported.
     case now
     /// Reserved for a later version. Only the default and the `harmless` values are accepted.
     case later(harmless: [String])

@@ -46,7 +46,7 @@ package struct SettingsFile: Sendable {
         }
         var values: [String: Value] = [:]
         switch root?.content {
-        case .map(let members): try Self.collect(members, prefix: [], path: path, table: table, into: &values)
+        case .map(let entries): try Self.collect(entries, prefix: [], path: path, table: table, into: &values)
         case _ where root?.isNothing ?? true: break
         default:
             throw UserError(
@@ -77,14 +77,14 @@ package struct SettingsFile: Sendable {
 
     /// Flattens nested mappings. A prefix that no setting has is rejected, so the longest flag name limits the depth.
     private static func collect(
-        _ members: [YAMLValue.Member], prefix: [String], path: String, table: SettingTable,
+        _ entries: [YAMLValue.Member], prefix: [String], path: String, table: SettingTable,
         into values: inout [String: Value]
     ) throws(UserError) {
-        for member in members {
-            let components = prefix + [member.key]
+        for entry in entries {
+            let components = prefix + [entry.key]
             let name = components.joined(separator: "-")
-            let location = "\(path):\(member.location.line): \(components.joined(separator: "."))"
-            if case .map(let inner) = member.value.content,
+            let location = "\(path):\(entry.location.line): \(components.joined(separator: "."))"
+            if case .map(let inner) = entry.value.content,
                 table.all.contains(where: { $0.name.hasPrefix(name + "-") })
             {
                 try collect(inner, prefix: components, path: path, table: table, into: &values)
@@ -95,9 +95,9 @@ package struct SettingsFile: Sendable {
                 throw UserError(what: location, why: "is set twice", remedy: "remove one of the two")
             }
             // A key without a value leaves the setting unset.
-            if member.value.isNothing { continue }
+            if entry.value.isNothing { continue }
             values[name] = Value(
-                text: try text(of: member.value, for: spec, location: location), line: member.location.line)
+                text: try text(of: entry.value, for: spec, location: location), line: entry.location.line)
         }
     }
 
@@ -106,13 +106,13 @@ package struct SettingsFile: Sendable {
         let takesPairs = spec.placeholder?.contains("=") == true
         var parts: [String] = []
         for item in items(value) {
-            guard takesPairs, case .map(let members) = item.content else {
+            guard takesPairs, case .map(let entries) = item.content else {
                 parts.append(try scalar(item, for: spec, location: location))
                 continue
             }
-            for member in members {
-                for inner in items(member.value) {
-                    parts.append(member.key + "=" + (try scalar(inner, for: spec, location: location)))
+            for entry in entries {
+                for inner in items(entry.value) {
+                    parts.append(entry.key + "=" + (try scalar(inner, for: spec, location: location)))
                 }
             }
         }

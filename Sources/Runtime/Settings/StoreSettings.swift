@@ -8,7 +8,7 @@ package enum StoreSettings {
         "store-address", "URL", .url, list: true, secret: true,
         variables: [DropInVariable("ETCD_MACHINES"), DropInVariable("A8_STORE_ADDRESS")],
         help: "URL of the external store: http:// or https:// for etcd, redis:// or rediss:// for Redis.")
-    package static let authority = Setting(
+    package static let caBundle = Setting(
         "store-ca", "FILE", .path, note: "system CAs", variables: [DropInVariable("ETCD_CACERT")],
         help: "CA bundle that verifies the external store's certificate (PEM).")
     package static let certificate = Setting(
@@ -35,7 +35,7 @@ package enum StoreSettings {
     /// The settings that apply only to an external store.
     package static let external =
         [
-            address.spec, authority.spec, certificate.spec, key.spec, user.spec, passwordFile.spec,
+            address.spec, caBundle.spec, certificate.spec, key.spec, user.spec, passwordFile.spec,
         ] + sentinel
     package static let all = [store.spec] + external
 }

@@ -14,7 +14,7 @@ package struct EtcdCluster: Sendable {
     package init(_ values: SettingValues) throws(UserError) {
         let values = values.removing(Self.idle(values).map(\.name))
         let files = try CertificateFiles(
-            values, authorities: StoreSettings.authority, certificate: StoreSettings.certificate,
+            values, authorities: StoreSettings.caBundle, certificate: StoreSettings.certificate,
             key: StoreSettings.key)
         // As in etcdctl, configuring certificates implies TLS.
         let scheme = files.first == nil ? "http" : "https"
@@ -65,7 +65,7 @@ package struct EtcdCluster: Sendable {
         ] where isSpare(setting, without: other) {
             idle.append((setting.spec.name, why))
         }
-        let files = [StoreSettings.authority, StoreSettings.certificate, StoreSettings.key]
+        let files = [StoreSettings.caBundle, StoreSettings.certificate, StoreSettings.key]
         // An address without a scheme uses HTTPS only if certificates come from regdns's own settings. The other
         // programs assume HTTP.
         let wantsTLS = files.contains { values.entry($0.spec.name) != nil && !values.isFromDropInVariable($0.spec) }

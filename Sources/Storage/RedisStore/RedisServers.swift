@@ -19,7 +19,7 @@ package struct RedisServers: Sendable {
     package init(_ values: SettingValues) throws(UserError) {
         let values = values.removing(Self.idle(values).map(\.name))
         let files = try CertificateFiles(
-            values, authorities: StoreSettings.authority, certificate: StoreSettings.certificate,
+            values, authorities: StoreSettings.caBundle, certificate: StoreSettings.certificate,
             key: StoreSettings.key)
         let addresses = try Self.addresses(values, isSecure: files.first != nil)
         guard let first = addresses.first else {

@@ -23,8 +23,8 @@ package final class AsyncSemaphore: Sendable {
     package nonisolated(nonsending) func take<Result, Failure: Error>(
         _ work: () async throws(Failure) -> Result
     ) async throws(Failure) -> Result {
-        let isAcquired = await enter()
-        defer { if isAcquired { leave() } }
+        let isAcquired = await acquire()
+        defer { if isAcquired { release() } }
         return try await work()
     }
 
@@ -32,14 +32,14 @@ package final class AsyncSemaphore: Sendable {
     package nonisolated(nonsending) func takeUnlessCancelled<Result, Failure: Error>(
         _ work: () async throws(Failure) -> Result
     ) async throws(Failure) -> Result? {
-        guard await enter() else { return nil }
-        defer { leave() }
+        guard await acquire() else { return nil }
+        defer { release() }
         return try await work()
     }
 
     /// Acquires a permit. Returns false if the task was cancelled while waiting.
-    private nonisolated(nonsending) func enter() async -> Bool {
-        let number = state.withLock { state -> Int? in
+    private nonisolated(nonsending) func acquire() async -> Bool {
+        let ticket = state.withLock { state -> Int? in
             if state.free > 0 {
                 state.free -= 1
                 return nil
@@ -47,28 +47,28 @@ package final class AsyncSemaphore: Sendable {
             defer { state.next += 1 }
             return state.next
         }
-        guard let number else { return true }
+        guard let ticket else { return true }
         return await withTaskCancellationHandler {
             await withCheckedContinuation { continuation in
                 // Since the first check, a permit may have been released or the task may have been cancelled.
-                let answer = state.withLock { state -> Bool? in
+                let isGranted = state.withLock { state -> Bool? in
                     if Task.isCancelled { return false }
                     if state.free > 0 {
                         state.free -= 1
                         return true
                     }
-                    state.waiting[number] = continuation
-                    state.first = min(state.first, number)
+                    state.waiting[ticket] = continuation
+                    state.first = min(state.first, ticket)
                     return nil
                 }
-                if let answer { continuation.resume(returning: answer) }
+                if let isGranted { continuation.resume(returning: isGranted) }
             }
         } onCancel: {
-            state.withLock { $0.waiting.removeValue(forKey: number) }?.resume(returning: false)
+            state.withLock { $0.waiting.removeValue(forKey: ticket) }?.resume(returning: false)
         }
     }
 
-    private func leave() {
+    private func release() {
         let next = state.withLock { state -> CheckedContinuation<Bool, Never>? in
             guard !state.waiting.isEmpty else {
                 state.first = state.next

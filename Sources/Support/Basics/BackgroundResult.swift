@@ -7,7 +7,7 @@ import Synchronization
 package final class BackgroundResult<Value: Sendable>: Sendable {
     private enum State {
         case waiting(@Sendable () -> Value)
-        case begun
+        case claimed
         case done(Value)
     }
 
@@ -20,7 +20,7 @@ package final class BackgroundResult<Value: Sendable>: Sendable {
         state = Mutex(.waiting(work))
         guard isLong else { return }
         queue.async {
-            guard let work = self.begin() else { return }
+            guard let work = self.claim() else { return }
             let value = work()
             self.state.withLock { $0 = .done(value) }
         }
@@ -28,10 +28,10 @@ package final class BackgroundResult<Value: Sendable>: Sendable {
 
     /// Claims the work for the first caller and returns nil to later ones. The state stops retaining the closure, so
     /// its captures are freed as soon as it has run.
-    private func begin() -> (@Sendable () -> Value)? {
+    private func claim() -> (@Sendable () -> Value)? {
         state.withLock { state in
             guard case .waiting(let work) = state else { return nil }
-            state = .begun
+            state = .claimed
             return work
         }
     }
@@ -39,11 +39,11 @@ package final class BackgroundResult<Value: Sendable>: Sendable {
     /// Returns the result, blocking until it is ready. Runs the work on this thread if it has not started yet. Call
     /// this only once.
     package func take() -> Value {
-        if let work = begin() { return work() }
+        if let work = claim() { return work() }
         queue.sync {}
         return state.withLock { state in
             guard case .done(let value) = state else { preconditionFailure("taken twice") }
-            state = .begun
+            state = .claimed
             return value
         }
     }
@@ -64,8 +64,8 @@ package struct PrefetchingSequence<Part: Sendable>: Sequence, IteratorProtocol {
 
     private let count: Int
     private let work: @Sendable (Int) -> Part
-    private var ahead: [BackgroundResult<Part>] = []
-    private var begun = 0
+    private var prefetched: [BackgroundResult<Part>] = []
+    private var startedCount = 0
 
     /// - Parameter work: Computes the part with the given index.
     package init(count: Int, _ work: @escaping @Sendable (_ number: Int) -> Part) {
@@ -74,11 +74,11 @@ package struct PrefetchingSequence<Part: Sendable>: Sequence, IteratorProtocol {
     }
 
     package mutating func next() -> Part? {
-        while ahead.count <= Self.maxPrefetchCount, begun < count {
-            let (work, number) = (work, begun)
-            ahead.append(BackgroundResult { work(number) })
-            begun += 1
+        while prefetched.count <= Self.maxPrefetchCount, startedCount < count {
+            let (work, number) = (work, startedCount)
+            prefetched.append(BackgroundResult { work(number) })
+            startedCount += 1
         }
-        return ahead.isEmpty ? nil : ahead.removeFirst().take()
+        return prefetched.isEmpty ? nil : prefetched.removeFirst().take()
     }
 }

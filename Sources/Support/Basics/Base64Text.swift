@@ -7,26 +7,26 @@ package enum Base64Text {
         case url
 
         /// The digits for 62 and 63, in which the two alphabets differ.
-        fileprivate var last: [UInt8] { Array(self == .padded ? "+/".utf8 : "-_".utf8) }
+        fileprivate var lastDigits: [UInt8] { Array(self == .padded ? "+/".utf8 : "-_".utf8) }
     }
 
-    private static let common = Array("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789".utf8)
+    private static let commonDigits = Array("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789".utf8)
     private static let pad = UInt8(ascii: "=")
 
     package static func encode(_ bytes: some Sequence<UInt8>, _ form: Form = .padded) -> String {
-        let letters = common + form.last
+        let alphabet = commonDigits + form.lastDigits
         var text: [UInt8] = []
         var bits: UInt32 = 0
-        var held = 0
+        var bitCount = 0
         for byte in Array(bytes) {
             bits = bits << 8 | UInt32(byte)
-            held += 8
-            while held >= 6 {
-                held -= 6
-                text.append(letters[Int(bits >> UInt32(held) & 63)])
+            bitCount += 8
+            while bitCount >= 6 {
+                bitCount -= 6
+                text.append(alphabet[Int(bits >> UInt32(bitCount) & 63)])
             }
         }
-        if held > 0 { text.append(letters[Int(bits << UInt32(6 - held) & 63)]) }
+        if bitCount > 0 { text.append(alphabet[Int(bits << UInt32(6 - bitCount) & 63)]) }
         while form == .padded, text.count % 4 != 0 { text.append(pad) }
         return String(decoding: text, as: UTF8.self)
     }
@@ -46,31 +46,31 @@ package enum Base64Text {
         }
         // A single trailing character holds only six bits, which is not a whole byte.
         guard text.count % 4 != 1 else { return nil }
-        let last = form.last
+        let lastDigits = form.lastDigits
         var bytes: [UInt8] = []
         bytes.reserveCapacity(text.count / 4 * 3 + 2)
         var bits: UInt32 = 0
-        var held = 0
+        var bitCount = 0
         for letter in text {
-            guard let value = value(letter, last) else { return nil }
+            guard let value = value(letter, lastDigits) else { return nil }
             bits = bits << 6 | value
-            held += 6
-            if held >= 8 {
-                held -= 8
-                bytes.append(UInt8(truncatingIfNeeded: bits >> UInt32(held)))
+            bitCount += 6
+            if bitCount >= 8 {
+                bitCount -= 8
+                bytes.append(UInt8(truncatingIfNeeded: bits >> UInt32(bitCount)))
             }
         }
-        return requiresCanonical && bits & (1 << UInt32(held) - 1) != 0 ? nil : bytes
+        return requiresCanonical && bits & (1 << UInt32(bitCount) - 1) != 0 ? nil : bytes
     }
 
-    /// Returns the six bits of a digit: A-Z, a-z, 0-9, then the two in `last`.
-    private static func value(_ letter: UInt8, _ last: [UInt8]) -> UInt32? {
+    /// Returns the six bits of a digit: A-Z, a-z, 0-9, then the two in `lastDigits`.
+    private static func value(_ letter: UInt8, _ lastDigits: [UInt8]) -> UInt32? {
         switch letter {
         case 0x41...0x5a: UInt32(letter - 0x41)
         case 0x61...0x7a: UInt32(letter - 0x61) + 26
         case 0x30...0x39: UInt32(letter - 0x30) + 52
-        case last[0]: 62
-        case last[1]: 63
+        case lastDigits[0]: 62
+        case lastDigits[1]: 63
         default: nil
         }
     }

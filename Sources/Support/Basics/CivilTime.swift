@@ -14,9 +14,9 @@ package struct CivilTime: Equatable, Sendable {
 
     /// - Parameter unixMilliseconds: Milliseconds since 1970, clamped to the years 1970 to 9999.
     package init(unixMilliseconds: Int64) {
-        let bounded = min(max(unixMilliseconds, 0), 253_402_300_799_999)
-        let days = Int(bounded / 86_400_000)
-        let rest = Int(bounded % 86_400_000)
+        let clamped = min(max(unixMilliseconds, 0), 253_402_300_799_999)
+        let days = Int(clamped / 86_400_000)
+        let rest = Int(clamped % 86_400_000)
         let date = CivilDate(daysSince1970: days)
         (year, month, day) = (date.year, date.month, date.day)
         hour = rest / 3_600_000

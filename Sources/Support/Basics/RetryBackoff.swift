@@ -9,7 +9,7 @@ package struct RetryBackoff: Sendable {
     /// A connection that lasted at least this long resets the backoff.
     package var resetThreshold: Int64
     /// The current limit on the delay, or 0 before the first retry.
-    private var bound: Int64 = 0
+    private var limit: Int64 = 0
 
     package init(first: Int64 = 100, longest: Int64 = 5_000, resetThreshold: Int64 = 10_000) {
         self.first = first
@@ -19,8 +19,8 @@ package struct RetryBackoff: Sendable {
 
     /// Returns the next delay, given that the previous connection was usable for `use` milliseconds.
     package mutating func next(afterUse use: Int64, random: inout some RandomNumberGenerator) -> Int64 {
-        if use >= resetThreshold { bound = 0 }
-        bound = bound == 0 ? first : min(longest, bound * 8 / 5)
-        return Int64.random(in: 0...max(0, bound), using: &random)
+        if use >= resetThreshold { limit = 0 }
+        limit = limit == 0 ? first : min(longest, limit * 8 / 5)
+        return Int64.random(in: 0...max(0, limit), using: &random)
     }
 }

@@ -32,7 +32,7 @@ cdatagram_batch *cdatagram_create(int fd, int count, int receive_size, int send_
     b->rx[i].msg_hdr.msg_control = b->rx_control + (size_t)i * CONTROL_SIZE;
     b->tx[i].msg_hdr.msg_iov = &b->tx_iov[i], b->tx[i].msg_hdr.msg_iovlen = 1;
   }
-  b->joining = joining_create(fd, count);
+  b->coalescer = coalescer_create(fd, count);
   return b;
 }
 
@@ -40,12 +40,12 @@ void cdatagram_destroy(cdatagram_batch *b) {
   if (!b) return;
   free(b->rx), free(b->tx), free(b->rx_iov), free(b->tx_iov), free(b->peers);
   free(b->rx_bytes), free(b->tx_bytes), free(b->rx_control), free(b->tx_control);
-  joining_destroy(b->joining);
+  coalescer_destroy(b->coalescer);
   free(b);
 }
 
 int cdatagram_receive(cdatagram_batch *b) {
-  if (b->joining) joining_wait(b->joining);
+  if (b->coalescer) coalescer_wait(b->coalescer);
   for (int i = 0; i < b->count; i++) {
     b->rx[i].msg_hdr.msg_namelen = sizeof *b->peers;
     b->rx[i].msg_hdr.msg_controllen = CONTROL_SIZE;
@@ -140,7 +140,7 @@ int send_all(int fd, struct mmsghdr *messages, int count) {
 
 cdatagram_sent cdatagram_flush(cdatagram_batch *b, int count) {
   cdatagram_sent sent = {0};
-  if (!b->joining || !joining_flush(b, count, &sent)) sent.refused = send_all(b->fd, b->tx, count);
+  if (!b->coalescer || !coalescer_flush(b, count, &sent)) sent.refused = send_all(b->fd, b->tx, count);
   return sent;
 }
 
@@ -178,12 +178,12 @@ void cdatagram_take_short_turns(void) {
   syscall(SYS_sched_setattr, 0, &attributes, 0);
 }
 
-enum { FIRST = -20, ORDINARY = 0 }; // nice values
+enum { HIGHEST_NICE = -20, DEFAULT_NICE = 0 }; // nice values
 
-int cdatagram_go_first(int first) {
+int cdatagram_go_first(int is_high) {
   // On Linux the nice value is per thread, and ID 0 means the calling thread.
-  if (getpriority(PRIO_PROCESS, 0) != (first ? ORDINARY : FIRST)) return -EPERM;
-  return setpriority(PRIO_PROCESS, 0, first ? FIRST : ORDINARY) ? -errno : 0;
+  if (getpriority(PRIO_PROCESS, 0) != (is_high ? DEFAULT_NICE : HIGHEST_NICE)) return -EPERM;
+  return setpriority(PRIO_PROCESS, 0, is_high ? HIGHEST_NICE : DEFAULT_NICE) ? -errno : 0;
 }
 
 int64_t cdatagram_thread_time(void) {

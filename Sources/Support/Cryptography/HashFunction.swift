@@ -82,8 +82,8 @@ package enum HashFunction: Sendable, CaseIterable {
 
     deinit { unsafe EVP_MD_CTX_free(context) }
 
-    package mutating func append(_ piece: [UInt8]) {
-        let isDone = unsafe EVP_DigestUpdate(context, piece, piece.count) == 1
+    package mutating func append(_ chunk: [UInt8]) {
+        let isDone = unsafe EVP_DigestUpdate(context, chunk, chunk.count) == 1
         precondition(isDone, "cannot update a finalized digest")
     }
 

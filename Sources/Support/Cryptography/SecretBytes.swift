@@ -49,9 +49,9 @@ package struct SecretBytes: Hashable, Sendable {
         return try unsafe body(UnsafeRawBufferPointer(storage.buffer))
     }
 
-    package static func == (one: SecretBytes, other: SecretBytes) -> Bool {
-        defer { withExtendedLifetime((one.storage, other.storage)) {} }
-        let (left, right) = unsafe (one.storage.buffer, other.storage.buffer)
+    package static func == (lhs: SecretBytes, rhs: SecretBytes) -> Bool {
+        defer { withExtendedLifetime((lhs.storage, rhs.storage)) {} }
+        let (left, right) = unsafe (lhs.storage.buffer, rhs.storage.buffer)
         return unsafe left.count == right.count && CRYPTO_memcmp(left.baseAddress, right.baseAddress, left.count) == 0
     }
 

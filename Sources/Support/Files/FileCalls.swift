@@ -55,8 +55,8 @@ package enum FileOperations {
         switch errno {
         case EEXIST: return FileStatus(path)?.kind == .directory
         case ENOENT:
-            let above = path.split(separator: "/").dropLast().joined(separator: "/")
-            guard !above.isEmpty, makeDirectory((path.hasPrefix("/") ? "/" : "") + above) else { return false }
+            let parent = path.split(separator: "/").dropLast().joined(separator: "/")
+            guard !parent.isEmpty, makeDirectory((path.hasPrefix("/") ? "/" : "") + parent) else { return false }
             return unsafe mkdir(path, 0o700) == 0 || errno == EEXIST
         default: return false
         }

@@ -37,13 +37,13 @@ package struct WatchedFiles: Sendable {
 
     /// Returns a copy with current file metadata if every file is readable and its content is unchanged, otherwise nil.
     package func withSameContent(maxBytes: Int) -> WatchedFiles? {
-        var now = WatchedFiles()
+        var current = WatchedFiles()
         for (path, fingerprint) in fingerprints {
-            guard (try? now.read(path, maxBytes: maxBytes)) != nil, let read = now.fingerprints[path],
+            guard (try? current.read(path, maxBytes: maxBytes)) != nil, let read = current.fingerprints[path],
                 read.hash == fingerprint.hash,
                 read.byteCount == fingerprint.byteCount
             else { return nil }
         }
-        return now
+        return current
     }
 }

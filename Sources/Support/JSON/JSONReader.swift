@@ -53,11 +53,11 @@ package struct JSONReader {
     private mutating func readValue(depth: Int) throws(JSONError) -> JSONValue {
         switch peek() {
         case UInt8(ascii: "{"):
-            var members: [(String, JSONValue)] = []
-            try readMembers(depth: depth) { (name, _, reader) throws(JSONError) in
-                members.append((name, try reader.readValue(depth: depth + 1)))
+            var fields: [(String, JSONValue)] = []
+            try readFields(depth: depth) { (name, _, reader) throws(JSONError) in
+                fields.append((name, try reader.readValue(depth: depth + 1)))
             }
-            return .object(members)
+            return .object(fields)
         case UInt8(ascii: "["):
             var elements: [JSONValue] = []
             try readElements(depth: depth) { (reader) throws(JSONError) in
@@ -67,7 +67,7 @@ package struct JSONReader {
         case UInt8(ascii: "\""): return .string(try readString())
         case UInt8(ascii: "t"), UInt8(ascii: "f"): return .bool(try readBool())
         case UInt8(ascii: "n"):
-            try readWord("null")
+            try readLiteral("null")
             return .null
         default: return .number(try readNumber())
         }
@@ -77,7 +77,7 @@ package struct JSONReader {
     package mutating func readObject(
         _ body: (String, inout JSONReader) throws(JSONError) -> Void
     ) throws(JSONError) {
-        try readMembers(depth: 0) { (name, _, reader) throws(JSONError) in try body(name, &reader) }
+        try readFields(depth: 0) { (name, _, reader) throws(JSONError) in try body(name, &reader) }
     }
 
     /// Reads an array; `body` must read an element from the reader it is given.
@@ -87,7 +87,7 @@ package struct JSONReader {
     }
 
     /// Like `readObject`, but also passes `body` the byte range of the field name, including its quotes.
-    private mutating func readMembers(
+    private mutating func readFields(
         depth: Int, _ body: (String, Range<Int>, inout JSONReader) throws(JSONError) -> Void
     ) throws(JSONError) {
         skipWhitespace()
@@ -100,10 +100,10 @@ package struct JSONReader {
             guard current == UInt8(ascii: "\"") else { throw fail("a field name") }
             let start = offset
             let name = try readString()
-            let place = start..<offset
+            let nameRange = start..<offset
             skipWhitespace()
             guard take(UInt8(ascii: ":")) else { throw fail("':'") }
-            try body(name, place, &self)
+            try body(name, nameRange, &self)
             skipWhitespace()
         } while take(UInt8(ascii: ","))
         guard take(UInt8(ascii: "}")) else { throw fail("',' or '}'") }
@@ -170,7 +170,7 @@ package struct JSONReader {
         throw fail("the end of the string")
     }
 
-    private mutating func readWord(_ word: StaticString) throws(JSONError) {
+    private mutating func readLiteral(_ word: StaticString) throws(JSONError) {
         let text = word.description
         guard bytes[offset...].starts(with: text.utf8) else { throw fail("a value") }
         offset += text.utf8.count
@@ -178,10 +178,10 @@ package struct JSONReader {
 
     private mutating func readBool() throws(JSONError) -> Bool {
         if current == UInt8(ascii: "t") {
-            try readWord("true")
+            try readLiteral("true")
             return true
         }
-        try readWord("false")
+        try readLiteral("false")
         return false
     }
 
@@ -290,10 +290,10 @@ package struct JSONReader {
         case UInt8(ascii: "{"):
             text.append("{")
             var isFirst = true
-            try readMembers(depth: depth) { (_, place, reader) throws(JSONError) in
+            try readFields(depth: depth) { (_, nameRange, reader) throws(JSONError) in
                 if !isFirst { text.append(",") }
                 isFirst = false
-                for byte in reader.bytes[place] { text.appendHTMLSafe(byte) }
+                for byte in reader.bytes[nameRange] { text.appendHTMLSafe(byte) }
                 text.append(":")
                 try reader.copyValue(depth: depth + 1, into: &text)
             }

@@ -87,9 +87,9 @@ package struct JSONWriter {
             beginArray()
             for element in elements { write(element) }
             endArray()
-        case .object(let members):
+        case .object(let fields):
             beginObject()
-            for (name, value) in members { member(name, json: value) }
+            for (name, value) in fields { member(name, json: value) }
             endObject()
         }
     }

@@ -59,7 +59,7 @@ package struct XMLReader {
         } else if isNext("<![CDATA[") {
             let start = offset
             let text = try take(after: "<![CDATA[", until: "]]>")
-            try append(Self.withPlainLineEnds(text), from: start)
+            try append(Self.normalizingLineEndings(text), from: start)
         } else if isNext("<!") {
             throw fail("document type declarations are not supported")
         } else if isNext("</") {
@@ -72,11 +72,13 @@ package struct XMLReader {
     /// Consumes a delimited construct and returns the bytes between its delimiters.
     private mutating func take(after start: StaticString, until end: StaticString) throws(XMLError) -> [UInt8] {
         let first = offset + start.utf8CodeUnitCount
-        let mark = Array(end.description.utf8)
+        let terminator = Array(end.description.utf8)
         var position = first
-        while position + mark.count <= bytes.count {
-            if bytes[position] == mark[0], bytes[position..<(position + mark.count)].elementsEqual(mark) {
-                offset = position + mark.count
+        while position + terminator.count <= bytes.count {
+            if bytes[position] == terminator[0],
+                bytes[position..<(position + terminator.count)].elementsEqual(terminator)
+            {
+                offset = position + terminator.count
                 return Array(bytes[first..<position])
             }
             position += 1
@@ -189,14 +191,14 @@ package struct XMLReader {
                 while offset < bytes.count, bytes[offset] != UInt8(ascii: "<"), bytes[offset] != UInt8(ascii: "&") {
                     offset += 1
                 }
-                text += Self.withPlainLineEnds(bytes[first..<offset])
+                text += Self.normalizingLineEndings(bytes[first..<offset])
             }
         }
         try append(text, from: start)
     }
 
     /// Normalizes CRLF and CR to LF (XML 1.0 section 2.11).
-    private static func withPlainLineEnds(_ text: some Collection<UInt8>) -> [UInt8] {
+    private static func normalizingLineEndings(_ text: some Collection<UInt8>) -> [UInt8] {
         var plain: [UInt8] = []
         plain.reserveCapacity(text.count)
         var isAfterReturn = false

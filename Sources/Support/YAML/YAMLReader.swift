@@ -1,7 +1,7 @@
 /// Parses a file that contains one YAML document.
 package struct YAMLReader {
     /// A value with its size and depth, for checking `YAMLLimits`.
-    private struct Part {
+    private struct Node {
         var value: YAMLValue
         /// The number of values, including this one and all nested ones.
         var count = 1
@@ -9,15 +9,15 @@ package struct YAMLReader {
         var depth = 0
 
         /// Adds a child's size and depth.
-        mutating func take(_ part: Part) {
-            count += part.count
-            depth = max(depth, part.depth + 1)
+        mutating func addChild(_ node: Node) {
+            count += node.count
+            depth = max(depth, node.depth + 1)
         }
     }
 
     private let events: YAMLEvents
     private let limits: YAMLLimits
-    private var anchors: [String: Part] = [:]
+    private var anchors: [String: Node] = [:]
     private var anchorCount = 0
     /// The number of values read so far, with aliases expanded.
     private var count = 0
@@ -49,7 +49,7 @@ package struct YAMLReader {
             let event = try events.next()
             if event.kind == .end { return root }
             guard event.kind == .document else { continue }
-            let value = try part(try events.next(), depth: 0).value
+            let value = try node(try events.next(), depth: 0).value
             // A stray `---` at either end of a file adds an empty document.
             if root?.isNothing ?? true {
                 root = value
@@ -60,8 +60,8 @@ package struct YAMLReader {
     }
 
     /// - Parameter depth: The number of enclosing lists and maps.
-    private mutating func part(_ event: YAMLEvents.Event, depth: Int) throws(YAMLError) -> Part {
-        var part: Part
+    private mutating func node(_ event: YAMLEvents.Event, depth: Int) throws(YAMLError) -> Node {
+        var node: Node
         switch event.kind {
         case .alias(let name):
             guard let known = anchors[name] else {
@@ -71,52 +71,52 @@ package struct YAMLReader {
             return known
         case .text(let text, let isQuoted):
             try check(depth: depth, adding: 1, event.location)
-            part = Part(value: YAMLValue(content: .text(text, isQuoted: isQuoted), location: event.location))
+            node = Node(value: YAMLValue(content: .text(text, isQuoted: isQuoted), location: event.location))
         case .list:
             try check(depth: depth + 1, adding: 1, event.location)
-            part = try list(from: event.location, depth: depth + 1)
+            node = try list(from: event.location, depth: depth + 1)
         case .map:
             try check(depth: depth + 1, adding: 1, event.location)
-            part = try map(from: event.location, depth: depth + 1)
+            node = try map(from: event.location, depth: depth + 1)
         case .document, .other, .close, .end:
             throw YAMLError(location: event.location, reason: "is not valid YAML: a value is missing")
         }
         if let anchor = event.anchor {
-            anchors[anchor] = part
+            anchors[anchor] = node
             anchorCount += 1
         }
-        return part
+        return node
     }
 
-    private mutating func list(from location: YAMLLocation, depth: Int) throws(YAMLError) -> Part {
+    private mutating func list(from location: YAMLLocation, depth: Int) throws(YAMLError) -> Node {
         var values: [YAMLValue] = []
-        var result = Part(value: YAMLValue(content: .list([]), location: location), depth: 1)
+        var result = Node(value: YAMLValue(content: .list([]), location: location), depth: 1)
         while true {
             let event = try events.next()
             if event.kind == .close { break }
-            let part = try part(event, depth: depth)
-            values.append(part.value)
-            result.take(part)
+            let node = try node(event, depth: depth)
+            values.append(node.value)
+            result.addChild(node)
         }
         result.value = YAMLValue(content: .list(values), location: location)
         return result
     }
 
-    private mutating func map(from location: YAMLLocation, depth: Int) throws(YAMLError) -> Part {
+    private mutating func map(from location: YAMLLocation, depth: Int) throws(YAMLError) -> Node {
         var members: [YAMLValue.Member] = []
         var mergeIndex: Int?
-        var result = Part(value: YAMLValue(content: .list([]), location: location), depth: 1)
+        var result = Node(value: YAMLValue(content: .list([]), location: location), depth: 1)
         while true {
             let event = try events.next()
             if event.kind == .close { break }
             let key = try self.key(event, depth: depth)
             if event.kind == .text("<<", isQuoted: false) { mergeIndex = members.count }
             let anchorsBefore = anchorCount
-            let part = try part(try events.next(), depth: depth)
+            let node = try node(try events.next(), depth: depth)
             members.append(
                 YAMLValue.Member(
-                    key: key, location: event.location, value: part.value, definesAnchor: anchorCount > anchorsBefore))
-            result.take(part)
+                    key: key, location: event.location, value: node.value, definesAnchor: anchorCount > anchorsBefore))
+            result.addChild(node)
         }
         try Self.checkKeys(members)
         if let mergeIndex {
@@ -147,7 +147,7 @@ package struct YAMLReader {
     }
 
     private mutating func key(_ event: YAMLEvents.Event, depth: Int) throws(YAMLError) -> String {
-        guard case .text(let text, _) = try part(event, depth: depth).value.content else {
+        guard case .text(let text, _) = try node(event, depth: depth).value.content else {
             throw YAMLError(location: event.location, reason: "uses a list or a map as a key")
         }
         return text

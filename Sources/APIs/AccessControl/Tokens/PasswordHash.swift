@@ -5,7 +5,7 @@ package import Cryptography
 /// Its text format is `$scrypt$ln=15,r=8,p=1$SALT$KEY`, where the salt and key are in base64url.
 package struct PasswordHash: Sendable, CustomStringConvertible {
     /// The base-2 logarithm of scrypt's cost parameter N (`ln`). `blockSize` is `r`, and `parallelism` is `p`.
-    private let roundsLog: Int
+    private let log2Cost: Int
     private let blockSize: Int
     private let parallelism: Int
     private let salt: [UInt8]
@@ -25,17 +25,17 @@ package struct PasswordHash: Sendable, CustomStringConvertible {
             numbers[index].hasPrefix(name) ? Int(numbers[index].dropFirst(name.count)) : nil
         }
         // scrypt uses 128 * r * N bytes of memory.
-        guard numbers.count == 3, let roundsLog = number(0, "ln="), let blockSize = number(1, "r="),
-            let parallelism = number(2, "p="), (1...24).contains(roundsLog), (1...64).contains(blockSize),
-            128 * blockSize << roundsLog <= Self.maxMemoryBytes, (1...Self.maxParallelism).contains(parallelism),
+        guard numbers.count == 3, let log2Cost = number(0, "ln="), let blockSize = number(1, "r="),
+            let parallelism = number(2, "p="), (1...24).contains(log2Cost), (1...64).contains(blockSize),
+            128 * blockSize << log2Cost <= Self.maxMemoryBytes, (1...Self.maxParallelism).contains(parallelism),
             let salt = Base64URL.decode(parts[3].utf8), !salt.isEmpty, let key = Base64URL.decode(parts[4].utf8),
             key.count >= 16
         else { return nil }
-        self.init(roundsLog, blockSize, parallelism, salt, SecretBytes(key))
+        self.init(log2Cost, blockSize, parallelism, salt, SecretBytes(key))
     }
 
-    private init(_ roundsLog: Int, _ blockSize: Int, _ parallelism: Int, _ salt: [UInt8], _ key: SecretBytes) {
-        self.roundsLog = roundsLog
+    private init(_ log2Cost: Int, _ blockSize: Int, _ parallelism: Int, _ salt: [UInt8], _ key: SecretBytes) {
+        self.log2Cost = log2Cost
         self.blockSize = blockSize
         self.parallelism = parallelism
         self.salt = salt
@@ -52,12 +52,12 @@ package struct PasswordHash: Sendable, CustomStringConvertible {
 
     /// Returns whether `password` matches this hash. This is slow, so do not call it on an event loop.
     package func matches(_ password: String) throws(CryptographyError) -> Bool {
-        let scrypt = Scrypt(rounds: 1 << roundsLog, blockSize: blockSize, parallelism: parallelism)
+        let scrypt = Scrypt(rounds: 1 << log2Cost, blockSize: blockSize, parallelism: parallelism)
         return try scrypt.key(passphrase: Array(password.utf8), salt: salt, count: key.count) == key
     }
 
     package var description: String {
-        "$scrypt$ln=\(roundsLog),r=\(blockSize),p=\(parallelism)$"
+        "$scrypt$ln=\(log2Cost),r=\(blockSize),p=\(parallelism)$"
             + "\(Base64URL.encode(salt))$\(Base64URL.encode(key.bytes))"
     }
 }

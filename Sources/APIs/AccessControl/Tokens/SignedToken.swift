@@ -19,11 +19,11 @@ struct SignedToken {
         guard bytes.count <= TokenKeys.maxTokenBytes else { throw .tooLong(bytes.count) }
         let parts = bytes.split(separator: UInt8(ascii: "."), omittingEmptySubsequences: false)
         guard parts.count == 3 else { throw .malformed("expected 3 parts, got \(parts.count)") }
-        let head = try TokenObject(base64: parts[0], "header")
+        let header = try TokenObject(base64: parts[0], "header")
         claims = try TokenObject(base64: parts[1], "payload")
-        algorithm = head["alg"]?.stringValue
-        keyID = head["kid"]?.stringValue
-        hasExtensions = head["crit"] != nil
+        algorithm = header["alg"]?.stringValue
+        keyID = header["kid"]?.stringValue
+        hasExtensions = header["crit"] != nil
         message = Array(bytes[..<parts[1].endIndex])
         signature = Base64URL.decode(parts[2])
     }
@@ -34,7 +34,7 @@ struct SignedToken {
 /// Unlike in registrations, field names are case-sensitive. Duplicates are rejected, because two parsers could pick
 /// different values.
 struct TokenObject {
-    private let members: [(String, JSONValue)]
+    private let fields: [(String, JSONValue)]
 
     init(base64: ArraySlice<UInt8>, _ part: String) throws(TokenError) {
         guard let bytes = Base64URL.decode(base64) else { throw .malformed("the \(part) is not valid base64url") }
@@ -46,11 +46,11 @@ struct TokenObject {
 
     /// Returns nil unless `value` is an object with unique field names.
     init?(_ value: JSONValue) {
-        guard case .object(let members) = value, Set(members.map { Array($0.0.utf8) }).count == members.count else {
+        guard case .object(let fields) = value, Set(fields.map { Array($0.0.utf8) }).count == fields.count else {
             return nil
         }
-        self.members = members
+        self.fields = fields
     }
 
-    subscript(_ name: String) -> JSONValue? { members.first { $0.0.utf8.elementsEqual(name.utf8) }?.1 }
+    subscript(_ name: String) -> JSONValue? { fields.first { $0.0.utf8.elementsEqual(name.utf8) }?.1 }
 }

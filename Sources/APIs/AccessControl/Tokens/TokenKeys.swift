@@ -87,11 +87,11 @@ extension TokenKeys {
     private static let expected = "a PEM file with BEGIN PUBLIC KEY, or a JWKS file with RSA, EC or Ed25519 keys"
 
     private static func pemKeys(_ text: [UInt8]) throws(TokenKeyError) -> [TokenKey] {
-        let mark = Array("-----BEGIN PUBLIC KEY-----".utf8)
+        let beginMarker = Array("-----BEGIN PUBLIC KEY-----".utf8)
         var keys: [TokenKey] = []
         var rest = text[...]
-        while let range = rest.firstRange(of: mark) {
-            let next = rest[range.upperBound...].firstRange(of: mark)?.lowerBound ?? rest.endIndex
+        while let range = rest.firstRange(of: beginMarker) {
+            let next = rest[range.upperBound...].firstRange(of: beginMarker)?.lowerBound ?? rest.endIndex
             guard let key = try? PublicKey(pem: Array(rest[range.lowerBound..<next])) else {
                 throw TokenKeyError(why: "key \(keys.count + 1) is not a valid public key", expected: expected)
             }

@@ -27,21 +27,21 @@ package struct UserFile: Sendable {
         // Split bytes rather than characters: a space followed by a combining accent is a single `Character`.
         let lines = text.utf8.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
         for (number, line) in lines.enumerated() {
-            let words = line.split { [0x20, 0x09, 0x0d].contains($0) }.map { Substring($0) }
-            guard let first = words.first, !first.hasPrefix("#") else { continue }
+            let fields = line.split { [0x20, 0x09, 0x0d].contains($0) }.map { Substring($0) }
+            guard let first = fields.first, !first.hasPrefix("#") else { continue }
             func parseError(_ why: String) -> ParseError { ParseError(line: number + 1, why: why) }
-            guard words.count >= 3 else {
-                throw parseError("expected NAME HASH NAMESPACE, got \(words.count) of these 3 fields")
+            guard fields.count >= 3 else {
+                throw parseError("expected NAME HASH NAMESPACE, got \(fields.count) of these 3 fields")
             }
-            guard let password = PasswordHash(words[1]) else {
+            guard let password = PasswordHash(fields[1]) else {
                 throw parseError("the second field is not a valid password hash")
             }
-            let texts = words.map { Self.decode($0) }
-            guard let name = String(validating: texts[0], as: UTF8.self),
-                let namespace = String(validating: texts[2], as: UTF8.self)
+            let decoded = fields.map { Self.decode($0) }
+            guard let name = String(validating: decoded[0], as: UTF8.self),
+                let namespace = String(validating: decoded[2], as: UTF8.self)
             else { throw parseError("the name or namespace is not valid UTF-8") }
             guard users[name] == nil else { throw parseError("the user is already defined on an earlier line") }
-            users[name] = User(password: password, namespace: namespace, prefixes: Array(texts.dropFirst(3)))
+            users[name] = User(password: password, namespace: namespace, prefixes: Array(decoded.dropFirst(3)))
         }
         self.users = users
     }
@@ -56,8 +56,8 @@ package struct UserFile: Sendable {
         String(decoding: PercentText.encode(text.utf8) { $0 > 0x20 && $0 != 0x25 && $0 != 0x23 }, as: UTF8.self)
     }
 
-    private static func decode(_ word: Substring) -> [UInt8] {
+    private static func decode(_ field: Substring) -> [UInt8] {
         // A % that does not start an escape is taken literally.
-        PercentText.decode(Array(word.utf8)[...]) { (_) throws(Never) in }
+        PercentText.decode(Array(field.utf8)[...]) { (_) throws(Never) in }
     }
 }

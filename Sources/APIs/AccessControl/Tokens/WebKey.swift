@@ -4,12 +4,12 @@ import RegistryStore
 
 /// One JSON web key in a key set (RFC 7517 §4).
 struct WebKey {
-    private let members: TokenObject
+    private let fields: TokenObject
     /// The key's 1-based position in the set, for error messages.
     private let number: Int
 
-    init(_ members: TokenObject, number: Int) {
-        self.members = members
+    init(_ fields: TokenObject, number: Int) {
+        self.fields = fields
         self.number = number
     }
 
@@ -18,29 +18,30 @@ struct WebKey {
     var key: TokenKey? {
         get throws(TokenKeyError) {
             guard isForSignatures else { return nil }
-            let id = members["kid"]?.stringValue
-            switch (members["kty"]?.stringValue, members["crv"]?.stringValue) {
-            case ("oct", _) where signs(by: "HS256"):
+            let id = fields["kid"]?.stringValue
+            switch (fields["kty"]?.stringValue, fields["crv"]?.stringValue) {
+            case ("oct", _) where allows(algorithm: "HS256"):
                 let secret = try decodedField("k")
                 guard !secret.isEmpty else { throw invalidField("\"k\" field") }
                 return TokenKey(secret: SecretBytes(secret), id: id)
-            case ("RSA", _) where signs(by: "RS256"):
+            case ("RSA", _) where allows(algorithm: "RS256"):
                 return try key(.rsa(modulus: decodedField("n"), exponent: decodedField("e")), id)
-            case ("EC", "P-256") where signs(by: "ES256"): return try key(.p256(point(32)), id)
-            case ("EC", "P-384") where signs(by: "ES384"): return try key(.p384(point(48)), id)
-            case ("OKP", "Ed25519") where signs(by: "EdDSA"): return try key(.ed25519(decodedField("x", count: 32)), id)
+            case ("EC", "P-256") where allows(algorithm: "ES256"): return try key(.p256(point(32)), id)
+            case ("EC", "P-384") where allows(algorithm: "ES384"): return try key(.p384(point(48)), id)
+            case ("OKP", "Ed25519") where allows(algorithm: "EdDSA"):
+                return try key(.ed25519(decodedField("x", count: 32)), id)
             default: return nil
             }
         }
     }
 
     private var isForSignatures: Bool {
-        let operations = members["key_ops"]?.arrayValue?.map(\.stringValue)
-        return [nil, "sig"].contains(members["use"]?.stringValue) && operations?.contains("verify") ?? true
+        let operations = fields["key_ops"]?.arrayValue?.map(\.stringValue)
+        return [nil, "sig"].contains(fields["use"]?.stringValue) && operations?.contains("verify") ?? true
     }
 
     /// Whether the key's `alg` field is absent or names this algorithm.
-    private func signs(by algorithm: String) -> Bool { [nil, algorithm].contains(members["alg"]?.stringValue) }
+    private func allows(algorithm: String) -> Bool { [nil, algorithm].contains(fields["alg"]?.stringValue) }
 
     private func key(_ parts: PublicKeyParts, _ id: String?) throws(TokenKeyError) -> TokenKey {
         guard let key = try? PublicKey(parts) else { throw invalidField("value") }
@@ -53,7 +54,7 @@ struct WebKey {
     }
 
     private func decodedField(_ name: String, count: Int? = nil) throws(TokenKeyError) -> [UInt8] {
-        guard let bytes = members[name]?.stringValue.flatMap({ Base64URL.decode($0.utf8) }),
+        guard let bytes = fields[name]?.stringValue.flatMap({ Base64URL.decode($0.utf8) }),
             count == nil || bytes.count == count
         else { throw invalidField("\"\(name)\" field") }
         return bytes

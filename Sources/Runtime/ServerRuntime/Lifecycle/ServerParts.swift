@@ -42,7 +42,7 @@ package final class ServerParts: Sendable {
     ) async throws {
         let parts = all
         let (timeouts, timeoutContinuation) = AsyncStream<Duration>.makeStream()
-        let first = ShutdownNotifier {
+        let notifier = ShutdownNotifier {
             // Computed at shutdown, because a reload may have changed it.
             let time = parts.map(\.shutdownTime).reduce(drainTime, +)
             whenStopping(time)
@@ -50,7 +50,7 @@ package final class ServerParts: Sendable {
         }
         let group = ServiceGroup(
             configuration: ServiceGroupConfiguration(
-                services: (parts.compactMap(\.service) + [first]).map { .init(service: NamedService(service: $0)) },
+                services: (parts.compactMap(\.service) + [notifier]).map { .init(service: NamedService(service: $0)) },
                 gracefulShutdownSignals: signals, logger: logger))
         try await withThrowingTaskGroup(of: Bool.self) { tasks in
             tasks.addTask {
@@ -62,11 +62,11 @@ package final class ServerParts: Sendable {
                 return false
             }
             // Race the parts against the shutdown timeout, and cancel the loser.
-            let isLate = try await tasks.next() ?? false
+            let didTimeOut = try await tasks.next() ?? false
             tasks.cancelAll()
             do {
                 try await tasks.waitForAll()
-            } catch is CancellationError where isLate {
+            } catch is CancellationError where didTimeOut {
                 logger.warning("shutdown timed out; cancelled the remaining work")
             }
         }

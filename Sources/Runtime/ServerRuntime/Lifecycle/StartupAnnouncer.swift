@@ -9,8 +9,8 @@ package struct StartupAnnouncer: Service, ServerPart {
     private let manager: ServiceManager
     private let logger: Logger
     /// Finishes when the HTTP listeners, which open last, are bound.
-    private let opening: AsyncStream<Void>
-    private let opened: AsyncStream<Void>.Continuation
+    private let listenersBound: AsyncStream<Void>
+    private let listenersBoundContinuation: AsyncStream<Void>.Continuation
 
     /// - Parameter storageLocation: Completes the log message "registrations are stored …".
     package init(
@@ -21,15 +21,15 @@ package struct StartupAnnouncer: Service, ServerPart {
         self.line = line
         self.storageLocation = storageLocation
         self.logger = logger
-        (opening, opened) = AsyncStream.makeStream()
+        (listenersBound, listenersBoundContinuation) = AsyncStream.makeStream()
     }
 
     /// Signals that the HTTP listeners are bound.
-    package func listening() { opened.finish() }
+    package func listening() { listenersBoundContinuation.finish() }
 
     package func run() async throws {
         await cancelWhenGracefulShutdown {
-            for await _ in opening {}
+            for await _ in listenersBound {}
             guard !Task.isCancelled else { return }
             parts.readiness.started()
             await parts.waitUntilReady(logger)

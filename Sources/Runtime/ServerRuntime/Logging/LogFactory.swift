@@ -3,29 +3,31 @@ import Synchronization
 
 /// Creates the loggers for the server's components. The format and level can change while the loggers are in use.
 package struct LogFactory: Sendable {
-    private let rules: LogConfiguration
+    private let configuration: LogConfiguration
     /// Adds fields, such as the current trace ID, to every line.
     private let metadataProvider: Logger.MetadataProvider?
 
     package init(format: LogFormat, level: Logger.Level, metadataProvider: Logger.MetadataProvider? = nil) {
-        rules = LogConfiguration(format: format, level: level)
+        configuration = LogConfiguration(format: format, level: level)
         self.metadataProvider = metadataProvider
     }
 
-    package var format: LogFormat { rules.format }
+    package var format: LogFormat { configuration.format }
 
     /// Changes the format and level of all loggers, including existing ones.
-    package func use(format: LogFormat, level: Logger.Level) { rules.use(format: format, level: level) }
+    package func use(format: LogFormat, level: Logger.Level) { configuration.use(format: format, level: level) }
 
     /// - Parameter module: The component name that appears in each line.
     package func logger(_ module: String) -> Logger {
-        Logger(label: module) { withMetadata(ServerLogHandler(module: $0, rules)) }
+        Logger(label: module) { withMetadata(ServerLogHandler(module: $0, configuration)) }
     }
 
     /// Returns a logger that never blocks, for threads and event loops that must keep running if standard error is
     /// full.
     package func loggerForEventLoops(_ module: String) -> Logger {
-        Logger(label: module) { withMetadata(ServerLogHandler(module: $0, rules, write: StandardStreams.enqueueError)) }
+        Logger(label: module) {
+            withMetadata(ServerLogHandler(module: $0, configuration, write: StandardStreams.enqueueError))
+        }
     }
 
     private func withMetadata(_ handler: ServerLogHandler) -> ServerLogHandler {
@@ -36,8 +38,8 @@ package struct LogFactory: Sendable {
 
     /// Routes the logs of libraries that use swift-log through our handler, at warning level and above.
     package func bootstrap() {
-        let rules = rules
-        LoggingSystem.bootstrap { ServerLogHandler(module: $0, rules, minLevel: .warning) }
+        let configuration = configuration
+        LoggingSystem.bootstrap { ServerLogHandler(module: $0, configuration, minLevel: .warning) }
     }
 }
 
@@ -59,7 +61,7 @@ final class LogConfiguration: Sendable {
         levelNumber.store(Self.number(level), ordering: .relaxed)
     }
 
-    private static func number<Word: CaseIterable & Equatable>(_ word: Word) -> Int {
-        Array(Word.allCases).firstIndex(of: word) ?? 0
+    private static func number<Value: CaseIterable & Equatable>(_ value: Value) -> Int {
+        Array(Value.allCases).firstIndex(of: value) ?? 0
     }
 }

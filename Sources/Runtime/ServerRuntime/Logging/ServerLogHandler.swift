@@ -7,7 +7,7 @@ struct ServerLogHandler: LogHandler {
     var metadataProvider: Logger.MetadataProvider?
 
     private let module: String
-    private let rules: LogConfiguration
+    private let configuration: LogConfiguration
     /// Overrides the shared log level for this logger, if not nil.
     private var ownLevel: Logger.Level?
     /// The lowest level that this logger writes, regardless of the shared level.
@@ -16,17 +16,17 @@ struct ServerLogHandler: LogHandler {
 
     /// - Parameter write: Writes one line. Tests replace it to capture the output.
     init(
-        module: String, _ rules: LogConfiguration, minLevel: Logger.Level = .trace,
+        module: String, _ configuration: LogConfiguration, minLevel: Logger.Level = .trace,
         write: @escaping @Sendable ([UInt8]) -> Void = StandardStreams.error
     ) {
         self.module = module
-        self.rules = rules
+        self.configuration = configuration
         self.minLevel = minLevel
         self.write = write
     }
 
     var logLevel: Logger.Level {
-        get { max(ownLevel ?? rules.level, minLevel) }
+        get { max(ownLevel ?? configuration.level, minLevel) }
         set { ownLevel = newValue }
     }
 
@@ -43,7 +43,8 @@ struct ServerLogHandler: LogHandler {
         write(
             JournalPriority.mark(event.level)
                 + LogLine.bytes(
-                    rules.format, time: .now, level: event.level, module: module, message: event.message.description,
+                    configuration.format, time: .now, level: event.level, module: module,
+                    message: event.message.description,
                     metadata: sorted))
     }
 }

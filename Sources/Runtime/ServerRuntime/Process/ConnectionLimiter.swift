@@ -14,9 +14,9 @@ import Synchronization
 package final class ConnectionLimiter: ServerPart {
     private struct State {
         /// The reason why each paused listener is paused.
-        var waiting: [String: String] = [:]
+        var paused: [String: String] = [:]
         /// The error that closed each failed listener.
-        var lost: [String: String] = [:]
+        var failed: [String: String] = [:]
         var pauses = 0
     }
 
@@ -86,8 +86,8 @@ package final class ConnectionLimiter: ServerPart {
     fileprivate func didPause(_ name: String, _ reason: String) {
         let isFirst = state.withLock { state in
             state.pauses += 1
-            defer { state.waiting[name] = reason }
-            return state.waiting.isEmpty
+            defer { state.paused[name] = reason }
+            return state.paused.isEmpty
         }
         guard isFirst else { return }
         logger.error(
@@ -100,15 +100,15 @@ package final class ConnectionLimiter: ServerPart {
 
     fileprivate func didResume(_ name: String) {
         let isLast = state.withLock { state in
-            state.waiting.removeValue(forKey: name) != nil && state.waiting.isEmpty
+            state.paused.removeValue(forKey: name) != nil && state.paused.isEmpty
         }
         if isLast { logger.notice("accepting connections without delay again") }
     }
 
     fileprivate func didFail(_ name: String, _ reason: String) {
         state.withLock { state in
-            state.waiting[name] = nil
-            state.lost[name] = reason
+            state.paused[name] = nil
+            state.failed[name] = reason
         }
         logger.error("listener failed", metadata: ["listener": "\(name)", "reason": "\(reason)"])
     }
@@ -117,22 +117,22 @@ package final class ConnectionLimiter: ServerPart {
 
     /// The listeners that were closed by an error.
     package var livenessFailures: [String] {
-        state.withLock { $0.lost }.sorted { $0.key < $1.key }.map { "\($0.key) stopped listening: \($0.value)" }
+        state.withLock { $0.failed }.sorted { $0.key < $1.key }.map { "\($0.key) stopped listening: \($0.value)" }
     }
 
     package var degradations: [Degradation] {
-        state.withLock { $0.waiting }.sorted { $0.key < $1.key }.map { name, reason in
+        state.withLock { $0.paused }.sorted { $0.key < $1.key }.map { name, reason in
             .init(what: "connections", why: "\(name) is delaying new connections: \(reason)")
         }
     }
 
     package func metrics() -> [MetricFamily] {
-        let (waiting, pauses) = state.withLock { ($0.waiting.count, $0.pauses) }
+        let (paused, pauses) = state.withLock { ($0.paused.count, $0.pauses) }
         var families = [
             MetricFamily(
                 "regdns_listeners_waiting", .gauge,
                 help: "Listeners currently delaying new connections because file descriptors are running out.",
-                value: waiting),
+                value: paused),
             MetricFamily(
                 "regdns_listener_pauses_total", .counter,
                 help: "Times a listener paused because file descriptors were running out.", value: pauses),
@@ -162,61 +162,61 @@ private final class ListenerHandler: ChannelDuplexHandler {
     private static let recoveryTime = TimeAmount.seconds(5)
 
     private let name: String
-    private let listeners: ConnectionLimiter
+    private let limiter: ConnectionLimiter
     private let usesReserve: Bool
     private var pause = firstPause
-    private var isWaiting = false
+    private var isPaused = false
     private var isClosing = false
     private var recoveryTimer: Scheduled<Void>?
     /// The event loops of the accepted connections.
     private var eventLoops: [ObjectIdentifier: any EventLoop] = [:]
 
-    init(_ name: String, _ listeners: ConnectionLimiter, usesReserve: Bool) {
+    init(_ name: String, _ limiter: ConnectionLimiter, usesReserve: Bool) {
         self.name = name
-        self.listeners = listeners
+        self.limiter = limiter
         self.usesReserve = usesReserve
     }
 
-    private var canAccept: Bool { !listeners.isFull(usesReserve: usesReserve) }
+    private var canAccept: Bool { !limiter.isFull(usesReserve: usesReserve) }
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
         let connection = unwrapInboundIn(data)
         eventLoops[ObjectIdentifier(connection.eventLoop)] = connection.eventLoop
-        listeners.didAccept(connection)
+        limiter.didAccept(connection)
         context.fireChannelRead(data)
-        if !canAccept { wait(context, Self.full) }
+        if !canAccept { pauseAccepting(context, Self.limitReachedReason) }
     }
 
-    private static let full = "only reserved file descriptors are left"
+    private static let limitReachedReason = "only reserved file descriptors are left"
 
     func channelReadComplete(context: ChannelHandlerContext) {
         context.fireChannelReadComplete()
         // Keep accepting regardless of downstream demand. Otherwise a listener served by tasks would stop when they
         // hang, which is when operators need it. The connection limit still applies.
-        if !isWaiting { context.read() }
+        if !isPaused { context.read() }
     }
 
     /// Suppresses read requests while paused, because downstream handlers do not know about the pause.
-    func read(context: ChannelHandlerContext) { if !isWaiting { context.read() } }
+    func read(context: ChannelHandlerContext) { if !isPaused { context.read() } }
 
     func errorCaught(context: ChannelHandlerContext, error: any Error) {
         guard let error = error as? IOError else { return context.fireErrorCaught(error) }
         switch error.errnoCode {
         // The client disconnected before it was accepted.
         case ECONNABORTED: break
-        case EMFILE, ENFILE, ENOBUFS, ENOMEM: wait(context, "\(error)")
+        case EMFILE, ENFILE, ENOBUFS, ENOMEM: pauseAccepting(context, "\(error)")
         default:
             // On any other error, the channel closes itself.
-            listeners.didFail(name, "\(error)")
+            limiter.didFail(name, "\(error)")
             context.fireErrorCaught(error)
         }
     }
 
-    private func wait(_ context: ChannelHandlerContext, _ reason: String) {
+    private func pauseAccepting(_ context: ChannelHandlerContext, _ reason: String) {
         recoveryTimer?.cancel()
-        guard !isWaiting else { return }
-        isWaiting = true
-        listeners.didPause(name, reason)
+        guard !isPaused else { return }
+        isPaused = true
+        limiter.didPause(name, reason)
         setReading(false, context)
         context.eventLoop.assumeIsolated().scheduleTask(in: pause) { self.resume(context) }
         pause = min(pause * 2, Self.longestPause)
@@ -224,12 +224,12 @@ private final class ListenerHandler: ChannelDuplexHandler {
 
     private func resume(_ context: ChannelHandlerContext) {
         guard context.channel.isActive, !isClosing else { return }
-        isWaiting = false
-        guard canAccept else { return wait(context, Self.full) }
+        isPaused = false
+        guard canAccept else { return pauseAccepting(context, Self.limitReachedReason) }
         setReading(true, context)
         recoveryTimer = context.eventLoop.assumeIsolated().scheduleTask(in: Self.recoveryTime) {
             self.pause = Self.firstPause
-            self.listeners.didResume(self.name)
+            self.limiter.didResume(self.name)
         }
     }
 
@@ -238,16 +238,18 @@ private final class ListenerHandler: ChannelDuplexHandler {
     func close(context: ChannelHandlerContext, mode: CloseMode, promise: EventLoopPromise<Void>?) {
         guard !isClosing else { return context.channel.closeFuture.cascade(to: promise) }
         isClosing = true
-        isWaiting = true
+        isPaused = true
         recoveryTimer?.cancel()
         setReading(false, context)
-        let own = context.eventLoop
-        let areSetUp = own.makePromise(of: Void.self)
-        EventLoopFuture.andAllComplete(eventLoops.values.map { $0.submit {} }, on: own)
-            .whenComplete { _ in areSetUp.succeed() }
+        let listenerLoop = context.eventLoop
+        let connectionsInitialized = listenerLoop.makePromise(of: Void.self)
+        EventLoopFuture.andAllComplete(eventLoops.values.map { $0.submit {} }, on: listenerLoop)
+            .whenComplete { _ in connectionsInitialized.succeed() }
         // A hung event loop must not keep the listener open.
-        own.scheduleTask(in: Self.firstPause) { areSetUp.succeed() }
-        areSetUp.futureResult.assumeIsolated().whenComplete { _ in context.close(mode: mode, promise: promise) }
+        listenerLoop.scheduleTask(in: Self.firstPause) { connectionsInitialized.succeed() }
+        connectionsInitialized.futureResult.assumeIsolated().whenComplete { _ in
+            context.close(mode: mode, promise: promise)
+        }
     }
 
     /// Registers or deregisters the listener with its selector. While it is registered, a pending connection would wake

@@ -8,8 +8,8 @@ import Synchronization
 ///
 /// Polling uses a dedicated low-priority thread, because reading a large file can take seconds.
 package final class FilePoller: Sendable {
-    private static let pause: DispatchTimeInterval = .seconds(2)
-    private static let shortPause: DispatchTimeInterval = .milliseconds(250)
+    private static let interval: DispatchTimeInterval = .seconds(2)
+    private static let retryInterval: DispatchTimeInterval = .milliseconds(250)
     /// The `nice` value of the polling thread.
     private static let niceness: Int32 = 10
 
@@ -26,7 +26,7 @@ package final class FilePoller: Sendable {
     package func run(_ check: @escaping @Sendable (_ all: Bool) -> Bool) async throws {
         let thread = NIOThreadPool(numberOfThreads: 1)
         thread.start()
-        thread.submit { if $0 == .active { self.follow(check) } }
+        thread.submit { if $0 == .active { self.pollLoop(check) } }
         defer {
             isStopping.store(true, ordering: .releasing)
             wake.signal()
@@ -42,11 +42,11 @@ package final class FilePoller: Sendable {
         wake.signal()
     }
 
-    private func follow(_ check: (Bool) -> Bool) {
+    private func pollLoop(_ check: (Bool) -> Bool) {
         _ = setpriority(__priority_which_t(PRIO_PROCESS.rawValue), 0, Self.niceness)
         var needsRescan = false
         while true {
-            _ = wake.wait(timeout: .now() + (needsRescan ? Self.shortPause : Self.pause))
+            _ = wake.wait(timeout: .now() + (needsRescan ? Self.retryInterval : Self.interval))
             if isStopping.load(ordering: .acquiring) { return }
             needsRescan = check(wantsAll.exchange(false, ordering: .acquiringAndReleasing))
         }

@@ -18,7 +18,7 @@ package final class HangMonitor: Service, ServerPart {
     private static let period = TimeAmount.seconds(1)
     /// A check that runs this late says little about other components: the host is overloaded, or the process was
     /// suspended.
-    private static let lateness = TimeAmount.milliseconds(500)
+    private static let maxLateness = TimeAmount.milliseconds(500)
 
     private let eventLoop: any EventLoop
     private let parts: ServerParts
@@ -82,7 +82,7 @@ package final class HangMonitor: Service, ServerPart {
         let counts = signals.map { $0.count() }
         let now = eventLoop.now
         let (before, after) = state.withLock { state in
-            let isLate = state.lastCheck.map { now - $0 > Self.period + Self.lateness } ?? true
+            let isLate = state.lastCheck.map { now - $0 > Self.period + Self.maxLateness } ?? true
             state.lastCheck = now
             let before = state.unresponsive
             state.unresponsive = state.stalls.check(counts, isLate: isLate).map { signals[$0].name }

@@ -44,22 +44,24 @@ package struct InheritedSocket: Hashable, Sendable {
         self.descriptor = descriptor
         self.name = name
         let what = Self.label(descriptor, name)
-        func refuse(_ why: String, _ remedy: String) -> UserError { UserError(what: what, why: why, remedy: remedy) }
-        guard ServiceManagerSyscalls.setCloseOnExec(descriptor) else {
-            throw refuse("is not open", "the service manager must pass as many sockets as LISTEN_FDS specifies")
+        func socketError(_ why: String, _ remedy: String) -> UserError {
+            UserError(what: what, why: why, remedy: remedy)
         }
-        let listen = "expected ListenStream= or ListenDatagram= with an IP address and a port"
-        guard let info = SocketInfo(descriptor) else { throw refuse("is not a socket", listen) }
+        guard ServiceManagerSyscalls.setCloseOnExec(descriptor) else {
+            throw socketError("is not open", "the service manager must pass as many sockets as LISTEN_FDS specifies")
+        }
+        let listenRemedy = "expected ListenStream= or ListenDatagram= with an IP address and a port"
+        guard let info = SocketInfo(descriptor) else { throw socketError("is not a socket", listenRemedy) }
         guard let address = info.address, let endpoint = SocketEndpoint(address) else {
-            throw refuse("is not an IPv4 or IPv6 socket", listen)
+            throw socketError("is not an IPv4 or IPv6 socket", listenRemedy)
         }
         self.endpoint = endpoint
         isStream = info.isStream
         guard info.isStream || info.isDatagram else {
-            throw refuse("is not a stream or datagram socket", listen)
+            throw socketError("is not a stream or datagram socket", listenRemedy)
         }
         guard !info.isStream || info.isListening else {
-            throw refuse("is a connected socket, not a listening socket", "set Accept=no in its socket unit")
+            throw socketError("is a connected socket, not a listening socket", "set Accept=no in its socket unit")
         }
     }
 

@@ -39,11 +39,11 @@ package struct InheritedSockets: Sendable {
                 why: "--gossip needs one stream and one datagram socket on the same address",
                 remedy: "configure exactly one ListenStream= and one ListenDatagram= with the same address")
         }
-        for use in Use.allCases { take(use, &values) }
+        for use in Use.allCases { overrideSetting(use, &values) }
     }
 
     /// Replaces a listener's setting with the addresses of its sockets, and warns if they conflict.
-    private mutating func take(_ use: Use, _ values: inout SettingValues) {
+    private mutating func overrideSetting(_ use: Use, _ values: inout SettingValues) {
         guard let sockets = byUse[use] else { return }
         let name = use.rawValue
         let addresses = Self.addresses(sockets)

@@ -19,9 +19,9 @@ package final class ServiceManager: Sendable {
         /// The human-readable status that was last sent.
         var status = ""
         /// Whether the server's components have started.
-        var runs = false
+        var isRunning = false
         /// The CPU time in seconds at the last check of startup progress.
-        var effort = 0.0
+        var cpuSeconds = 0.0
     }
 
     /// All sockets that the manager passed in.
@@ -35,13 +35,13 @@ package final class ServiceManager: Sendable {
     private let state = Mutex(State())
 
     /// How often a slow startup requests a timeout extension and, below, the length of each extension.
-    private static let startPause = TimeAmount.seconds(5)
-    private static let startTime = Duration.seconds(30)
+    private static let startupExtensionInterval = TimeAmount.seconds(5)
+    private static let startupExtension = Duration.seconds(30)
 
     /// Reads the manager's environment variables and removes them from the environment.
     package static func takeOver() throws(UserError) -> ServiceManager {
         let environment = ProcessEnvironment.environment
-        ServiceManagerSyscalls.forget(variables)
+        ServiceManagerSyscalls.unsetVariables(variables)
         return try ServiceManager(environment, pid: ProcessInfo.processInfo.processIdentifier)
     }
 
@@ -77,10 +77,12 @@ package final class ServiceManager: Sendable {
                 if isAlive() { self.socket?.send("WATCHDOG=1", blocking: false) }
             }
         }
-        eventLoop.scheduleRepeatedTask(initialDelay: Self.startPause, delay: Self.startPause) { task in
+        eventLoop.scheduleRepeatedTask(
+            initialDelay: Self.startupExtensionInterval, delay: Self.startupExtensionInterval
+        ) { task in
             guard self.state.withLock({ $0.phase == .starting }) else { return task.cancel() }
             if isAlive(), self.makesProgress() {
-                self.socket?.send(Self.extending(by: Self.startTime), blocking: false)
+                self.socket?.send(Self.extending(by: Self.startupExtension), blocking: false)
             }
         }
     }
@@ -90,10 +92,10 @@ package final class ServiceManager: Sendable {
     /// This is always true once the components are running, because the hang monitor covers them and they may be
     /// waiting for other nodes.
     private func makesProgress() -> Bool {
-        let effort = ProcessMetrics.usage?.processorSeconds ?? 0
+        let cpuSeconds = ProcessMetrics.usage?.processorSeconds ?? 0
         return state.withLock { state in
-            defer { state.effort = effort }
-            return state.runs || effort > state.effort
+            defer { state.cpuSeconds = cpuSeconds }
+            return state.isRunning || cpuSeconds > state.cpuSeconds
         }
     }
 
@@ -102,7 +104,7 @@ package final class ServiceManager: Sendable {
     }
 
     /// Records that the components have started and the server is waiting for them to become ready.
-    package func running() { state.withLock { $0.runs = true } }
+    package func running() { state.withLock { $0.isRunning = true } }
 
     /// Reports that startup is complete and the server is serving.
     package func ready(at listeners: String) {
@@ -114,7 +116,7 @@ package final class ServiceManager: Sendable {
             state.status = status
             return true
         }
-        if hasChanges { send(["READY=1", Self.shown(status)]) }
+        if hasChanges { send(["READY=1", Self.statusField(status)]) }
     }
 
     /// The listen addresses, or an empty string until the server is ready.
@@ -122,15 +124,15 @@ package final class ServiceManager: Sendable {
 
     /// Reports that a reload has begun. A reload during startup counts as part of startup and is not reported.
     package func reloading() {
-        guard move(from: .ready, to: .reloading) else { return }
+        guard transition(from: .ready, to: .reloading) else { return }
         // This is `CLOCK_MONOTONIC`, which the manager uses to match the message to its reload request.
         let now = NIODeadline.now().uptimeNanoseconds / 1_000
-        send(["RELOADING=1", "MONOTONIC_USEC=\(now)", Self.shown("Reloading configuration")])
+        send(["RELOADING=1", "MONOTONIC_USEC=\(now)", Self.statusField("Reloading configuration")])
     }
 
     package func reloaded() {
-        guard move(from: .reloading, to: .ready) else { return }
-        send(["READY=1", Self.shown(state.withLock { $0.status })])
+        guard transition(from: .reloading, to: .ready) else { return }
+        send(["READY=1", Self.statusField(state.withLock { $0.status })])
     }
 
     /// Reports that shutdown has begun.
@@ -141,7 +143,7 @@ package final class ServiceManager: Sendable {
         send(
             [
                 "STOPPING=1", Self.extending(by: time + .seconds(5)),
-                Self.shown("Stopping (timeout \(DurationText.format(time)))"),
+                Self.statusField("Stopping (timeout \(DurationText.format(time)))"),
             ])
     }
 
@@ -152,10 +154,10 @@ package final class ServiceManager: Sendable {
             state.status = status
             return true
         }
-        if hasChanges { send([Self.shown(status)]) }
+        if hasChanges { send([Self.statusField(status)]) }
     }
 
-    private func move(from old: Phase, to new: Phase) -> Bool {
+    private func transition(from old: Phase, to new: Phase) -> Bool {
         state.withLock { state in
             guard state.phase == old else { return false }
             state.phase = new
@@ -165,5 +167,7 @@ package final class ServiceManager: Sendable {
 
     private func send(_ lines: [String]) { socket?.send(lines.joined(separator: "\n"), blocking: true) }
 
-    private static func shown(_ status: String) -> String { "STATUS=" + PlainText.oneLine(String(status.prefix(500))) }
+    private static func statusField(_ status: String) -> String {
+        "STATUS=" + PlainText.oneLine(String(status.prefix(500)))
+    }
 }

@@ -10,7 +10,7 @@ package struct ServiceManagerReporter: Service, ServerPart {
         self.parts = parts
     }
 
-    private static let pause = Duration.seconds(1)
+    private static let updateInterval = Duration.seconds(1)
 
     package func run() async throws {
         manager.running()
@@ -18,7 +18,7 @@ package struct ServiceManagerReporter: Service, ServerPart {
             repeat {
                 manager.reportStatus(
                     Self.line(notReady: parts.notReady, degradations: parts.degradations, listeners: manager.listeners))
-            } while (try? await Task.sleep(for: Self.pause)) != nil
+            } while (try? await Task.sleep(for: Self.updateInterval)) != nil
         }
     }
 
@@ -27,15 +27,15 @@ package struct ServiceManagerReporter: Service, ServerPart {
     ///
     /// - Parameter listeners: The listen addresses. Empty until the server is listening.
     package static func line(notReady: [String], degradations: [Degradation], listeners: String) -> String {
-        func shown(_ reasons: [String]) -> String {
+        func summary(_ reasons: [String]) -> String {
             (reasons.first ?? "") + (reasons.count > 1 ? "; and \(reasons.count - 1) more" : "")
         }
         if listeners.isEmpty {
             let reasons = notReady.filter { $0 != Readiness.starting }
-            return "Starting" + (reasons.isEmpty ? "" : ": \(shown(reasons))")
+            return "Starting" + (reasons.isEmpty ? "" : ": \(summary(reasons))")
         }
-        if !notReady.isEmpty { return "Not ready: \(shown(notReady))" }
+        if !notReady.isEmpty { return "Not ready: \(summary(notReady))" }
         let problems = degradations.map { "\($0.what): \($0.why)" }
-        return problems.isEmpty ? "Ready: \(listeners)" : "Degraded: \(shown(problems))"
+        return problems.isEmpty ? "Ready: \(listeners)" : "Degraded: \(summary(problems))"
     }
 }

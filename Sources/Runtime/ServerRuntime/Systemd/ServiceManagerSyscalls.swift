@@ -6,7 +6,7 @@ import NIOCore
 /// call retains a pointer. `unsetenv` is called before the server starts any thread that reads the environment.
 enum ServiceManagerSyscalls {
     /// Removes environment variables, so that child processes do not inherit them.
-    static func forget(_ variables: [String]) { for name in variables { _ = unsafe unsetenv(name) } }
+    static func unsetVariables(_ variables: [String]) { for name in variables { _ = unsafe unsetenv(name) } }
 
     /// Sets close-on-exec on a descriptor. Returns false if it is not open.
     static func setCloseOnExec(_ descriptor: Int32) -> Bool { fcntl(descriptor, F_SETFD, FD_CLOEXEC) == 0 }

@@ -2,7 +2,8 @@ import Basics
 import FoundationEssentials
 package import TLS
 
-/// The URLs, credentials and TLS configuration of the equivalent servers of an external registry or trace collector.
+/// The URLs, credentials and TLS configuration of an external registry (such as Consul or Eureka) or trace collector.
+/// Its servers are interchangeable, so a client may use any of them.
 package struct RegistryAddresses: Sendable {
     package struct Server: Sendable {
         /// A name, or an IP address without brackets.
@@ -22,7 +23,7 @@ package struct RegistryAddresses: Sendable {
     /// The URL and TLS settings for one kind of server.
     package struct Flags: Sendable {
         package let urls: Setting<String>
-        package let authority: Setting<String>
+        package let caBundle: Setting<String>
         package let certificate: Setting<String>
         package let key: Setting<String>
 
@@ -32,7 +33,7 @@ package struct RegistryAddresses: Sendable {
         package init(_ name: String, product: String, variables: [DropInVariable] = [], help: String) {
             urls = Setting(
                 name, "URL", .url, list: true, secret: true, canBeOff: true, variables: variables, help: help)
-            authority = Setting(
+            caBundle = Setting(
                 name + "-ca", "FILE", .path, note: "system CAs",
                 help: "CA bundle for verifying the \(product) servers (PEM).")
             certificate = Setting(
@@ -41,7 +42,7 @@ package struct RegistryAddresses: Sendable {
         }
 
         /// The settings that have no effect without a server URL.
-        package var others: [SettingSpec] { [authority.spec, certificate.spec, key.spec] }
+        package var others: [SettingSpec] { [caBundle.spec, certificate.spec, key.spec] }
     }
 
     /// Returns the configured URLs.
@@ -75,7 +76,7 @@ package struct RegistryAddresses: Sendable {
         }
         self.servers = servers
         let files = try CertificateFiles(
-            values, authorities: flags.authority, certificate: flags.certificate, key: flags.key)
+            values, authorities: flags.caBundle, certificate: flags.certificate, key: flags.key)
         guard servers.contains(where: \.isSecure) else {
             if let file = files.first {
                 throw UserError(

@@ -58,18 +58,18 @@ package struct CertificateFiles: Sendable {
     /// The first configured file, or nil if there is none.
     package var first: File? { authorities ?? certificate ?? key }
 
-    /// Reads the files and tracks them in `followed`.
-    package func read(_ followed: inout WatchedFiles) throws(UserError) -> TLSMaterial {
+    /// Reads the files and tracks them in `watched`.
+    package func read(_ watched: inout WatchedFiles) throws(UserError) -> TLSMaterial {
         TLSMaterial(
-            authorities: try Self.read(authorities, &followed), certificate: try Self.read(certificate, &followed),
-            key: try Self.read(key, &followed))
+            authorities: try Self.read(authorities, &watched), certificate: try Self.read(certificate, &watched),
+            key: try Self.read(key, &watched))
     }
 
-    private static func read(_ file: File?, _ followed: inout WatchedFiles) throws(UserError) -> [UInt8]? {
+    private static func read(_ file: File?, _ watched: inout WatchedFiles) throws(UserError) -> [UInt8]? {
         guard let file else { return nil }
         do {
             // Text around the PEM blocks, such as a subject name, may be in any encoding.
-            return try TextDecoder.decode(followed.read(file.path, maxBytes: maxFileBytes), invalidBytes: .keep)
+            return try TextDecoder.decode(watched.read(file.path, maxBytes: maxFileBytes), invalidBytes: .keep)
         } catch {
             throw UserError(
                 what: "\(file.location) \(file.path)", why: error.why, remedy: "specify a readable PEM file")
@@ -78,10 +78,10 @@ package struct CertificateFiles: Sendable {
 
     /// Reads the files and returns a TLS configuration for an HTTP/1.1 client.
     package func clientTLS() throws(UserError) -> ClientTLS {
-        var followed = WatchedFiles()
-        let parts = try read(&followed)
+        var watched = WatchedFiles()
+        let material = try read(&watched)
         do {
-            return try ClientTLS(parts, protocols: ["http/1.1"])
+            return try ClientTLS(material, protocols: ["http/1.1"])
         } catch {
             throw self.error(error)
         }

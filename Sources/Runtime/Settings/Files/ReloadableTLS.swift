@@ -5,25 +5,26 @@ package import TLS
 
 /// A TLS configuration whose certificates can be replaced for future connections.
 package protocol RenewableTLS: Sendable {
-    func renew(_ parts: TLSMaterial) throws(TLSMaterialError)
+    func renew(_ material: TLSMaterial) throws(TLSMaterialError)
 }
 
 extension ClientTLS: RenewableTLS {}
 extension ServerTLS: RenewableTLS {}
 
 /// A client or server TLS configuration that is loaded from files and can be reloaded.
-package final class ReloadableTLS<Side: RenewableTLS>: Sendable {
+package final class ReloadableTLS<Configuration: RenewableTLS>: Sendable {
     private struct State {
-        var followed: WatchedFiles
+        var watched: WatchedFiles
         /// The current certificate's expiry time in Unix seconds, or nil if there is no certificate.
-        var end: Int64?
+        var expiry: Int64?
         /// The error from the last reload.
         var problem: UserError?
         /// Whether a reload failed on files that may still be being written, and must be retried.
-        var isDoubtful = false
+        var needsRetry = false
     }
 
-    package let side: Side
+    /// The `ClientTLS` or `ServerTLS` that a reload updates in place.
+    package let side: Configuration
     package let files: CertificateFiles
     /// What the connections are for, as named in log messages.
     private let purpose: String
@@ -31,15 +32,15 @@ package final class ReloadableTLS<Side: RenewableTLS>: Sendable {
 
     /// Loads the files and builds the configuration with `make`.
     package init(
-        _ files: CertificateFiles, for purpose: String, _ make: (TLSMaterial) throws(TLSMaterialError) -> Side
+        _ files: CertificateFiles, for purpose: String, _ make: (TLSMaterial) throws(TLSMaterialError) -> Configuration
     ) throws(UserError) {
         self.files = files
         self.purpose = purpose
-        var followed = WatchedFiles()
-        let parts = try files.read(&followed)
+        var watched = WatchedFiles()
+        let material = try files.read(&watched)
         do {
-            side = try make(parts)
-            state = Mutex(State(followed: followed, end: try parts.certificateExpiry))
+            side = try make(material)
+            state = Mutex(State(watched: watched, expiry: try material.certificateExpiry))
         } catch {
             throw files.error(error)
         }
@@ -48,12 +49,12 @@ package final class ReloadableTLS<Side: RenewableTLS>: Sendable {
     /// The error from the last reload, or nil if it succeeded.
     package var problem: String? { state.withLock { $0.problem?.summary } }
 
-    package var certificateExpiry: Int64? { state.withLock { $0.end } }
+    package var certificateExpiry: Int64? { state.withLock { $0.expiry } }
 
     /// Reloads the files if they have changed. An error is reported only if it persists until the next call.
     package func reloadIfChanged(logger: Logger) {
-        let (haveChanged, isDoubtful) = state.withLock { ($0.followed.haveChanged, $0.isDoubtful) }
-        if haveChanged || isDoubtful { reload(logger, filesAreComplete: isDoubtful && !haveChanged) }
+        let (haveChanged, needsRetry) = state.withLock { ($0.watched.haveChanged, $0.needsRetry) }
+        if haveChanged || needsRetry { reload(logger, filesAreComplete: needsRetry && !haveChanged) }
     }
 
     /// Reloads the files for future connections. If they are invalid, the current certificates stay in use and the
@@ -62,16 +63,16 @@ package final class ReloadableTLS<Side: RenewableTLS>: Sendable {
     /// - Parameter filesAreComplete: Whether the files are known to be completely written. If not, an error is not
     ///   reported yet.
     package func reload(_ logger: Logger, filesAreComplete: Bool = true) {
-        var followed = WatchedFiles()
+        var watched = WatchedFiles()
         do throws(UserError) {
-            let end = try renew(&followed)
-            state.withLock { $0 = State(followed: followed, end: end) }
+            let expiry = try renew(&watched)
+            state.withLock { $0 = State(watched: watched, expiry: expiry) }
             logger.notice("reloaded TLS certificates for \(purpose)")
         } catch {
             let isNew = state.withLock { state in
                 defer { if filesAreComplete { state.problem = error } }
-                state.followed = followed
-                state.isDoubtful = !filesAreComplete
+                state.watched = watched
+                state.needsRetry = !filesAreComplete
                 return filesAreComplete && state.problem != error
             }
             if isNew { logger.error("\(error.summary); keeping the current certificates") }
@@ -79,11 +80,11 @@ package final class ReloadableTLS<Side: RenewableTLS>: Sendable {
     }
 
     /// Reads and applies the files. Returns the certificate's expiry time in Unix seconds, if there is a certificate.
-    private func renew(_ followed: inout WatchedFiles) throws(UserError) -> Int64? {
-        let parts = try files.read(&followed)
+    private func renew(_ watched: inout WatchedFiles) throws(UserError) -> Int64? {
+        let material = try files.read(&watched)
         do {
-            try side.renew(parts)
-            return try parts.certificateExpiry
+            try side.renew(material)
+            return try material.certificateExpiry
         } catch {
             throw files.error(error)
         }
@@ -96,8 +97,8 @@ package typealias StoreTLS = ReloadableTLS<ClientTLS>
 extension StoreTLS {
     /// - Parameter protocols: The ALPN protocol names to offer.
     package convenience init(_ files: CertificateFiles, protocols: [String]) throws(UserError) {
-        try self.init(files, for: "the store") { (parts) throws(TLSMaterialError) in
-            try ClientTLS(parts, protocols: protocols)
+        try self.init(files, for: "the store") { (material) throws(TLSMaterialError) in
+            try ClientTLS(material, protocols: protocols)
         }
     }
 }

@@ -22,7 +22,7 @@ final class DnstapFile: Sendable {
     init(_ path: String, maxBytes: Int64 = 256 << 20) throws(UserError) {
         output = RotatingFile(path: path, maxBytes: maxBytes)
         do {
-            try state.withLock { try begin(&$0) }
+            try state.withLock { try startStream(&$0) }
         } catch {
             throw UserError(
                 what: "--dnstap \(path)", why: "cannot write to the file",
@@ -30,7 +30,7 @@ final class DnstapFile: Sendable {
         }
     }
 
-    private func begin(_ state: inout State) throws {
+    private func startStream(_ state: inout State) throws {
         try output.rotate()
         let file = try output.open()
         state.file = file
@@ -39,7 +39,7 @@ final class DnstapFile: Sendable {
         state.size = start.count
     }
 
-    private func end(_ state: inout State) throws {
+    private func stopStream(_ state: inout State) throws {
         guard let file = state.file else { return }
         state.file = nil
         defer { try? file.close() }
@@ -52,8 +52,8 @@ final class DnstapFile: Sendable {
     func append(_ frames: [UInt8]) async -> String? {
         await onQueue { [self] state in
             do {
-                if state.size + frames.count > output.maxBytes { try end(&state) }
-                if state.file == nil { try begin(&state) }
+                if state.size + frames.count > output.maxBytes { try stopStream(&state) }
+                if state.file == nil { try startStream(&state) }
                 try state.file?.writeAll(frames)
                 state.size += frames.count
                 return nil
@@ -66,7 +66,7 @@ final class DnstapFile: Sendable {
     }
 
     /// Writes the stop frame and closes the file.
-    func end() async { await onQueue { [self] in try? end(&$0) } }
+    func end() async { await onQueue { [self] in try? stopStream(&$0) } }
 
     private func onQueue<Result: Sendable>(_ body: @escaping @Sendable (inout State) -> Result) async -> Result {
         await withCheckedContinuation { continuation in

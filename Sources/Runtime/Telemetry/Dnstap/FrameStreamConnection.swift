@@ -64,8 +64,8 @@ struct FrameStreamConnection: Sendable {
 
     /// Awaits `future`, and closes the connection if that takes too long.
     private func wait(for future: EventLoopFuture<Void>) async throws {
-        let alarm = channel.eventLoop.scheduleTask(in: Self.timeout) { [channel] in channel.close(promise: nil) }
-        defer { alarm.cancel() }
+        let timer = channel.eventLoop.scheduleTask(in: Self.timeout) { [channel] in channel.close(promise: nil) }
+        defer { timer.cancel() }
         try await future.get()
     }
 

@@ -108,19 +108,19 @@ package final class QueryLogWriter: Service, ServerPart {
     private func writeNow() {
         let (file, format) = (file.withLock { $0 }, logs.format)
         // Journal priority prefixes only belong on standard error.
-        func mark(_ level: Logger.Level) -> [UInt8] { file == nil ? JournalPriority.mark(level) : [] }
-        let queryPrefix = mark(.info)
+        func priorityPrefix(_ level: Logger.Level) -> [UInt8] { file == nil ? JournalPriority.mark(level) : [] }
+        let queryPrefix = priorityPrefix(.info)
         var lines: [UInt8] = []
         var queries = 0
-        tap.take { question in
-            lines += queryPrefix + Self.line(question, format)
+        tap.take { query in
+            lines += queryPrefix + Self.line(query, format)
             queries += 1
         }
         let totalDropped = tap.droppedCount
         let dropped = totalDropped - reportedDrops.exchange(totalDropped, ordering: .relaxed)
         guard queries > 0 || dropped > 0 else { return }
         if dropped > 0 {
-            lines += mark(.warning)
+            lines += priorityPrefix(.warning)
             lines += LogLine.bytes(
                 format, time: .now, level: .warning, module: "queries",
                 message: "dropped query log entries: buffer full",

@@ -35,7 +35,7 @@ package final class TraceExporter: Service, ServerPart, RequestTracer {
     private let agents: [(agent: HTTPAgent, server: RegistryAddresses.Server)]
     private let spans: TraceSpans
     private let logger: Logger
-    private let waiting = Mutex<[TraceSpans.Request]>([])
+    private let queue = Mutex<[TraceSpans.Request]>([])
     private let exported = Atomic<Int>(0)
     private let dropped = Atomic<Int>(0)
     /// The number of exports that got no response. It selects the collector, so each such failure moves to the next.
@@ -81,9 +81,9 @@ package final class TraceExporter: Service, ServerPart, RequestTracer {
 
     package func end(_ request: TracedRequest) {
         let ended = TraceSpans.Request(request, end: SystemTime.unixNanoseconds())
-        let isQueued = waiting.withLock { waiting in
-            guard waiting.count < Self.maxQueuedRequests else { return false }
-            waiting.append(ended)
+        let isQueued = queue.withLock { queue in
+            guard queue.count < Self.maxQueuedRequests else { return false }
+            queue.append(ended)
             return true
         }
         if !isQueued { dropped.add(1, ordering: .relaxed) }
@@ -112,7 +112,7 @@ package final class TraceExporter: Service, ServerPart, RequestTracer {
     /// Exports everything in the queue. Returns false if the collector is temporarily unavailable.
     private func exportAll() async -> Bool {
         while true {
-            let batch = waiting.withLock { Array($0.prefix(Self.maxBatchSize)) }
+            let batch = queue.withLock { Array($0.prefix(Self.maxBatchSize)) }
             guard !batch.isEmpty else { return true }
             let outcome = await export(batch)
             if case .retryLater(let reason) = outcome {
@@ -120,7 +120,7 @@ package final class TraceExporter: Service, ServerPart, RequestTracer {
                 return false
             }
             // Only this task removes elements, so the batch is still at the front.
-            waiting.withLock { $0.removeFirst(batch.count) }
+            queue.withLock { $0.removeFirst(batch.count) }
             if case .refused(let reason) = outcome {
                 dropped.add(batch.count, ordering: .relaxed)
                 setProblem(reason)
@@ -183,7 +183,7 @@ package final class TraceExporter: Service, ServerPart, RequestTracer {
                 value: dropped.load(ordering: .relaxed)),
             MetricFamily(
                 "regdns_traces_waiting", .gauge, help: "Traced HTTP requests waiting to be exported.",
-                value: waiting.withLock { $0.count }),
+                value: queue.withLock { $0.count }),
         ]
     }
 }

@@ -67,7 +67,7 @@ package struct TraceConfiguration: Sendable {
             values.list(flags.urls).contains(where: { $0.hasPrefix("https://") })
         {
             let files = [
-                (flags.authority, "CERTIFICATE"), (flags.certificate, "CLIENT_CERTIFICATE"), (flags.key, "CLIENT_KEY"),
+                (flags.caBundle, "CERTIFICATE"), (flags.certificate, "CLIENT_CERTIFICATE"), (flags.key, "CLIENT_KEY"),
             ]
             for (setting, option) in files where values.entry(setting.spec.name) == nil {
                 guard let variable = OpenTelemetryVariables(values.environment).option(option) else { continue }

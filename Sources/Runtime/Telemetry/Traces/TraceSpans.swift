@@ -17,9 +17,9 @@ struct TraceSpans: Sendable {
         }
     }
 
-    /// OTLP's `SpanKind`. `inside` is `SPAN_KIND_INTERNAL`.
+    /// OTLP's `SpanKind`. `internalOperation` is `SPAN_KIND_INTERNAL`.
     private enum Kind: Int {
-        case inside = 1
+        case internalOperation = 1
         case server
     }
 
@@ -57,13 +57,14 @@ struct TraceSpans: Sendable {
         let isFailure = request.status >= 500
         if isFailure { fields.append(("error.type", .string("\(request.status)"))) }
         if let error = request.error { fields.append(("regdns.error", .string(error))) }
-        let own = span(
+        let requestSpan = span(
             trace, trace.span, parent: trace.parent, request.operation, .server, start, ended.end, fields,
             error: isFailure ? request.error ?? "" : nil)
-        return [own]
+        return [requestSpan]
             + trace.waits.map { wait in
                 span(
-                    trace, .random(in: 1 ... .max), parent: trace.span, wait.name, .inside, wait.start, wait.end, [],
+                    trace, .random(in: 1 ... .max), parent: trace.span, wait.name, .internalOperation, wait.start,
+                    wait.end, [],
                     error: wait.error)
             }
     }
@@ -72,18 +73,18 @@ struct TraceSpans: Sendable {
         _ trace: RequestTrace, _ id: UInt64, parent: UInt64?, _ name: String, _ kind: Kind, _ start: Int64,
         _ end: Int64, _ fields: [(String, JSONValue)], error: String?
     ) -> JSONValue {
-        var members: [(String, JSONValue)] = [
+        var spanFields: [(String, JSONValue)] = [
             ("traceId", .string(trace.traceText)), ("spanId", .string(RequestTrace.text(id))),
         ]
-        if let parent { members.append(("parentSpanId", .string(RequestTrace.text(parent)))) }
-        if let state = trace.state { members.append(("traceState", .string(state))) }
-        members += [
+        if let parent { spanFields.append(("parentSpanId", .string(RequestTrace.text(parent)))) }
+        if let state = trace.state { spanFields.append(("traceState", .string(state))) }
+        spanFields += [
             ("name", .string(name)), ("kind", .integer(kind.rawValue)), ("startTimeUnixNano", .string("\(start)")),
             ("endTimeUnixNano", .string("\(end)")), ("attributes", attributes(fields)),
         ]
         // 2 is OTLP's `STATUS_CODE_ERROR`.
-        if let error { members.append(("status", .object([("code", .integer(2)), ("message", .string(error))]))) }
-        return .object(members)
+        if let error { spanFields.append(("status", .object([("code", .integer(2)), ("message", .string(error))]))) }
+        return .object(spanFields)
     }
 
     private func attributes(_ fields: [(String, JSONValue)]) -> JSONValue {

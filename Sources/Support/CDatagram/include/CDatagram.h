@@ -46,7 +46,7 @@ void cdatagram_name_thread(const char *name);
 void cdatagram_take_short_turns(void);
 /// Raises the calling thread's priority to nice -20, or restores it to 0. Returns 0 or -errno. Fails if RLIMIT_NICE
 /// forbids it or the thread was started with a custom nice value.
-int cdatagram_go_first(int first);
+int cdatagram_go_first(int is_high);
 /// Returns the calling thread's CPU time in nanoseconds.
 int64_t cdatagram_thread_time(void);
 /// Whether the program is built with AddressSanitizer.

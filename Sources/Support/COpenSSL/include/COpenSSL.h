@@ -79,6 +79,6 @@ static inline int copenssl_select_protocol(const unsigned char **chosen, unsigne
 static inline void copenssl_wait_when_empty(BIO *bio) { BIO_set_mem_eof_return(bio, -1); }
 
 static inline int copenssl_count(const GENERAL_NAMES *names) { return sk_GENERAL_NAME_num(names); }
-static inline const GENERAL_NAME *copenssl_name(const GENERAL_NAMES *names, int place) {
-    return sk_GENERAL_NAME_value(names, place);
+static inline const GENERAL_NAME *copenssl_name(const GENERAL_NAMES *names, int index) {
+    return sk_GENERAL_NAME_value(names, index);
 }

@@ -34,8 +34,8 @@ typedef struct {
   int code;
 } cxdp_failure;
 
-/// Attaches the program to an interface. Nothing is redirected until `cxdp_ask` and `cxdp_open` are called. Returns 0,
-/// or sets `failure` and returns -1.
+/// Attaches the program to an interface. Nothing is redirected until `cxdp_ask` and `cxdp_open` are called.
+/// Returns 0, or sets `failure` and returns -1.
 int cxdp_attach(cxdp_program *program, unsigned interface_index, cxdp_failure *failure);
 void cxdp_detach(cxdp_program *program);
 /// Starts or stops redirecting queries for an address (IPv4-mapped for IPv4) and port. Returns 0 or -errno.
