@@ -290,12 +290,10 @@ final class HTTPConnection: ChannelDuplexHandler {
         }
     }
 
-    private func onClose(
-        _ cancelsOnShutdown: Bool, _ context: ChannelHandlerContext, _ cancel: @escaping @Sendable () -> Void
-    ) {
-        guard context.channel.isActive, !inputClosed, !isStopping || !cancelsOnShutdown else { return cancel() }
+    private func onClose(_ orStop: Bool, _ context: ChannelHandlerContext, _ cancel: @escaping @Sendable () -> Void) {
+        guard context.channel.isActive, !inputClosed, !isStopping || !orStop else { return cancel() }
         switch state {
-        case .handling, .streaming: (self.cancelWork, self.cancelsOnShutdown) = (cancel, cancelsOnShutdown)
+        case .handling, .streaming: (self.cancelWork, self.cancelsOnShutdown) = (cancel, orStop)
         case .idle, .receiving, .sending, .finished: cancel()
         }
     }
