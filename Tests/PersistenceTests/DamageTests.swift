@@ -80,7 +80,7 @@ struct DamageTests {
 
     @Test(
         "A pointer to the wrong page of registrations is detected and salvaged",
-        arguments: [count, 2 * Int(SQLiteDatabase.longCount)])
+        arguments: [count, 2 * Int(SQLiteDatabase.minEntriesForParallelRead)])
     func repeated(count: Int) async throws {
         let directory = try await filled(count)
         try changeTable(directory) { table in
@@ -101,7 +101,7 @@ struct DamageTests {
 
     @Test(
         "A pointer to a page of tombstones instead of registrations is detected and salvaged",
-        arguments: [count, 2 * Int(SQLiteDatabase.longCount)])
+        arguments: [count, 2 * Int(SQLiteDatabase.minEntriesForParallelRead)])
     func repeatedRemovals(count: Int) async throws {
         let directory = try await filled(count)
         try removeHalf(of: count, directory)

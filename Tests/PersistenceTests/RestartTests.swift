@@ -55,7 +55,7 @@ struct RestartTests {
         let before: DurableContent
         do {
             let kept = try PersistedRegistry(directory)
-            let all = 0..<(Int(SQLiteDatabase.longCount) + 501)
+            let all = 0..<(Int(SQLiteDatabase.minEntriesForParallelRead) + 501)
             for start in stride(from: 0, to: all.count, by: 1000) {
                 _ = try kept.registry.apply(
                     all[start...].prefix(1000).map { number in

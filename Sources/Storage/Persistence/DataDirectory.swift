@@ -63,7 +63,7 @@ package final class DataDirectory: Sendable {
         wasSealed = !seal.isEmpty && seal == Self.seal(of: path + "/registry.db")
         // Remove the seal durably before clients can see unpersisted changes, so that a power failure cannot bring it
         // back. On a full disk it is enough to empty the file; `relock` writes the marker later.
-        guard lock.replace(with: mark) || seal.isEmpty || lock.replace(with: "") else {
+        guard lock.replace(with: ownerMarker) || seal.isEmpty || lock.replace(with: "") else {
             throw DataDirectoryError(
                 path: path + Self.lockName, reason: "cannot be written: \(OpenFile.reason)",
                 remedy: "free some disk space or check the disk for errors")
@@ -72,7 +72,7 @@ package final class DataDirectory: Sendable {
     }
 
     /// The marker that this process writes to `lock`, so that it can recognise its own directory later.
-    private let mark = "used by \(UInt64.random(in: 1 ... .max))"
+    private let ownerMarker = "used by \(UInt64.random(in: 1 ... .max))"
     private static let lockName = "/lock"
 
     private static func takeLock(_ path: String) throws(DataDirectoryError) -> OpenFile {
@@ -100,17 +100,17 @@ package final class DataDirectory: Sendable {
             let named = FileStatus(path + Self.lockName)
             if let named, lock.status?.isSame(as: named) == true {
                 // The disk may have been too full to write the marker earlier.
-                if lock.text != mark { _ = lock.replace(with: mark) }
+                if lock.text != ownerMarker { _ = lock.replace(with: ownerMarker) }
                 return
             }
-            let isOwn = named == nil ? has(last) : OpenFile(path + Self.lockName, creating: false)?.text == mark
+            let isOwn = named == nil ? has(last) : OpenFile(path + Self.lockName, creating: false)?.text == ownerMarker
             guard isOwn || FileStatus(file) == nil else {
                 throw DataDirectoryError(
                     path: path, reason: "was replaced by a directory with data from another process",
                     remedy: "restart regdns to use that data, or empty the directory")
             }
             lock = try Self.takeLock(path)
-            _ = lock.replace(with: mark)
+            _ = lock.replace(with: ownerMarker)
         }
     }
 
@@ -138,14 +138,14 @@ package final class DataDirectory: Sendable {
             try finishSalvage()
             var problem: String?
             if exists(file) {
-                if let sound = try openIfIntact(&problem, reader) { return (sound.file, sound.reading, nil) }
+                if let opened = try openIfIntact(&problem, reader) { return (opened.file, opened.reading, nil) }
             } else if exists(file + "-wal") {
                 return try salvage(FileContents(), problems: ["registry.db is missing but its write-ahead log exists"])
             } else {
                 try make(DurableContent(), DatabaseMetadata(), at: newFile)
                 try move(newFile, to: file)
             }
-            if let sound = try openIfIntact(&problem, reader) { return (sound.file, sound.reading, nil) }
+            if let opened = try openIfIntact(&problem, reader) { return (opened.file, opened.reading, nil) }
             let (reading, problems) = try readDamaged()
             return try salvage(reading, problems: Self.problemSummary(problems, first: problem))
         } catch {
@@ -193,8 +193,8 @@ package final class DataDirectory: Sendable {
 
     /// Converts an SQLite error to one that tells the user what to do.
     func error(_ error: SQLiteError) -> DataDirectoryError {
-        if let refusal = Refusal(rawValue: error.message) {
-            return DataDirectoryError(path: file, reason: refusal.reason, remedy: refusal.remedy)
+        if let rejection = RejectionReason(rawValue: error.message) {
+            return DataDirectoryError(path: file, reason: rejection.reason, remedy: rejection.remedy)
         }
         // SQLite reports a file that cannot be created for lack of space like any other that it cannot open.
         let cause =
@@ -212,7 +212,7 @@ package final class DataDirectory: Sendable {
     }
 
     /// The reasons for rejecting a database that is intact but must not be used or salvaged.
-    private enum Refusal: String {
+    private enum RejectionReason: String {
         /// A result code that SQLite never returns.
         private static let code: Int32 = -1
 
@@ -268,8 +268,8 @@ package final class DataDirectory: Sendable {
     private func check(_ database: SQLiteDatabase) throws(SQLiteError) {
         let id = try database.integer("PRAGMA application_id") ?? 0
         let version = try database.integer("PRAGMA user_version") ?? 0
-        guard id == RegistryFile.applicationID else { throw Refusal.foreignDatabase.error }
-        guard version <= RegistryFile.schemaVersion else { throw Refusal.newer.error }
+        guard id == RegistryFile.applicationID else { throw RejectionReason.foreignDatabase.error }
+        guard version <= RegistryFile.schemaVersion else { throw RejectionReason.newer.error }
     }
 
     // MARK: Damage
@@ -293,14 +293,16 @@ package final class DataDirectory: Sendable {
     ) throws(SQLiteError) -> (file: RegistryFile, reading: FileContents, damage: Damage?) {
         try make(reading.content, reading.metadata, at: newFile)
         try move(newFile, to: salvagedFile)
-        let aside = unusedName(file + "-damaged-" + Self.timeText())
+        let damagedPath = unusedName(file + "-damaged-" + Self.timeText())
         let fileExists = exists(file)
         // Move the database before its WAL: while it still has its name, a restart must be able to read both again.
-        for suffix in ["", "-wal", "-shm"] where exists(file + suffix) { try move(file + suffix, to: aside + suffix) }
+        for suffix in ["", "-wal", "-shm"] where exists(file + suffix) {
+            try move(file + suffix, to: damagedPath + suffix)
+        }
         try move(salvagedFile, to: file)
         let database = try SQLiteDatabase(path: file, creating: false)
         let damage = Damage(
-            movedTo: fileExists ? aside : aside + "-wal", problems: problems,
+            movedTo: fileExists ? damagedPath : damagedPath + "-wal", problems: problems,
             entriesRecovered: reading.content.entries.count)
         return (try RegistryFile(database: database, metadata: reading.metadata), reading, damage)
     }
@@ -315,8 +317,8 @@ package final class DataDirectory: Sendable {
             return
         }
         // Otherwise SQLite would apply the damaged file's WAL to the new database.
-        let aside = unusedName(file + "-damaged-" + Self.timeText())
-        for suffix in ["-wal", "-shm"] where exists(file + suffix) { try move(file + suffix, to: aside + suffix) }
+        let damagedPath = unusedName(file + "-damaged-" + Self.timeText())
+        for suffix in ["-wal", "-shm"] where exists(file + suffix) { try move(file + suffix, to: damagedPath + suffix) }
         try move(salvagedFile, to: file)
     }
 

@@ -3,7 +3,7 @@ import RegistryStore
 /// Encodes the changes of a range of revisions for a row of the `history` table.
 enum HistoryBytes {
     /// The format version, which is the first byte of the encoding.
-    private static let form: UInt8 = 1
+    private static let formatVersion: UInt8 = 1
 
     private enum Flag {
         /// The mask for the `OperationKind`, in the lowest two bits.
@@ -21,7 +21,7 @@ enum HistoryBytes {
     /// Encodes batches, which must be in increasing revision order.
     static func encode(_ batches: [DurableBatch]) -> [UInt8] {
         var writer = ByteWriter()
-        writer.byte(form)
+        writer.byte(formatVersion)
         writer.varint(batches.count)
         var revision: Int64 = 0
         var namespace = Namespace.default
@@ -65,7 +65,9 @@ enum HistoryBytes {
     /// Decodes batches, or returns nil if the bytes are malformed.
     static func decode(_ bytes: [UInt8]) -> [DurableBatch]? {
         var reader = ByteReader(bytes)
-        guard (try? reader.byte()) == form, let batches = try? reader.batches(), reader.isAtEnd else { return nil }
+        guard (try? reader.byte()) == formatVersion, let batches = try? reader.batches(), reader.isAtEnd else {
+            return nil
+        }
         return batches
     }
 
@@ -119,22 +121,22 @@ extension ByteReader {
 }
 
 /// Encodes revision ranges as comma-separated `first-last-mark` triples. `last` is empty for a range that is still
-/// open.
-enum StretchText {
-    static func text(of stretches: [RevisionStretch]) -> String {
-        stretches.map { "\($0.first)-\($0.last.map(String.init) ?? "")-\($0.mark)" }.joined(separator: ",")
+/// open, and `mark` identifies the cluster node that issued the revisions.
+enum RevisionRangeText {
+    static func text(of ranges: [RevisionStretch]) -> String {
+        ranges.map { "\($0.first)-\($0.last.map(String.init) ?? "")-\($0.mark)" }.joined(separator: ",")
     }
 
     /// Parses the ranges, or returns nil if the text is malformed.
-    static func stretches(_ text: String) -> [RevisionStretch]? {
-        var stretches: [RevisionStretch] = []
+    static func ranges(_ text: String) -> [RevisionStretch]? {
+        var ranges: [RevisionStretch] = []
         for part in text.split(separator: ",") {
             let numbers = part.split(separator: "-", omittingEmptySubsequences: false)
             guard numbers.count == 3, let first = Int64(numbers[0]), let mark = UInt8(numbers[2]) else { return nil }
             let last = Int64(numbers[1])
             guard last != nil || numbers[1].isEmpty else { return nil }
-            stretches.append(RevisionStretch(first: first, last: last, mark: mark))
+            ranges.append(RevisionStretch(first: first, last: last, mark: mark))
         }
-        return stretches
+        return ranges
     }
 }

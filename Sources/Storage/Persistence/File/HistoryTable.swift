@@ -63,16 +63,16 @@ struct HistoryTable: Sendable {
         guard changesSincePrune > Self.pruneThreshold, let through else { return [] }
         changesSincePrune = 0
         // Always retain the last row, because it records the latest revision.
-        return try take(through: min(compacted, through - 1))
+        return try deleteRows(through: min(compacted, through - 1))
     }
 
     /// Deletes all rows if `changes` does not directly follow them, since the history must have no gaps.
-    func makeRoom(for changes: HistoryPage) throws(SQLiteError) -> [PrunedEntry] {
-        changes.after == through ? [] : try take(through: .max)
+    func clearUnlessContiguous(with changes: HistoryPage) throws(SQLiteError) -> [PrunedEntry] {
+        changes.after == through ? [] : try deleteRows(through: .max)
     }
 
     /// Deletes the rows up to revision `last`, and returns the entries of their unchanged-value puts.
-    private func take(through last: Int64) throws(SQLiteError) -> [PrunedEntry] {
+    private func deleteRows(through last: Int64) throws(SQLiteError) -> [PrunedEntry] {
         var entries: [PrunedEntry] = []
         try read.bind(1, last)
         defer { read.reset() }

@@ -3,11 +3,11 @@ import RegistryStore
 /// Encodes a registration for the `value` column of an entry row.
 enum RegistrationBytes {
     /// The format version, which is the first byte of the encoding.
-    private static let form: UInt8 = 1
+    private static let formatVersion: UInt8 = 1
 
     static func encode(_ registration: Registration) -> [UInt8] {
         var writer = ByteWriter()
-        writer.byte(form)
+        writer.byte(formatVersion)
         writer.registration(registration, as: .row)
         return writer.bytes
     }
@@ -27,6 +27,6 @@ enum RegistrationBytes {
     /// Returns a reader positioned after the format byte, or nil if the format is unknown.
     static func reader(of bytes: [UInt8]) -> ByteReader? {
         var reader = ByteReader(bytes)
-        return (try? reader.byte()) == form ? reader : nil
+        return (try? reader.byte()) == formatVersion ? reader : nil
     }
 }

@@ -1,66 +1,73 @@
 import RegistryStore
 
 extension SQLiteDatabase {
-    /// Reads the persisted history, and updates the entries whose rows have older revisions than the history.
-    func readHistory(_ reading: inout FileContents) throws(SQLiteError) {
+    /// Reads the `history` table, the log of recent changes from which etcd watches resume after a restart. Also
+    /// updates the entries whose rows have older revisions than the log.
+    ///
+    /// Each row holds the changes above the revision in its `after` column, up to and including its `revision`.
+    func readHistory(_ loaded: inout FileContents) throws(SQLiteError) {
         var batches: [DurableBatch] = []
-        var (compacted, through): (Int64?, Int64?)
+        var (historyStart, latestRevision): (Int64?, Int64?)
         let statement = try SQLiteStatement(
             self, "SELECT revision, after, changes, checksum FROM history ORDER BY revision")
         while try statement.step() {
-            let (revision, after, bytes) = (statement.integer(0), statement.integer(1), statement.bytes(2))
-            guard HistoryTable.checksum(revision, after: after, bytes) == statement.integer(3),
+            let (revision, previousRevision, bytes) = (statement.integer(0), statement.integer(1), statement.bytes(2))
+            guard HistoryTable.checksum(revision, after: previousRevision, bytes) == statement.integer(3),
                 let decoded = HistoryBytes.decode(bytes)
             else {
-                reading.problems.append("the history up to revision \(revision) is corrupt")
+                loaded.problems.append("the history up to revision \(revision) is corrupt")
                 return
             }
             // Only the rows after the last gap form a usable history.
-            if after != through { (batches, compacted) = ([], after) }
+            if previousRevision != latestRevision { (batches, historyStart) = ([], previousRevision) }
             batches += decoded
-            through = revision
+            latestRevision = revision
         }
-        guard let compacted, let through else { return }
-        let stretches = reading.metadata.takeStretches(through: through)
-        guard !stretches.isEmpty else { return }
-        reading.history = DurableHistory(
-            revision: through, stretches: stretches, compacted: compacted, batches: batches)
-        reading.content.correct(by: batches)
+        guard let historyStart, let latestRevision else { return }
+        let ranges = loaded.metadata.recoverRevisionRanges(upTo: latestRevision)
+        guard !ranges.isEmpty else { return }
+        loaded.history = DurableHistory(
+            revision: latestRevision, stretches: ranges, compacted: historyStart, batches: batches)
+        loaded.content.updateRevisions(from: batches)
     }
 }
 
 extension DatabaseMetadata {
-    /// Returns the revision ranges as of `revision`. The history of later ranges is lost, so they count as reserved:
-    /// clients may have seen them.
-    fileprivate mutating func takeStretches(through revision: Int64) -> [RevisionStretch] {
+    /// Returns the ranges of revision numbers (`stretches`) that this node had used up to `revision`. A range is a run
+    /// of revisions in which no change is missing.
+    ///
+    /// The changes of later ranges were lost, but clients may have seen their revisions. `reserved`, the highest
+    /// revision that must not be used again, is therefore raised to the start of the last range.
+    fileprivate mutating func recoverRevisionRanges(upTo revision: Int64) -> [RevisionStretch] {
         reserved = max(reserved, stretches.last?.first ?? 0)
-        var known = stretches.filter { $0.first <= revision }
-        if let last = known.indices.last, known.count < stretches.count { known[last].last = nil }
-        return known
+        var recovered = stretches.filter { $0.first <= revision }
+        if let last = recovered.indices.last, recovered.count < stretches.count { recovered[last].last = nil }
+        return recovered
     }
 }
 
 extension DurableContent {
-    /// Updates entries with the revisions of their latest unchanged-value puts, which do not rewrite the entry's row.
-    fileprivate mutating func correct(by batches: [DurableBatch]) {
+    /// Brings the entries' revisions up to date. A put that leaves the value unchanged gets a new revision but does not
+    /// rewrite the entry's row, so only the history records that revision.
+    fileprivate mutating func updateRevisions(from batches: [DurableBatch]) {
         struct EntryKey: Hashable {
             let namespace: Namespace
             let key: [UInt8]
         }
-        var equalPuts: [EntryKey: EntryRevisions] = [:]
+        var latestRevisions: [EntryKey: EntryRevisions] = [:]
         for batch in batches {
             for change in batch.changes {
                 let entryKey = EntryKey(namespace: change.namespace, key: change.key)
                 if change.contentChanged {
-                    if !equalPuts.isEmpty { equalPuts[entryKey] = nil }
+                    if !latestRevisions.isEmpty { latestRevisions[entryKey] = nil }
                 } else {
-                    equalPuts[entryKey] = change.after
+                    latestRevisions[entryKey] = change.after
                 }
             }
         }
-        guard !equalPuts.isEmpty else { return }
+        guard !latestRevisions.isEmpty else { return }
         for index in entries.indices {
-            if let revisions = equalPuts[EntryKey(namespace: entries[index].namespace, key: entries[index].key)] {
+            if let revisions = latestRevisions[EntryKey(namespace: entries[index].namespace, key: entries[index].key)] {
                 entries[index].revisions = revisions
             }
         }

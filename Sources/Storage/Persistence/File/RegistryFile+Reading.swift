@@ -21,24 +21,24 @@ extension SQLiteDatabase {
     ///
     /// - Parameter reader: The value reader of the registry that will load the entries.
     func readRegistry(for reader: ValueReader? = nil) throws(SQLiteError) -> FileContents {
-        var reading = FileContents()
-        try reading.attempt("metadata") { (reading) throws(SQLiteError) in try readMetadata(&reading) }
-        if isExclusive || !readBothEnds(&reading, reader) { try readEntries(&reading) }
-        try reading.attempt("leases") { (reading) throws(SQLiteError) in try readLeases(&reading) }
-        try reading.attempt("origins") { (reading) throws(SQLiteError) in try readOrigins(&reading) }
-        try reading.attempt("write times") { (reading) throws(SQLiteError) in
-            try RepeatedWriteTable.read(from: self, into: &reading)
+        var loaded = FileContents()
+        try loaded.recordingDamage("metadata") { (loaded) throws(SQLiteError) in try readMetadata(&loaded) }
+        if isExclusive || !readEntriesInParallel(&loaded, reader) { try readEntries(&loaded) }
+        try loaded.recordingDamage("leases") { (loaded) throws(SQLiteError) in try readLeases(&loaded) }
+        try loaded.recordingDamage("origins") { (loaded) throws(SQLiteError) in try readOrigins(&loaded) }
+        try loaded.recordingDamage("write times") { (loaded) throws(SQLiteError) in
+            try RepeatedWriteTable.read(from: self, into: &loaded)
         }
         if try format >= 2 {
-            try reading.attempt("history") { (reading) throws(SQLiteError) in try readHistory(&reading) }
-            try reading.attempt("notes") { (reading) throws(SQLiteError) in try readNotes(&reading) }
+            try loaded.recordingDamage("history") { (loaded) throws(SQLiteError) in try readHistory(&loaded) }
+            try loaded.recordingDamage("notes") { (loaded) throws(SQLiteError) in try readNotes(&loaded) }
         }
-        return reading
+        return loaded
     }
 
     private var format: Int64 { get throws(SQLiteError) { try integer("PRAGMA user_version") ?? 0 } }
 
-    private func readMetadata(_ reading: inout FileContents) throws(SQLiteError) {
+    private func readMetadata(_ loaded: inout FileContents) throws(SQLiteError) {
         let statement = try SQLiteStatement(self, "SELECT name, value, checksum FROM facts")
         while try statement.step() {
             let (name, value) = (statement.text(0), statement.text(1))
@@ -46,24 +46,24 @@ extension SQLiteDatabase {
             sum.add(name)
             sum.add(value)
             guard sum.value == statement.integer(2) else {
-                reading.problems.append("the metadata field \(name) has a wrong checksum")
+                loaded.problems.append("the metadata field \(name) has a wrong checksum")
                 continue
             }
             switch name {
-            case "clock": reading.content.clock = Self.clock(value)
-            case "reserved": reading.metadata.reserved = Int64(value) ?? 0
-            case "node": reading.metadata.node = value
-            case "layout": reading.metadata.layout = value
-            case "revisions": reading.metadata.stretches = StretchText.stretches(value) ?? []
+            case "clock": loaded.content.clock = Self.clock(value)
+            case "reserved": loaded.metadata.reserved = Int64(value) ?? 0
+            case "node": loaded.metadata.node = value
+            case "layout": loaded.metadata.layout = value
+            case "revisions": loaded.metadata.stretches = RevisionRangeText.ranges(value) ?? []
             default: break
             }
         }
     }
 
     private static func clock(_ text: String) -> DurableClock? {
-        let words = text.split(separator: " ")
-        guard words.count == 4, let hlc = UInt64(words[0]), let origin = UInt64(words[1]),
-            let sequence = UInt64(words[2]), let synced = Int64(words[3])
+        let fields = text.split(separator: " ")
+        guard fields.count == 4, let hlc = UInt64(fields[0]), let origin = UInt64(fields[1]),
+            let sequence = UInt64(fields[2]), let synced = Int64(fields[3])
         else { return nil }
         return DurableClock(hlc: hlc, origin: origin, sequence: sequence, syncedAt: synced < 0 ? nil : synced)
     }
@@ -76,78 +76,80 @@ extension SQLiteDatabase {
     }
 
     /// The minimum number of entries for which reading on two threads is faster.
-    static let longCount: Int64 = 2_000
+    static let minEntriesForParallelRead: Int64 = 2_000
 
     /// Reads the entries from both ends of the table in parallel, on two separate connections.
     ///
     /// Returns false if the table is small or anything is wrong with it. The caller then uses `readEntries`, which
     /// diagnoses the damage.
-    private func readBothEnds(_ reading: inout FileContents, _ reader: ValueReader?) -> Bool {
-        guard let count = try? integer("SELECT count(*) FROM entries"), count >= Self.longCount else { return false }
+    private func readEntriesInParallel(_ loaded: inout FileContents, _ reader: ValueReader?) -> Bool {
+        guard let count = try? integer("SELECT count(*) FROM entries"), count >= Self.minEntriesForParallelRead else {
+            return false
+        }
         let reader = reader.map { SharedReader($0) }
         let last = BackgroundResult { [path] in
-            Self.read(path, fromEnd: true, Int(count - count / 2), room: Int(count - count / 2), reader)
+            Self.read(path, fromEnd: true, Int(count - count / 2), capacity: Int(count - count / 2), reader)
         }
-        let first = Self.read(path, fromEnd: false, Int(count / 2), room: Int(count), reader)
+        let first = Self.read(path, fromEnd: false, Int(count / 2), capacity: Int(count), reader)
         guard var rest = last.take(), var content = first else { return false }
         if let last = content.entries.last, let next = rest.entries.last, !last.precedes(next) { return false }
         if let last = content.tombstones.last, let next = rest.tombstones.last, !last.precedes(next) { return false }
         // Popping moves each entry, which avoids the cost of copying it.
         while let entry = rest.entries.popLast() { content.entries.append(entry) }
         content.tombstones += rest.tombstones.reversed()
-        reading.content.entries = content.entries
-        reading.content.tombstones = content.tombstones
+        loaded.content.entries = content.entries
+        loaded.content.tombstones = content.tombstones
         return true
     }
 
     /// Reads `count` rows from one end of the table and returns them in reading order, or nil if any is damaged or out
     /// of order.
     private static func read(
-        _ path: String, fromEnd: Bool, _ count: Int, room: Int, _ reader: SharedReader?
+        _ path: String, fromEnd: Bool, _ count: Int, capacity: Int, _ reader: SharedReader?
     ) -> DurableContent? {
-        var reading = FileContents()
-        reading.content.entries.reserveCapacity(room)
-        var isSound = true
+        var loaded = FileContents()
+        loaded.content.entries.reserveCapacity(capacity)
+        var isIntact = true
         do throws(SQLiteError) {
             let order = fromEnd ? "ORDER BY 1 DESC, 2 DESC" : "ORDER BY 1, 2"
             let database = try SQLiteDatabase(path: path, creating: false, isShared: false)
-            try database.forEachRow("\(order) LIMIT \(count)") { row, isWhole in
-                isSound = reading.add(row, isSound: isWhole, reader) && reading.isLastInOrder(fromEnd: fromEnd)
-                return isSound
+            try database.forEachRow("\(order) LIMIT \(count)") { row, hasValidChecksum in
+                isIntact = loaded.add(row, isIntact: hasValidChecksum, reader) && loaded.isLastInOrder(fromEnd: fromEnd)
+                return isIntact
             }
         } catch {
             return nil
         }
-        return isSound ? reading.content : nil
+        return isIntact ? loaded.content : nil
     }
 
     /// Reads the entries in key order. If a page is damaged, also reads backwards from the end to that page.
-    private func readEntries(_ reading: inout FileContents) throws(SQLiteError) {
+    private func readEntries(_ loaded: inout FileContents) throws(SQLiteError) {
         var seen: EntryKey?
-        var changed = 0
+        var corruptCount = 0
         do throws(SQLiteError) {
-            try forEachRow("ORDER BY 1, 2") { row, isSound in
+            try forEachRow("ORDER BY 1, 2") { row, isIntact in
                 seen = EntryKey(namespace: row.namespace, key: row.key)
-                changed += reading.add(row, isSound: isSound) ? 0 : 1
+                corruptCount += loaded.add(row, isIntact: isIntact) ? 0 : 1
                 return true
             }
-            if !reading.isInOrder {
-                reading.problems.append("the entries table has a misplaced page")
-                reading.removeDuplicates()
+            if !loaded.isInOrder {
+                loaded.problems.append("the entries table has a misplaced page")
+                loaded.removeDuplicates()
             }
         } catch {
             guard error.kind == .damaged else { throw error }
-            reading.problems.append("the entries table has a damaged page: \(error)")
-            try reading.attempt("entries") { (reading) throws(SQLiteError) in
-                try forEachRow("ORDER BY 1 DESC, 2 DESC") { row, isSound in
+            loaded.problems.append("the entries table has a damaged page: \(error)")
+            try loaded.recordingDamage("entries") { (loaded) throws(SQLiteError) in
+                try forEachRow("ORDER BY 1 DESC, 2 DESC") { row, isIntact in
                     guard EntryKey(namespace: row.namespace, key: row.key) != seen else { return false }
-                    changed += reading.add(row, isSound: isSound) ? 0 : 1
+                    corruptCount += loaded.add(row, isIntact: isIntact) ? 0 : 1
                     return true
                 }
             }
-            reading.removeDuplicates()
+            loaded.removeDuplicates()
         }
-        if changed > 0 { reading.problems.append("\(changed) entries or tombstones are corrupt") }
+        if corruptCount > 0 { loaded.problems.append("\(corruptCount) entries or tombstones are corrupt") }
     }
 
     /// Calls `body` with each entry row and whether its checksum matches, until `body` returns false.
@@ -176,19 +178,19 @@ extension SQLiteDatabase {
 
     // MARK: Leases and origins
 
-    private func readLeases(_ reading: inout FileContents) throws(SQLiteError) {
+    private func readLeases(_ loaded: inout FileContents) throws(SQLiteError) {
         let statement = try SQLiteStatement(self, "SELECT id, length, suspended, home, checksum FROM leases")
         while try statement.step() {
             let lease = DurableLease(
                 id: LeaseID(statement.integer(0)), milliseconds: statement.integer(1), isShared: true,
                 isSuspended: statement.integer(2) != 0, ownerNode: statement.isNull(3) ? nil : statement.text(3))
             guard RegistryFile.checksum(of: lease) == statement.integer(4), lease.id.rawValue != 0 else {
-                reading.problems.append("lease \(lease.id.rawValue) has a wrong checksum")
+                loaded.problems.append("lease \(lease.id.rawValue) has a wrong checksum")
                 continue
             }
-            reading.content.leases.append(lease)
+            loaded.content.leases.append(lease)
         }
-        try readTenants(of: &reading.content.leases)
+        try readTenants(of: &loaded.content.leases)
     }
 
     /// Reads the namespaces of leases outside the default namespace. A row whose checksum does not match its lease is
@@ -208,19 +210,19 @@ extension SQLiteDatabase {
         }
     }
 
-    private func readNotes(_ reading: inout FileContents) throws(SQLiteError) {
+    private func readNotes(_ loaded: inout FileContents) throws(SQLiteError) {
         let statement = try SQLiteStatement(self, "SELECT key, value, checksum FROM notes")
         while try statement.step() {
             let (key, note) = (statement.bytes(0), statement.bytes(1))
             guard RegistryFile.checksum(of: note, key) == statement.integer(2) else {
-                reading.problems.append("a row of the notes table has a wrong checksum")
+                loaded.problems.append("a row of the notes table has a wrong checksum")
                 continue
             }
-            reading.notes[key] = note
+            loaded.notes[key] = note
         }
     }
 
-    private func readOrigins(_ reading: inout FileContents) throws(SQLiteError) {
+    private func readOrigins(_ loaded: inout FileContents) throws(SQLiteError) {
         let statement = try SQLiteStatement(self, "SELECT origin, head, gaps, floor, checksum FROM origins")
         while try statement.step() {
             let origin = UInt64(bitPattern: statement.integer(0))
@@ -230,17 +232,17 @@ extension SQLiteDatabase {
                     floor: UInt64(bitPattern: statement.integer(3)))
             }
             guard let stored, OriginText.checksum(origin, stored) == statement.integer(4) else {
-                reading.problems.append("the replication state of origin \(String(origin, radix: 16)) is corrupt")
+                loaded.problems.append("the replication state of origin \(String(origin, radix: 16)) is corrupt")
                 continue
             }
-            reading.content.origins[origin] = stored
+            loaded.content.origins[origin] = stored
         }
     }
 }
 
 extension FileContents {
     /// Runs `body`, and records damage as a problem instead of throwing.
-    fileprivate mutating func attempt(
+    fileprivate mutating func recordingDamage(
         _ part: String, _ body: (inout FileContents) throws(SQLiteError) -> Void
     ) throws(SQLiteError) {
         do throws(SQLiteError) {
@@ -252,9 +254,9 @@ extension FileContents {
     }
 
     /// Adds a row to the content. Returns false if the row is damaged and was skipped.
-    fileprivate mutating func add(_ row: Row, isSound: Bool, _ reader: SharedReader? = nil) -> Bool {
-        guard isSound, let meaning = row.meaning(for: reader, beside: content.entries.last) else { return false }
-        switch meaning {
+    fileprivate mutating func add(_ row: Row, isIntact: Bool, _ reader: SharedReader? = nil) -> Bool {
+        guard isIntact, let decoded = row.decode(for: reader, beside: content.entries.last) else { return false }
+        switch decoded {
         case .entry(let entry): content.entries.append(entry)
         case .tombstone(let tombstone): content.tombstones.append(tombstone)
         }

@@ -40,7 +40,7 @@ struct RegistryFile: Sendable {
     private let commit: SQLiteStatement
     private let putRow: SQLiteStatement
     private let dropRow: SQLiteStatement
-    private let forgetRow: SQLiteStatement
+    private let dropTombstoneRow: SQLiteStatement
     private let putLease: SQLiteStatement
     private let dropLease: SQLiteStatement
     private let putTenant: SQLiteStatement
@@ -139,7 +139,7 @@ struct RegistryFile: Sendable {
             INSERT OR REPLACE INTO entries VALUES(?1,?2,?3,?4,?5,?6,?7,?8,?9,?10,?11,?12,?13,?14,?15,?16)
             """)
         dropRow = try SQLiteStatement(database, "DELETE FROM entries WHERE namespace=?1 AND key=?2")
-        forgetRow = try SQLiteStatement(
+        dropTombstoneRow = try SQLiteStatement(
             database,
             "DELETE FROM entries WHERE namespace=?1 AND key=?2 AND kind=?3 AND hlc=?4 AND origin=?5 AND sequence=?6")
         putLease = try SQLiteStatement(database, "INSERT OR REPLACE INTO leases VALUES(?1,?2,?3,?4,?5)")
@@ -187,10 +187,10 @@ struct RegistryFile: Sendable {
             try begin.run()
             try fill(group)
             func preserveEntries(_ pruned: [HistoryTable.PrunedEntry]) throws(SQLiteError) {
-                for note in entries(pruned) { try put(FinalState(note: note, tombstone: nil), group.now) }
+                for record in entries(pruned) { try put(FinalState(record: record, tombstone: nil), group.now) }
             }
             for part in changes {
-                try preserveEntries(try history.makeRoom(for: part))
+                try preserveEntries(try history.clearUnlessContiguous(with: part))
                 let bytes = try history.add(part)
                 logGrowth += Self.pageBytes + bytes
             }
@@ -212,12 +212,12 @@ struct RegistryFile: Sendable {
     func needs(_ group: DurableGroup, _ metadata: DatabaseMetadata) -> Bool {
         group.isFullSnapshot || group.changeCount > 0 || metadata != self.metadata
             || group.context.origins != contextOrigins
-            || group.floors != floors || hasOldSync(group)
+            || group.floors != floors || isSyncTimeOutdated(group)
     }
 
     /// Returns whether the persisted time of the last cluster sync is so old that a restart would overestimate how long
     /// the node was isolated.
-    private func hasOldSync(_ group: DurableGroup) -> Bool {
+    private func isSyncTimeOutdated(_ group: DurableGroup) -> Bool {
         guard let synced = group.clock.syncedAt else { return false }
         return synced &- (clock?.syncedAt ?? 0) >= Self.maxSyncTimeLag
     }
@@ -267,21 +267,22 @@ struct RegistryFile: Sendable {
 
     /// The final state of a key within a group.
     private struct FinalState {
-        /// The key's last journal record. It is unrelated to the `notes` table.
-        var note: JournalRecord?
+        /// The key's last journal record. `DurableGroup.notes` holds these records, not rows of the `notes` table.
+        var record: JournalRecord?
         var tombstone: Tombstone?
     }
 
     private mutating func putFinalStates(_ group: DurableGroup) throws(SQLiteError) {
         if group.notes.count + group.tombstones.count == 1 {
             // A single change needs no deduplication.
-            return try put(FinalState(note: group.notes.first, tombstone: group.tombstones.first), group.now)
+            return try put(FinalState(record: group.notes.first, tombstone: group.tombstones.first), group.now)
         }
         var finalStates: [EntryKey: FinalState] = [:]
         finalStates.reserveCapacity(group.notes.count + group.tombstones.count)
-        for note in group.notes {
-            finalStates[EntryKey(namespace: note.entry.namespace, key: note.entry.key), default: FinalState()].note =
-                note
+        for record in group.notes {
+            finalStates[EntryKey(namespace: record.entry.namespace, key: record.entry.key), default: FinalState()]
+                .record =
+                record
         }
         for tombstone in group.tombstones {
             finalStates[EntryKey(namespace: tombstone.namespace, key: tombstone.key), default: FinalState()].tombstone =
@@ -291,11 +292,11 @@ struct RegistryFile: Sendable {
     }
 
     private mutating func put(_ finalState: FinalState, _ now: Moment) throws(SQLiteError) {
-        if case .put(let entry, let lease)? = finalState.note {
+        if case .put(let entry, let lease)? = finalState.record {
             return try put(Row(DurableEntry(entry, ownLease: lease)))
         }
         if let tombstone = finalState.tombstone,
-            tombstone.version >= finalState.note?.entry.version ?? tombstone.version
+            tombstone.version >= finalState.record?.entry.version ?? tombstone.version
         {
             let age = max(0, now.monotonic &- tombstone.removedAt)
             return try put(
@@ -305,7 +306,7 @@ struct RegistryFile: Sendable {
                         removedAt: now.unix &- age, wasLeased: tombstone.wasLeased)))
         }
         // The entry was removed without a tombstone.
-        if let entry = finalState.note?.entry { try drop(entry.namespace, entry.key) }
+        if let entry = finalState.record?.entry { try drop(entry.namespace, entry.key) }
     }
 
     private mutating func put(_ row: Row) throws(SQLiteError) {
@@ -340,13 +341,13 @@ struct RegistryFile: Sendable {
 
     /// Deletes a tombstone's row, unless another version of the key has replaced it.
     private mutating func forget(_ tombstone: Tombstone) throws(SQLiteError) {
-        try forgetRow.bind(1, tombstone.namespace.text)
-        try forgetRow.bind(2, tombstone.key)
-        try forgetRow.bind(3, Int64(tombstone.version.kind.rawValue))
-        try forgetRow.bind(4, Int64(bitPattern: tombstone.version.hlc))
-        try forgetRow.bind(5, Int64(bitPattern: tombstone.version.origin))
-        try forgetRow.bind(6, Int64(bitPattern: tombstone.version.sequence))
-        try forgetRow.run()
+        try dropTombstoneRow.bind(1, tombstone.namespace.text)
+        try dropTombstoneRow.bind(2, tombstone.key)
+        try dropTombstoneRow.bind(3, Int64(tombstone.version.kind.rawValue))
+        try dropTombstoneRow.bind(4, Int64(bitPattern: tombstone.version.hlc))
+        try dropTombstoneRow.bind(5, Int64(bitPattern: tombstone.version.origin))
+        try dropTombstoneRow.bind(6, Int64(bitPattern: tombstone.version.sequence))
+        try dropTombstoneRow.run()
         rowsWritten += 1
     }
 
@@ -449,7 +450,9 @@ struct RegistryFile: Sendable {
         if new.reserved != metadata.reserved { try putMetadata("reserved", String(new.reserved)) }
         if let node = new.node, node != metadata.node { try putMetadata("node", node) }
         if let layout = new.layout, layout != metadata.layout { try putMetadata("layout", layout) }
-        if new.stretches != metadata.stretches { try putMetadata("revisions", StretchText.text(of: new.stretches)) }
+        if new.stretches != metadata.stretches {
+            try putMetadata("revisions", RevisionRangeText.text(of: new.stretches))
+        }
         metadata = new
     }
 

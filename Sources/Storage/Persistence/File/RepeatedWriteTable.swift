@@ -29,7 +29,7 @@ struct RepeatedWriteTable: Sendable {
         }
     }
 
-    static func read(from database: SQLiteDatabase, into reading: inout FileContents) throws(SQLiteError) {
+    static func read(from database: SQLiteDatabase, into loaded: inout FileContents) throws(SQLiteError) {
         guard try database.integer("SELECT count(*) FROM sqlite_master WHERE name = 'repeated_writes'") == 1 else {
             return
         }
@@ -39,12 +39,12 @@ struct RepeatedWriteTable: Sendable {
             let key = EntryKey(Namespace(text: statement.text(0)), statement.bytes(1))
             let time = UInt64(bitPattern: statement.integer(2))
             if checksum(key, time) == statement.integer(3) {
-                reading.content.repeatedWrites[key] = time
+                loaded.content.repeatedWrites[key] = time
             } else {
                 damaged += 1
             }
         }
-        if damaged > 0 { reading.problems.append("\(damaged) write times have a wrong checksum") }
+        if damaged > 0 { loaded.problems.append("\(damaged) write times have a wrong checksum") }
     }
 
     private static func checksum(_ key: EntryKey, _ time: UInt64) -> Int64 {

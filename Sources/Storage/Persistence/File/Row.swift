@@ -69,10 +69,10 @@ struct Row: Hashable, Sendable {
         time = entry.registeredAt
         lease = entry.lease?.rawValue ?? 0
         revisions = entry.revisions
-        guard let own = entry.ownLease else { return }
-        flags |= Flag.ownLease | (own.isSuspended ? Flag.suspended : 0)
-        length = own.milliseconds
-        ownerNode = own.ownerNode
+        guard let ownLease = entry.ownLease else { return }
+        flags |= Flag.ownLease | (ownLease.isSuspended ? Flag.suspended : 0)
+        length = ownLease.milliseconds
+        ownerNode = ownLease.ownerNode
     }
 
     init(_ tombstone: DurableTombstone) {
@@ -93,8 +93,9 @@ struct Row: Hashable, Sendable {
 
     /// Decodes the row, or returns nil if it is invalid.
     ///
-    /// The parameters are passed on to the initializers of `DurableEntry`.
-    func meaning(for reader: SharedReader?, beside previous: DurableEntry?) -> Decoded? {
+    /// `reader` is the value reader of the registry that will load the entry. `previous` is the entry decoded from the
+    /// preceding row, whose attributes are reused where they are equal.
+    func decode(for reader: SharedReader?, beside previous: DurableEntry?) -> Decoded? {
         guard let kind = UInt8(exactly: kind).flatMap({ OperationKind(rawValue: $0) }), !key.isEmpty else { return nil }
         let version = Version(hlc: hlc, kind: kind, origin: origin, sequence: sequence)
         guard kind == .write else {
@@ -105,28 +106,30 @@ struct Row: Hashable, Sendable {
         }
         guard let value, length >= 0 else { return nil }
         let id = lease == 0 ? nil : LeaseID(lease)
-        let own = (has(Flag.ownLease) ? id : nil).map {
+        let ownLease = (has(Flag.ownLease) ? id : nil).map {
             DurableLease(
                 id: $0, milliseconds: length, isShared: false, isSuspended: has(Flag.suspended), ownerNode: ownerNode)
         }
-        let space = Namespace(text: namespace)
+        let entryNamespace = Namespace(text: namespace)
         // Fast path: most registrations are nearly identical to the previous row's.
-        if reader != nil, has(Flag.registration), let previous, previous.namespace == space, let revisions,
+        if reader != nil, has(Flag.registration), let previous, previous.namespace == entryNamespace, let revisions,
             let bytes = RegistrationBytes.reader(of: value),
             let entry = DurableEntry(
-                like: previous, key: key, value: bytes, version: version, registeredAt: time, lease: id, ownLease: own,
+                like: previous, key: key, value: bytes, version: version, registeredAt: time, lease: id,
+                ownLease: ownLease,
                 revisions: revisions)
         {
             return .entry(entry)
         }
-        guard let put = put(value, beside: previous) else { return nil }
+        guard let decodedValue = decodeValue(value, beside: previous) else { return nil }
         return .entry(
             DurableEntry(
-                namespace: space, key: key, value: put, version: version, registeredAt: time, lease: id, ownLease: own,
+                namespace: entryNamespace, key: key, value: decodedValue, version: version, registeredAt: time,
+                lease: id, ownLease: ownLease,
                 revisions: revisions, reader: reader, beside: previous))
     }
 
-    private func put(_ value: [UInt8], beside previous: DurableEntry?) -> PutValue? {
+    private func decodeValue(_ value: [UInt8], beside previous: DurableEntry?) -> PutValue? {
         guard has(Flag.registration) else { return .bytes(value) }
         return RegistrationBytes.decode(value, beside: previous?.instance).map { .registration($0) }
     }
