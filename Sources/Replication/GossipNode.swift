@@ -101,20 +101,20 @@ package final class GossipNode: Sendable {
                 loop?.endLeaves()
             }
             promise.futureResult.assumeIsolated().whenComplete { _ in timeout.cancel() }
-            loop.give(.leave)
+            loop.feed(.leave)
             return promise.futureResult
         }
         try? await done?.get()
     }
 
     /// Stops being a member without sending a leave message, because another node has the same name.
-    package func withdraw() async { try? await on { $0.give(.withdraw) } }
+    package func withdraw() async { try? await on { $0.feed(.withdraw) } }
 
     /// Makes this node a member again after a completed `leave` or a `withdraw`. It is alone until the next `join`.
     /// Does nothing if the node has not left.
     package func comeBack(meta: [UInt8]) async throws(GossipNodeError) {
         guard meta.count <= CoreSettings.maxMetaBytes else { throw .metaTooLong(meta.count) }
-        try await on { $0.give(.comeBack(meta: meta)) }
+        try await on { $0.feed(.comeBack(meta: meta)) }
     }
 
     /// Closes all sockets immediately. Without a prior `leave`, peers declare this node dead.
@@ -137,8 +137,8 @@ package final class GossipNode: Sendable {
             let (stream, reader) = AsyncStream<GossipEvent>.makeStream(
                 bufferingPolicy: .bufferingOldest(loop.settings.limits.events))
             let number = loop.events.add(reader)
-            let bound = NIOLoopBound(loop, eventLoop: loop.eventLoop)
-            reader.onTermination = { _ in bound.eventLoop.execute { bound.value.events.remove(number) } }
+            let boundLoop = NIOLoopBound(loop, eventLoop: loop.eventLoop)
+            reader.onTermination = { _ in boundLoop.eventLoop.execute { boundLoop.value.events.remove(number) } }
             return stream
         }
     }
@@ -176,7 +176,7 @@ package final class GossipNode: Sendable {
 
     package func update(meta: [UInt8]) async throws(GossipNodeError) {
         guard meta.count <= CoreSettings.maxMetaBytes else { throw .metaTooLong(meta.count) }
-        try await on { $0.give(.updateMeta(meta)) }
+        try await on { $0.feed(.updateMeta(meta)) }
     }
 
     /// Marks a dead member as left, so that it is no longer dialled. In the serf dialect every call is gossiped to all
@@ -184,7 +184,7 @@ package final class GossipNode: Sendable {
     package func forceLeave(_ name: NodeName) async throws(GossipNodeError) {
         try await on { loop throws(GossipNodeError) in
             guard loop.core.member(name) != nil else { throw .unknownMember(name) }
-            loop.give(.forceLeave(name))
+            loop.feed(.forceLeave(name))
         }
     }
 
@@ -198,14 +198,14 @@ package final class GossipNode: Sendable {
     /// Gossips an application message, which must fit in one packet. It reaches all members if receivers rebroadcast it
     /// (`GossipApplication.receive`), and may arrive more than once.
     package func broadcast(_ message: [UInt8]) async throws(GossipNodeError) {
-        try await on { $0.give(.broadcast(message)) }
+        try await on { $0.feed(.broadcast(message)) }
     }
 
     /// Sends an application message to one member, without acknowledgement or retries.
     package func send(_ message: [UInt8], to name: NodeName) async throws(GossipNodeError) {
         try await on { loop throws(GossipNodeError) in
             guard loop.core.member(name) != nil else { throw .unknownMember(name) }
-            loop.give(.send(message, to: name))
+            loop.feed(.send(message, to: name))
         }
     }
 
@@ -214,14 +214,14 @@ package final class GossipNode: Sendable {
     package func post(_ messages: [(bytes: [UInt8], name: NodeName)]) {
         eventLoop.execute { [loop] in
             for message in messages where !loop.value.isStopped {
-                loop.value.give(.send(message.bytes, to: message.name))
+                loop.value.feed(.send(message.bytes, to: message.name))
             }
         }
     }
 
     /// Sets the application state that push/pulls carry.
     package func setState(_ state: [UInt8]) async throws(GossipNodeError) {
-        try await on { $0.give(.setUserState(state)) }
+        try await on { $0.feed(.setUserState(state)) }
     }
 
     // MARK: Streams
@@ -241,31 +241,31 @@ package final class GossipNode: Sendable {
         return try await stream.frames.executeThenClose { inbound, outbound in
             try await body(
                 GossipStream(
-                    peer: peer, first: stream.answer, frames: inbound, writer: outbound, message: stream.message,
+                    peer: peer, first: stream.response, frames: inbound, writer: outbound, message: stream.message,
                     eventLoop: eventLoop))
         }
     }
 
     /// Sends one request on a new stream and returns the response.
     package func request(
-        _ question: [UInt8], to peer: GossipAddress, timeout: Milliseconds? = nil
+        _ request: [UInt8], to peer: GossipAddress, timeout: Milliseconds? = nil
     ) async throws -> [UInt8] {
-        try await withStream(to: peer, first: question, timeout: timeout) { $0.first }
+        try await withStream(to: peer, first: request, timeout: timeout) { $0.first }
     }
 
     /// Returns whether a node with this name acks a ping over a stream to `address`.
     package func answers(to name: NodeName, at address: GossipAddress, timeout: Milliseconds) async -> Bool {
         let deadline = clock() + timeout
-        let answer = try? await on { loop in
+        let response = try? await on { loop in
             let promise = loop.eventLoop.makePromise(of: Bool.self)
             let sequence = UInt32.random(in: .min ... .max)
-            loop.exchange(.ping(Ping(sequence: sequence, node: name)), with: address, until: deadline) { _, answer in
-                guard case .ack(let ack) = answer else { return promise.succeed(false) }
+            loop.exchange(.ping(Ping(sequence: sequence, node: name)), with: address, until: deadline) { _, response in
+                guard case .ack(let ack) = response else { return promise.succeed(false) }
                 promise.succeed(ack.sequence == sequence)
             }
             return promise.futureResult
         }
-        return (try? await answer?.get()) ?? false
+        return (try? await response?.get()) ?? false
     }
 
     // MARK: Keys

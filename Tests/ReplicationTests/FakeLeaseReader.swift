@@ -21,6 +21,6 @@ struct FakeLeaseReader: LeaseReader {
 extension LeaseManager {
     /// Runs a step against a fake registry with these leases.
     mutating func step(_ event: LeaseEvent, now: Moment, _ leases: [LeaseInfo] = []) -> [LeaseEffect] {
-        step(event, now: now, book: FakeLeaseReader(all: leases))
+        step(event, now: now, leaseReader: FakeLeaseReader(all: leases))
     }
 }

@@ -314,7 +314,7 @@ final class LeaseModel {
 
     func feed(_ event: LeaseEvent, to index: Int) throws {
         let effects = nodes[index].leaseManager.step(
-            event, now: nodes[index].clock.registryClock.now, book: nodes[index].registry)
+            event, now: nodes[index].clock.registryClock.now, leaseReader: nodes[index].registry)
         for effect in effects { try perform(effect, at: index) }
     }
 

@@ -143,7 +143,7 @@ struct PreservationTests {
         #expect(leaseManager.preserves)
         let due = Self.due(1...3)
         func end(_ leaseManager: inout LeaseManager, _ time: Int64) -> [LeaseID] {
-            Self.ended(leaseManager.end([("n9", due)], own: nil, now: time))
+            Self.ended(leaseManager.expireOrPreserve([("n9", due)], own: nil, now: time))
         }
         let ids = (1...3).map { LeaseID($0) }
         // Long leases become overdue long after the members disappeared.

@@ -109,7 +109,7 @@ struct ReplicationServiceTests {
             merge.clock.advance(milliseconds: 10)
             return node.service.status.counters.digestsSent > digests
         }
-        #expect(first.service.status.counters.standstills == 0)
+        #expect(first.service.status.counters.stalls == 0)
         for node in [first, second] { await node.stop() }
     }
 

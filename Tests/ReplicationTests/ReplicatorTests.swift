@@ -35,7 +35,7 @@ struct ReplicatorTests {
             try net.run(milliseconds: 9_000, without: 0) { try net.delete("a", at: 1) }
             if isCut { for other in 1...2 { net.hide(other) } }
             try net.run(milliseconds: ReplicatorCluster.step)
-            #expect(net[0].replicator.currentUntil == nil && net[0].replicator.counters.standstills == 1)
+            #expect(net[0].replicator.currentUntil == nil && net[0].replicator.counters.stalls == 1)
             let told = try net.run(atMost: 10_000) { net[0].replicator.currentUntil != nil }
             #expect(net.shows("a", at: 0) == isCut)
             #expect(isCut ? (2_900...3_100).contains(try #require(told)) : try #require(told) <= 500)

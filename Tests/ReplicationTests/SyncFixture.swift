@@ -140,7 +140,7 @@ struct SyncEnd {
     /// Responds to a peer's hello.
     static func answering(_ stream: GossipStream, _ sync: SyncStreams) async throws -> SyncEnd {
         let isSealed = try !SyncHandshake.read(stream.first).publicKey.isEmpty
-        let greeting = sync.greeting(isSealed: isSealed)
+        let greeting = sync.makeHandshake(isSealed: isSealed)
         let ciphers = try greeting.agree(with: stream.first, isDialler: false, label: [])
         try await stream.answer(greeting.bytes)
         return SyncEnd(stream, ciphers)
@@ -151,7 +151,7 @@ struct SyncEnd {
         _ other: SyncNode, from node: SyncNode, isSealed: Bool = false,
         _ body: @escaping @Sendable (inout SyncEnd) async throws -> Void
     ) async throws {
-        let greeting = node.sync.greeting(isSealed: isSealed)
+        let greeting = node.sync.makeHandshake(isSealed: isSealed)
         try await node.node.withStream(to: other.address, first: greeting.bytes) { stream in
             let ciphers = try greeting.agree(with: stream.first, isDialler: true, label: [])
             var end = SyncEnd(stream, ciphers)

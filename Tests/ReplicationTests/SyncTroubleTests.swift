@@ -269,7 +269,7 @@ struct SyncTroubleTests {
             $0.gossip = { $0.compresses = false }
         } _: { nodes in
             let (a, b) = (nodes[0], nodes[1])
-            let greeting = b.sync.greeting(isSealed: round % 4 == 1)
+            let greeting = b.sync.makeHandshake(isSealed: round % 4 == 1)
             let count = UInt32(greeting.bytes.count)
             let head = [208] + (0..<4).map { UInt8(count >> (24 - 8 * UInt32($0)) & 255) } + greeting.bytes
             var tail: [UInt8] = []
@@ -295,8 +295,8 @@ struct SyncTroubleTests {
     func hellos() async throws {
         try await withSyncNodes(2, Wrapping.sealed.apply) { nodes in
             let (a, b) = (nodes[0], nodes[1])
-            let plain = b.sync.greeting(isSealed: false)
-            var odd = b.sync.greeting(isSealed: true).hello
+            let plain = b.sync.makeHandshake(isSealed: false)
+            var odd = b.sync.makeHandshake(isSealed: true).hello
             odd.publicKey = [UInt8](repeating: 0, count: 32)
             var newer = odd
             newer.versions = 9...12

@@ -27,11 +27,11 @@ package struct GossipControl: ClusterControl {
     package func members() async throws(ClusterError) -> [ClusterMember] {
         let view = try await view()
         return view.members.map { member in
-            var shown = ClusterMember(member, now: view.now, unixNow: service.clock.unixMilliseconds())
-            shown.isSelf = member.name == node.name
-            if shown.isSelf, member.state == .alive { shown.isReady = service.isReady }
-            shown.roundTripMilliseconds = view.roundTrips[member.name].map { Double($0) / 1_000 }
-            return shown
+            var clusterMember = ClusterMember(member, now: view.now, unixNow: service.clock.unixMilliseconds())
+            clusterMember.isSelf = member.name == node.name
+            if clusterMember.isSelf, member.state == .alive { clusterMember.isReady = service.isReady }
+            clusterMember.roundTripMilliseconds = view.roundTrips[member.name].map { Double($0) / 1_000 }
+            return clusterMember
         }
     }
 
@@ -87,7 +87,7 @@ package struct GossipControl: ClusterControl {
             return ClusterKeys.Key(
                 kind: kind, fingerprint: KeyChain.fingerprint(of: source), isPrimary: index == 0)
         }
-        return ClusterKeys(keys: keys, epoch: chain.epoch, loss: service.keyManager.loss(of: chain))
+        return ClusterKeys(keys: keys, epoch: chain.epoch, loss: service.keyManager.restartWarning(for: chain))
     }
 
     /// Each rotation step is refused until all members have completed the previous one. Otherwise they could not
@@ -102,19 +102,19 @@ package struct GossipControl: ClusterControl {
             throw .refused("gossip is not encrypted; to enable encryption, restart all nodes with --gossip-key")
         }
         switch change {
-        case .install(let octets): try await service.change(.install(source(octets)))
-        case .use(let octets):
-            let source = try source(octets)
+        case .install(let bytes): try await service.change(.install(source(bytes)))
+        case .use(let bytes):
+            let source = try source(bytes)
             let short = GossipTags.short(KeyChain.fingerprint(of: source))
-            if let late = service.peers(view).first(where: { !$0.tags.keys.contains(short) }) {
-                throw .refused("\(late.member.name) has not yet reported that it installed the key")
+            if let laggingPeer = service.peers(view).first(where: { !$0.tags.keys.contains(short) }) {
+                throw .refused("\(laggingPeer.member.name) has not yet reported that it installed the key")
             }
             try await service.change(.use(source))
-        case .remove(let octets):
-            let source = try source(octets)
+        case .remove(let bytes):
+            let source = try source(bytes)
             let short = GossipTags.short(KeyChain.fingerprint(of: source))
-            if let late = service.peers(view).first(where: { $0.tags.keys.first == short }) {
-                throw .refused("\(late.member.name) still reports the key as its primary key")
+            if let laggingPeer = service.peers(view).first(where: { $0.tags.keys.first == short }) {
+                throw .refused("\(laggingPeer.member.name) still reports the key as its primary key")
             }
             try await service.change(.remove(source))
         }
@@ -128,8 +128,8 @@ package struct GossipControl: ClusterControl {
         }
         let epoch = view.keys.epoch
         guard epoch < .max else { throw .refused("key epoch \(epoch) is the highest possible") }
-        if let late = service.peers(view).first(where: { $0.tags.epoch != epoch }) {
-            throw .refused("\(late.member.name) has not yet reported key epoch \(epoch)")
+        if let laggingPeer = service.peers(view).first(where: { $0.tags.epoch != epoch }) {
+            throw .refused("\(laggingPeer.member.name) has not yet reported key epoch \(epoch)")
         }
         try await perform { _ throws(GossipNodeError) in
             try await service.advance(to: epoch + 1)
@@ -138,8 +138,8 @@ package struct GossipControl: ClusterControl {
         return epoch + 1
     }
 
-    private func source(_ octets: [UInt8]) throws(ClusterError) -> KeyChain.Source {
-        guard let key = GossipKey(bytes: octets) else {
+    private func source(_ bytes: [UInt8]) throws(ClusterError) -> KeyChain.Source {
+        guard let key = GossipKey(bytes: bytes) else {
             throw .invalid(field: "key", value: nil, expected: "16, 24 or 32 bytes in base64")
         }
         return .key(key)

@@ -60,7 +60,7 @@ final class GossipKeyManager: Sendable {
     }
 
     /// Returns a warning, with a remedy, if a restart would not restore the active keys.
-    func loss(of chain: KeyChain) -> String? {
+    func restartWarning(for chain: KeyChain) -> String? {
         let fileKeys = state.withLock { $0.fileKeys }
         let persisted = settings.given + fileKeys
         let first: GossipKey? = if case .key(let key)? = chain.sources.first { key } else { nil }
@@ -123,7 +123,8 @@ extension GossipService {
         logger.notice(
             "gossip keys changed",
             metadata: [
-                "keys": "\(chain.plainKeys.map(\.fingerprint))", "loss": "\(keyManager.loss(of: chain) ?? "none")",
+                "keys": "\(chain.plainKeys.map(\.fingerprint))",
+                "loss": "\(keyManager.restartWarning(for: chain) ?? "none")",
             ])
     }
 

@@ -67,7 +67,7 @@ extension GossipService {
         return joined
     }
 
-    /// Returns the address of another node that took this node's name while it was away, if any.
+    /// Returns the address of another node that took this node's name after this node left, if any.
     private func conflictingNodeAfterJoin() async -> GossipAddress? {
         do throws(UserError) {
             try await checkNameConflict()

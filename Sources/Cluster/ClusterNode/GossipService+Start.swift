@@ -22,7 +22,7 @@ extension GossipService {
         environment.logger = logger
         let replication = ReplicationService(
             configuration.replicatorSettings(
-                node: context.node, isKnown: GossipFiles(dataDirectory)?.knowsPeers ?? false),
+                node: context.node, knowsPeers: GossipFiles(dataDirectory)?.knowsPeers ?? false),
             registry: registry, clock: clock,
             sync: SyncStreams(registry: registry, node: context.node, environment: environment), logger: logger,
             markCurrent: { view.markCurrent(until: $0) })

@@ -13,8 +13,9 @@ extension GossipService: ServerPart {
     /// The node is ready once it has the data that existed when it joined. Later departures of other nodes do not make
     /// it unready.
     package var notReady: String? {
-        let isInDoubt = names.isInDoubt(replication.nameClaim)
-        return replication.notReady ?? (isInDoubt ? "gossip: checking whether another node is named \(node.name)" : nil)
+        let isAwaitingProbe = names.isAwaitingProbe(replication.nameClaim)
+        return replication.notReady
+            ?? (isAwaitingProbe ? "gossip: checking whether another node is named \(node.name)" : nil)
     }
 
     package func prepare(_ change: SettingChange) throws(UserError) -> SettingChange.Step? {

@@ -5,7 +5,8 @@ import RegistryStore
 package import Replication
 import ServerRuntime
 
-/// Advertises this node's tags and reacts to those of its peers, for example by advancing the key epoch.
+/// Advertises this node's tags (the key-value pairs in its gossip metadata) and reacts to those of its peers, for
+/// example by advancing the key epoch.
 extension GossipService: SourceCluster {
     /// Advertises the HTTP port once the listener is bound.
     package func listening(_ http: [String]) {
@@ -28,15 +29,15 @@ extension GossipService: SourceCluster {
     ///
     /// Also advertises this node's own `hasSource`, which reaches peers within a second.
     package func sharers(of source: String, hasSource: Bool) -> [String] {
-        let short = GossipTags.short(source: source)
-        localTags.change { $0.sources[short] = hasSource }
+        let sourceID = GossipTags.short(source: source)
+        localTags.change { $0.sources[sourceID] = hasSource }
         guard membership.phase == .joined, let view else { return [] }
         let others = peers(view).compactMap { peer in
-            peer.tags.hasSource(short).map { (name: "\(peer.member.name)", hasSource: $0) }
+            peer.tags.hasSource(sourceID).map { (name: "\(peer.member.name)", hasSource: $0) }
         }
         let all = others + [(name: "\(node.name)", hasSource: hasSource)]
-        let having = all.filter(\.hasSource)
-        return (having.isEmpty ? all : having).map(\.name)
+        let withAccess = all.filter(\.hasSource)
+        return (withAccess.isEmpty ? all : withAccess).map(\.name)
     }
 
     /// Lets the other nodes know, within a second, whether a shared source has been loaded once.
@@ -47,11 +48,11 @@ extension GossipService: SourceCluster {
     /// Returns the furthest state that any peer has reached in the initial load of a shared source.
     package func peerLoadState(of source: String) -> InitialLoad.PeerState {
         guard membership.phase == .joined, let view else { return .unread }
-        let short = GossipTags.short(source: source)
+        let sourceID = GossipTags.short(source: source)
         let states = peers(view).map { peer -> InitialLoad.PeerState in
-            let hasSource = peer.tags.hasSource(short) == true
+            let hasSource = peer.tags.hasSource(sourceID) == true
             // Older releases report only whether they have listed the source.
-            if peer.tags.hasLoaded(short) ?? hasSource { return .loaded }
+            if peer.tags.hasLoaded(sourceID) ?? hasSource { return .loaded }
             return hasSource ? .writing : .unread
         }
         return states.max() ?? .unread

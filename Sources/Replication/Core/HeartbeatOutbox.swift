@@ -23,7 +23,7 @@ struct HeartbeatOutbox: Sendable {
     }
 
     /// The result of one tick.
-    struct Sending {
+    struct TickResult {
         var frames: [LeaseEffect] = []
         /// The heartbeats of batches that timed out. This node takes over their leases.
         var abandoned: [RenewFrame.Renewal] = []
@@ -48,7 +48,7 @@ struct HeartbeatOutbox: Sendable {
     }
 
     /// Completes a batch and returns the heartbeats that its target refused. Responses from any other node are ignored.
-    mutating func answered(
+    mutating func complete(
         _ number: UInt64, by sender: String, refused: [LeaseID], now: Int64
     ) -> [RenewFrame.Renewal] {
         guard let index = inFlight.firstIndex(where: { $0.number == number && sameName($0.target, sender) }) else {
@@ -58,10 +58,10 @@ struct HeartbeatOutbox: Sendable {
         return inFlight.remove(at: index).renewals(at: now).filter { refused.contains($0.id) }
     }
 
-    mutating func tick(_ now: Moment, _ settings: LeaseManagerSettings) -> Sending {
-        var sending = Sending()
-        repeatBatches(now, settings, &sending)
-        guard now.monotonic >= nextSend else { return sending }
+    mutating func tick(_ now: Moment, _ settings: LeaseManagerSettings) -> TickResult {
+        var result = TickResult()
+        retryBatches(now, settings, &result)
+        guard now.monotonic >= nextSend else { return result }
         nextSend = now.monotonic &+ settings.batchInterval
         for (target, heartbeats) in waiting {
             let sorted = heartbeats.sorted { $0.key < $1.key }.map { (id: $0.key, at: $0.value) }
@@ -70,26 +70,26 @@ struct HeartbeatOutbox: Sendable {
                 let batch = Batch(number: nextBatch, target: target, heartbeats: part, sentAt: now.monotonic)
                 nextBatch += 1
                 inFlight.append(batch)
-                sending.batches += 1
-                sending.frames.append(Self.send(batch, now))
+                result.batches += 1
+                result.frames.append(Self.send(batch, now))
             }
         }
         waiting = []
-        return sending
+        return result
     }
 
-    private mutating func repeatBatches(_ now: Moment, _ settings: LeaseManagerSettings, _ sending: inout Sending) {
+    private mutating func retryBatches(_ now: Moment, _ settings: LeaseManagerSettings, _ result: inout TickResult) {
         for index in inFlight.indices {
             let age = now.monotonic &- inFlight[index].sentAt
             let due = settings.repeats.prefix { $0 <= age }.count
             guard due > inFlight[index].repeats, age < settings.adoptAfter else { continue }
             inFlight[index].repeats = due
-            sending.repeats += 1
-            sending.frames.append(Self.send(inFlight[index], now))
+            result.repeats += 1
+            result.frames.append(Self.send(inFlight[index], now))
         }
         for batch in inFlight where now.monotonic &- batch.sentAt >= settings.adoptAfter {
-            sending.unanswered += 1
-            sending.abandoned += batch.renewals(at: now.monotonic)
+            result.unanswered += 1
+            result.abandoned += batch.renewals(at: now.monotonic)
         }
         inFlight.removeAll { now.monotonic &- $0.sentAt >= settings.adoptAfter }
     }

@@ -1,9 +1,11 @@
 import RegistryStore
 
-/// Acting as the successor of absent lease owners.
+/// Acting as a successor: the node that tracks and expires the leases of an owner that has failed or left.
 extension LeaseManager {
     /// Records the absent owners and tracks the leases of those whose successor is this node.
-    mutating func trackAbsentOwners(_ ownerNodes: [String], now: Int64, _ book: some LeaseReader) -> [LeaseEffect] {
+    mutating func trackAbsentOwners(_ ownerNodes: [String], now: Int64, _ leaseReader: some LeaseReader)
+        -> [LeaseEffect]
+    {
         for ownerNode in ownerNodes
         where !isAlive(ownerNode) && !ownerNode.isEmpty && !absent.contains(where: { sameName($0.name, ownerNode) }) {
             absent.append(AbsentOwner(name: ownerNode))
@@ -12,8 +14,8 @@ extension LeaseManager {
         guard !hasLeft else { return [] }
         return absent.indices.flatMap { index in
             let name = absent[index].name
-            guard sameName(counter(of: name), settings.node) else { return [LeaseEffect]() }
-            return trackLeases(ofOwnerAt: index, for: book.leases(ownedBy: name), now: now)
+            guard sameName(responsibleNode(for: name), settings.node) else { return [LeaseEffect]() }
+            return trackLeases(ofOwnerAt: index, for: leaseReader.leases(ownedBy: name), now: now)
         }
     }
 
@@ -36,12 +38,14 @@ extension LeaseManager {
     }
 
     /// Expires the overdue leases of absent owners.
-    mutating func expireOverdue(now: Int64, _ book: some LeaseReader) -> [LeaseEffect] {
+    mutating func expireOverdue(now: Int64, _ leaseReader: some LeaseReader) -> [LeaseEffect] {
         let due = absent.compactMap { ownerNode -> DueLeasesOfOwner? in
-            let over = ownerNode.deadlines.filter { $0.value <= now }.keys.sorted().prefix(settings.maxExpiriesPerTick)
-            return over.isEmpty ? nil : (ownerNode.name, book.describe(Array(over), ownedBy: ownerNode.name))
+            let overdue = ownerNode.deadlines.filter { $0.value <= now }.keys.sorted().prefix(
+                settings.maxExpiriesPerTick)
+            return overdue.isEmpty
+                ? nil : (ownerNode.name, leaseReader.describe(Array(overdue), ownedBy: ownerNode.name))
         }
-        return due.isEmpty ? [] : end(due, own: nil, now: now)
+        return due.isEmpty ? [] : expireOrPreserve(due, own: nil, now: now)
     }
 
     typealias DueLeasesOfOwner = (ownerNode: String, leases: [DueLease])
@@ -50,7 +54,9 @@ extension LeaseManager {
     ///
     /// - Parameter own: For this node's own leases, how many it owns and how many are preserved. Nil for leases of
     ///   absent owners.
-    mutating func end(_ due: [DueLeasesOfOwner], own: (count: Int, preserved: Int)?, now: Int64) -> [LeaseEffect] {
+    mutating func expireOrPreserve(_ due: [DueLeasesOfOwner], own: (count: Int, preserved: Int)?, now: Int64)
+        -> [LeaseEffect]
+    {
         let all = due.flatMap(\.leases)
         // Decide for all owners together, so that the last instance of a service that spans several owners is preserved
         // too.
@@ -98,21 +104,21 @@ extension LeaseManager {
     private static let maxHandoverOwners = 64
 
     /// Records the handover of a leaving owner.
-    mutating func take(_ leases: [Handover], from ownerNode: String, now: Int64) -> [LeaseEffect] {
+    mutating func recordHandover(_ leases: [Handover], from ownerNode: String, now: Int64) -> [LeaseEffect] {
         let index = handedOver.firstIndex { sameName($0.ownerNode, ownerNode) }
         var deadlines = index.map { handedOver[$0].deadlines } ?? [:]
         if let index { handedOver.remove(at: index) }
         let others = handedOver.reduce(0) { $0 + $1.deadlines.count }
-        var beyond = 0
+        var droppedCount = 0
         for lease in leases {
             guard deadlines[lease.id] != nil || others + deadlines.count < settings.maxHandoverLeases else {
-                beyond += 1
+                droppedCount += 1
                 continue
             }
             let end = now.addingReportingOverflow(lease.remainingMilliseconds)
             deadlines[lease.id] = end.overflow ? nil : end.partialValue
         }
-        noteHandedOverBeyondLimit(beyond)
+        recordHandoverOverflow(droppedCount)
         handedOver.append(HandedOver(ownerNode: ownerNode, at: now, deadlines: deadlines))
         if handedOver.count > Self.maxHandoverOwners { handedOver.removeFirst() }
         return []

@@ -1,7 +1,8 @@
 package import RegistryStore
 
 /// Manages lease ownership on one node: forwards heartbeats to lease owners, takes over the leases of absent owners and
-/// decides which leases expire.
+/// decides which leases expire. A lease's *owner* is the node that tracks its deadline. If the owner is absent (it
+/// failed or left), one other node, its *successor*, tracks the deadline instead.
 ///
 /// This is a deterministic state machine that turns events and the time into effects. It reads the registry but never
 /// modifies it.
@@ -19,7 +20,7 @@ package struct LeaseManager: Sendable {
     /// True from leaving the cluster until a peer joins again. The other nodes still renew their leases but this node
     /// does not hear of it, so it must not act as a successor.
     var hasLeft = false
-    private var watch: PauseMonitor
+    private var pauseMonitor: PauseMonitor
     /// When to look for leases of absent owners next, in monotonic milliseconds.
     private var nextScan: Int64 = .min
 
@@ -69,30 +70,30 @@ package struct LeaseManager: Sendable {
     package init(_ settings: LeaseManagerSettings) {
         self.settings = settings
         members = [settings.node]
-        watch = PauseMonitor(minPause: settings.minPause)
+        pauseMonitor = PauseMonitor(minPause: settings.minPause)
         preserver = settings.preservation.map { LeasePreserver($0) }
     }
 
     /// Handles an event and returns the resulting effects. `now` must come from the registry's clock.
-    package mutating func step(_ event: LeaseEvent, now: Moment, book: some LeaseReader) -> [LeaseEffect] {
+    package mutating func step(_ event: LeaseEvent, now: Moment, leaseReader: some LeaseReader) -> [LeaseEffect] {
         switch event {
-        case .members(let names): return setMembers(names, now: now.monotonic, book)
-        case .tick: return tick(now, book)
-        case .heartbeats(let heartbeats): return pass(heartbeats, now: now.monotonic, book)
-        case .renewed(let batch, let sender, let refused): return answer(batch, to: sender, refused, book)
-        case .answered(let answer, let sender):
-            let refused = outbox.answered(answer.batch, by: sender, refused: answer.refused, now: now.monotonic)
-            return adopt(refused, syncWith: isAlive(sender) ? sender : nil, book)
+        case .members(let names): return setMembers(names, now: now.monotonic, leaseReader)
+        case .tick: return tick(now, leaseReader)
+        case .heartbeats(let heartbeats): return forward(heartbeats, now: now.monotonic, leaseReader)
+        case .renewed(let batch, let sender, let refused): return acknowledge(batch, to: sender, refused, leaseReader)
+        case .answered(let response, let sender):
+            let refused = outbox.complete(response.batch, by: sender, refused: response.refused, now: now.monotonic)
+            return adopt(refused, syncWith: isAlive(sender) ? sender : nil, leaseReader)
         case .due(let leases, let ownCount, let preservedCount):
-            return end([(settings.node, leases)], own: (ownCount, preservedCount), now: now.monotonic)
-        case .handover(let leases, let ownerNode): return take(leases, from: ownerNode, now: now.monotonic)
-        case .leaving: return leave(book.leases(ownedBy: settings.node))
+            return expireOrPreserve([(settings.node, leases)], own: (ownCount, preservedCount), now: now.monotonic)
+        case .handover(let leases, let ownerNode): return recordHandover(leases, from: ownerNode, now: now.monotonic)
+        case .leaving: return leave(leaseReader.leases(ownedBy: settings.node))
         }
     }
 
-    private mutating func tick(_ now: Moment, _ book: some LeaseReader) -> [LeaseEffect] {
+    private mutating func tick(_ now: Moment, _ leaseReader: some LeaseReader) -> [LeaseEffect] {
         var effects: [LeaseEffect] = []
-        if let pause = watch.check(now: now.monotonic) {
+        if let pause = pauseMonitor.check(now: now.monotonic) {
             effects.append(.extendOwn(afterPause: pause))
             // Heartbeats for leases of absent owners could not reach this node during the stall either, so restart
             // their deadlines.
@@ -101,15 +102,15 @@ package struct LeaseManager: Sendable {
         }
         if now.monotonic >= nextScan {
             nextScan = now.monotonic &+ settings.scanInterval
-            effects += trackAbsentOwners(book.ownerNodes(), now: now.monotonic, book)
+            effects += trackAbsentOwners(leaseReader.ownerNodes(), now: now.monotonic, leaseReader)
         }
-        let sending = outbox.tick(now, settings)
-        counts.batches += sending.batches
-        counts.repeats += sending.repeats
-        counts.unanswered += sending.unanswered
-        effects += sending.frames
-        effects += adopt(sending.abandoned, syncWith: nil, book)
-        return effects + expireOverdue(now: now.monotonic, book)
+        let outboxResult = outbox.tick(now, settings)
+        counts.batches += outboxResult.batches
+        counts.repeats += outboxResult.repeats
+        counts.unanswered += outboxResult.unanswered
+        effects += outboxResult.frames
+        effects += adopt(outboxResult.abandoned, syncWith: nil, leaseReader)
+        return effects + expireOverdue(now: now.monotonic, leaseReader)
     }
 
     // MARK: Members
@@ -120,14 +121,14 @@ package struct LeaseManager: Sendable {
 
     func isAlive(_ name: String) -> Bool { members.contains { sameName($0, name) } }
 
-    private mutating func setMembers(_ names: [String], now: Int64, _ book: some LeaseReader) -> [LeaseEffect] {
+    private mutating func setMembers(_ names: [String], now: Int64, _ leaseReader: some LeaseReader) -> [LeaseEffect] {
         var names = names
         if !names.contains(where: { sameName($0, settings.node) }) { names.append(settings.node) }
         let before = members
         members = names.sorted(by: precedes)
         if before.count == 1, members.count > 1 { hasLeft = false }
         let departed = before.filter { !isAlive($0) }
-        let back = members.filter { name in !before.contains { sameName($0, name) } }
+        let returned = members.filter { name in !before.contains { sameName($0, name) } }
         preserver?.updateMembers(members, departed: departed, now: now)
         var effects: [LeaseEffect] = []
         for index in absent.indices where isAlive(absent[index].name) { effects += absent[index].forget() }
@@ -135,14 +136,14 @@ package struct LeaseManager: Sendable {
         // Drop stale handovers. An owner may restart before its departure is noticed, and its old handover then no
         // longer applies.
         handedOver.removeAll { handed in
-            back.contains { sameName($0, handed.ownerNode) }
+            returned.contains { sameName($0, handed.ownerNode) }
                 || now &- handed.at > Self.handoverValidity && departed.contains { sameName($0, handed.ownerNode) }
         }
-        return effects + trackAbsentOwners(departed, now: now, book)
+        return effects + trackAbsentOwners(departed, now: now, leaseReader)
     }
 
     /// Returns the node responsible for an owner's leases: the owner if it is alive, otherwise its successor.
-    func counter(of ownerNode: String) -> String {
+    func responsibleNode(for ownerNode: String) -> String {
         isAlive(ownerNode) ? ownerNode : Rendezvous.successor(of: ownerNode, among: members) ?? settings.node
     }
 
@@ -150,30 +151,32 @@ package struct LeaseManager: Sendable {
 
     /// Queues heartbeats for the nodes responsible for their leases. Takes ownership instead if that is this node or
     /// the outbox is full.
-    private mutating func pass(
-        _ heartbeats: [ForwardedHeartbeat], now: Int64, _ book: some LeaseReader
+    private mutating func forward(
+        _ heartbeats: [ForwardedHeartbeat], now: Int64, _ leaseReader: some LeaseReader
     ) -> [LeaseEffect] {
         var own: [RenewFrame.Renewal] = []
         for heartbeat in heartbeats {
-            let target = counter(of: heartbeat.ownerNode)
+            let target = responsibleNode(for: heartbeat.ownerNode)
             if sameName(target, settings.node) || !outbox.add(heartbeat, for: target, settings) {
                 own.append(RenewFrame.Renewal(id: heartbeat.id, ageMilliseconds: max(0, now &- heartbeat.at)))
             }
         }
-        return adopt(own, syncWith: nil, book)
+        return adopt(own, syncWith: nil, leaseReader)
     }
 
     /// Responds to a peer's heartbeat batch. `refused` holds the heartbeats that the registry did not apply.
-    private mutating func answer(
-        _ batch: UInt64, to sender: String, _ refused: [RenewFrame.Renewal], _ book: some LeaseReader
+    private mutating func acknowledge(
+        _ batch: UInt64, to sender: String, _ refused: [RenewFrame.Renewal], _ leaseReader: some LeaseReader
     ) -> [LeaseEffect] {
         // The first heartbeat for a lease of an absent owner makes the successor its owner.
         let adoptable = refused.filter { renewal in
-            book.lease(renewal.id).map { !isAlive($0.ownerNode) && sameName(counter(of: $0.ownerNode), settings.node) }
+            leaseReader.lease(renewal.id).map {
+                !isAlive($0.ownerNode) && sameName(responsibleNode(for: $0.ownerNode), settings.node)
+            }
                 ?? false
         }
         let others = refused.filter { !adoptable.contains($0) }.map(\.id)
-        return adopt(adoptable, syncWith: nil, book) + [
+        return adopt(adoptable, syncWith: nil, leaseReader) + [
             .send(Frame(.renewAnswer(RenewResponseFrame(batch: batch, refused: others))), to: sender)
         ]
     }
@@ -181,12 +184,14 @@ package struct LeaseManager: Sendable {
     /// Takes ownership of the leases that these heartbeats renew. Skips heartbeats older than their lease's duration,
     /// as after a stall: the owner has already expired such a lease, and adopting it would resurrect it.
     private mutating func adopt(
-        _ heartbeats: [RenewFrame.Renewal], syncWith peer: String?, _ book: some LeaseReader
+        _ heartbeats: [RenewFrame.Renewal], syncWith peer: String?, _ leaseReader: some LeaseReader
     ) -> [LeaseEffect] {
         // The time it takes to establish that an owner is not responding.
         let delay = settings.adoptAfter &+ settings.minPause
-        let ids = heartbeats.filter { $0.ageMilliseconds <= max(book.lease($0.id)?.lengthMilliseconds ?? 0, delay) }
-            .map(\.id)
+        let ids = heartbeats.filter {
+            $0.ageMilliseconds <= max(leaseReader.lease($0.id)?.lengthMilliseconds ?? 0, delay)
+        }
+        .map(\.id)
         guard !ids.isEmpty else { return [] }
         counts.adopted += ids.count
         for index in absent.indices { for id in ids { absent[index].deadlines[id] = nil } }
@@ -205,7 +210,7 @@ package struct LeaseManager: Sendable {
     /// Whether overdue leases are currently being preserved.
     package var preserves: Bool { preserver?.isPaused ?? false }
 
-    mutating func noteHandedOverBeyondLimit(_ count: Int) { counts.handedOverBeyondLimit += count }
+    mutating func recordHandoverOverflow(_ count: Int) { counts.handedOverBeyondLimit += count }
 
     /// - Parameter preserved: The number of newly preserved leases.
     mutating func recordExpiries(_ count: Int, preserved: Int, isOwn: Bool) {

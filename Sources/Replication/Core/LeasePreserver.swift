@@ -5,9 +5,9 @@ import RegistryStore
 struct LeasePreserver: Sendable {
     let rules: Preservation
     /// How many of this node's leases became overdue within the window, each counted once.
-    private var lapses: [(at: Int64, count: Int)] = []
+    private var overdueCounts: [(at: Int64, count: Int)] = []
     /// When preservation of this node's leases began.
-    private var ownSince: Int64?
+    private var ownPreservedSince: Int64?
     /// The number of live members, including this node.
     private var alive = 1
     /// The members that disappeared within the window and have not returned.
@@ -25,12 +25,12 @@ struct LeasePreserver: Sendable {
     init(_ rules: Preservation) { self.rules = rules }
 
     /// Whether leases are being preserved, either this node's or those of absent owners.
-    var isPaused: Bool { ownSince != nil || orphans != nil }
+    var isPaused: Bool { ownPreservedSince != nil || orphans != nil }
 
     /// Updates the member list. Preservation for absent owners is decided now, when they disappear, and not when their
     /// leases come due.
     mutating func updateMembers(_ names: [String], departed newlyDeparted: [String], now: Int64) {
-        forget(now)
+        prune(now)
         departed.removeAll { member in names.contains { sameName($0, member.name) } }
         departed += newlyDeparted.map { (now, $0) }
         alive = names.count
@@ -49,8 +49,8 @@ struct LeasePreserver: Sendable {
     /// - Parameter own: For this node's own leases, how many it owns and how many are preserved. Nil when it acts as a
     ///   successor.
     mutating func admit(_ due: [DueLease], own: (count: Int, preserved: Int)?, now: Int64) -> [LeaseID] {
-        forget(now)
-        let since = if let own { ownPause(due, own, now: now) } else { orphans?.since }
+        prune(now)
+        let since = if let own { updateOwnPreservation(due, own, now: now) } else { orphans?.since }
         // After the maximum time, leases expire anyway, except for the last of each service.
         if let since, now &- since < rules.max { return [] }
         var admitted: [LeaseID] = []
@@ -62,8 +62,8 @@ struct LeasePreserver: Sendable {
     }
 
     /// Drops records older than the window, and ends preservation for absent owners after the maximum time.
-    private mutating func forget(_ now: Int64) {
-        lapses.removeAll { now &- $0.at >= rules.window }
+    private mutating func prune(_ now: Int64) {
+        overdueCounts.removeAll { now &- $0.at >= rules.window }
         departed.removeAll { now &- $0.at >= rules.window }
         if let orphans, now &- orphans.since >= rules.max { self.orphans = nil }
         for (service, times) in expiryTimes where times.first.map({ now &- $0 >= rules.window }) ?? true {
@@ -73,16 +73,20 @@ struct LeasePreserver: Sendable {
     }
 
     /// Starts or ends preservation of this node's leases. Returns when it began, or nil if it is not active.
-    private mutating func ownPause(_ due: [DueLease], _ own: (count: Int, preserved: Int), now: Int64) -> Int64? {
+    private mutating func updateOwnPreservation(_ due: [DueLease], _ own: (count: Int, preserved: Int), now: Int64)
+        -> Int64?
+    {
         // A preserved lease comes due repeatedly, but counts only once.
         let fresh = due.count { !$0.isPreserved }
-        if fresh > 0 { lapses.append((now, fresh)) }
-        let lapsed = lapses.reduce(0) { $0 + $1.count }
-        let many = max(rules.minLeases, own.count * rules.leasesPercent / 100)
-        if ownSince == nil, lapsed > many { ownSince = now }
+        if fresh > 0 { overdueCounts.append((now, fresh)) }
+        let overdueCount = overdueCounts.reduce(0) { $0 + $1.count }
+        let threshold = max(rules.minLeases, own.count * rules.leasesPercent / 100)
+        if ownPreservedSince == nil, overdueCount > threshold { ownPreservedSince = now }
         // Renewed leases are no longer overdue. Once few remain overdue, the clients are back.
-        if ownSince != nil, lapsed <= many, own.preserved + fresh <= many { ownSince = nil }
-        return ownSince
+        if ownPreservedSince != nil, overdueCount <= threshold, own.preserved + fresh <= threshold {
+            ownPreservedSince = nil
+        }
+        return ownPreservedSince
     }
 
     /// - Parameter expiringNow: The instances already admitted in this pass, which `serviceCount` still includes.
@@ -91,16 +95,16 @@ struct LeasePreserver: Sendable {
     ) -> Bool {
         guard let service = lease.service else { return true }
         let name = ServiceName(namespace: lease.namespace, service: Array(service.utf8))
-        let alsoNow = expiringNow[name] ?? 0
-        if isPaused, lease.serviceCount - alsoNow <= lease.instances { return false }
+        let alreadyExpiring = expiringNow[name] ?? 0
+        if isPaused, lease.serviceCount - alreadyExpiring <= lease.instances { return false }
         // The percentage applies to the instance count before the expiries in this window.
         let recent = expiryTimes[name]?.count ?? 0
-        let before = lease.serviceCount - alsoNow + recent
-        let share = max(rules.minInstances, before * rules.instancesPercent / 100)
+        let before = lease.serviceCount - alreadyExpiring + recent
+        let maxExpiries = max(rules.minInstances, before * rules.instancesPercent / 100)
         // A lease expires as a whole, even if its instances alone exceed the allowance.
-        guard recent == 0 || recent + lease.instances <= share else { return false }
+        guard recent == 0 || recent + lease.instances <= maxExpiries else { return false }
         expiryTimes[name, default: []] += [Int64](repeating: now, count: lease.instances)
-        expiringNow[name] = alsoNow + lease.instances
+        expiringNow[name] = alreadyExpiring + lease.instances
         return true
     }
 }

@@ -161,7 +161,7 @@ package struct FrameExtension: Hashable, Sendable {
         self.bytes = bytes
     }
 
-    /// Marks a want as a repair request. A peer that does not support it responds with an ordinary session.
+    /// Marks a `WantFrame` as a repair request. A peer that does not support it responds with an ordinary session.
     package static let repair = FrameExtension(type: 1, bytes: [])
 }
 

@@ -1,7 +1,7 @@
 import RegistryStore
 
-// The encoding of operation lists: sorted tables of origins and of names (namespaces and lease owners), then the
-// operations, which refer to them by index.
+// The encoding of operation lists: sorted tables of origins (the IDs of the writing processes) and of names (namespaces
+// and lease owners), then the operations, which refer to them by index.
 
 /// The bits of an operation's first byte.
 private struct OperationFlags {

@@ -1,6 +1,7 @@
 import RegistryStore
 
-// The encoding of causal contexts and sync pages.
+// The encoding of causal contexts and sync pages. A causal context lists the operations that a node has applied: for
+// each origin (writing process), the highest sequence number (`head`) and the gaps below it.
 
 extension ByteWriter {
     /// Writes a causal context. Each gap is encoded as its distance from the previous gap and its length.

@@ -14,8 +14,8 @@ package struct JoinSettings: Sendable {
     package init() {}
 }
 
-/// Discovers peers from seeds, DNS, a shared directory and the saved peer list, and keeps joining new ones. The core
-/// itself redials known peers that are missing.
+/// Discovers peers from seeds, DNS, a shared directory and the saved peer list, and keeps joining new ones.
+/// `MembershipCore` itself redials known peers that are missing.
 package actor GossipJoiner {
     /// The interval between DNS lookups while the node is alone, and otherwise.
     static let lookupIntervalWhileAlone: Milliseconds = 30_000
@@ -24,8 +24,8 @@ package actor GossipJoiner {
     /// The maximum number of addresses dialled per step.
     static let maxAddresses = 64
     /// The minimum interval between dials to the same address. The core also redials independently.
-    static let retry: Milliseconds = 30_000
-    private static let maxTried = 1_024
+    static let redialInterval: Milliseconds = 30_000
+    private static let maxRememberedDials = 1_024
 
     private let node: GossipNode
     private let settings: JoinSettings
@@ -35,7 +35,7 @@ package actor GossipJoiner {
     private let logger: Logger
 
     private var hasStarted = false
-    private var nextNames: Milliseconds = 0
+    private var nextLookup: Milliseconds = 0
     private var nextScan: Milliseconds = 0
     private var nextRewrite: Milliseconds = 0
     private var nextSave: Milliseconds = 0
@@ -43,7 +43,7 @@ package actor GossipJoiner {
     /// Why the last attempt to save the peer list failed, so that a lasting failure is logged once.
     private var saveFailure: String?
     /// When each address was last dialled.
-    private var tried: [GossipAddress: Milliseconds] = [:]
+    private var lastDialled: [GossipAddress: Milliseconds] = [:]
 
     /// - Parameters:
     ///   - clock: A monotonic clock in milliseconds.
@@ -71,7 +71,7 @@ package actor GossipJoiner {
                 break
             }
         }
-        end()
+        removeDirectoryEntry()
     }
 
     /// Runs the work that is due.
@@ -87,16 +87,16 @@ package actor GossipJoiner {
             for case .address(let address) in settings.seeds { found.append(address) }
         }
         let members = try await node.members().filter { !$0.state.isDeadOrLeft && $0.name != node.name }
-        if nextNames <= now {
+        if nextLookup <= now {
             found += await resolveNames()
-            nextNames = now + (members.isEmpty ? Self.lookupIntervalWhileAlone : Self.lookupInterval)
+            nextLookup = now + (members.isEmpty ? Self.lookupIntervalWhileAlone : Self.lookupInterval)
         } else if members.isEmpty {
-            nextNames = min(nextNames, now + Self.lookupIntervalWhileAlone)
+            nextLookup = min(nextLookup, now + Self.lookupIntervalWhileAlone)
         }
         found += useDirectory(now)
         await join(found, members, now)
         try await save(now)
-        var due = [nextNames]
+        var due = [nextLookup]
         if settings.directory != nil { due += [nextScan, nextRewrite] }
         if settings.candidates != nil { due.append(nextSave) }
         // Wake up within 30 s, to notice when the last peer has gone.
@@ -105,19 +105,20 @@ package actor GossipJoiner {
 
     private func join(_ found: [GossipAddress], _ members: [Member], _ now: Milliseconds) async {
         let present = Set(members.map(\.address)).union([node.address])
-        tried = tried.filter { now - $0.value < Self.retry }
-        var wanted: [GossipAddress] = []
-        for address in found where !present.contains(address) && tried[address] == nil && !wanted.contains(address) {
-            guard wanted.count < Self.maxAddresses, tried.count < Self.maxTried else { break }
-            wanted.append(address)
-            tried[address] = now
+        lastDialled = lastDialled.filter { now - $0.value < Self.redialInterval }
+        var targets: [GossipAddress] = []
+        for address in found
+        where !present.contains(address) && lastDialled[address] == nil && !targets.contains(address) {
+            guard targets.count < Self.maxAddresses, lastDialled.count < Self.maxRememberedDials else { break }
+            targets.append(address)
+            lastDialled[address] = now
         }
-        guard !wanted.isEmpty else { return }
+        guard !targets.isEmpty else { return }
         do {
-            let merged = try await node.join(wanted)
+            let merged = try await node.join(targets)
             logger.info(
                 merged.isEmpty ? "no seed node has responded yet" : "joined the cluster",
-                metadata: ["dialled": "\(wanted.count)", "answered": "\(merged.count)"])
+                metadata: ["dialled": "\(targets.count)", "answered": "\(merged.count)"])
         } catch {
             logger.debug("failed to join the cluster", metadata: ["reason": "\(error)"])
         }
@@ -135,10 +136,10 @@ package actor GossipJoiner {
     }
 
     private func resolve(
-        _ seed: Seed, _ question: @Sendable () async throws -> [GossipAddress]
+        _ seed: Seed, _ query: @Sendable () async throws -> [GossipAddress]
     ) async -> [GossipAddress] {
         do {
-            return try await question()
+            return try await query()
         } catch {
             logger.warning("failed to resolve seed node", metadata: ["seed": "\(seed)", "reason": "\(error)"])
             return []
@@ -189,7 +190,7 @@ package actor GossipJoiner {
         }
     }
 
-    private func end() {
+    private func removeDirectoryEntry() {
         do {
             try settings.directory?.remove()
         } catch {

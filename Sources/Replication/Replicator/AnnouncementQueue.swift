@@ -55,7 +55,7 @@ struct AnnouncementQueue: Sendable {
     }
 
     /// Counts another node's announcement of the same version as one send.
-    mutating func noteReceived(_ key: Key, _ version: Version, limit: Int) {
+    mutating func recordDuplicate(_ key: Key, _ version: Version, limit: Int) {
         guard var item = items[key], item.version == version else { return }
         item.sends += 1
         if item.sends >= limit { remove(key) } else { enqueue(key, item) }
@@ -125,7 +125,7 @@ struct AnnouncementQueue: Sendable {
                 switch accept(slot.key) {
                 case .full: break search
                 case .included: sent.append((slot.key, item))
-                case .useless: remove(slot.key)
+                case .discarded: remove(slot.key)
                 }
                 removeFirst(of: level)
             }
@@ -142,7 +142,7 @@ struct AnnouncementQueue: Sendable {
         /// The message is full.
         case full
         /// The key cannot be announced and is removed from the queue.
-        case useless
+        case discarded
     }
 
     mutating func removeAll() {

@@ -11,7 +11,7 @@ extension Replicator {
         collectSilentOperations()
         let revision = registry.revision
         guard revision != seenRevision else { return }
-        noteChange()
+        speedUpDigests()
         guard !peers.isEmpty else {
             seenRevision = revision
             return
@@ -39,10 +39,11 @@ extension Replicator {
         }
     }
 
+    /// Queues the local operations that are not in the change feed, such as new versions of unchanged entries.
     private mutating func collectSilentOperations() {
         let silent = registry.takeSilentOperations()
         guard !silent.operations.isEmpty else { return }
-        noteChange()
+        speedUpDigests()
         guard !peers.isEmpty else { return }
         for (key, version) in silent.operations { queue(key.namespace, key.key, version) }
         if silent.hasOverflowed {
@@ -70,29 +71,30 @@ extension Replicator {
 
     /// Sends queued announcements to random peers, within the rate limit.
     mutating func announce() {
-        refillAllowance()
+        refillAnnounceBudget()
         guard !peers.isEmpty else { return }
         counters.announcementsLate += queue.dropUnsent(before: now.monotonic &- settings.announcedWithin)
         let maxSends = maxSends
         let last = queue.lastSerial
         while queue.count > 0 {
             let targets = randomPeers(settings.fanout)
-            guard allowance >= min(settings.maxPayloadBytes * targets.count, settings.announcedBytesPerSecond) else {
+            guard announceBudget >= min(settings.maxPayloadBytes * targets.count, settings.announcedBytesPerSecond)
+            else {
                 return
             }
             guard let message = nextAnnouncement(sends: targets.count, limit: maxSends, through: last) else { return }
             for target in targets { effects.append(.send(message, to: target)) }
             counters.announcementsSent += targets.count
-            allowance -= message.count * targets.count
+            announceBudget -= message.count * targets.count
         }
     }
 
     /// Refills the token bucket that limits announced bytes. It holds at most one second's worth.
-    private mutating func refillAllowance() {
-        let elapsed = min(max(now.monotonic &- allowanceAt, 0), 1_000)
-        allowanceAt = now.monotonic
-        let earned = Int(elapsed) * settings.announcedBytesPerSecond / 1_000
-        allowance = min(allowance + earned, settings.announcedBytesPerSecond)
+    private mutating func refillAnnounceBudget() {
+        let elapsed = min(max(now.monotonic &- budgetRefilledAt, 0), 1_000)
+        budgetRefilledAt = now.monotonic
+        let refill = Int(elapsed) * settings.announcedBytesPerSecond / 1_000
+        announceBudget = min(announceBudget + refill, settings.announcedBytesPerSecond)
     }
 
     /// Returns up to `count` distinct random peers.
@@ -100,7 +102,7 @@ extension Replicator {
         guard count < peers.count else { return peers }
         var drawn: [String] = []
         while drawn.count < count {
-            let name = peers[Int.random(in: 0..<peers.count, using: &dice)]
+            let name = peers[Int.random(in: 0..<peers.count, using: &generator)]
             if !drawn.contains(where: { sameName($0, name) }) { drawn.append(name) }
         }
         return drawn
@@ -112,15 +114,15 @@ extension Replicator {
         var message: [UInt8]?
         var tooLong = 0
         let registry = registry
-        let room = settings.maxPayloadBytes
+        let maxBytes = settings.maxPayloadBytes
         queue.take(sends: sends, limit: limit, through: last) { key in
-            guard let operation = registry.operation(namespace: key.namespace, key: key.key) else { return .useless }
+            guard let operation = registry.operation(namespace: key.namespace, key: key.key) else { return .discarded }
             // Operations share tables within a frame, so the size is known only after encoding all of them.
             let longer = Frame(.delta(operations + [operation])).encoded()
-            guard longer.count <= room else {
+            guard longer.count <= maxBytes else {
                 guard operations.isEmpty else { return .full }
                 tooLong += 1
-                return .useless
+                return .discarded
             }
             operations.append(operation)
             message = longer
@@ -134,12 +136,12 @@ extension Replicator {
     }
 
     /// Merges announced operations and queues the new ones to be forwarded.
-    mutating func take(announced operations: [RemoteOperation]) {
+    mutating func merge(announced operations: [RemoteOperation]) {
         let receipt = registry.merge(operations)
         counters.applied += receipt.fresh.count
         counters.refused += receipt.refused
         counters.known += operations.count - receipt.fresh.count - receipt.refused
-        if !receipt.fresh.isEmpty { noteChange() }
+        if !receipt.fresh.isEmpty { speedUpDigests() }
         let limit = maxSends
         for operation in receipt.fresh {
             // The upper 48 bits of a hybrid timestamp are Unix milliseconds.
@@ -148,7 +150,7 @@ extension Replicator {
         }
         let fresh = Set(receipt.fresh.map(\.version))
         for operation in operations where !fresh.contains(operation.version) {
-            queue.noteReceived(
+            queue.recordDuplicate(
                 AnnouncementQueue.Key(namespace: operation.namespace, key: operation.key), operation.version,
                 limit: limit)
         }

@@ -30,7 +30,7 @@ extension Replicator {
 
     /// Passes an event to the lease manager and performs the resulting effects.
     mutating func feed(_ event: LeaseEvent) {
-        for effect in leaseManager.step(event, now: now, book: registry) { perform(effect) }
+        for effect in leaseManager.step(event, now: now, leaseReader: registry) { perform(effect) }
     }
 
     private mutating func perform(_ effect: LeaseEffect) {

@@ -64,20 +64,20 @@ extension Replicator {
             return
         }
         let synced = peers.filter(bootstrap.isSynced)
-        let isTried = bootstrap.failures >= ReplicatorSettings.bootstrapTries
+        let hasFailedTooOften = bootstrap.failures >= ReplicatorSettings.maxBootstrapFailures
         // If any peer is ready, at least one synced peer must be a ready one.
         let hasContent = synced.contains(where: bootstrap.isReady) || !peers.contains(where: bootstrap.isReady)
         let isEnough = synced.count >= min(ReplicatorSettings.bootstrapPeers, peers.count)
-        guard !hasContent || !(isEnough || isTried && !synced.isEmpty) else {
+        guard !hasContent || !(isEnough || hasFailedTooOften && !synced.isEmpty) else {
             phase = .ready
             return
         }
         guard !isBootstrapping else { return }
-        let open = peers.filter { !bootstrap.isSynced($0) }
-        let ready = open.filter(bootstrap.isReady)
-        let candidates = ready.isEmpty ? open : ready
+        let unsynced = peers.filter { !bootstrap.isSynced($0) }
+        let ready = unsynced.filter(bootstrap.isReady)
+        let candidates = ready.isEmpty ? unsynced : ready
         guard !candidates.isEmpty else { return }
-        let first = Int.random(in: 0..<candidates.count, using: &dice)
+        let first = Int.random(in: 0..<candidates.count, using: &generator)
         for offset in candidates.indices {
             if pull(from: candidates[(first + offset) % candidates.count], for: .bootstrap) { return }
         }

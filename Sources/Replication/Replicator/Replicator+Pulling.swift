@@ -4,7 +4,7 @@ import RegistryStore
 struct PullState: Sendable {
     enum Purpose: Sendable {
         /// A digest showed that the peer has operations that this node lacks.
-        case lack
+        case catchUp
         /// Both nodes have applied the same operations but have different entries.
         case repair
         /// The initial sync, before the node is ready.
@@ -12,7 +12,7 @@ struct PullState: Sendable {
         /// After a long isolation, to find out what the peer has deleted meanwhile.
         case rejoin
         /// After a process stall, to find out what expired meanwhile.
-        case doubt
+        case stallRecovery
         /// Before taking over leases whose owner refused their heartbeats.
         case adoption([LeaseID])
     }
@@ -48,7 +48,7 @@ extension Replicator {
         let isRepair =
             switch purpose {
             case .repair, .rejoin: true
-            case .lack, .bootstrap, .doubt, .adoption: false
+            case .catchUp, .bootstrap, .stallRecovery, .adoption: false
             }
         effects.append(.pull(id: pulls.lastID, from: peer, isRepair: isRepair))
         return true
@@ -58,7 +58,7 @@ extension Replicator {
     mutating func pulled(_ id: UInt64, _ outcome: PullOutcome) {
         guard let index = pulls.running.firstIndex(where: { $0.id == id }) else { return }
         let pull = pulls.running.remove(at: index)
-        if registry.revision != seenRevision { noteChange() }
+        if registry.revision != seenRevision { speedUpDigests() }
         switch outcome {
         case .complete:
             pulls.notBefore[pull.peer] = nil
@@ -71,11 +71,11 @@ extension Replicator {
             pulls.notBefore[pull.peer] = now.monotonic &+ ReplicatorSettings.pullBackoff
         }
         switch pull.purpose {
-        case .lack, .repair: break
+        case .catchUp, .repair: break
         case .rejoin:
             if outcome == .complete { pulls.rejoinedPeers?.append(pull.peer) }
             continueRejoining()
-        case .doubt: if outcome == .complete { stall.staleSince = nil }
+        case .stallRecovery: if outcome == .complete { stall.staleSince = nil }
         case .bootstrap: bootstrap.pullFinished(with: pull.peer, outcome)
         // Leases that the pull expired are gone. The remaining ones need an owner.
         case .adoption(let leases): adopt(leases)

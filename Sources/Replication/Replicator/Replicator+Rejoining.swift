@@ -24,7 +24,7 @@ extension Replicator {
         lastRejoin = Rejoin(
             at: now.monotonic, isolationMilliseconds: isolation, entries: entries,
             mayReviveEntries: entries > 0 && isForgotten)
-        noteChange()
+        speedUpDigests()
         needsDigests = true
         guard entries > 0 else { return }
         pulls.rejoinedPeers = []

@@ -8,15 +8,15 @@ struct RepairState: Sendable {
     /// When this node was last in sync with each peer.
     var agreedAt: [String: Int64] = [:]
     /// When a long (per-origin) digest was last sent to each peer.
-    var longAt: [String: Int64] = [:]
+    var longDigestSentAt: [String: Int64] = [:]
     /// The peers that have operations this node lacks, with their digests, oldest first.
-    var lacking: [Lack] = []
+    var pendingRepairs: [PendingRepair] = []
     var sessions: [PacketSession] = []
     var lastSession: UInt64 = 0
     /// The peers with the same causal context but different entries, and when that was first seen.
     var diverged: [String: Int64] = [:]
 
-    struct Lack: Sendable {
+    struct PendingRepair: Sendable {
         let peer: String
         let since: Int64
         let digest: ReplicaDigest
@@ -33,49 +33,52 @@ struct RepairState: Sendable {
     mutating func forget(but peers: [String]) {
         func isPeer(_ name: String) -> Bool { peers.contains { sameName($0, name) } }
         agreedAt = agreedAt.filter { isPeer($0.key) }
-        longAt = longAt.filter { isPeer($0.key) }
+        longDigestSentAt = longDigestSentAt.filter { isPeer($0.key) }
         diverged = diverged.filter { isPeer($0.key) }
-        lacking.removeAll { !isPeer($0.peer) }
+        pendingRepairs.removeAll { !isPeer($0.peer) }
         sessions.removeAll { !isPeer($0.peer) }
     }
 }
 
-/// Anti-entropy: digests detect differences, and packet sessions or stream pulls repair them.
+/// Anti-entropy: digests detect differences, and sync sessions over UDP or pulls over a stream repair them.
+///
+/// A short digest holds only hashes of the registry. A long digest adds one row per *origin* (a process that has
+/// written), from which the receiver can tell which operations it lacks.
 extension Replicator {
     mutating func tickRepair() {
-        endSessions()
+        expirePacketSessions()
         // Wait during a bootstrap pull, because other peers would send the same data again.
-        for lack in repair.lacking
-        where !isBootstrapping && now.monotonic &- lack.since >= ReplicatorSettings.repairDelay {
-            repair.lacking.removeAll { sameName($0.peer, lack.peer) }
-            if registry.compare(with: lack.digest) == .lacking { requestRepair(lack.peer, for: lack.digest) }
+        for pending in repair.pendingRepairs
+        where !isBootstrapping && now.monotonic &- pending.since >= ReplicatorSettings.repairDelay {
+            repair.pendingRepairs.removeAll { sameName($0.peer, pending.peer) }
+            if registry.compare(with: pending.digest) == .lacking { requestRepair(pending.peer, for: pending.digest) }
         }
         guard !peers.isEmpty, needsDigests || now.monotonic >= repair.nextDigest else { return }
         let targets = randomPeers(needsDigests ? settings.fanout : 1)
         needsDigests = false
-        repair.nextDigest = now.monotonic &+ digestPause
+        repair.nextDigest = now.monotonic &+ digestInterval
         let digest = Frame.Body.digest(DigestFrame(clock: now.unix, summary: registry.summary()))
         for target in targets { send(digest, to: target) }
         counters.digestsSent += targets.count
     }
 
     /// Records a local change or a difference with a peer, which speeds up digests for a while.
-    mutating func noteChange() {
+    mutating func speedUpDigests() {
         repair.changedAt = now.monotonic
-        repair.nextDigest = min(repair.nextDigest, now.monotonic &+ ReplicatorSettings.hotDigestInterval)
+        repair.nextDigest = min(repair.nextDigest, now.monotonic &+ ReplicatorSettings.activeDigestInterval)
     }
 
     /// The interval until the next digest in milliseconds. It grows while nothing changes.
-    private var digestPause: Int64 {
-        let silence = now.monotonic &- repair.changedAt
-        if silence < ReplicatorSettings.hotFor { return ReplicatorSettings.hotDigestInterval }
-        return silence < ReplicatorSettings.coldAfter
-            ? ReplicatorSettings.calmDigestInterval : ReplicatorSettings.coldDigestInterval
+    private var digestInterval: Int64 {
+        let timeSinceChange = now.monotonic &- repair.changedAt
+        if timeSinceChange < ReplicatorSettings.quietAfter { return ReplicatorSettings.activeDigestInterval }
+        return timeSinceChange < ReplicatorSettings.idleAfter
+            ? ReplicatorSettings.quietDigestInterval : ReplicatorSettings.idleDigestInterval
     }
 
     // MARK: Digests
 
-    mutating func take(_ digest: DigestFrame, from peer: String) {
+    mutating func handle(_ digest: DigestFrame, from peer: String) {
         clocks.recordSample(from: peer, sentUnix: digest.clock, now: now)
         if registry.agrees(with: digest.summary) {
             repair.agreedAt[peer] = now.monotonic
@@ -84,24 +87,26 @@ extension Replicator {
         }
         counters.digestMismatches += 1
         // Send digests more often, to make up for lost packets in the exchange that follows.
-        noteChange()
-        guard let rows = digest.origins else { return sendLong(to: peer) }
+        speedUpDigests()
+        guard let rows = digest.origins else { return sendLongDigest(to: peer) }
         let peerDigest = ReplicaDigest(summary: digest.summary, origins: rows)
         switch registry.compare(with: peerDigest) {
-        case .lacking: note(lacking: peerDigest, of: peer)
-        case .diverged where !digest.isPart && !isRejoining: noteDiverged(peer)
+        case .lacking: scheduleRepair(for: peerDigest, from: peer)
+        case .diverged where !digest.isPart && !isRejoining: handleDivergence(peer)
         case .covered, .diverged: break
         }
-        if lacks(peerDigest, isPart: digest.isPart) { sendLong(to: peer) }
+        if isPeerBehind(peerDigest, isPart: digest.isPart) { sendLongDigest(to: peer) }
     }
 
     /// The number of digest rows per packet. Each takes at most 34 bytes.
     private static let rowsPerPacket = 34
 
     /// Sends a per-origin digest to a peer, subject to a rate limit.
-    private mutating func sendLong(to peer: String) {
-        if let at = repair.longAt[peer], now.monotonic &- at < ReplicatorSettings.longDigestInterval { return }
-        repair.longAt[peer] = now.monotonic
+    private mutating func sendLongDigest(to peer: String) {
+        if let at = repair.longDigestSentAt[peer], now.monotonic &- at < ReplicatorSettings.longDigestInterval {
+            return
+        }
+        repair.longDigestSentAt[peer] = now.monotonic
         let digest = registry.digest()
         let isPart = digest.origins.count > Self.rowsPerPacket
         for start in stride(from: 0, to: max(digest.origins.count, 1), by: Self.rowsPerPacket) {
@@ -113,7 +118,7 @@ extension Replicator {
     }
 
     /// Returns whether the digest shows that the peer lacks operations that this node has.
-    private func lacks(_ peerDigest: ReplicaDigest, isPart: Bool) -> Bool {
+    private func isPeerBehind(_ peerDigest: ReplicaDigest, isPart: Bool) -> Bool {
         let own = registry.digest()
         let rows = Dictionary(peerDigest.origins.map { ($0.origin, $0) }) { first, _ in first }
         return own.origins.contains { localRow in
@@ -122,21 +127,21 @@ extension Replicator {
         }
     }
 
-    private mutating func note(lacking digest: ReplicaDigest, of peer: String) {
-        guard !repair.lacking.contains(where: { sameName($0.peer, peer) }) else { return }
-        repair.lacking.append(RepairState.Lack(peer: peer, since: now.monotonic, digest: digest))
+    private mutating func scheduleRepair(for digest: ReplicaDigest, from peer: String) {
+        guard !repair.pendingRepairs.contains(where: { sameName($0.peer, peer) }) else { return }
+        repair.pendingRepairs.append(RepairState.PendingRepair(peer: peer, since: now.monotonic, digest: digest))
     }
 
     /// Handles equal contexts with different entries, which indicates a bug. The node with the greater name repairs
     /// itself from the other, but only if the difference persists, because digests taken at different times can look
     /// the same way.
-    private mutating func noteDiverged(_ peer: String) {
+    private mutating func handleDivergence(_ peer: String) {
         guard let since = repair.diverged[peer] else {
             counters.divergences += 1
             repair.diverged[peer] = now.monotonic
             return
         }
-        guard now.monotonic &- since >= ReplicatorSettings.calmDigestInterval, precedes(peer, settings.node) else {
+        guard now.monotonic &- since >= ReplicatorSettings.quietDigestInterval, precedes(peer, settings.node) else {
             return
         }
         guard pull(from: peer, for: .repair) else { return }
@@ -157,10 +162,10 @@ extension Replicator {
             // Do not count operations that the peer lacks too.
             missing &+= UInt64(max(0, (own?.missing ?? 0) - row.missing))
         }
-        guard missing <= ReplicatorSettings.packetOperations,
+        guard missing <= ReplicatorSettings.maxPacketOperations,
             repair.sessions.count < ReplicatorSettings.maxPacketSessions, requestByPacket(peer)
         else {
-            _ = pull(from: peer, for: .lack)
+            _ = pull(from: peer, for: .catchUp)
             return
         }
     }
@@ -168,7 +173,7 @@ extension Replicator {
     /// Starts a packet session. Returns false if the request does not fit in a packet.
     private mutating func requestByPacket(_ peer: String) -> Bool {
         let session = registry.beginSession()
-        let id = UInt64.random(in: 1 ... .max, using: &dice)
+        let id = UInt64.random(in: 1 ... .max, using: &generator)
         let want = WantFrame(session: id, context: session.rows)
         guard Frame(.want(want)).encoded().count + settings.node.utf8.count + 8 <= settings.maxPayloadBytes else {
             return false
@@ -180,9 +185,9 @@ extension Replicator {
         return true
     }
 
-    /// Responds to a sync request (`WantFrame`) over UDP with all pages, or with a single void page if they do not fit.
-    /// The void page makes the peer fall back to a stream.
-    mutating func answer(_ want: WantFrame, to peer: String) {
+    /// Responds to a sync request (`WantFrame`) over UDP with all pages, or with a single page that marks the session
+    /// as void (invalid) if they do not fit. That makes the peer fall back to a stream.
+    mutating func respond(to want: WantFrame, from peer: String) {
         guard let context = CausalContext(checking: want.context, limits: registry.limits) else {
             counters.badFrames += 1
             return
@@ -190,9 +195,9 @@ extension Replicator {
         var source = registry.openSync(to: context)
         var pages: [Frame.Body] = []
         // Leave room for names and lengths.
-        let room = settings.maxPayloadBytes * 3 / 4
+        let maxPageBytes = settings.maxPayloadBytes * 3 / 4
         while pages.count < ReplicatorSettings.maxResponsePackets,
-            let page = registry.nextPage(of: &source, maxBytes: room)
+            let page = registry.nextPage(of: &source, maxBytes: maxPageBytes)
         {
             pages.append(.page(session: want.session, page))
         }
@@ -200,15 +205,15 @@ extension Replicator {
             Frame($0).encoded().count + settings.node.utf8.count + 8 <= settings.maxPayloadBytes
         }
         if !source.isFinished || !fits {
-            var none = SyncPage(number: 0)
-            none.opening = .delta
-            none.end = .void
-            pages = [.page(session: want.session, none)]
+            var voidPage = SyncPage(number: 0)
+            voidPage.opening = .delta
+            voidPage.end = .void
+            pages = [.page(session: want.session, voidPage)]
         }
         for page in pages { send(page, to: peer) }
     }
 
-    mutating func take(_ page: SyncPage, of id: UInt64) {
+    mutating func handle(_ page: SyncPage, of id: UInt64) {
         guard let index = repair.sessions.firstIndex(where: { $0.id == id }) else { return }
         let progress: SyncProgress
         do {
@@ -217,23 +222,23 @@ extension Replicator {
             counters.badFrames += 1
             return
         }
-        if !progress.receipt.changes.isEmpty { noteChange() }
+        if !progress.receipt.changes.isEmpty { speedUpDigests() }
         counters.applied += progress.receipt.fresh.count
         guard progress.state != .open else { return }
         let peer = repair.sessions.remove(at: index).peer
         guard !progress.isComplete else { return }
         counters.packetSessionsFailed += 1
-        _ = pull(from: peer, for: .lack)
+        _ = pull(from: peer, for: .catchUp)
     }
 
     /// Falls back to a stream for packet sessions that timed out.
-    private mutating func endSessions() {
+    private mutating func expirePacketSessions() {
         while let first = repair.sessions.first,
-            now.monotonic &- first.since >= ReplicatorSettings.packetSessionTime
+            now.monotonic &- first.since >= ReplicatorSettings.packetSessionTimeout
         {
             repair.sessions.removeFirst()
             counters.packetSessionsFailed += 1
-            _ = pull(from: first.peer, for: .lack)
+            _ = pull(from: first.peer, for: .catchUp)
         }
     }
 }

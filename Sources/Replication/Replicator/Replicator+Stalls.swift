@@ -18,13 +18,13 @@ extension Replicator {
 
     /// Reports that the process ran without a stall from the last tick until `time`, so that a tick that is only late
     /// is not mistaken for a stall.
-    mutating func noteRunning(until time: Int64) { stall.runningAt = stall.runningAt.map { max($0, time) } }
+    mutating func recordRunning(until time: Int64) { stall.runningAt = stall.runningAt.map { max($0, time) } }
 
     mutating func detectStall() {
         let gap = now.monotonic &- (stall.runningAt ?? now.monotonic)
         stall.runningAt = now.monotonic
         guard gap > ReplicatorSettings.stallThreshold, phase == .ready, !peers.isEmpty else { return }
-        counters.standstills += 1
+        counters.stalls += 1
         stall.staleSince = now.monotonic
     }
 
@@ -36,6 +36,6 @@ extension Replicator {
             stall.staleSince = nil
             return
         }
-        for peer in peers { _ = pull(from: peer, for: .doubt) }
+        for peer in peers { _ = pull(from: peer, for: .stallRecovery) }
     }
 }

@@ -20,14 +20,14 @@ package struct Replicator: Sendable {
 
     // The time, generator and effects of the current step.
     var now = Moment(monotonic: 0, unix: 0)
-    var dice = SplitMix64(seed: 0)
+    var generator = SplitMix64(seed: 0)
     var effects: [ReplicatorEffect] = []
 
     var queue: AnnouncementQueue
     /// The token bucket for announcements, in bytes.
-    var allowance: Int
-    /// When `allowance` was last refilled, in monotonic milliseconds.
-    var allowanceAt: Int64
+    var announceBudget: Int
+    /// When `announceBudget` was last refilled, in monotonic milliseconds.
+    var budgetRefilledAt: Int64
     /// The registry revision up to which local changes have been queued.
     var seenRevision: Int64
     /// Set when a change could not be announced, so that the next digest goes out immediately and to several peers.
@@ -58,8 +58,8 @@ package struct Replicator: Sendable {
         leaseManager = LeaseManager(LeaseManagerSettings(node: settings.node, preservation: settings.preservation))
         clocks = ClockSkewMonitor(allowsSkew: settings.allowsSkew)
         queue = AnnouncementQueue(maxBytes: settings.maxQueuedBytes)
-        allowance = settings.announcedBytesPerSecond
-        allowanceAt = now.monotonic
+        announceBudget = settings.announcedBytesPerSecond
+        budgetRefilledAt = now.monotonic
         seenRevision = registry.revision
         nextSecond = now.monotonic
         self.now = now
@@ -84,7 +84,7 @@ package struct Replicator: Sendable {
         _ event: ReplicatorEvent, now: Moment, random: inout some RandomNumberGenerator
     ) -> [ReplicatorEffect] {
         self.now = now
-        dice = SplitMix64(seed: random.next())
+        generator = SplitMix64(seed: random.next())
         switch event {
         case .peers(let names, let ready):
             setPeers(names, ready: ready)
@@ -144,7 +144,7 @@ package struct Replicator: Sendable {
         startedAt = now.monotonic
         phase = .syncing
         bootstrap = BootstrapState(readyPeers: bootstrap.readyPeers)
-        noteChange()
+        speedUpDigests()
         needsDigests = true
     }
 
@@ -178,8 +178,8 @@ package struct Replicator: Sendable {
         switch frame.body {
         // The empty registry is about to be bulk-loaded. The load or later digests will bring this change.
         case .delta where isBootstrapping && registry.isBlank: return
-        case .delta(let operations): return take(announced: operations)
-        case .page(let session, let page): return take(page, of: session)
+        case .delta(let operations): return merge(announced: operations)
+        case .page(let session, let page): return handle(page, of: session)
         case .unknown:
             counters.unknownKinds += 1
             return
@@ -195,10 +195,10 @@ package struct Replicator: Sendable {
             return
         }
         switch frame.body {
-        case .digest(let digest): take(digest, from: sender)
-        case .want(let want): answer(want, to: sender)
+        case .digest(let digest): handle(digest, from: sender)
+        case .want(let want): respond(to: want, from: sender)
         case .renew(let renew): self.renew(renew, from: sender)
-        case .renewAnswer(let answer): feed(.answered(answer, from: sender))
+        case .renewAnswer(let response): feed(.answered(response, from: sender))
         case .handover(let leases): feed(.handover(leases, from: sender))
         default: break
         }

@@ -83,7 +83,7 @@ package struct ReplicatorCounters: Hashable, Sendable {
     /// Returns to the cluster after a long isolation (`Rejoin`).
     package var freshStarts = 0
     /// Process stalls.
-    package var standstills = 0
+    package var stalls = 0
     /// The age of new operations on arrival.
     package var staleness = StalenessHistogram()
 

@@ -32,24 +32,24 @@ package struct ReplicatorSettings: Sendable {
 
     // Protocol constants that are not meant to be tuned.
 
-    /// The digest intervals: while changes are recent, after `hotFor` without changes, and after `coldAfter` without
-    /// changes.
-    static let hotDigestInterval: Int64 = 250
-    static let calmDigestInterval: Int64 = 2_000
-    static let coldDigestInterval: Int64 = 10_000
-    static let hotFor: Int64 = 3_000
-    static let coldAfter: Int64 = 60_000
+    /// The digest intervals: while changes are recent, after `quietAfter` without changes, and after `idleAfter`
+    /// without changes.
+    static let activeDigestInterval: Int64 = 250
+    static let quietDigestInterval: Int64 = 2_000
+    static let idleDigestInterval: Int64 = 10_000
+    static let quietAfter: Int64 = 3_000
+    static let idleAfter: Int64 = 60_000
     /// How long to wait for announcements in flight before requesting missing operations.
     static let repairDelay: Int64 = 150
     /// The minimum interval between long digests to one peer.
     static let longDigestInterval: Int64 = 500
     /// The maximum number of missing operations requested over UDP. More use a stream.
-    static let packetOperations: UInt64 = 40
+    static let maxPacketOperations: UInt64 = 40
     /// The maximum number of packets in the response to such a request.
     static let maxResponsePackets = 4
     static let maxPacketSessions = 8
     /// The timeout of a sync session over UDP, after which a stream is used.
-    static let packetSessionTime: Int64 = 1_000
+    static let packetSessionTimeout: Int64 = 1_000
     /// The maximum number of concurrent pulls.
     static let maxPulls = 2
     /// The backoff after a failed pull.
@@ -57,7 +57,7 @@ package struct ReplicatorSettings: Sendable {
     /// The number of peers that a node syncs with before it is ready.
     static let bootstrapPeers = 2
     /// The number of failed pulls after which one synced peer is enough.
-    static let bootstrapTries = 5
+    static let maxBootstrapFailures = 5
     /// The gap between ticks that counts as a stall, and the longest time that serving is suspended afterwards.
     static let stallThreshold: Int64 = 2_000
     static let maxStallRecovery: Int64 = 3_000

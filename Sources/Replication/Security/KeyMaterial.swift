@@ -22,7 +22,7 @@ extension KeyMaterialError: CustomStringConvertible {
     package var description: String {
         switch self {
         case .emptyPassphrase: "the passphrase is empty"
-        case .derivationFailed(let words): "failed to derive a key from the passphrase: \(words)"
+        case .derivationFailed(let message): "failed to derive a key from the passphrase: \(message)"
         case .notBase64(let position): "gossip key \(position) is not valid base64"
         case .badLength(let position, let byteCount):
             "gossip key \(position) is \(byteCount) bytes long, expected 16, 24 or 32 bytes in base64"

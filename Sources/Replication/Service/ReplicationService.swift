@@ -8,7 +8,7 @@ import Synchronization
 /// Pass it to `GossipNode.start` as the application, then call `run` with that node.
 package final class ReplicationService: GossipApplication {
     /// The interval between ticks.
-    static let pause: Duration = .milliseconds(50)
+    static let tickInterval: Duration = .milliseconds(50)
 
     package let registry: Registry
     let clock: RegistryClock
@@ -90,7 +90,7 @@ package final class ReplicationService: GossipApplication {
                 let start = clock.monotonicMilliseconds()
                 step([.tick], node)
                 monitor.ticked(at: start, isTrusted: state.withLock { $0.replicator.currentUntil != nil })
-            } while (try? await Task.sleep(for: Self.pause)) != nil
+            } while (try? await Task.sleep(for: Self.tickInterval)) != nil
         }
     }
 
@@ -138,9 +138,9 @@ package final class ReplicationService: GossipApplication {
     private func setPeers(_ addresses: [String: GossipAddress], ready: [String], _ node: GossipNode) {
         let effects: [ReplicatorEffect] = state.withLock { state in
             let (addresses, ready) = state.hasLeft ? ([:], []) : (addresses, ready)
-            let isKnown = state.addresses.keys == addresses.keys && state.readyPeers == ready
+            let isUnchanged = state.addresses.keys == addresses.keys && state.readyPeers == ready
             (state.addresses, state.readyPeers) = (addresses, ready)
-            guard !isKnown else { return [] }
+            guard !isUnchanged else { return [] }
             return state.replicator.step(
                 .peers(Array(addresses.keys), ready: ready), now: clock.now, random: &state.random)
         }
@@ -152,7 +152,7 @@ package final class ReplicationService: GossipApplication {
         guard !events.isEmpty else { return }
         let effects = state.withLock { state in
             // Under the lock, because waiting for the lock is not a stall either.
-            state.replicator.noteRunning(until: monitor.runningUntil)
+            state.replicator.recordRunning(until: monitor.runningUntil)
             return events.flatMap { state.replicator.step($0, now: clock.now, random: &state.random) }
         }
         perform(effects, node)
@@ -232,7 +232,7 @@ package final class ReplicationService: GossipApplication {
         let isRejoining = state.withLock { $0.replicator.isRejoining }
         do throws(SyncStreamError) {
             let report = try await sync.pull(from: address, isRepair: request.isRepair)
-            notify(report, of: request, isRejoining: isRejoining)
+            logFullSync(report, of: request, isRejoining: isRejoining)
             switch report.state {
             case .complete: return .complete
             case .void, .open:
@@ -249,7 +249,7 @@ package final class ReplicationService: GossipApplication {
     }
 
     /// Logs a pull that was a full sync (a reset or a repair).
-    private func notify(_ report: SyncReport, of request: PullRequest, isRejoining: Bool) {
+    private func logFullSync(_ report: SyncReport, of request: PullRequest, isRejoining: Bool) {
         guard report.wasReset else { return }
         let metadata: Logger.Metadata = [
             "member": "\(request.peer)", "operations": "\(report.operations)", "dropped": "\(report.dropped)",

@@ -8,7 +8,7 @@ struct SyncCipher: Sendable {
     /// The sender of the records: the node that opened the stream, or the one that accepted it.
     enum Direction: UInt8, Sendable {
         case fromDialler = 0
-        case fromAnswerer = 1
+        case fromAcceptor = 1
     }
 
     private enum Protection: Sendable {

@@ -49,7 +49,7 @@ struct SyncHandshake: Sendable {
     ) throws(SyncStreamError) -> (sends: SyncCipher, receives: SyncCipher) {
         let peerHello = try Self.read(other)
         let (sends, receives): (SyncCipher.Direction, SyncCipher.Direction) =
-            isDialler ? (.fromDialler, .fromAnswerer) : (.fromAnswerer, .fromDialler)
+            isDialler ? (.fromDialler, .fromAcceptor) : (.fromAcceptor, .fromDialler)
         guard let privateKey else {
             guard peerHello.publicKey.isEmpty else { throw .badKey }
             return (SyncCipher(checking: sends), SyncCipher(checking: receives))

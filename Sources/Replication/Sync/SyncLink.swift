@@ -7,10 +7,10 @@ import NIOCore
 final class SyncLink {
     private var records: NIOAsyncChannelInboundStream<ByteBuffer>.AsyncIterator
     private let writer: NIOAsyncChannelOutboundWriter<ByteBuffer>
-    private var sends: SyncCipher
-    private var receives: SyncCipher
+    private var sendCipher: SyncCipher
+    private var receiveCipher: SyncCipher
     private let maxMessageBytes: Int
-    private let watch: SyncWatchdog
+    private let watchdog: SyncWatchdog
     private let count: (Event) -> Void
     private(set) var bytesIn = 0
     private(set) var bytesOut = 0
@@ -28,13 +28,13 @@ final class SyncLink {
 
     init(
         _ stream: GossipStream, _ ciphers: (sends: SyncCipher, receives: SyncCipher), maxMessageBytes: Int,
-        watch: SyncWatchdog, count: @escaping (Event) -> Void
+        watchdog: SyncWatchdog, count: @escaping (Event) -> Void
     ) {
         records = stream.frames.makeAsyncIterator()
         writer = stream.writer
-        (sends, receives) = ciphers
+        (sendCipher, receiveCipher) = ciphers
         self.maxMessageBytes = maxMessageBytes
-        self.watch = watch
+        self.watchdog = watchdog
         self.count = count
     }
 
@@ -46,11 +46,11 @@ final class SyncLink {
         var start = 0
         repeat {
             let end = min(start + Self.maxRecordBytes, bytes.count)
-            let record = try sends.seal([end < bytes.count ? 1 : 0] + bytes[start..<end])
+            let record = try sendCipher.seal([end < bytes.count ? 1 : 0] + bytes[start..<end])
             try await writer.write(ByteBuffer(bytes: record))
             bytesOut += record.count
             count(.bytesOut(record.count))
-            watch.progress()
+            watchdog.progress()
             start = end
         } while start < bytes.count
     }
@@ -66,7 +66,7 @@ final class SyncLink {
                     count(.unknownFrame)
                     continue
                 }
-                watch.progress()
+                watchdog.progress()
                 return frame
             } catch .unknownVersion {
                 count(.unknownFrame)
@@ -83,14 +83,14 @@ final class SyncLink {
             let record = buffer.getBytes(at: buffer.readerIndex, length: buffer.readableBytes) ?? []
             bytesIn += record.count
             count(.bytesIn(record.count))
-            let part = try receives.open(record)
+            let part = try receiveCipher.open(record)
             guard let more = part.first, more <= 1, more == 0 || part.count > 1 else { throw SyncStreamError.badRecord }
             guard part.count - 1 <= maxMessageBytes - message.count else {
                 throw SyncStreamError.messageTooLong(limit: maxMessageBytes)
             }
             message += part.dropFirst()
             if more == 0 { return message }
-            watch.progress()
+            watchdog.progress()
         }
         guard message.isEmpty else { throw SyncStreamError.closed }
         return nil

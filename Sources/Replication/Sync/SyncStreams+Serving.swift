@@ -6,30 +6,31 @@ extension SyncStreams {
         do {
             guard let node = try beginStream() else { return }
             defer { endStream() }
-            let watch = SyncWatchdog(settings, environment)
-            try await watch.run { [self] in try await answer(stream, of: node, watch) }
+            let watchdog = SyncWatchdog(settings, environment)
+            try await watchdog.run { [self] in try await handle(stream, of: node, watchdog) }
         } catch {
-            note(SyncStreamError(error), peer: stream.peer)
+            recordFailure(SyncStreamError(error), peer: stream.peer)
         }
     }
 
-    private func answer(_ stream: GossipStream, of node: GossipNode, _ watch: SyncWatchdog) async throws {
+    private func handle(_ stream: GossipStream, of node: GossipNode, _ watchdog: SyncWatchdog) async throws {
         let hello = try SyncHandshake.read(stream.first)
         let isSealed = !hello.publicKey.isEmpty
         if !isSealed, node.verifiesIncoming, try await !node.keys().isEmpty { throw SyncStreamError.plainRefused }
-        let greeting = greeting(isSealed: isSealed)
-        let ciphers = try greeting.agree(with: stream.first, isDialler: false, label: node.label)
-        try await stream.answer(greeting.bytes)
-        let link = link(stream, ciphers, maxMessageBytes: settings.wantBytes, watch)
-        // Take a session slot only for a valid want, which someone replaying a hello cannot produce.
+        let handshake = makeHandshake(isSealed: isSealed)
+        let ciphers = try handshake.agree(with: stream.first, isDialler: false, label: node.label)
+        try await stream.answer(handshake.bytes)
+        let link = link(stream, ciphers, maxMessageBytes: settings.wantBytes, watchdog)
+        // Take a session slot only for a valid sync request (`WantFrame`), which someone replaying a hello cannot
+        // produce.
         while let frame = try await link.receive() {
             guard case .want(let want) = frame.body else { throw SyncStreamError.unexpected(frame.name) }
-            try await give(want, isRepair: frame.extensions.contains(.repair), over: link)
+            try await serveSession(want, isRepair: frame.extensions.contains(.repair), over: link)
         }
     }
 
     /// Serves one session. Each page is built only when the stream is writable.
-    private func give(_ want: WantFrame, isRepair: Bool, over link: SyncLink) async throws {
+    private func serveSession(_ want: WantFrame, isRepair: Bool, over link: SyncLink) async throws {
         guard let context = CausalContext(checking: want.context, limits: registry.limits) else {
             throw SyncStreamError.badContext
         }

@@ -49,7 +49,7 @@ package final class SyncStreams: Sendable {
     ///
     /// - Parameter isRepair: Requests the peer's full state and merges it regardless of the local causal context, to
     ///   fix `DigestVerdict.diverged`. Only one of the two nodes should repair at a time.
-    /// - Returns: The result. Check its `state`, because a void session must be repeated.
+    /// - Returns: The result. Check its `state`, because a void (invalidated) session must be repeated.
     /// - Throws: If the session did not finish. Pages already received remain applied.
     package func pull(from peer: GossipAddress, isRepair: Bool = false) async throws(SyncStreamError) -> SyncReport {
         let node = try beginPull()
@@ -67,7 +67,7 @@ package final class SyncStreams: Sendable {
             endPull(after: environment.clock.monotonicMilliseconds() &- start) { side in
                 if case .busy = error { side.busy += 1 } else { side.aborted += 1 }
             }
-            note(error, peer: peer)
+            recordFailure(error, peer: peer)
             throw error
         }
     }
@@ -81,7 +81,7 @@ package final class SyncStreams: Sendable {
         do {
             let isSealed = try await !node.keys().isEmpty
             return try await node.withStream(
-                to: peer, first: greeting(isSealed: isSealed).bytes, timeout: timeout ?? settings.stallMilliseconds
+                to: peer, first: makeHandshake(isSealed: isSealed).bytes, timeout: timeout ?? settings.stallMilliseconds
             ) { stream in try SyncHandshake.read(stream.first) }
         } catch {
             throw SyncStreamError(error)
@@ -115,16 +115,16 @@ package final class SyncStreams: Sendable {
     ) async throws(SyncStreamError) -> SyncReport {
         do {
             let isSealed = try await !node.keys().isEmpty
-            let greeting = greeting(isSealed: isSealed)
+            let handshake = makeHandshake(isSealed: isSealed)
             return try await node.withStream(
-                to: peer, first: greeting.bytes, timeout: settings.stallMilliseconds
+                to: peer, first: handshake.bytes, timeout: settings.stallMilliseconds
             ) { [self] stream in
                 let hello = try SyncHandshake.read(stream.first)
-                let ciphers = try greeting.agree(with: stream.first, isDialler: true, label: node.label)
-                let watch = SyncWatchdog(settings, environment)
-                return try await watch.run { [self] in
-                    let link = link(stream, ciphers, maxMessageBytes: settings.maxResponseBytes, watch)
-                    return try await take(over: link, from: hello, isRepair: isRepair)
+                let ciphers = try handshake.agree(with: stream.first, isDialler: true, label: node.label)
+                let watchdog = SyncWatchdog(settings, environment)
+                return try await watchdog.run { [self] in
+                    let link = link(stream, ciphers, maxMessageBytes: settings.maxResponseBytes, watchdog)
+                    return try await runSession(over: link, from: hello, isRepair: isRepair)
                 }
             }
         } catch {
@@ -132,8 +132,8 @@ package final class SyncStreams: Sendable {
         }
     }
 
-    /// Sends the want and merges the pages of the response.
-    private func take(over link: SyncLink, from hello: HelloFrame, isRepair: Bool) async throws -> SyncReport {
+    /// Sends the sync request (`WantFrame`) and merges the pages of the response.
+    private func runSession(over link: SyncLink, from hello: HelloFrame, isRepair: Bool) async throws -> SyncReport {
         var report = SyncReport(peer: hello)
         var session = registry.beginSession(isRepair: isRepair, mayBuffer: true)
         // Apply buffered pages even if the session fails.
@@ -175,13 +175,13 @@ package final class SyncStreams: Sendable {
 
     func count(_ body: (inout SyncCounters) -> Void) { state.withLock { body(&$0.counters) } }
 
-    func note(_ failure: SyncStreamError, peer: GossipAddress) {
+    func recordFailure(_ failure: SyncStreamError, peer: GossipAddress) {
         count { $0.count(failure) }
         environment.logger.debug("sync stream failed", metadata: ["address": "\(peer)", "reason": "\(failure)"])
     }
 
     /// Starts a handshake whose hello carries the current digest. `isSealed` is whether the stream will be encrypted.
-    func greeting(isSealed: Bool) -> SyncHandshake {
+    func makeHandshake(isSealed: Bool) -> SyncHandshake {
         let digest = registry.digest()
         let frame = DigestFrame(
             clock: environment.clock.unixMilliseconds(), summary: digest.summary, origins: digest.origins)
@@ -190,9 +190,9 @@ package final class SyncStreams: Sendable {
 
     func link(
         _ stream: GossipStream, _ ciphers: (sends: SyncCipher, receives: SyncCipher), maxMessageBytes: Int,
-        _ watch: SyncWatchdog
+        _ watchdog: SyncWatchdog
     ) -> SyncLink {
-        SyncLink(stream, ciphers, maxMessageBytes: maxMessageBytes, watch: watch) { event in
+        SyncLink(stream, ciphers, maxMessageBytes: maxMessageBytes, watchdog: watchdog) { event in
             self.count { counters in
                 switch event {
                 case .bytesIn(let byteCount): counters.bytesIn += byteCount

@@ -4,20 +4,20 @@ import NIOCore
 /// A `join` that is waiting for the results of its dials.
 final class PendingJoin {
     /// The addresses whose dials have not finished.
-    private var open: Set<GossipAddress>
+    private var pending: Set<GossipAddress>
     private var merged: Set<GossipAddress> = []
     private let promise: EventLoopPromise<Set<GossipAddress>>
 
     init(_ addresses: Set<GossipAddress>, _ promise: EventLoopPromise<Set<GossipAddress>>) {
-        open = addresses
+        pending = addresses
         self.promise = promise
     }
 
     /// Records the result of one dial and returns whether the join is complete.
-    func answered(_ address: GossipAddress, _ isMerged: Bool) -> Bool {
-        guard open.remove(address) != nil else { return false }
+    func recordResult(_ address: GossipAddress, _ isMerged: Bool) -> Bool {
+        guard pending.remove(address) != nil else { return false }
         if isMerged { merged.insert(address) }
-        guard open.isEmpty else { return false }
+        guard pending.isEmpty else { return false }
         end()
         return true
     }
@@ -35,19 +35,19 @@ extension GossipLoop {
     func join(_ addresses: [GossipAddress], by event: CoreEvent, _ promise: EventLoopPromise<Set<GossipAddress>>) {
         let others = Set(addresses).subtracting([address])
         guard !isStopped, !others.isEmpty else { return promise.succeed([]) }
-        let wait = PendingJoin(others, promise)
-        joins.append(wait)
+        let pendingJoin = PendingJoin(others, promise)
+        joins.append(pendingJoin)
         let time = settings.timing.streamTimeout + Self.joinGrace
-        eventLoop.assumeIsolated().scheduleTask(in: .milliseconds(time)) { [weak self, weak wait] in
+        eventLoop.assumeIsolated().scheduleTask(in: .milliseconds(time)) { [weak self, weak pendingJoin] in
             // A dial that the core dropped at its limit never reports a result.
-            guard let self, let wait, self.joins.contains(where: { $0 === wait }) else { return }
-            self.joins.removeAll { $0 === wait }
-            wait.end()
+            guard let self, let pendingJoin, self.joins.contains(where: { $0 === pendingJoin }) else { return }
+            self.joins.removeAll { $0 === pendingJoin }
+            pendingJoin.end()
         }
-        give(event)
+        feed(event)
     }
 
     func joinCompleted(_ address: GossipAddress, _ isMerged: Bool) {
-        joins.removeAll { $0.answered(address, isMerged) }
+        joins.removeAll { $0.recordResult(address, isMerged) }
     }
 }

@@ -70,7 +70,7 @@ extension GossipLoop {
         }
         counters.malformedParts += contents.problems.count + contents.lostParts
         roundTrips.receive(contents.messages, from: sender, now: .now())
-        if !contents.messages.isEmpty { give(.packet(contents.messages, from: sender)) }
+        if !contents.messages.isEmpty { feed(.packet(contents.messages, from: sender)) }
     }
 }
 

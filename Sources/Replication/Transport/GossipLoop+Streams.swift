@@ -22,7 +22,7 @@ extension GossipLoop {
         lastStream += 1
         let id = lastStream
         let stream = MessageStream(self, peer: peer, isIncoming: true) { [weak self] stream, outcome in
-            self?.requested(id, stream, outcome)
+            self?.handleFirstMessage(id, stream, outcome)
         }
         try stream.attach(to: channel, until: clock() + settings.timing.streamTimeout)
         incoming.append((id, stream))
@@ -32,10 +32,10 @@ extension GossipLoop {
     /// Returns whether another stream can be accepted, evicting an idle one if necessary.
     private func makeRoom() -> Bool {
         guard incoming.count >= settings.limits.streams else { return true }
-        let silent = incoming.min { $0.stream.lastReadAt < $1.stream.lastReadAt }
-        guard let silent, clock() - silent.stream.lastReadAt > settings.limits.silenceMilliseconds else { return false }
+        let idlest = incoming.min { $0.stream.lastReadAt < $1.stream.lastReadAt }
+        guard let idlest, clock() - idlest.stream.lastReadAt > settings.limits.silenceMilliseconds else { return false }
         counters.silentStreamsEvicted += 1
-        silent.stream.close()
+        idlest.stream.close()
         return incoming.count < settings.limits.streams
     }
 
@@ -47,10 +47,10 @@ extension GossipLoop {
     }
 
     /// Dispatches the first message of an inbound stream to the application or the core.
-    private func requested(_ id: UInt64, _ stream: MessageStream, _ outcome: MessageStream.Outcome) {
+    private func handleFirstMessage(_ id: UInt64, _ stream: MessageStream, _ outcome: MessageStream.Outcome) {
         switch outcome {
         case .message(.own(_, let body)): serve(stream, first: body)
-        case .message(let message): give(.streamRequest(message, stream: id, from: stream.peer))
+        case .message(let message): feed(.streamRequest(message, stream: id, from: stream.peer))
         case .unreadable(let error): refuse(stream, error)
         case .ended: break
         }
@@ -65,7 +65,7 @@ extension GossipLoop {
         case .wrongLabel:
             counters.wrongLabel += 1
             return stream.close()
-        case _ where error.isKeyMismatch: reportKeyMismatch(error, of: stream.peer, isAnswer: false)
+        case _ where error.isKeyMismatch: reportKeyMismatch(error, of: stream.peer, isResponse: false)
         default: counters.malformedStreams += 1
         }
         stream.respondAndClose(.error(Array("cannot decode the message".utf8)))
@@ -75,7 +75,7 @@ extension GossipLoop {
 
     private func serve(_ stream: MessageStream, first: [UInt8]) {
         do {
-            let frames = try own(stream)
+            let frames = try makeApplicationStream(stream)
             let message = NIOLoopBound(stream, eventLoop: eventLoop)
             let (peer, eventLoop, application, logger) = (stream.peer, eventLoop, application, logger)
             // The task ends when its channel closes, which `stop` ensures.
@@ -98,7 +98,7 @@ extension GossipLoop {
     }
 
     /// Converts a stream to an application stream, or throws `busy` at the limit.
-    func own(_ stream: MessageStream) throws -> NIOAsyncChannel<ByteBuffer, ByteBuffer> {
+    func makeApplicationStream(_ stream: MessageStream) throws -> NIOAsyncChannel<ByteBuffer, ByteBuffer> {
         guard !isStopped else { throw GossipNodeError.stopped }
         guard ownStreams.count < settings.limits.ownStreams else {
             counters.ownStreamsBeyondLimit += 1
@@ -124,9 +124,9 @@ extension GossipLoop {
             guard let self else { return }
             defer { stream.close() }
             switch outcome {
-            case .message(let answer): done(self, answer)
+            case .message(let response): done(self, response)
             case .unreadable(let error) where error.isKeyMismatch:
-                self.reportKeyMismatch(error, of: address, isAnswer: true)
+                self.reportKeyMismatch(error, of: address, isResponse: true)
                 done(self, nil)
             case .unreadable(let error):
                 self.counters.malformedStreams += 1
@@ -150,13 +150,13 @@ extension GossipLoop {
         }
         counters.streamsOut += 1
         outgoing[ObjectIdentifier(stream)] = stream
-        let bound = NIOLoopBound(stream, eventLoop: eventLoop)
+        let boundStream = NIOLoopBound(stream, eventLoop: eventLoop)
         ClientBootstrap(group: eventLoop)
             .connectTimeout(.milliseconds(max(deadline - clock(), 1)))
             .channelOption(.tcpOption(.tcp_nodelay), value: 1)
             .channelOption(.allowRemoteHalfClosure, value: false)
             .channelInitializer { channel in
-                channel.eventLoop.makeCompletedFuture { try bound.value.attach(to: channel, until: deadline) }
+                channel.eventLoop.makeCompletedFuture { try boundStream.value.attach(to: channel, until: deadline) }
             }
             .connect(to: target).assumeIsolated().whenComplete { [weak self] result in
                 do {
@@ -172,7 +172,7 @@ extension GossipLoop {
 
 /// An outbound application stream whose peer has responded.
 struct OpenedStream: Sendable {
-    let answer: [UInt8]
+    let response: [UInt8]
     let frames: NIOAsyncChannel<ByteBuffer, ByteBuffer>
     let message: NIOLoopBound<MessageStream>
 }
@@ -184,14 +184,14 @@ extension GossipLoop {
     ) -> EventLoopFuture<OpenedStream> {
         let promise = eventLoop.makePromise(of: OpenedStream.self)
         dial(address, .own(type: GossipNode.streamType, body: first), until: deadline) { [weak self] stream, outcome in
-            guard let self, case .message(.own(_, let answer)) = outcome else {
+            guard let self, case .message(.own(_, let response)) = outcome else {
                 promise.fail(GossipNodeError.badAnswer)
                 return stream.close()
             }
             do {
-                let frames = try self.own(stream)
+                let frames = try self.makeApplicationStream(stream)
                 let message = NIOLoopBound(stream, eventLoop: self.eventLoop)
-                promise.succeed(OpenedStream(answer: answer, frames: frames, message: message))
+                promise.succeed(OpenedStream(response: response, frames: frames, message: message))
             } catch {
                 promise.fail(error)
                 stream.close()

@@ -2,7 +2,8 @@ import Logging
 import Memberlist
 import NIOCore
 
-/// The mutable state of a `GossipNode`: the core, the sockets and pending operations. It is confined to one event loop.
+/// The mutable state of a `GossipNode`: the core (the `MembershipCore` state machine), the sockets and pending
+/// operations. It is confined to one event loop.
 final class GossipLoop {
     let settings: GossipSettings
     let address: GossipAddress
@@ -36,13 +37,13 @@ final class GossipLoop {
     /// The application streams, inbound and outbound.
     var ownStreams: [ObjectIdentifier: any Channel] = [:]
     /// The bytes buffered by incomplete inbound streams.
-    var heldStreamBytes = 0
+    var bufferedInboundBytes = 0
     /// The bytes buffered by incomplete responses to outbound streams. Counted separately, so that inbound streams
     /// cannot starve them.
-    var heldResponseBytes = 0
+    var bufferedResponseBytes = 0
 
-    /// The events that `give` has queued for the core.
-    private var waiting: [CoreEvent] = []
+    /// The events that `feed` has queued for the core.
+    private var pendingEvents: [CoreEvent] = []
     private var isStepping = false
     /// The core's timer.
     private var wake: Scheduled<Void>?
@@ -78,19 +79,19 @@ final class GossipLoop {
     // MARK: Steps
 
     /// Feeds an event to the core and performs its effects. Events raised meanwhile are queued.
-    func give(_ event: CoreEvent) {
+    func feed(_ event: CoreEvent) {
         guard !isStopped else { return }
-        waiting.append(event)
+        pendingEvents.append(event)
         guard !isStepping else { return }
         isStepping = true
         defer { isStepping = false }
         var index = 0
-        while index < waiting.count {
-            let effects = core.step(waiting[index], now: clock(), random: &random)
+        while index < pendingEvents.count {
+            let effects = core.step(pendingEvents[index], now: clock(), random: &random)
             for effect in effects where !isStopped { perform(effect) }
             index += 1
         }
-        waiting.removeAll(keepingCapacity: true)
+        pendingEvents.removeAll(keepingCapacity: true)
         datagrams?.flush()
     }
 
@@ -98,22 +99,22 @@ final class GossipLoop {
         switch effect {
         case .send(let packet): send(packet)
         case .dialPing(let dial, let address, let ping, let deadline):
-            exchange(.ping(ping), with: address, until: deadline) { loop, answer in
+            exchange(.ping(ping), with: address, until: deadline) { loop, response in
                 var isAcked = false
-                if case .ack(let ack) = answer { isAcked = ack.sequence == ping.sequence }
-                loop.give(.pingResult(dial: dial, isAcked: isAcked))
+                if case .ack(let ack) = response { isAcked = ack.sequence == ping.sequence }
+                loop.feed(.pingResult(dial: dial, isAcked: isAcked))
             }
         case .dialPushPull(let dial, let address, let state, let deadline):
-            exchange(.pushPull(state), with: address, until: deadline) { loop, answer in
-                if case .error(let reason) = answer {
+            exchange(.pushPull(state), with: address, until: deadline) { loop, response in
+                if case .error(let reason) = response {
                     loop.logger.debug(
                         "peer rejected this node's member list",
                         metadata: ["address": "\(address)", "reason": "\(String(decoding: reason, as: UTF8.self))"])
                 }
-                guard case .pushPull(let state) = answer else {
-                    return loop.give(.pushPullResult(dial: dial, state: nil))
+                guard case .pushPull(let state) = response else {
+                    return loop.feed(.pushPullResult(dial: dial, state: nil))
                 }
-                loop.give(.pushPullResult(dial: dial, state: state))
+                loop.feed(.pushPullResult(dial: dial, state: state))
             }
         case .answer(let id, let message): incomingStream(id)?.respondAndClose(message)
         case .close(let id): incomingStream(id)?.close()
@@ -125,7 +126,7 @@ final class GossipLoop {
     private func wake(at time: Milliseconds) {
         wake?.cancel()
         wake = eventLoop.assumeIsolated().scheduleTask(in: .milliseconds(max(time - clock(), 0))) { [weak self] in
-            self?.give(.timer)
+            self?.feed(.timer)
         }
     }
 
@@ -134,7 +135,7 @@ final class GossipLoop {
     private func notify(_ notice: CoreNotification) {
         switch notice {
         case .userMessage(let bytes, let sender):
-            if application.receive(bytes, from: sender) { give(.broadcast(bytes)) }
+            if application.receive(bytes, from: sender) { feed(.broadcast(bytes)) }
             return
         case .userState(let state, let isJoin): return application.receive(state: state, isJoin: isJoin)
         case .ackPayload: return
@@ -163,7 +164,7 @@ final class GossipLoop {
         let ring = keys.ring
         packetCodec.security.keys = ring
         streamEncoder.security.keys = ring
-        give(.setPacketOverhead(security.packetOverhead))
+        feed(.setPacketOverhead(security.packetOverhead))
     }
 
     // MARK: Shutdown
@@ -191,7 +192,7 @@ extension GossipLoop {
         try sockets.datagrams.pipeline.syncOperations.addHandler(PacketHandler(self))
         try sockets.datagrams.syncOptions?.setOption(.autoRead, value: true)
         try sockets.listener.syncOptions?.setOption(.autoRead, value: true)
-        give(.start)
+        feed(.start)
     }
 
     /// Completes all pending `leave` calls.

@@ -4,7 +4,7 @@ import Memberlist
 /// Rate-limits the warnings about peers with a different key: one per address every five minutes, for a limited number
 /// of addresses. Only streams trigger them, because a packet's source address can be spoofed.
 struct KeyWarnings {
-    static let pause: Milliseconds = 300_000
+    static let interval: Milliseconds = 300_000
     /// The maximum number of addresses logged per interval. `TransportCounters` counts all of them.
     static let maxAddresses = 16
 
@@ -12,8 +12,8 @@ struct KeyWarnings {
 
     /// Returns whether to log a warning for this address now.
     mutating func isDue(_ address: GossipAddress, now: Milliseconds) -> Bool {
-        if let last = loggedAt[address], now - last < Self.pause { return false }
-        if loggedAt.count >= Self.maxAddresses { loggedAt = loggedAt.filter { now - $0.value < Self.pause } }
+        if let last = loggedAt[address], now - last < Self.interval { return false }
+        if loggedAt.count >= Self.maxAddresses { loggedAt = loggedAt.filter { now - $0.value < Self.interval } }
         guard loggedAt.count < Self.maxAddresses else { return false }
         loggedAt[address] = now
         return true
@@ -26,9 +26,9 @@ extension GossipLoop {
     /// - Parameters:
     ///   - peer: The peer's address. For an inbound stream the port is ephemeral.
     ///   - isAnswer: Whether the failure was in the response to an outbound stream.
-    func reportKeyMismatch(_ error: GossipWireError, of peer: GossipAddress, isAnswer: Bool) {
+    func reportKeyMismatch(_ error: GossipWireError, of peer: GossipAddress, isResponse: Bool) {
         counters.undecryptableStreams += 1
-        let node = isAnswer ? peer : peer.with(port: 0)
+        let node = isResponse ? peer : peer.with(port: 0)
         guard keyWarnings.isDue(node, now: clock()) else { return }
         let why =
             switch error {
@@ -37,7 +37,7 @@ extension GossipLoop {
             default: "the peer has a different gossip key"
             }
         logger.warning(
-            "gossip rejected \(isAnswer ? "by" : "from") a peer: \(why); use the same gossip key on all nodes",
+            "gossip rejected \(isResponse ? "by" : "from") a peer: \(why); use the same gossip key on all nodes",
             metadata: ["address": "\(peer)"])
     }
 }

@@ -22,9 +22,9 @@ final class MessageStream: ChannelInboundHandler {
     private enum Phase {
         case reading
         /// The message is complete. Further input is discarded.
-        case answering
+        case responding
         /// An application stream. All input is passed to the next handler.
-        case own
+        case application
         case closed
     }
 
@@ -38,7 +38,7 @@ final class MessageStream: ChannelInboundHandler {
     private var deadline: Scheduled<Void>?
     private var context: ChannelHandlerContext?
     /// The bytes that this stream has buffered, which count towards `TransportLimits.streamBytes`.
-    private var held = 0
+    private var bufferedBytes = 0
     private var isInputClosed = false
     private var isOutputClosed = false
     /// When the peer last sent something.
@@ -64,7 +64,7 @@ final class MessageStream: ChannelInboundHandler {
         try channel.pipeline.syncOperations.addHandler(self)
         let wait = max(time - loop.clock(), 0)
         deadline = channel.eventLoop.assumeIsolated().scheduleTask(in: .milliseconds(wait)) { [weak self] in
-            guard let self, self.phase != .own, self.phase != .closed else { return }
+            guard let self, self.phase != .application, self.phase != .closed else { return }
             self.loop.counters.streamsTimedOut += 1
             self.close()
         }
@@ -79,43 +79,43 @@ final class MessageStream: ChannelInboundHandler {
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
         switch phase {
         case .reading: read(unwrapInboundIn(data))
-        case .own: context.fireChannelRead(data)
-        case .answering, .closed: break
+        case .application: context.fireChannelRead(data)
+        case .responding, .closed: break
         }
     }
 
     private func read(_ buffer: ByteBuffer) {
         lastReadAt = loop.clock()
         loop.counters.streamBytesIn += buffer.readableBytes
-        guard hold(buffer.readableBytes) else {
+        guard reserveBuffer(buffer.readableBytes) else {
             loop.counters.streamBytesBeyondLimit += 1
             return close()
         }
         do {
             guard let message = try decoder.append(buffer.readableBytesView) else { return }
-            phase = .answering
-            release()
+            phase = .responding
+            releaseBuffer()
             end(.message(message))
         } catch {
-            phase = .answering
-            release()
+            phase = .responding
+            releaseBuffer()
             end(.unreadable(error))
         }
     }
 
     /// Reserves buffer space for `count` more bytes. Returns false if that would exceed the shared limit.
-    private func hold(_ count: Int) -> Bool {
-        let all = isIncoming ? loop.heldStreamBytes : loop.heldResponseBytes
+    private func reserveBuffer(_ count: Int) -> Bool {
+        let all = isIncoming ? loop.bufferedInboundBytes : loop.bufferedResponseBytes
         guard all + count <= loop.settings.limits.streamBytes else { return false }
         add(count)
         return true
     }
 
-    private func release() { add(-held) }
+    private func releaseBuffer() { add(-bufferedBytes) }
 
     private func add(_ count: Int) {
-        if isIncoming { loop.heldStreamBytes += count } else { loop.heldResponseBytes += count }
-        held += count
+        if isIncoming { loop.bufferedInboundBytes += count } else { loop.bufferedResponseBytes += count }
+        bufferedBytes += count
     }
 
     private func end(_ result: Outcome) {
@@ -153,7 +153,7 @@ final class MessageStream: ChannelInboundHandler {
     // MARK: Closing
 
     func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
-        if phase != .own, let event = event as? ChannelEvent, event == .inputClosed { return inputClosed() }
+        if phase != .application, let event = event as? ChannelEvent, event == .inputClosed { return inputClosed() }
         context.fireUserInboundEventTriggered(event)
     }
 
@@ -175,7 +175,7 @@ final class MessageStream: ChannelInboundHandler {
 
     /// Converts this to an application stream: all input after the first message is passed on as frames.
     func becomeApplicationStream() throws -> NIOAsyncChannel<ByteBuffer, ByteBuffer> {
-        guard let channel, phase == .answering else { throw GossipNodeError.stopped }
+        guard let channel, phase == .responding else { throw GossipNodeError.stopped }
         let limit = loop.settings.limits.frameBytes
         try channel.pipeline.syncOperations.addHandlers(
             ByteToMessageHandler(StreamFrameDecoder(limit: limit)),
@@ -183,7 +183,7 @@ final class MessageStream: ChannelInboundHandler {
         let frames = try NIOAsyncChannel<ByteBuffer, ByteBuffer>(
             wrappingChannelSynchronously: channel,
             configuration: .init(backPressureStrategy: .init(lowWatermark: 1, highWatermark: 4)))
-        phase = .own
+        phase = .application
         deadline?.cancel()
         loop.forget(self)
         if !decoder.rest.isEmpty {
@@ -194,12 +194,12 @@ final class MessageStream: ChannelInboundHandler {
     }
 
     func channelInactive(context: ChannelHandlerContext) {
-        if phase == .own { context.fireChannelInactive() }
+        if phase == .application { context.fireChannelInactive() }
         close()
     }
 
     func errorCaught(context: ChannelHandlerContext, error: any Error) {
-        if phase == .own { return context.fireErrorCaught(error) }
+        if phase == .application { return context.fireErrorCaught(error) }
         close()
     }
 
@@ -207,7 +207,7 @@ final class MessageStream: ChannelInboundHandler {
         guard phase != .closed else { return }
         phase = .closed
         deadline?.cancel()
-        release()
+        releaseBuffer()
         channel?.close(promise: nil)
         loop.forget(self)
         end(.ended)

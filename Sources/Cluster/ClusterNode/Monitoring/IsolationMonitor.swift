@@ -39,16 +39,16 @@ package struct IsolationMonitor: Sendable {
     }
 
     /// Records the current number of members, including this node, and returns a problem if it is new.
-    package mutating func check(_ present: Int) -> Problem? {
-        hasPeers = hasPeers || present > 1
-        let now: Problem? =
+    package mutating func check(_ memberCount: Int) -> Problem? {
+        hasPeers = hasPeers || memberCount > 1
+        let current: Problem? =
             switch (hasPeers, hasPeerDiscovery) {
             case (true, false): persistsPeers ? nil : .peersNotPersisted
             case (true, true): nil
             case (false, true): .noPeerResponds
             case (false, false): knewPeers ? .noSeedsConfigured : nil
             }
-        defer { problem = now }
-        return now == problem ? nil : now
+        defer { problem = current }
+        return current == problem ? nil : current
     }
 }

@@ -8,7 +8,7 @@ import Synchronization
 /// Tracks other addresses that claim this node's name.
 package final class NameConflictMonitor: Sendable {
     /// The minimum interval between probes of one address, in milliseconds.
-    private static let pause: Int64 = 10_000
+    private static let probeInterval: Int64 = 10_000
     /// A claim expires if it is not repeated within this many milliseconds, which covers two full member list
     /// exchanges.
     private static let retention: Int64 = 70_000
@@ -47,12 +47,12 @@ package final class NameConflictMonitor: Sendable {
     package func isDue(_ claim: NameClaim, now: Int64) -> Bool {
         state.withLock { state in
             guard let last = state.lastProbed[claim.address] else { return true }
-            return now &- last >= Self.pause && (state.duplicate != nil || claim.at > last)
+            return now &- last >= Self.probeInterval && (state.duplicate != nil || claim.at > last)
         }
     }
 
     /// Returns whether a node that has not served yet must wait for `claim` to be probed.
-    func isInDoubt(_ claim: NameClaim?) -> Bool {
+    func isAwaitingProbe(_ claim: NameClaim?) -> Bool {
         state.withLock { state in
             guard let claim, !state.hasServed else { return false }
             return state.lastProbed[claim.address] == nil

@@ -8,7 +8,7 @@ import Replication
 enum ReplicationMetrics {
     static func families(_ status: ReplicationStatus) -> [MetricFamily] {
         operations(status.counters) + repairs(status.counters) + streams(status.sync) + leases(status)
-            + present(status)
+            + currentState(status)
     }
 
     private static func operations(_ counters: ReplicatorCounters) -> [MetricFamily] {
@@ -41,10 +41,10 @@ enum ReplicationMetrics {
         var samples: [MetricSample] = []
         for (index, count) in staleness.counts.enumerated() {
             sum += count
-            let bound =
+            let upperBound =
                 index < StalenessHistogram.bounds.count
                 ? "\(Double(StalenessHistogram.bounds[index]) / 1_000)" : "+Inf"
-            samples.append(MetricSample(sum, labels: [("le", bound)], suffix: "_bucket"))
+            samples.append(MetricSample(sum, labels: [("le", upperBound)], suffix: "_bucket"))
         }
         samples.append(MetricSample(Double(staleness.sumMilliseconds) / 1_000, suffix: "_sum"))
         samples.append(MetricSample(sum, suffix: "_count"))
@@ -80,7 +80,7 @@ enum ReplicationMetrics {
                 counters.freshStarts),
             counter(
                 "standstills", "Process pauses after which leases were extended.",
-                counters.standstills),
+                counters.stalls),
             family(
                 "messages_dropped_total", .counter,
                 "Replication messages from other nodes that were rejected, by reason.",
@@ -171,7 +171,7 @@ enum ReplicationMetrics {
     }
 
     /// Returns the metrics for the node's current state: peers, readiness, clock offset and queues.
-    private static func present(_ status: ReplicationStatus) -> [MetricFamily] {
+    private static func currentState(_ status: ReplicationStatus) -> [MetricFamily] {
         let offset: Int64 =
             switch status.clock {
             case .fine: 0

@@ -198,9 +198,9 @@ package struct ClusterConfiguration: Sendable {
     }
 
     /// - Parameter isKnown: Whether peers are known from a previous run.
-    func replicatorSettings(node: String, isKnown: Bool) -> ReplicatorSettings {
+    func replicatorSettings(node: String, knowsPeers: Bool) -> ReplicatorSettings {
         var settings = ReplicatorSettings(
-            node: node, expectsPeers: isKnown || hasPeerDiscovery)
+            node: node, expectsPeers: knowsPeers || hasPeerDiscovery)
         settings.soloAfter = joinTimeout.wholeMilliseconds
         settings.minPeers = minPeers
         settings.allowsSkew = allowsSkew
