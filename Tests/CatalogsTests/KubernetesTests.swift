@@ -104,10 +104,12 @@ struct KubernetesTests {
     // MARK: One service
 
     private func read(
-        _ groups: [EndpointGroup], rules: KubernetesRules = KubernetesRules(), showsAll: Bool = false,
+        _ groups: [EndpointGroup], rules: KubernetesRules = KubernetesRules(), publishesNotReady: Bool = false,
         pods: [String: KubernetesRules.Pod] = [:]
     ) -> CatalogReading {
-        rules.read(ObjectName(namespace: "shop", name: "web"), groups, showsAll: showsAll) { pods[$0] }
+        rules.read(ObjectName(namespace: "shop", name: "web"), groups, publishesNotReady: publishesNotReady) {
+            pods[$0]
+        }
     }
 
     @Test(
@@ -131,7 +133,7 @@ struct KubernetesTests {
         let endpoints = [Endpoint(address: "10.0.0.1"), Endpoint(address: "10.0.0.2", isReady: false)]
         let group = EndpointGroup(endpoints: endpoints, ports: [port])
         #expect(read([group]).items.map(\.id) == ["10.0.0.1-80"])
-        #expect(read([group], showsAll: true).items.map(\.id) == ["10.0.0.1-80", "10.0.0.2-80"])
+        #expect(read([group], publishesNotReady: true).items.map(\.id) == ["10.0.0.1-80", "10.0.0.2-80"])
     }
 
     @Test("Duplicate endpoints are merged, and colliding IDs get suffixes")
@@ -167,7 +169,9 @@ struct KubernetesTests {
             endpoints: [Endpoint(address: "10.0.0.1", targetID: "u", pod: "web-1")],
             ports: [EndpointPort(number: 80, transport: "TCP")])
         let readings = ["web", "web-all"].map { name in
-            KubernetesRules().read(ObjectName(namespace: "shop", name: name), [group], showsAll: false) { _ in nil }
+            KubernetesRules().read(ObjectName(namespace: "shop", name: name), [group], publishesNotReady: false) { _ in
+                nil
+            }
         }
         core.take(.all(["shop/web": readings[0], "shop/web-all": readings[1]]), now: fixture.clock.registryClock.now)
         try fixture.settle(&core)

@@ -1,8 +1,8 @@
 import Basics
 import RegistryStore
 
-/// The state machine that tracks a source and decides what to write. It does no I/O: events, store errors, time and
-/// randomness are inputs. `CatalogFollower` drives it.
+/// The state machine that tracks a discovery source (a *catalog*, such as Docker or Kubernetes) and decides what to
+/// write. It does no I/O: events, store errors, time and randomness are inputs. `CatalogFollower` drives it.
 ///
 /// The *writer* is the node that writes the source's instances to the registry (see `CatalogScope`).
 struct CatalogCore: Sendable {
@@ -26,7 +26,7 @@ struct CatalogCore: Sendable {
     }
 
     /// An instance that the store rejected. It is retried when it changes, or at `until` (monotonic milliseconds).
-    private struct Refusal {
+    private struct Rejection {
         let item: CatalogItem
         let reason: String
         let until: Int64
@@ -53,7 +53,7 @@ struct CatalogCore: Sendable {
     /// Registrations whose IDs are in use by a client or another source.
     private(set) var taken: [CatalogKey] = []
     private(set) var warnings: [String] = []
-    private var refusals: [CatalogKey: Refusal] = [:]
+    private var rejections: [CatalogKey: Rejection] = [:]
     /// The delays between attempts to reconnect to the source.
     private var pauses: RetryBackoff
     private var connectedAt: Int64?
@@ -81,7 +81,7 @@ struct CatalogCore: Sendable {
     /// Incremented by every listing and event.
     private var eventCount = 0
     /// The registry's change count and `eventCount` when the difference was last empty.
-    private var rest: (catalogChanges: Int, eventCount: Int)?
+    private var lastInSync: (catalogChanges: Int, eventCount: Int)?
     var counters = Counters()
 
     init(_ rules: CatalogRules) {
@@ -108,12 +108,12 @@ struct CatalogCore: Sendable {
             guard wanted != nil else { return }
             sourceObjects[id] = object
         }
-        settleWanted()
+        recomputeWanted()
     }
 
     /// Records that the source failed. Returns the retry delay in milliseconds.
     mutating func lose(_ error: CatalogError, now: Moment, random: inout some RandomNumberGenerator) -> Int64 {
-        let use = connectedAt.map { now.monotonic - $0 } ?? 0
+        let connectedTime = connectedAt.map { now.monotonic - $0 } ?? 0
         connectedAt = nil
         if phase == .connected { lostAt = now.monotonic }
         phase = .lost
@@ -121,7 +121,7 @@ struct CatalogCore: Sendable {
         counters.losses += 1
         // Other nodes may delete entries that this node's list still has.
         if rules.sharesStore { markListOutdated() }
-        return max(error.pause, pauses.next(afterUse: use, random: &random))
+        return max(error.pause, pauses.next(afterUse: connectedTime, random: &random))
     }
 
     /// Returns the milliseconds until the next full listing, with jitter so that nodes do not list at the same time.
@@ -166,7 +166,7 @@ struct CatalogCore: Sendable {
     /// each side had a writer.
     func undoesOtherWriter(_ difference: CatalogDifference) -> Bool {
         guard isClustered, writtenSession == listedSession else { return false }
-        let retried = Set(taken).union(refusals.keys)
+        let retried = Set(taken).union(rejections.keys)
         return difference.changes.contains { change in
             !change.isRenewal && !fresh.contains(change.key) && !removed.contains(change.key)
                 && !retried.contains(change.key)
@@ -198,7 +198,7 @@ struct CatalogCore: Sendable {
     var needsList: Bool { isWriter == true && session <= foreignSession }
 
     /// Recomputes `wanted`, the warnings and the pending changes from `sourceObjects`.
-    private mutating func settleWanted() {
+    private mutating func recomputeWanted() {
         eventCount += 1
         let before = wanted ?? [:]
         var items: [CatalogKey: (item: CatalogItem, object: String)] = [:]
@@ -244,8 +244,8 @@ struct CatalogCore: Sendable {
     /// - Parameter catalogChanges: `Registry.catalogChanges`, read before the entries.
     func isUpToDate(_ catalogChanges: Int, now: Int64) -> Bool {
         // A conflicting ID may have become free, and a rejected instance may be due for a retry.
-        guard let rest, taken.isEmpty, refusals.isEmpty, now < nextRenewal else { return false }
-        return rest == (catalogChanges, eventCount)
+        guard let lastInSync, taken.isEmpty, rejections.isEmpty, now < nextRenewal else { return false }
+        return lastInSync == (catalogChanges, eventCount)
     }
 
     /// Returns the changes to write now.
@@ -255,7 +255,7 @@ struct CatalogCore: Sendable {
         _ layout: KeyLayout, owned: [Entry], now: Int64, writesFullEntries: Bool = false, find: (CatalogItem) -> Entry?
     ) -> CatalogDifference {
         var difference = CatalogDifference(rules: rules, layout: layout, writesFullEntries: writesFullEntries)
-        let refused = refusals.filter { key, refusal in refusal.until > now && wanted?[key] == refusal.item }
+        let refused = rejections.filter { key, rejection in rejection.until > now && wanted?[key] == rejection.item }
         difference.unknown = Set(sourceObjects.values.compactMap(\.unknown))
         difference.retainedIDs = retained
         difference.compare(
@@ -268,9 +268,9 @@ struct CatalogCore: Sendable {
     mutating func settled(
         _ difference: CatalogDifference, of earlier: CatalogCore, _ catalogChanges: Int, at time: Int64
     ) {
-        rest = difference.changes.isEmpty ? (catalogChanges, earlier.eventCount) : nil
+        lastInSync = difference.changes.isEmpty ? (catalogChanges, earlier.eventCount) : nil
         taken = difference.taken
-        refusals = refusals.filter { key, refusal in wanted?[key] == refusal.item }
+        rejections = rejections.filter { key, rejection in wanted?[key] == rejection.item }
         if !earlier.isOutdated {
             fresh = fresh.filter { wanted?[$0] != earlier.wanted?[$0] }
             removed.subtract(earlier.removed)
@@ -282,7 +282,7 @@ struct CatalogCore: Sendable {
     /// Records a successful write.
     mutating func recordWrite(_ change: CatalogDifference.Change) {
         storeProblem = ""
-        refusals[change.key] = nil
+        rejections[change.key] = nil
         if !change.isRenewal { counters.writes += 1 }
     }
 
@@ -290,14 +290,14 @@ struct CatalogCore: Sendable {
     mutating func refused(_ item: CatalogItem?, _ key: CatalogKey, _ reason: String, now: Int64) {
         counters.refusals += 1
         guard let item else { return }
-        refusals[key] = Refusal(item: item, reason: reason, until: now + rules.refusalTime)
+        rejections[key] = Rejection(item: item, reason: reason, until: now + rules.refusalTime)
     }
 
     /// One warning for each rejected instance, with the reason.
-    var refusalLines: [String] {
-        let present = refusals.filter { key, refusal in wanted?[key] == refusal.item }
-        return present.sorted { $0.key < $1.key }.map { key, refusal in
-            "failed to register \(refusal.item.service)/\(key.id): \(refusal.reason)"
+    var rejectionWarnings: [String] {
+        let present = rejections.filter { key, rejection in wanted?[key] == rejection.item }
+        return present.sorted { $0.key < $1.key }.map { key, rejection in
+            "failed to register \(rejection.item.service)/\(key.id): \(rejection.reason)"
         }
     }
 }

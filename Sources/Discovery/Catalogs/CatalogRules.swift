@@ -1,7 +1,8 @@
 package import Basics
 package import RegistryStore
 
-/// Settings for following a source and for the lifetime of its entries. Times are in milliseconds.
+/// Settings for following a discovery source (a *catalog*) and for the lifetime of its entries. Times are in
+/// milliseconds.
 package struct CatalogRules: Sendable {
     /// The source's name, such as `files` or `docker`. It is stored in entries and shown to users.
     package var source: String
@@ -43,6 +44,6 @@ package struct CatalogRules: Sendable {
         renewal = lease / 3
     }
 
-    /// The name under which this node's entries are recorded in their origin.
+    /// The name that this node records in an entry to show that it sees the instance (see `CatalogScope.witness`).
     var witness: String { scope.witness(node) }
 }

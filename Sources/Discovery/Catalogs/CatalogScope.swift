@@ -1,6 +1,7 @@
 import Basics
 
-/// Determines which cluster node writes a source's instances. Each node decides independently from the member list.
+/// Determines which cluster node writes the instances of a discovery source (a *catalog*). Each node decides
+/// independently from the member list.
 package enum CatalogScope: Hashable, Sendable {
     /// Each node has its own source, such as its Docker engine or files, and writes what it sees. An instance that
     /// several nodes see is one registration, which stays until none of them sees it.
@@ -8,7 +9,8 @@ package enum CatalogScope: Hashable, Sendable {
     /// All nodes follow the same named source. One node writes, and another takes over if it fails.
     case shared(String)
 
-    /// Returns the name that is recorded in the origin of a node's entries.
+    /// Returns the *witness* name for a node's entries: the node's own name, or that of the shared source. An entry
+    /// records the witnesses that see its instance, and is deleted when the last of them no longer does.
     func witness(_ node: String) -> String {
         if case .shared(let name) = self { name } else { node }
     }

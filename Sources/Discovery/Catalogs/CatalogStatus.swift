@@ -1,6 +1,6 @@
 import RegistryStore
 
-/// A source's status, for the status pages and metrics.
+/// The status of a discovery source (a *catalog*), for the status pages and metrics.
 package struct CatalogStatus: Sendable {
     package var source: String
     /// `connecting`, `connected`, `lost`.
@@ -15,7 +15,8 @@ package struct CatalogStatus: Sendable {
     package var sourceObjects: Int
     /// The number of registrations derived from those objects.
     package var registrations: Int
-    /// The number of registry entries from this source that have this node as a witness (`CatalogDifference`).
+    /// The number of registry entries from this source that record this node (or the shared source) as a *witness*,
+    /// meaning that it sees the instance.
     package var entries: Int
     /// Warnings about instances that were skipped, rejected or overridden.
     package var warnings: [String]
@@ -37,7 +38,7 @@ extension CatalogStatus {
         sourceObjects = core.sourceObjects.count
         registrations = core.wanted?.count ?? 0
         self.entries = entries
-        warnings = core.warnings + core.refusalLines
+        warnings = core.warnings + core.rejectionWarnings
         warnings += core.taken.map { key in
             "\(core.wanted?[key]?.service ?? "")/\(key.id) is overridden by another registration with the same ID"
         }

@@ -41,41 +41,41 @@ package struct ServiceCheck: Hashable, Sendable {
     /// order wins. Returns nil if there is no check or it is a script.
     ///
     /// - Parameters:
-    ///   - words: The `SERVICE_*` variables, by lowercased name without that prefix.
+    ///   - variables: The `SERVICE_*` variables, by lowercased name without that prefix.
     ///   - address: The instance's `HOST:PORT`.
-    package init?(words: [String: String], at address: String) {
-        func word(_ name: String) -> String { words["check_" + name] ?? "" }
-        guard let kind = Self.kind(words) else { return nil }
+    package init?(words variables: [String: String], at address: String) {
+        func variable(_ name: String) -> String { variables["check_" + name] ?? "" }
+        guard let kind = Self.kind(variables) else { return nil }
         switch kind {
         case "http", "https":
-            self.init(.http(url: "\(kind)://\(address)\(word(kind))", method: word(kind + "_method")))
+            self.init(.http(url: "\(kind)://\(address)\(variable(kind))", method: variable(kind + "_method")))
         case "tcp": self.init(.tcp(address))
-        case "grpc": self.init(.grpc(address, usesTLS: !word("grpc_use_tls").isEmpty))
-        case "ttl": self.init(.heartbeat(within: word("ttl")))
+        case "grpc": self.init(.grpc(address, usesTLS: !variable("grpc_use_tls").isEmpty))
+        case "ttl": self.init(.heartbeat(within: variable("ttl")))
         default: return nil
         }
         if kind != "ttl" {
-            interval = word("interval").isEmpty ? "10s" : word("interval")
-            timeout = word("timeout")
-            skipsVerification = !word("tls_skip_verify").isEmpty
+            interval = variable("interval").isEmpty ? "10s" : variable("interval")
+            timeout = variable("timeout")
+            skipsVerification = !variable("tls_skip_verify").isEmpty
         }
-        initialStatus = word("initial_status")
-        deregisterAfter = word("deregister_after")
+        initialStatus = variable("initial_status")
+        deregisterAfter = variable("deregister_after")
     }
 
     /// Returns the variable that requests a script check; nil if there is none or another kind takes precedence.
-    package static func program(_ words: [String: String]) -> String? {
-        kind(words).flatMap { ["cmd", "script"].contains($0) ? "SERVICE_CHECK_\($0.uppercased())" : nil }
+    package static func program(_ variables: [String: String]) -> String? {
+        kind(variables).flatMap { ["cmd", "script"].contains($0) ? "SERVICE_CHECK_\($0.uppercased())" : nil }
     }
 
-    private static func kind(_ words: [String: String]) -> String? {
-        ["http", "https", "cmd", "script", "ttl", "tcp", "grpc"].first { !(words["check_" + $0] ?? "").isEmpty }
+    private static func kind(_ variables: [String: String]) -> String? {
+        ["http", "https", "cmd", "script", "ttl", "tcp", "grpc"].first { !(variables["check_" + $0] ?? "").isEmpty }
     }
 
     /// The check in the format of a Consul service registration.
     package var json: JSONValue {
-        var members: [(String, JSONValue)] = []
-        func add(_ name: String, _ text: String) { if !text.isEmpty { members.append((name, .string(text))) } }
+        var fields: [(String, JSONValue)] = []
+        func add(_ name: String, _ text: String) { if !text.isEmpty { fields.append((name, .string(text))) } }
         switch probe {
         case .http(let url, let method):
             add("HTTP", url)
@@ -83,14 +83,14 @@ package struct ServiceCheck: Hashable, Sendable {
         case .tcp(let address): add("TCP", address)
         case .grpc(let address, let usesTLS):
             add("GRPC", address)
-            if usesTLS { members.append(("GRPCUseTLS", .bool(true))) }
+            if usesTLS { fields.append(("GRPCUseTLS", .bool(true))) }
         case .heartbeat(let time): add("TTL", time)
         }
         add("Interval", interval)
         add("Timeout", timeout)
         add("Status", initialStatus)
         add("DeregisterCriticalServiceAfter", deregisterAfter)
-        if skipsVerification { members.append(("TLSSkipVerify", .bool(true))) }
-        return .object(members)
+        if skipsVerification { fields.append(("TLSSkipVerify", .bool(true))) }
+        return .object(fields)
     }
 }

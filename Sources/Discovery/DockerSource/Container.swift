@@ -55,18 +55,18 @@ struct Container: Hashable, Sendable {
         self.name = String(name.drop { $0 == "/" })
         image = config.text("Image")
         environment = config.member("Env")?.arrayValue?.compactMap(\.stringValue) ?? []
-        labels = config.members("Labels").compactMapValues(\.stringValue)
+        labels = config.fields("Labels").compactMapValues(\.stringValue)
         do throws(TagTemplate.Problem) {
             (commonTags, tagProblem) = (try tags.text(for: json), nil)
         } catch {
             (commonTags, tagProblem) = ("", error.why)
         }
-        exposedPorts = config.members("ExposedPorts").keys.sorted()
-        bindings = network.members("Ports").mapValues { list in
+        exposedPorts = config.fields("ExposedPorts").keys.sorted()
+        bindings = network.fields("Ports").mapValues { list in
             list.arrayValue?.first.map { Binding(address: $0.text("HostIp"), port: $0.text("HostPort")) } ?? .none
         }
         networkMode = json.member("HostConfig")?.text("NetworkMode") ?? ""
-        networkAddresses = network.members("Networks").mapValues { $0.text("IPAddress") }
+        networkAddresses = network.fields("Networks").mapValues { $0.text("IPAddress") }
         let address = network.text("IPAddress")
         // Newer engines report the address only per network.
         bridgeAddress = address.isEmpty ? networkAddresses["bridge"] ?? "" : address
@@ -108,8 +108,8 @@ extension JSONValue {
     fileprivate func text(_ name: String) -> String { member(name)?.stringValue ?? "" }
 
     /// Returns the object field `name` as a dictionary with case-sensitive keys.
-    fileprivate func members(_ name: String) -> [String: JSONValue] {
-        guard case .object(let members)? = member(name) else { return [:] }
-        return Dictionary(members.map { ($0.0, $0.1) }) { $1 }
+    fileprivate func fields(_ name: String) -> [String: JSONValue] {
+        guard case .object(let fields)? = member(name) else { return [:] }
+        return Dictionary(fields.map { ($0.0, $0.1) }) { $1 }
     }
 }

@@ -38,8 +38,8 @@ extension DockerClient {
     private func list(_ query: String) async throws(CatalogError) -> [(id: String, status: String)] {
         let (status, json) = try await get("/containers/json" + query)
         guard status == 200, let list = json?.arrayValue else { throw requestError(status, json, "list containers") }
-        return list.compactMap { one in
-            one.member("Id")?.stringValue.map { ($0, one.member("Status")?.stringValue ?? "") }
+        return list.compactMap { container in
+            container.member("Id")?.stringValue.map { ($0, container.member("Status")?.stringValue ?? "") }
         }
     }
 
@@ -66,13 +66,13 @@ extension DockerClient {
 
     /// Converts a failed request into a source error, with a specific diagnosis if the Unix socket is unusable.
     private func connectionError(_ failure: HTTPRequestError) -> CatalogError {
-        let refusal = origin.socketPath.flatMap { EngineSocket($0).refusal }
-        return CatalogError(refusal?.line ?? "\(failure.server) \(failure.why)")
+        let permissionError = origin.socketPath.flatMap { EngineSocket($0).refusal }
+        return CatalogError(permissionError?.line ?? "\(failure.server) \(failure.why)")
     }
 
     private func requestError(_ status: Int, _ json: JSONValue?, _ what: String) -> CatalogError {
-        let words = json?.member("message")?.stringValue.map { ": " + PlainText.quoted($0) } ?? ""
-        let how = status == 200 ? "(not a Docker API response)" : "(status \(status))\(words)"
+        let detail = json?.member("message")?.stringValue.map { ": " + PlainText.quoted($0) } ?? ""
+        let how = status == 200 ? "(not a Docker API response)" : "(status \(status))\(detail)"
         return CatalogError("\(origin) failed to \(what) \(how)")
     }
 

@@ -38,9 +38,9 @@ package struct DockerClient: Sendable {
     ///
     /// - Parameter isSecure: Whether `tcp` implies TLS.
     package static func origin(_ host: String, isSecure: Bool = false) -> HTTPOrigin? {
-        guard let mark = host.firstRange(of: "://") else { return nil }
-        let rest = host[mark.upperBound...]
-        switch host[..<mark.lowerBound] {
+        guard let delimiter = host.firstRange(of: "://") else { return nil }
+        let rest = host[delimiter.upperBound...]
+        switch host[..<delimiter.lowerBound] {
         case "unix": return rest.hasPrefix("/") ? HTTPOrigin(socket: String(rest)) : nil
         case "tcp", "http": return HTTPURL((isSecure ? "https://" : "http://") + rest)?.origin
         case "https": return HTTPURL(host)?.origin

@@ -9,13 +9,13 @@ struct ServiceVariables {
     private static let prefix = "SERVICE_"
     private var values: [String: String] = [:]
     /// The keys set for this port specifically, which override the general ones.
-    private var ofPort: Set<String> = []
+    private var portSpecificKeys: Set<String> = []
 
     init(_ container: Container, port: String) {
         // Labels come last, so they override variables.
         let labels = container.labels.sorted { $0.key < $1.key }.map { "\($0.key)=\($0.value)" }
-        for word in container.environment + labels {
-            let parts = word.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
+        for assignment in container.environment + labels {
+            let parts = assignment.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
             guard parts.count == 2, parts[0].hasPrefix(Self.prefix) else { continue }
             take(parts[0].dropFirst(Self.prefix.count).lowercased(), String(parts[1]), port)
         }
@@ -26,14 +26,14 @@ struct ServiceVariables {
         if parts.count == 2, Int(parts[0]) != nil {
             guard parts[0] == port else { return }
             values[String(parts[1])] = value
-            ofPort.insert(String(parts[1]))
-        } else if !ofPort.contains(key) {
+            portSpecificKeys.insert(String(parts[1]))
+        } else if !portSpecificKeys.contains(key) {
             values[key] = value
         }
     }
 
     /// Whether the port has a name of its own, even an empty one.
-    var namesPort: Bool { ofPort.contains("name") }
+    var namesPort: Bool { portSpecificKeys.contains("name") }
 
     subscript(key: String) -> String? { values[key] }
 

@@ -18,22 +18,22 @@ extension TagTemplate {
             }
         }
 
-        func apply(_ given: [JSONValue]) throws(Problem) -> JSONValue {
-            guard count.contains(given.count) else { throw argumentError("\(given.count) arguments") }
+        func apply(_ arguments: [JSONValue]) throws(Problem) -> JSONValue {
+            guard count.contains(arguments.count) else { throw argumentError("\(arguments.count) arguments") }
             switch self {
-            case .toUpper: return .string(try text(given[0]).uppercased())
-            case .toLower: return .string(try text(given[0]).lowercased())
-            case .strSlice: return .string(try slice(given))
-            case .sIndex: return .string(try element(try number(given[0]), of: try texts(given[1])))
-            case .mIndex: return .string(TagTemplate.member(try text(given[0]), of: given[1]) ?? "")
-            case .replace: return .string(try replace(given))
-            case .join: return .string(try texts(given[1]).joined(separator: try text(given[0])))
-            case .split: return .array(try parts(given[1], by: given[0]).map(JSONValue.string))
+            case .toUpper: return .string(try text(arguments[0]).uppercased())
+            case .toLower: return .string(try text(arguments[0]).lowercased())
+            case .strSlice: return .string(try slice(arguments))
+            case .sIndex: return .string(try element(try number(arguments[0]), of: try texts(arguments[1])))
+            case .mIndex: return .string(TagTemplate.member(try text(arguments[0]), of: arguments[1]) ?? "")
+            case .replace: return .string(try replace(arguments))
+            case .join: return .string(try texts(arguments[1]).joined(separator: try text(arguments[0])))
+            case .split: return .array(try parts(arguments[1], by: arguments[0]).map(JSONValue.string))
             case .splitIndex:
-                return .string(try element(try number(given[0]), of: try parts(given[2], by: given[1])))
-            case .matchFirstElement: return .string(try matches(given).first ?? "")
-            case .matchAllElements: return .array(try matches(given).map(JSONValue.string))
-            case .jsonParse: return try member(given)
+                return .string(try element(try number(arguments[0]), of: try parts(arguments[2], by: arguments[1])))
+            case .matchFirstElement: return .string(try matches(arguments).first ?? "")
+            case .matchAllElements: return .array(try matches(arguments).map(JSONValue.string))
+            case .jsonParse: return try member(arguments)
             }
         }
 
@@ -63,11 +63,11 @@ extension TagTemplate {
         // MARK: Functions
 
         /// Returns a byte range of a string, or the whole string if it is too short.
-        private func slice(_ given: [JSONValue]) throws(Problem) -> String {
-            let whole = try text(given[0])
+        private func slice(_ arguments: [JSONValue]) throws(Problem) -> String {
+            let whole = try text(arguments[0])
             let bytes = Array(whole.utf8)
-            let start = try number(given[1])
-            let end = given.count == 3 ? try number(given[2]) : bytes.count
+            let start = try number(arguments[1])
+            let end = arguments.count == 3 ? try number(arguments[2]) : bytes.count
             guard start >= 0, end >= 0 else { throw argumentError("a negative index") }
             guard start <= bytes.count, end <= bytes.count else { return whole }
             return String(decoding: bytes[start..<(end < start ? bytes.count : end)], as: UTF8.self)
@@ -87,26 +87,26 @@ extension TagTemplate {
         }
 
         /// A negative count replaces all occurrences.
-        private func replace(_ given: [JSONValue]) throws(Problem) -> String {
-            let (count, old, new) = (try number(given[0]), try text(given[1]), try text(given[2]))
+        private func replace(_ arguments: [JSONValue]) throws(Problem) -> String {
+            let (count, old, new) = (try number(arguments[0]), try text(arguments[1]), try text(arguments[2]))
             guard !old.isEmpty else { throw argumentError("an empty search string") }
-            return try text(given[3]).replacing(old, with: new, maxReplacements: count < 0 ? .max : count)
+            return try text(arguments[3]).replacing(old, with: new, maxReplacements: count < 0 ? .max : count)
         }
 
         /// Returns the elements of the list `given[1]` that match the regular expression `given[0]`.
-        private func matches(_ given: [JSONValue]) throws(Problem) -> [String] {
-            let pattern = try text(given[0])
+        private func matches(_ arguments: [JSONValue]) throws(Problem) -> [String] {
+            let pattern = try text(arguments[0])
             guard let expression = try? Regex(pattern) else { throw argumentError("an invalid regular expression") }
-            return try texts(given[1]).filter { $0.firstMatch(of: expression) != nil }
+            return try texts(arguments[1]).filter { $0.firstMatch(of: expression) != nil }
         }
 
         /// Looks up a `::`-separated path in a JSON string.
-        private func member(_ given: [JSONValue]) throws(Problem) -> JSONValue {
-            guard var value = try? JSONValue.parse(Array(try text(given[0]).utf8)) else {
+        private func member(_ arguments: [JSONValue]) throws(Problem) -> JSONValue {
+            guard var value = try? JSONValue.parse(Array(try text(arguments[0]).utf8)) else {
                 throw argumentError("invalid JSON")
             }
-            for name in try text(given[1]).split(separator: "::") {
-                guard case .object(let members) = value, let found = members.last(where: { $0.0 == name }) else {
+            for name in try text(arguments[1]).split(separator: "::") {
+                guard case .object(let fields) = value, let found = fields.last(where: { $0.0 == name }) else {
                     return .string("")
                 }
                 value = found.1

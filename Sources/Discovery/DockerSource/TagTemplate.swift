@@ -81,7 +81,7 @@ struct TagTemplate: Hashable, Sendable {
                     value = .string(member(name, of: value) ?? "")
                 } else if let next = value.member(name) {
                     value = next
-                } else if case .object(let members) = value, members.contains(where: { $0.0 == name }) {
+                } else if case .object(let fields) = value, fields.contains(where: { $0.0 == name }) {
                     value = .null
                 } else {
                     throw Problem("refers to the unknown field .\(names[...index].joined(separator: "."))")
@@ -93,8 +93,8 @@ struct TagTemplate: Hashable, Sendable {
 
     /// Returns a map's value for a case-sensitive key, formatted as text.
     static func member(_ name: String, of map: JSONValue) -> String? {
-        guard case .object(let members) = map else { return nil }
-        return members.last { $0.0 == name }.map { goDescription($0.1) }
+        guard case .object(let fields) = map else { return nil }
+        return fields.last { $0.0 == name }.map { goDescription($0.1) }
     }
 
     /// A value as Go prints it.
@@ -104,8 +104,8 @@ struct TagTemplate: Hashable, Sendable {
         case .bool(let isTrue): isTrue ? "true" : "false"
         case .number(let text), .string(let text): text
         case .array(let values): "[" + values.map(goDescription).joined(separator: " ") + "]"
-        case .object(let members):
-            "map[" + members.sorted { $0.0 < $1.0 }.map { "\($0.0):\(goDescription($0.1))" }.joined(separator: " ")
+        case .object(let fields):
+            "map[" + fields.sorted { $0.0 < $1.0 }.map { "\($0.0):\(goDescription($0.1))" }.joined(separator: " ")
                 + "]"
         }
     }

@@ -22,9 +22,9 @@ struct TagTemplateReader {
     static func parts(of text: String) throws(TagTemplate.Problem) -> [TagTemplate.Part] {
         var parts: [TagTemplate.Part] = []
         var reader = TagTemplateReader(rest: text[...])
-        while let mark = reader.rest.firstRange(of: "{{") {
-            var plain = reader.rest[..<mark.lowerBound]
-            reader.rest = reader.rest[mark.upperBound...]
+        while let delimiter = reader.rest.firstRange(of: "{{") {
+            var plain = reader.rest[..<delimiter.lowerBound]
+            reader.rest = reader.rest[delimiter.upperBound...]
             // A dash trims the whitespace on its side.
             if reader.rest.hasPrefix("- ") {
                 reader.rest.removeFirst()

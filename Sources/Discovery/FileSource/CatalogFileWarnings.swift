@@ -2,7 +2,8 @@ import Basics
 import Catalogs
 import RegistryStore
 
-/// Describes likely mistakes in a catalog directory that do not stop its files from loading.
+/// Describes likely mistakes that do not stop catalog files from loading. A catalog file is a file in the
+/// `--catalog-files` directory that lists instances to register.
 struct CatalogFileWarnings: Sendable {
     /// The namespaces that clients can reach; nil if authentication lets them reach any.
     let reachableNamespaces: Set<Namespace>?

@@ -32,7 +32,7 @@ struct KubeConfig: Hashable, Sendable {
     let server: String
     /// The name to verify the server's certificate against; nil uses the URL's host.
     let serverName: String?
-    let authorities: Part?
+    let caBundle: Part?
     let certificate: Part?
     let key: Part?
     let token: Token?
@@ -57,9 +57,9 @@ struct KubeConfig: Hashable, Sendable {
         guard let url = server["server"]?.text else {
             throw ParseError(location: server.location.text, reason: "cluster \(cluster) has no server")
         }
-        if let word = server["insecure-skip-tls-verify"], word.text == "true" {
+        if let skipsVerify = server["insecure-skip-tls-verify"], skipsVerify.text == "true" {
             throw ParseError(
-                location: word.location.text,
+                location: skipsVerify.location.text,
                 reason: "insecure-skip-tls-verify is not supported; set certificate-authority instead")
         }
         if let proxy = server["proxy-url"], proxy.text != nil {
@@ -69,7 +69,7 @@ struct KubeConfig: Hashable, Sendable {
         }
         self.server = url
         serverName = server["tls-server-name"]?.text
-        authorities = server.part("certificate-authority")
+        caBundle = server.part("certificate-authority")
         guard let name = context["user"]?.text else {
             (certificate, key, token, impersonation) = (nil, nil, nil, nil)
             return
@@ -81,11 +81,11 @@ struct KubeConfig: Hashable, Sendable {
         token = user["tokenFile"]?.text.map { .file($0) } ?? user["token"]?.text.map { .text($0) }
         impersonation = try Self.impersonation(of: user)
         guard token == nil, certificate == nil, !hasOwnToken else { return }
-        for way in ["exec", "auth-provider", "username"] {
-            guard let location = user[way]?.location else { continue }
+        for loginMethod in ["exec", "auth-provider", "username"] {
+            guard let location = user[loginMethod]?.location else { continue }
             throw ParseError(
                 location: location.text,
-                reason: "user \(name) logs in with \(way), which is not supported; "
+                reason: "user \(name) logs in with \(loginMethod), which is not supported; "
                     + "pass a token with --catalog-kubernetes-token-file")
         }
     }
@@ -94,11 +94,11 @@ struct KubeConfig: Hashable, Sendable {
         let uid = try user["as-uid"]?.string(field: "as-uid")
         let groups = try user["as-groups"]?.strings(field: "as-groups") ?? []
         var extra: [String: [String]] = [:]
-        if let fields = user["as-user-extra"] {
-            guard case .map(let members) = fields.content else {
-                throw ParseError(location: fields.location.text, reason: "as-user-extra: expected a map of lists")
+        if let extraValue = user["as-user-extra"] {
+            guard case .map(let fields) = extraValue.content else {
+                throw ParseError(location: extraValue.location.text, reason: "as-user-extra: expected a map of lists")
             }
-            for member in members { extra[member.key] = try member.value.strings(field: "as-user-extra") }
+            for field in fields { extra[field.key] = try field.value.strings(field: "as-user-extra") }
         }
         if let name = try user["as"]?.string(field: "as") {
             return Impersonation(user: name, uid: uid, groups: groups, extra: extra)
@@ -114,8 +114,8 @@ struct KubeConfig: Hashable, Sendable {
 extension YAMLValue {
     /// Returns a map's value for a key; nil if it is missing or null.
     fileprivate subscript(name: String) -> YAMLValue? {
-        guard case .map(let members) = content else { return nil }
-        return members.first { $0.key == name }.flatMap { $0.value.isNothing ? nil : $0.value }
+        guard case .map(let fields) = content else { return nil }
+        return fields.first { $0.key == name }.flatMap { $0.value.isNothing ? nil : $0.value }
     }
 
     fileprivate var text: String? {
@@ -137,15 +137,15 @@ extension YAMLValue {
         return values.compactMap(\.text)
     }
 
-    /// Returns the field `member` of the element called `name` in the list `list`.
-    fileprivate func named(_ name: String, in list: String, _ member: String) throws(KubeConfig.ParseError) -> YAMLValue
+    /// Returns `field` of the element called `name` in the list `list`.
+    fileprivate func named(_ name: String, in list: String, _ field: String) throws(KubeConfig.ParseError) -> YAMLValue
     {
         if case .list(let values)? = self[list]?.content,
-            let found = values.first(where: { $0["name"]?.text == name })?[member]
+            let found = values.first(where: { $0["name"]?.text == name })?[field]
         {
             return found
         }
-        throw KubeConfig.ParseError(location: self[list]?.location.text, reason: "\(member) \(name) is not defined")
+        throw KubeConfig.ParseError(location: self[list]?.location.text, reason: "\(field) \(name) is not defined")
     }
 
     /// As in kubectl, inline data takes precedence over a file.

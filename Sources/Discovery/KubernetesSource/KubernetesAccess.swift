@@ -17,7 +17,7 @@ struct ServiceAccount: Sendable {
     }
 
     var tokenFile: String { directoryPath + "/token" }
-    var authorityFile: String { directoryPath + "/ca.crt" }
+    var caFile: String { directoryPath + "/ca.crt" }
 
     /// The API server's URL, or nil when not running in a pod.
     var server: String? {
@@ -52,7 +52,7 @@ struct KubernetesAccess: Sendable {
     /// The setting and its value, for error messages.
     private let name: String
     private let tokenFile: SecretFile?
-    private let authority: CertificateFiles.File?
+    private let caBundle: CertificateFiles.File?
 
     private static let maxConfigBytes = 1 << 20
 
@@ -74,20 +74,20 @@ struct KubernetesAccess: Sendable {
         }
         let isURL = if case .server = apiLocation { true } else { false }
         // Deployments that use Amalgam8's variables usually run in a pod, so default to the pod's CA bundle.
-        let ownAuthority = CertificateFiles.File(location: name, path: account.authorityFile)
-        let hasOwn =
+        let podCA = CertificateFiles.File(location: name, path: account.caFile)
+        let usesPodCA =
             isInCluster
-            || values.isFromDropInVariable(setting) && FileManager.default.fileExists(atPath: ownAuthority.path)
-        authority =
-            CatalogSettings.text(KubernetesSettings.authority, values).map {
-                CertificateFiles.File(location: values.location(of: KubernetesSettings.authority.spec.name), path: $0)
-            } ?? (hasOwn ? ownAuthority : nil)
+            || values.isFromDropInVariable(setting) && FileManager.default.fileExists(atPath: podCA.path)
+        caBundle =
+            CatalogSettings.text(KubernetesSettings.caBundle, values).map {
+                CertificateFiles.File(location: values.location(of: KubernetesSettings.caBundle.spec.name), path: $0)
+            } ?? (usesPodCA ? podCA : nil)
         if CatalogSettings.text(KubernetesSettings.token, values) != nil {
             tokenFile = SecretFile(KubernetesSettings.token, values, remedy: "use a file that contains only the token")
         } else {
             tokenFile = isInCluster ? SecretFile(location: name, path: account.tokenFile) : nil
         }
-        if !isURL, let other = authority?.location {
+        if !isURL, let other = caBundle?.location {
             throw UserError(
                 what: other, why: "cannot be combined with the kubeconfig \(text)",
                 remedy: "set certificate-authority in the kubeconfig, or pass the URL of the API server")
@@ -105,7 +105,7 @@ struct KubernetesAccess: Sendable {
             var server = try Self.server(text, name)
             if server.origin.isSecure {
                 let files = try CertificateFiles(
-                    authorities: authority, certificate: nil, key: nil, flags: ("", ""))
+                    authorities: caBundle, certificate: nil, key: nil, flags: ("", ""))
                 server.tls = try files.clientTLS()
             }
             return server
@@ -115,7 +115,7 @@ struct KubernetesAccess: Sendable {
             server.serverName = config.serverName
             guard server.origin.isSecure else { return server }
             let parts = TLSMaterial(
-                authorities: try bytes(config.authorities, path), certificate: try bytes(config.certificate, path),
+                authorities: try bytes(config.caBundle, path), certificate: try bytes(config.certificate, path),
                 key: try bytes(config.key, path))
             do throws(TLSMaterialError) {
                 server.tls = try ClientTLS(parts, protocols: ["http/1.1"])
@@ -168,11 +168,11 @@ struct KubernetesAccess: Sendable {
     private func identifyingText() throws(UserError) -> [UInt8] {
         switch apiLocation {
         case .server(let text):
-            guard let authority else { return Array("\(try Self.server(text, name).origin)".utf8) }
-            return try read(authority.path)
+            guard let caBundle else { return Array("\(try Self.server(text, name).origin)".utf8) }
+            return try read(caBundle.path)
         case .config(let path):
             let config = try self.config(path)
-            if let authorities = try bytes(config.authorities, path) { return authorities }
+            if let caBundle = try bytes(config.caBundle, path) { return caBundle }
             return Array("\(try Self.server(config.server, name).origin)".utf8)
         }
     }
@@ -187,7 +187,7 @@ struct KubernetesAccess: Sendable {
     /// A warning if the token would be sent over the network unencrypted.
     var warnings: [String] {
         guard let server = try? server(), !server.origin.isSecure, (try? token()) != nil,
-            !server.origin.isOfThisMachine
+            !server.origin.isLoopback
         else { return [] }
         return ["\(name): the token is sent unencrypted; use an https:// URL"]
     }
@@ -248,7 +248,7 @@ struct KubernetesAccess: Sendable {
 
 extension HTTPOrigin {
     /// Whether the host is a loopback address or `localhost`, judging by its name only.
-    fileprivate var isOfThisMachine: Bool {
+    fileprivate var isLoopback: Bool {
         SocketEndpoint.parse(authority, defaultPort: 80)?.isLoopback ?? false
     }
 }

@@ -12,7 +12,7 @@ struct KubernetesCache: Sendable {
     }
 
     /// One Endpoints or EndpointSlice object. A service can have several.
-    fileprivate struct Part: Sendable {
+    fileprivate struct EndpointsObject: Sendable {
         let service: ObjectName
         let groups: [EndpointGroup]
         /// Whether the Endpoints API truncated the object at 1,000 addresses.
@@ -22,9 +22,9 @@ struct KubernetesCache: Sendable {
     /// The parts of an object that affect registrations.
     struct Object: Sendable {
         fileprivate enum Content: Sendable {
-            case part(Part)
+            case endpoints(EndpointsObject)
             /// A service with `publishNotReadyAddresses`.
-            case openService
+            case servicePublishingNotReady
             case pod(KubernetesRules.Pod)
             case nothing
         }
@@ -34,13 +34,13 @@ struct KubernetesCache: Sendable {
     }
 
     private let rules: KubernetesRules
-    private var parts: [ObjectName: Part] = [:]
+    private var endpointObjects: [ObjectName: EndpointsObject] = [:]
     /// The names of each service's Endpoints or EndpointSlice objects.
-    private var partsOfServices: [ObjectName: Set<ObjectName>] = [:]
+    private var objectNamesByService: [ObjectName: Set<ObjectName>] = [:]
     /// The services with `publishNotReadyAddresses`.
-    private var openServices: Set<ObjectName> = []
+    private var servicesPublishingNotReady: Set<ObjectName> = []
     private var pods: [ObjectName: KubernetesRules.Pod] = [:]
-    /// The last reported reading of each service, by name.
+    /// The registrations and warnings (the *reading*) last reported for each service, by name.
     private var readings: [String: CatalogReading] = [:]
 
     init(_ rules: KubernetesRules) { self.rules = rules }
@@ -53,8 +53,8 @@ struct KubernetesCache: Sendable {
     mutating func replace(_ kind: Kind, in namespace: String?, by objects: [Object]) {
         func isListed(_ name: ObjectName) -> Bool { namespace == nil || name.namespace == namespace }
         switch kind {
-        case .endpoints: for name in parts.keys where isListed(name) { set(name, nil) }
-        case .services: openServices = openServices.filter { !isListed($0) }
+        case .endpoints: for name in endpointObjects.keys where isListed(name) { set(name, nil) }
+        case .services: servicesPublishingNotReady = servicesPublishingNotReady.filter { !isListed($0) }
         case .pods: pods = pods.filter { !isListed($0.key) }
         }
         for object in objects { put(object) }
@@ -65,15 +65,15 @@ struct KubernetesCache: Sendable {
         let name = object.name
         switch kind {
         case .endpoints:
-            let before = parts[name]?.service
+            let before = endpointObjects[name]?.service
             set(name, nil)
             if !isGone { put(object) }
-            return Set([before, parts[name]?.service].compactMap { $0 })
+            return Set([before, endpointObjects[name]?.service].compactMap { $0 })
         case .services:
-            let before = openServices.contains(name)
-            openServices.remove(name)
+            let before = servicesPublishingNotReady.contains(name)
+            servicesPublishingNotReady.remove(name)
             if !isGone { put(object) }
-            return before == openServices.contains(name) ? [] : [name]
+            return before == servicesPublishingNotReady.contains(name) ? [] : [name]
         case .pods:
             let before = pods[name]
             pods[name] = nil
@@ -81,44 +81,44 @@ struct KubernetesCache: Sendable {
             // Most pod changes do not affect registrations. Only services in the pod's namespace can select it.
             guard before != pods[name] else { return [] }
             return Set(
-                parts.filter { part in
-                    part.key.namespace == name.namespace
-                        && part.value.groups.contains { $0.endpoints.contains { $0.pod == name.name } }
+                endpointObjects.filter { endpoints in
+                    endpoints.key.namespace == name.namespace
+                        && endpoints.value.groups.contains { $0.endpoints.contains { $0.pod == name.name } }
                 }.map(\.value.service))
         }
     }
 
     private mutating func put(_ object: Object) {
         switch object.content {
-        case .part(let part): set(object.name, part)
-        case .openService: openServices.insert(object.name)
+        case .endpoints(let endpoints): set(object.name, endpoints)
+        case .servicePublishingNotReady: servicesPublishingNotReady.insert(object.name)
         case .pod(let pod): pods[object.name] = pod
         case .nothing: break
         }
     }
 
-    private mutating func set(_ name: ObjectName, _ part: Part?) {
-        if let old = parts.removeValue(forKey: name) {
-            partsOfServices[old.service]?.remove(name)
-            if partsOfServices[old.service]?.isEmpty == true { partsOfServices[old.service] = nil }
+    private mutating func set(_ name: ObjectName, _ endpoints: EndpointsObject?) {
+        if let old = endpointObjects.removeValue(forKey: name) {
+            objectNamesByService[old.service]?.remove(name)
+            if objectNamesByService[old.service]?.isEmpty == true { objectNamesByService[old.service] = nil }
         }
-        guard let part else { return }
-        parts[name] = part
-        partsOfServices[part.service, default: []].insert(name)
+        guard let endpoints else { return }
+        endpointObjects[name] = endpoints
+        objectNamesByService[endpoints.service, default: []].insert(name)
     }
 
     // MARK: Services
 
     /// The services that have an Endpoints or EndpointSlice object, with or without ready addresses.
-    var services: Set<ObjectName> { Set(partsOfServices.keys) }
+    var services: Set<ObjectName> { Set(objectNamesByService.keys) }
 
     /// Whether a service is among `services`.
-    func contains(service: ObjectName) -> Bool { partsOfServices[service] != nil }
+    func contains(service: ObjectName) -> Bool { objectNamesByService[service] != nil }
 
     /// Returns the registrations of all services.
     mutating func readAll() -> [String: CatalogReading] {
         readings = [:]
-        for service in partsOfServices.keys { readings[service.description] = read(service) }
+        for service in objectNamesByService.keys { readings[service.description] = read(service) }
         return readings
     }
 
@@ -133,12 +133,12 @@ struct KubernetesCache: Sendable {
     }
 
     private func read(_ service: ObjectName) -> CatalogReading? {
-        guard let names = partsOfServices[service] else { return nil }
-        let parts = names.compactMap { self.parts[$0] }
+        guard let names = objectNamesByService[service] else { return nil }
+        let endpointObjects = names.compactMap { self.endpointObjects[$0] }
         var reading = rules.read(
-            service, parts.flatMap(\.groups), showsAll: openServices.contains(service)
+            service, endpointObjects.flatMap(\.groups), publishesNotReady: servicesPublishingNotReady.contains(service)
         ) { pods[ObjectName(namespace: service.namespace, name: $0)] }
-        if parts.contains(where: \.isTruncated) {
+        if endpointObjects.contains(where: \.isTruncated) {
             reading.warnings.append(
                 "\(service) is truncated to 1,000 addresses by the Endpoints API; let regdns read EndpointSlices")
         }
@@ -151,19 +151,19 @@ extension KubernetesRules {
     func object(_ object: KubernetesObject, _ kind: KubernetesCache.Kind) -> KubernetesCache.Object {
         let content: KubernetesCache.Object.Content =
             switch kind {
-            case .endpoints: Self.part(object).map { .part($0) } ?? .nothing
-            case .services: object.publishesNotReady ? .openService : .nothing
+            case .endpoints: Self.endpointsObject(object).map { .endpoints($0) } ?? .nothing
+            case .services: object.publishesNotReady ? .servicePublishingNotReady : .nothing
             case .pods: .pod(pod(object.metadata))
             }
         return KubernetesCache.Object(name: object.objectName, content: content)
     }
 
-    private static func part(_ object: KubernetesObject) -> KubernetesCache.Part? {
+    private static func endpointsObject(_ object: KubernetesObject) -> KubernetesCache.EndpointsObject? {
         let data = object.metadata
         // An EndpointSlice names its service in a label; an Endpoints object has the service's name.
         let service = data.label("kubernetes.io/service-name") ?? (object.isSlice ? "" : data.name)
         guard !object.groups.isEmpty, !service.isEmpty else { return nil }
-        return KubernetesCache.Part(
+        return KubernetesCache.EndpointsObject(
             service: ObjectName(namespace: data.namespace, name: service), groups: object.groups,
             isTruncated: data.annotation("endpoints.kubernetes.io/over-capacity") != nil)
     }

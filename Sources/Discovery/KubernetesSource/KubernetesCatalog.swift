@@ -2,10 +2,11 @@ import Catalogs
 import RegistryStore
 import Synchronization
 
-/// A source that mirrors the services of a Kubernetes cluster.
+/// A discovery source (a *catalog*) that mirrors the services of a Kubernetes cluster.
 ///
 /// Each resource is listed once and then watched from the list's resource version. Interrupted watches resume where
-/// they stopped. A resource is listed again when its version has expired, or when the follower requests a new list.
+/// they stopped. A resource is listed again when its version has expired, or when `CatalogFollower` requests a new
+/// list.
 final class KubernetesCatalog: SharedCatalogSource {
     typealias SourceObject = CatalogReading
     /// Called when a service appears in the cluster or disappears from it, whether or not it has ready addresses.
@@ -17,9 +18,9 @@ final class KubernetesCatalog: SharedCatalogSource {
         /// The last resource version seen for each resource.
         var versions: [KubernetesResource: String] = [:]
         /// The resources that must be listed or resumed before a full listing can be reported.
-        var awaited: Set<KubernetesResource> = []
+        var pending: Set<KubernetesResource> = []
         /// The resources that cannot be read, with the reason.
-        var refused: [KubernetesResource: String] = [:]
+        var unreadable: [KubernetesResource: String] = [:]
         /// Whether to discard the cached state and list everything again.
         var needsRelist = true
     }
@@ -75,7 +76,7 @@ final class KubernetesCatalog: SharedCatalogSource {
         } catch {
             // The follower, which runs this source and stores its instances, cancels this task to get a fresh list.
             if Task.isCancelled { state.withLock { $0.needsRelist = true } }
-            if let refusal = error as? KubernetesClient.Refusal { throw client.sourceError(refusal, nil) }
+            if let statusError = error as? KubernetesClient.StatusError { throw client.sourceError(statusError, nil) }
             throw error as? CatalogError
                 ?? CatalogError("request to \(configuration.access.description) failed: \(error)")
         }
@@ -83,7 +84,7 @@ final class KubernetesCatalog: SharedCatalogSource {
 
     /// Determines which resources to watch, unless the previous ones can be resumed.
     private func prepare(_ client: KubernetesClient) async throws {
-        guard state.withLock({ $0.needsRelist }) else { return state.withLock { $0.awaited = Set($0.resources) } }
+        guard state.withLock({ $0.needsRelist }) else { return state.withLock { $0.pending = Set($0.resources) } }
         let namespaces = configuration.namespaces.isEmpty ? [nil] : configuration.namespaces.map(Optional.some)
         var resources = namespaces.flatMap { namespace in
             [("endpoints", KubernetesCache.Kind.endpoints), ("services", .services), ("pods", .pods)].map {
@@ -98,13 +99,13 @@ final class KubernetesCatalog: SharedCatalogSource {
                     namespace: resource.namespace)
             }
             // An RBAC role written for an older Kubernetes version may allow Endpoints but not EndpointSlices.
-            var takesSlices = try await client.mayList(slices[0])
-            if !takesSlices { takesSlices = try await !client.mayList(resources[0]) }
-            if takesSlices { resources = slices }
+            var usesSlices = try await client.mayList(slices[0])
+            if !usesSlices { usesSlices = try await !client.mayList(resources[0]) }
+            if usesSlices { resources = slices }
         }
         state.withLock { state in
             state = State(cache: KubernetesCache(configuration.rules), resources: resources, needsRelist: false)
-            state.awaited = Set(resources)
+            state.pending = Set(resources)
         }
     }
 
@@ -132,10 +133,10 @@ final class KubernetesCatalog: SharedCatalogSource {
                     hasEvents = true
                     try take(event, of: resource, client, emit)
                 }
-            } catch let refusal as KubernetesClient.Refusal {
+            } catch let statusError as KubernetesClient.StatusError {
                 // Unless the server is only busy, it cannot resume from this version.
-                if ![429, 503].contains(refusal.status) { state.withLock { $0.needsRelist = true } }
-                throw client.sourceError(refusal, resource)
+                if ![429, 503].contains(statusError.status) { state.withLock { $0.needsRelist = true } }
+                throw client.sourceError(statusError, resource)
             }
             let isShort = clock.monotonicMilliseconds() - start < Self.shortestWatch && !hasEvents
             switch end {
@@ -165,22 +166,24 @@ final class KubernetesCatalog: SharedCatalogSource {
                 state.withLock { state in
                     state.cache.replace(resource.kind, in: resource.namespace, by: objects)
                     state.versions[resource] = version
-                    state.refused[resource] = nil
-                    state.awaited.insert(resource)
+                    state.unreadable[resource] = nil
+                    state.pending.insert(resource)
                 }
                 markLoaded(resource, emit)
                 return true
-            } catch let refusal as KubernetesClient.Refusal {
+            } catch let statusError as KubernetesClient.StatusError {
                 attempts += 1
                 // The continue token expired, so restart the list.
-                if refusal.status == 410, attempts < Self.maxListAttempts { continue }
-                let sourceError = client.sourceError(refusal, resource)
-                guard [403, 404].contains(refusal.status), resource.kind != .endpoints else {
+                if statusError.status == 410, attempts < Self.maxListAttempts { continue }
+                let sourceError = client.sourceError(statusError, resource)
+                guard [403, 404].contains(statusError.status), resource.kind != .endpoints else {
                     // The resource may have moved to another API version.
-                    if refusal.status == 404 { state.withLock { $0.needsRelist = true } }
+                    if statusError.status == 404 { state.withLock { $0.needsRelist = true } }
                     throw sourceError
                 }
-                state.withLock { $0.refused[resource] = "\(sourceError.reason); continuing without \(resource.plural)" }
+                state.withLock {
+                    $0.unreadable[resource] = "\(sourceError.reason); continuing without \(resource.plural)"
+                }
                 markLoaded(resource, emit)
                 return false
             }
@@ -193,11 +196,11 @@ final class KubernetesCatalog: SharedCatalogSource {
     private func markLoaded(_ resource: KubernetesResource, _ emit: (CatalogEvent<SourceObject>) -> Void) {
         // Report while holding the lock, so that a change cannot overtake the listing that it applies to.
         state.withLock { state in
-            guard state.awaited.remove(resource) != nil, state.awaited.isEmpty else { return }
+            guard state.pending.remove(resource) != nil, state.pending.isEmpty else { return }
             report(state.cache.services.union(reportedServices.withLock { $0 }), in: state.cache)
             var sourceObjects = state.cache.readAll()
-            if !state.refused.isEmpty {
-                sourceObjects["access"] = CatalogReading(warnings: state.refused.values.sorted())
+            if !state.unreadable.isEmpty {
+                sourceObjects["access"] = CatalogReading(warnings: state.unreadable.values.sorted())
             }
             emit(.all(sourceObjects))
         }
@@ -223,7 +226,7 @@ final class KubernetesCatalog: SharedCatalogSource {
             state.withLock { state in
                 if !version.isEmpty { state.versions[resource] = version }
                 let services = state.cache.take(resource.kind, object, isGone: isGone)
-                guard state.awaited.isEmpty else { return }
+                guard state.pending.isEmpty else { return }
                 report(services, in: state.cache)
                 for (id, reading) in state.cache.readChanges(services) { emit(.one(id, reading)) }
             }
@@ -233,8 +236,8 @@ final class KubernetesCatalog: SharedCatalogSource {
         case .deleted(let object, let version): take(object, version, isGone: true)
         case .bookmark(let version): if !version.isEmpty { state.withLock { $0.versions[resource] = version } }
         case .failure(let code, let message):
-            throw KubernetesClient.Refusal(status: code, message: message, pause: 0)
-        case .expired: throw KubernetesClient.Refusal(status: 410, message: "", pause: 0)
+            throw KubernetesClient.StatusError(status: code, message: message, retryAfter: 0)
+        case .expired: throw KubernetesClient.StatusError(status: 410, message: "", retryAfter: 0)
         }
     }
 }

@@ -26,12 +26,12 @@ struct KubernetesResource: Hashable, Sendable {
 /// A client for the list and watch requests of a Kubernetes API server.
 struct KubernetesClient: Sendable {
     /// An error status from the API server.
-    struct Refusal: Error {
+    struct StatusError: Error {
         let status: Int
         /// The server's error message, which may be empty.
         let message: String
         /// The delay in milliseconds that the server requested with `Retry-After`.
-        let pause: Int64
+        let retryAfter: Int64
     }
 
     /// The reason why a watch ended.
@@ -78,7 +78,7 @@ struct KubernetesClient: Sendable {
             }
             let versions = KubernetesResponse.versions(ofGroup: text)
             return ["v1", "v1beta1"].filter(versions.contains)
-        } catch let refusal as Refusal where [403, 404].contains(refusal.status) {
+        } catch let statusError as StatusError where [403, 404].contains(statusError.status) {
             return []
         }
     }
@@ -94,7 +94,7 @@ struct KubernetesClient: Sendable {
         do {
             _ = try await get("\(resource.path)?limit=1", accepting: Self.json) { body in try await Self.text(&body) }
             return true
-        } catch let refusal as Refusal where refusal.status == 403 {
+        } catch let statusError as StatusError where statusError.status == 403 {
             return false
         }
     }
@@ -112,16 +112,16 @@ struct KubernetesClient: Sendable {
             let continuation = next.isEmpty ? "" : "&continue=\(PercentEncoding.part(next))"
             let accepting = resource.kind == .pods ? Self.metadata("PartialObjectMetadataList") : Self.json
             try await get("\(resource.path)?limit=\(Self.pageSize)\(continuation)", accepting: accepting) { body in
-                while let piece = try await body.next() { try list.feed(Array(piece.readableBytesView)) }
+                while let chunk = try await body.next() { try list.feed(Array(chunk.readableBytesView)) }
             }
-            let (pageVersion, following) = try list.endPage()
+            let (pageVersion, nextToken) = try list.endPage()
             onPage()
             // All pages belong to the resource version of the first one.
             if version.isEmpty { version = pageVersion }
-            guard list.objects.count <= Self.maxObjects, following.isEmpty || following != next else {
+            guard list.objects.count <= Self.maxObjects, nextToken.isEmpty || nextToken != next else {
                 throw CatalogError("\(server.origin) returned too many \(resource.plural) or repeated a page")
             }
-            next = following
+            next = nextToken
         } while !next.isEmpty
         return (list.objects, version)
     }
@@ -139,12 +139,12 @@ struct KubernetesClient: Sendable {
         if !version.isEmpty { target += "&resourceVersion=\(PercentEncoding.part(version))" }
         let accepting = resource.kind == .pods ? Self.metadata("PartialObjectMetadata") : Self.json
         do {
-            return try await get(target, accepting: accepting, silence: .seconds(seconds + 30)) { body in
+            return try await get(target, accepting: accepting, idleTimeout: .seconds(seconds + 30)) { body in
                 begin()
                 do {
                     try await body.forEachLine(max: KubernetesListParser.maxObjectBytes) { line in
                         let event = try KubernetesWatchEvent(parsing: line, resource.kind, rules)
-                        if case .expired = event { throw Refusal(status: 410, message: "", pause: 0) }
+                        if case .expired = event { throw StatusError(status: 410, message: "", retryAfter: 0) }
                         try take(event)
                     }
                 } catch let failure as HTTPRequestError {
@@ -156,7 +156,7 @@ struct KubernetesClient: Sendable {
                 }
                 return .closed
             }
-        } catch let refusal as Refusal where refusal.status == 410 {
+        } catch let statusError as StatusError where statusError.status == 410 {
             return .expired
         }
     }
@@ -179,21 +179,21 @@ struct KubernetesClient: Sendable {
         return request
     }
 
-    /// Sends a GET request and streams the body to `take`. Throws `Refusal` for any status other than 200. `silence` is
-    /// the longest time to wait for more data.
+    /// Sends a GET request and streams the body to `take`. Throws `StatusError` for any status other than 200.
+    /// `idleTimeout` is the longest time to wait for more data.
     private func get<Result>(
-        _ target: String, accepting: String, silence: Duration = .seconds(60),
+        _ target: String, accepting: String, idleTimeout: Duration = .seconds(60),
         _ take: (inout HTTPBody) async throws -> Result
     ) async throws -> Result {
         var request = try makeRequest(target, accepting: accepting)
-        request.timeouts.silence = silence
+        request.timeouts.silence = idleTimeout
         do {
             return try await agent.stream(request) { head, body in
                 guard head.status == .ok else {
-                    let pause = head.headers.first(name: "Retry-After").flatMap { Int64($0) } ?? 0
-                    throw Refusal(
+                    let retryAfter = head.headers.first(name: "Retry-After").flatMap { Int64($0) } ?? 0
+                    throw StatusError(
                         status: Int(head.status.code), message: KubernetesResponse.message(try await Self.text(&body)),
-                        pause: min(max(0, pause), Self.maxRetryAfterSeconds) * 1000)
+                        retryAfter: min(max(0, retryAfter), Self.maxRetryAfterSeconds) * 1000)
                 }
                 return try await take(&body)
             }
@@ -206,22 +206,23 @@ struct KubernetesClient: Sendable {
 
     private static func text(_ body: inout HTTPBody) async throws -> [UInt8] {
         var text: [UInt8] = []
-        while let piece = try await body.next(), text.count <= maxErrorBodyBytes { text += piece.readableBytesView }
+        while let chunk = try await body.next(), text.count <= maxErrorBodyBytes { text += chunk.readableBytesView }
         return text
     }
 
     /// Converts an error status into a source error, with a hint on how to fix it.
-    func sourceError(_ refusal: Refusal, _ resource: KubernetesResource?) -> CatalogError {
+    func sourceError(_ statusError: StatusError, _ resource: KubernetesResource?) -> CatalogError {
         let what =
             resource.map { "\($0.plural)\($0.namespace.map { " in namespace \($0)" } ?? "")" } ?? "its API versions"
-        let words = refusal.message.isEmpty ? "" : ": " + PlainText.oneLine(String(refusal.message.prefix(300)))
-        let start = "\(server.origin) failed to list \(what) (status \(refusal.status))\(words)"
-        switch refusal.status {
+        let detail =
+            statusError.message.isEmpty ? "" : ": " + PlainText.oneLine(String(statusError.message.prefix(300)))
+        let start = "\(server.origin) failed to list \(what) (status \(statusError.status))\(detail)"
+        switch statusError.status {
         case 401: return CatalogError("\(start); the credentials were rejected, so check that they are valid")
         case 403:
             let hint = resource?.namespace == nil ? ", or set --catalog-kubernetes-namespace" : ""
             return CatalogError("\(start); bind a role that allows list and watch\(hint)")
-        default: return CatalogError(start, pause: refusal.pause)
+        default: return CatalogError(start, pause: statusError.retryAfter)
         }
     }
 }

@@ -4,13 +4,13 @@ import RegistryStore
 /// A streaming parser for Kubernetes list responses. Items are parsed one at a time, so no page is buffered whole.
 struct KubernetesListParser: Sendable {
     /// The JSON text outside the `items` array.
-    private var frame: [UInt8] = []
+    private var envelope: [UInt8] = []
     /// The JSON text of the item that is being read.
     private var item: [UInt8] = []
     /// The JSON nesting depth: 1 in the list object, 2 in its `items` array, and more within an item.
     private var depth = 0
     /// Whether the parser is inside a JSON string.
-    private var isWithinText = false
+    private var isInString = false
     private var isEscaped = false
     private var isWithinItems = false
     private let kind: KubernetesCache.Kind
@@ -28,35 +28,35 @@ struct KubernetesListParser: Sendable {
     }
 
     /// Parses the next chunk of a page.
-    mutating func feed(_ piece: [UInt8]) throws(JSONError) {
+    mutating func feed(_ chunk: [UInt8]) throws(JSONError) {
         var start = 0
-        for index in piece.indices {
-            let byte = piece[index]
-            if isWithinText {
+        for index in chunk.indices {
+            let byte = chunk[index]
+            if isInString {
                 if isEscaped {
                     isEscaped = false
                 } else if byte == UInt8(ascii: "\\") {
                     isEscaped = true
                 } else if byte == UInt8(ascii: "\"") {
-                    isWithinText = false
+                    isInString = false
                 }
                 continue
             }
             switch byte {
-            case UInt8(ascii: "\""): isWithinText = true
+            case UInt8(ascii: "\""): isInString = true
             case UInt8(ascii: "{"), UInt8(ascii: "["):
                 depth += 1
                 guard depth == 2, byte == UInt8(ascii: "[") else { continue }
-                append(piece[start...index])
+                append(chunk[start...index])
                 start = index + 1
                 isWithinItems = endsWithItemsName
             case UInt8(ascii: "}"), UInt8(ascii: "]"):
                 depth -= 1
                 guard isWithinItems, depth <= 2 else { continue }
                 if depth == 2 {
-                    append(piece[start...index])
+                    append(chunk[start...index])
                     start = index + 1
-                    try takeItem()
+                    try parseItem()
                 } else {
                     // The end of the `items` array.
                     start = index
@@ -66,24 +66,24 @@ struct KubernetesListParser: Sendable {
             default: continue
             }
         }
-        append(piece[start...])
-        guard item.count <= Self.maxObjectBytes, frame.count <= Self.maxObjectBytes else {
+        append(chunk[start...])
+        guard item.count <= Self.maxObjectBytes, envelope.count <= Self.maxObjectBytes else {
             throw JSONError(offset: item.count, expected: "an object of at most \(Self.maxObjectBytes) bytes")
         }
     }
 
     private mutating func append(_ bytes: ArraySlice<UInt8>) {
-        if isWithinItems { item += bytes } else { frame += bytes }
+        if isWithinItems { item += bytes } else { envelope += bytes }
     }
 
     /// Whether the array that has just begun is that of the items.
     private var endsWithItemsName: Bool {
         // Ignore whitespace, of which up to 16 bytes may surround the colon.
-        let end = frame.dropLast().suffix(Self.itemsName.count + 16).filter { $0 > 0x20 }
+        let end = envelope.dropLast().suffix(Self.itemsName.count + 16).filter { $0 > 0x20 }
         return end.suffix(Self.itemsName.count).elementsEqual(Self.itemsName)
     }
 
-    private mutating func takeItem() throws(JSONError) {
+    private mutating func parseItem() throws(JSONError) {
         defer { item.removeAll(keepingCapacity: true) }
         let text = Array(item.drop { $0 <= 0x20 || $0 == UInt8(ascii: ",") })
         objects.append(rules.object(try KubernetesObject(parsing: text), kind))
@@ -91,8 +91,8 @@ struct KubernetesListParser: Sendable {
 
     /// Finishes a page. Returns the list's resource version and the `continue` token, which is empty on the last page.
     mutating func endPage() throws(JSONError) -> (version: String, next: String) {
-        let text = frame
-        (frame, item, depth, isWithinText, isWithinItems) = ([], [], 0, false, false)
+        let text = envelope
+        (envelope, item, depth, isInString, isWithinItems) = ([], [], 0, false, false)
         let list = try KubernetesObject(parsing: text)
         // An unrelated response from a proxy must not be mistaken for a cluster without services.
         guard list.hasItems || kind != .endpoints else {

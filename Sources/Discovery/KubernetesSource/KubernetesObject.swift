@@ -52,13 +52,15 @@ struct KubernetesObject: Sendable {
         // An EndpointSlice has its endpoints and ports at the top level.
         var slice = EndpointGroup()
         var object = self
-        try reader.members { (name, reader) throws(JSONError) in
+        try reader.forEachField { (name, reader) throws(JSONError) in
             switch name {
             case "metadata": object.metadata = try Metadata(&reader)
             case "subsets":
-                try reader.elements { (reader) throws(JSONError) in object.groups.append(try EndpointGroup(&reader)) }
+                try reader.forEachElement { (reader) throws(JSONError) in
+                    object.groups.append(try EndpointGroup(&reader))
+                }
             case "endpoints":
-                try reader.elements { (reader) throws(JSONError) in
+                try reader.forEachElement { (reader) throws(JSONError) in
                     if let endpoint = try Endpoint(ofSlice: &reader) { slice.endpoints.append(endpoint) }
                 }
             case "addressType":
@@ -69,7 +71,7 @@ struct KubernetesObject: Sendable {
                 try reader.skipValue()
             case "ports": slice.ports = try EndpointPort.list(&reader)
             case "spec":
-                try reader.members { (name, reader) throws(JSONError) in
+                try reader.forEachField { (name, reader) throws(JSONError) in
                     if name == "publishNotReadyAddresses" {
                         object.publishesNotReady = try reader.readValue().boolValue ?? false
                     } else {
@@ -124,15 +126,15 @@ struct Endpoint: Hashable, Sendable {
 extension KubernetesObject.Metadata {
     fileprivate init(_ reader: inout JSONReader) throws(JSONError) {
         var data = Self()
-        try reader.members { (name, reader) throws(JSONError) in
+        try reader.forEachField { (name, reader) throws(JSONError) in
             switch name {
             case "name": data.name = try reader.text()
             case "namespace": data.namespace = try reader.text()
             case "uid": data.uid = try reader.text()
             case "resourceVersion": data.version = try reader.text()
             case "continue": data.next = try reader.text()
-            case "labels": data.labels = try reader.texts()
-            case "annotations": data.annotations = try reader.texts()
+            case "labels": data.labels = try reader.stringFields()
+            case "annotations": data.annotations = try reader.stringFields()
             default: try reader.skipValue()
             }
         }
@@ -144,13 +146,13 @@ extension EndpointGroup {
     /// One of the `subsets` of Endpoints.
     fileprivate init(_ reader: inout JSONReader) throws(JSONError) {
         var group = Self()
-        try reader.members { (name, reader) throws(JSONError) in
+        try reader.forEachField { (name, reader) throws(JSONError) in
             switch name {
             case "addresses", "notReadyAddresses":
-                try reader.elements { (reader) throws(JSONError) in
+                try reader.forEachElement { (reader) throws(JSONError) in
                     var endpoint = Endpoint()
                     endpoint.isReady = name == "addresses"
-                    try reader.members { (name, reader) throws(JSONError) in
+                    try reader.forEachField { (name, reader) throws(JSONError) in
                         switch name {
                         case "ip": endpoint.address = try reader.text()
                         case "targetRef": try endpoint.readTarget(&reader)
@@ -170,9 +172,9 @@ extension EndpointGroup {
 extension EndpointPort {
     fileprivate static func list(_ reader: inout JSONReader) throws(JSONError) -> [EndpointPort] {
         var ports: [EndpointPort] = []
-        try reader.elements { (reader) throws(JSONError) in
+        try reader.forEachElement { (reader) throws(JSONError) in
             var port = EndpointPort()
-            try reader.members { (name, reader) throws(JSONError) in
+            try reader.forEachField { (name, reader) throws(JSONError) in
                 switch name {
                 case "name": port.name = try reader.text()
                 case "port": port.number = try reader.number()
@@ -191,15 +193,15 @@ extension Endpoint {
     /// Returns nil if there is no address. Multiple addresses are interchangeable, so the first is used.
     fileprivate init?(ofSlice reader: inout JSONReader) throws(JSONError) {
         var endpoint = Self()
-        try reader.members { (name, reader) throws(JSONError) in
+        try reader.forEachField { (name, reader) throws(JSONError) in
             switch name {
             case "addresses":
-                try reader.elements { (reader) throws(JSONError) in
+                try reader.forEachElement { (reader) throws(JSONError) in
                     let address = try reader.text()
                     if endpoint.address.isEmpty { endpoint.address = address }
                 }
             case "conditions":
-                try reader.members { (name, reader) throws(JSONError) in
+                try reader.forEachField { (name, reader) throws(JSONError) in
                     // An unset `ready` condition means ready.
                     if name == "ready" {
                         endpoint.isReady = try reader.readValue().boolValue ?? true
@@ -218,7 +220,7 @@ extension Endpoint {
     fileprivate mutating func readTarget(_ reader: inout JSONReader) throws(JSONError) {
         var endpoint = self
         var kind = ""
-        try reader.members { (name, reader) throws(JSONError) in
+        try reader.forEachField { (name, reader) throws(JSONError) in
             switch name {
             case "kind": kind = try reader.text()
             case "name": endpoint.pod = try reader.text()
@@ -233,13 +235,13 @@ extension Endpoint {
 
 // Go encodes an empty list or map as `null`. Values of an unexpected type are skipped like unknown fields.
 extension JSONReader {
-    fileprivate mutating func members(
+    fileprivate mutating func forEachField(
         _ body: (String, inout JSONReader) throws(JSONError) -> Void
     ) throws(JSONError) {
         if peek() == UInt8(ascii: "{") { try readObject(body) } else { try skipValue() }
     }
 
-    fileprivate mutating func elements(_ body: (inout JSONReader) throws(JSONError) -> Void) throws(JSONError) {
+    fileprivate mutating func forEachElement(_ body: (inout JSONReader) throws(JSONError) -> Void) throws(JSONError) {
         if peek() == UInt8(ascii: "[") { try readArray(body) } else { try skipValue() }
     }
 
@@ -254,9 +256,9 @@ extension JSONReader {
         try readValue().int64Value.flatMap { Int(exactly: $0) } ?? 0
     }
 
-    fileprivate mutating func texts() throws(JSONError) -> [(name: String, value: String)] {
-        var texts: [(name: String, value: String)] = []
-        try members { (name, reader) throws(JSONError) in texts.append((name, try reader.text())) }
-        return texts
+    fileprivate mutating func stringFields() throws(JSONError) -> [(name: String, value: String)] {
+        var fields: [(name: String, value: String)] = []
+        try forEachField { (name, reader) throws(JSONError) in fields.append((name, try reader.text())) }
+        return fields
     }
 }

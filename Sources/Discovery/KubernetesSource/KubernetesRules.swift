@@ -93,12 +93,12 @@ struct KubernetesRules: Sendable {
     ///
     /// - Parameters:
     ///   - groups: The addresses and ports from all of its Endpoints or EndpointSlice objects.
-    ///   - showsAll: Whether it publishes not-ready addresses.
+    ///   - publishesNotReady: Whether it publishes not-ready addresses.
     ///   - pods: Looks up a pod by name.
     func read(
-        _ service: ObjectName, _ groups: [EndpointGroup], showsAll: Bool, pods: (String) -> Pod?
+        _ service: ObjectName, _ groups: [EndpointGroup], publishesNotReady: Bool, pods: (String) -> Pod?
     ) -> CatalogReading {
-        var (offers, warnings) = ([InstanceAddress: Offer](), Set<String>())
+        var (candidates, warnings) = ([InstanceAddress: Candidate](), Set<String>())
         for group in groups {
             for port in group.ports {
                 guard 1...65_535 ~= port.number else { continue }
@@ -107,20 +107,20 @@ struct KubernetesRules: Sendable {
                     warnings.insert("\(service): skipped port \(port.number) with unsupported protocol \(transport)")
                     continue
                 }
-                for endpoint in group.endpoints where endpoint.isReady || showsAll {
+                for endpoint in group.endpoints where endpoint.isReady || publishesNotReady {
                     // An endpoint may appear twice while it moves between slices.
                     let instanceAddress = InstanceAddress(endpoint.address, port.number, isDatagram: type == "udp")
-                    if let known = offers[instanceAddress], known.type <= type { continue }
-                    offers[instanceAddress] = Offer(endpoint: endpoint, type: type)
+                    if let known = candidates[instanceAddress], known.type <= type { continue }
+                    candidates[instanceAddress] = Candidate(endpoint: endpoint, type: type)
                 }
             }
         }
         var reading = CatalogReading(warnings: warnings.sorted())
-        reading.items.reserveCapacity(offers.count)
-        var ids = Set<String>(minimumCapacity: offers.count)
+        reading.items.reserveCapacity(candidates.count)
+        var ids = Set<String>(minimumCapacity: candidates.count)
         let extra = InstanceAttributes.extra(kubernetesNamespace: service.namespace)
-        for (instanceAddress, offer) in offers.sorted(by: { $0.key < $1.key }) {
-            let endpoint = offer.endpoint
+        for (instanceAddress, candidate) in candidates.sorted(by: { $0.key < $1.key }) {
+            let endpoint = candidate.endpoint
             let pod =
                 endpoint.pod.isEmpty
                 ? nil
@@ -138,7 +138,7 @@ struct KubernetesRules: Sendable {
             guard let id else { continue }
             reading.items.append(
                 CatalogItem(
-                    service: service.name, id: id, endpointType: offer.type,
+                    service: service.name, id: id, endpointType: candidate.type,
                     endpoint: HostPort.text(instanceAddress.address, instanceAddress.port),
                     tags: pod?.tags ?? tags(ofPod: endpoint.pod),
                     metadata: pod?.metadata, extra: extra, dnsTTL: dnsTTL))
@@ -149,7 +149,7 @@ struct KubernetesRules: Sendable {
     }
 
     /// The endpoint that provides an address and port, and its endpoint type, such as `tcp` or `http`.
-    private struct Offer {
+    private struct Candidate {
         let endpoint: Endpoint
         let type: String
     }

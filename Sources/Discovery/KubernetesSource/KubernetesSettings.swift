@@ -13,7 +13,7 @@ enum KubernetesSettings {
         "catalog-kubernetes-token-file", "FILE", .path, note: "the service account token in a pod",
         variables: [.secret("A8_K8S_TOKEN")],
         help: "File with a bearer token for the API server; re-read for each request.")
-    static let authority = Setting(
+    static let caBundle = Setting(
         "catalog-kubernetes-ca", "FILE", .path, note: "system CAs, or the service account CA in a pod",
         help: "CA bundle for verifying the API server (PEM).")
     static let namespaces = Setting(
@@ -28,7 +28,7 @@ enum KubernetesSettings {
         "catalog-kubernetes-dns-ttl", help: "TTL of DNS records for pods.")
 
     static let all = [
-        server.spec, token.spec, authority.spec, namespaces.spec, tags.spec, annotations.spec, dnsTTL.spec,
+        server.spec, token.spec, caBundle.spec, namespaces.spec, tags.spec, annotations.spec, dnsTTL.spec,
     ]
 }
 
@@ -53,15 +53,15 @@ struct KubernetesConfiguration: Sendable {
         let isAmalgam8 = values.isFromDropInVariable(KubernetesSettings.server.spec)
         let named = Self.texts(KubernetesSettings.namespaces, values)
         namespaces = named.isEmpty && isAmalgam8 ? ["default"] : Array(Set(named)).sorted()
-        let place = values.location(of: KubernetesSettings.namespaces.spec.name)
+        let location = values.location(of: KubernetesSettings.namespaces.spec.name)
         for name in namespaces where !KeyLayout.isLabel(name.utf8) || name.contains("_") {
             throw UserError(
-                what: place, why: "\(PlainText.quoted(name)) is not a valid Kubernetes namespace",
+                what: location, why: "\(PlainText.quoted(name)) is not a valid Kubernetes namespace",
                 remedy: "use a name such as default")
         }
         guard namespaces.count <= Self.maxNamespaces else {
             throw UserError(
-                what: place, why: "lists more than \(Self.maxNamespaces) namespaces",
+                what: location, why: "lists more than \(Self.maxNamespaces) namespaces",
                 remedy: "omit it to watch all namespaces")
         }
         let tags = values.value(KubernetesSettings.tags).flatMap(KubernetesRules.Tags.init)

@@ -14,20 +14,20 @@ package struct ConsulTarget: RegistryTarget {
     package func checkConnection() async throws(TargetError) { _ = try await server.send(.GET, "/v1/status/leader") }
 
     package func register(_ service: PublishedService) async throws(TargetError) -> Int? {
-        var members: [(String, JSONValue)] = [
+        var fields: [(String, JSONValue)] = [
             ("ID", .string(service.key.id)), (service.node == nil ? "Name" : "Service", .string(service.key.service)),
             ("Port", .number("\(service.port)")), ("Address", .string(service.address)),
         ]
-        if !service.tags.isEmpty { members.append(("Tags", .array(service.tags.map(JSONValue.string)))) }
+        if !service.tags.isEmpty { fields.append(("Tags", .array(service.tags.map(JSONValue.string)))) }
         if !service.attributes.isEmpty {
             let sorted = service.attributes.sorted { $0.key < $1.key }
-            members.append(("Meta", .object(sorted.map { ($0.key, .string($0.value)) })))
+            fields.append(("Meta", .object(sorted.map { ($0.key, .string($0.value)) })))
         }
         if let node = service.node {
-            _ = try await server.send(.PUT, "/v1/catalog/register", .json(entry(service, node, .object(members))))
+            _ = try await server.send(.PUT, "/v1/catalog/register", .json(entry(service, node, .object(fields))))
         } else {
-            if let check = service.check { members.append(("Check", check.json)) }
-            _ = try await server.send(.PUT, "/v1/agent/service/register", .json(.object(members)))
+            if let check = service.check { fields.append(("Check", check.json)) }
+            _ = try await server.send(.PUT, "/v1/agent/service/register", .json(.object(fields)))
         }
         return nil
     }
@@ -76,8 +76,8 @@ package struct ConsulTarget: RegistryTarget {
     }
 
     private static func keys(_ services: JSONValue?) -> [PublishedService.Key] {
-        guard case .object(let members)? = services else { return [] }
-        return members.compactMap { id, service in
+        guard case .object(let fields)? = services else { return [] }
+        return fields.compactMap { id, service in
             service.member("Service")?.stringValue.map { PublishedService.Key(service: $0, id: id) }
         }
     }

@@ -54,18 +54,18 @@ package final class DeviceTarget: RegistryTarget {
     /// Returns the registration for the device's own catalog node.
     private func onNode(_ service: PublishedService) -> PublishedService {
         let id = NodeServiceID(service.key.id)
-        var own = PublishedService(
+        var registration = PublishedService(
             service: service.key.service, id: id.id, address: service.address, port: service.port)
-        own.node = PublishedService.Node(name: id.node, address: service.address, datacenter: datacenter)
-        return own
+        registration.node = PublishedService.Node(name: id.node, address: service.address, datacenter: datacenter)
+        return registration
     }
 
     /// Returns the registration for the agent, which has the service name as its ID and checks RackHD's API.
     private func atAgent(_ service: PublishedService) -> PublishedService {
         let name = service.key.service
-        var own = PublishedService(service: name, id: name, address: service.address, port: service.port)
-        own.check = ServiceCheck(
+        var registration = PublishedService(service: name, id: name, address: service.address, port: service.port)
+        registration.check = ServiceCheck(
             .http(url: "http://\(service.endpoint)/api/2.0/nodes"), interval: "15s", deregisterAfter: "5m")
-        return own
+        return registration
     }
 }

@@ -46,12 +46,12 @@ package struct EtcdTarget: RegistryTarget {
 
     package func registered() async throws(TargetError) -> [PublishedService.Key] {
         let target = "/v2/keys\(TargetServer.path([path]))?recursive=true"
-        var open = [try await server.getJSON(target, accepting: [404])?.member("node")].compactMap { $0 }
+        var unvisited = [try await server.getJSON(target, accepting: [404])?.member("node")].compactMap { $0 }
         var keys: [PublishedService.Key] = []
-        while let node = open.popLast() {
-            open += node.member("nodes")?.arrayValue ?? []
+        while let node = unvisited.popLast() {
+            unvisited += node.member("nodes")?.arrayValue ?? []
             guard node.member("dir")?.boolValue != true, let key = node.member("key")?.stringValue else { continue }
-            if let own = PublishedService.Key(key, below: path) { keys.append(own) }
+            if let serviceKey = PublishedService.Key(key, below: path) { keys.append(serviceKey) }
         }
         return keys
     }

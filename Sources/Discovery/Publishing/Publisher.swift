@@ -3,7 +3,7 @@ package import Catalogs
 package import Logging
 import Synchronization
 
-/// Keeps a remote registry in sync with a source.
+/// Keeps a remote registry in sync with a discovery source (`CatalogSource`), such as Docker or SSDP.
 ///
 /// `PublisherCore` decides what to write; this type runs the timers and the I/O. An unreachable registry is retried
 /// indefinitely. When it is back, everything is written again, since it may have lost its data.
@@ -30,7 +30,7 @@ package final class Publisher: Sendable {
         var warnings: Set<String> = []
         /// Whether a listing has arrived since stale registrations were last removed.
         var hasNewList = false
-        var pauses = RetryBackoff(first: 250, longest: 30_000, resetThreshold: 1)
+        var backoff = RetryBackoff(first: 250, longest: 30_000, resetThreshold: 1)
         /// When to next verify that the registry still has the registrations without a lease.
         var nextVerification = ContinuousClock.now + Publisher.verificationInterval
         /// When to retry the registry; nil while it is reachable.
@@ -80,27 +80,29 @@ package final class Publisher: Sendable {
             group.addTask {
                 while (try? await Task.sleep(for: Self.step)) != nil { self.wakeup.yield() }
             }
-            group.addTask { for await _ in self.wakeups { await self.settle() } }
+            group.addTask { for await _ in self.wakeups { await self.writePending() } }
         }
     }
 
     // MARK: The source
 
     private func followSource() async {
-        var pauses = RetryBackoff(first: 250, longest: 30_000, resetThreshold: 60_000)
+        var backoff = RetryBackoff(first: 250, longest: 30_000, resetThreshold: 60_000)
         var random = SystemRandomNumberGenerator()
-        var known: CatalogError?
+        var lastFailure: CatalogError?
         while !Task.isCancelled {
             let begin = ContinuousClock.now
             guard let failure = await session(), !Task.isCancelled else {
                 if rules.resync != nil { state.withLock { $0.core.markAllPossiblyLost() } }
-                known = nil
+                lastFailure = nil
                 continue
             }
-            if failure != known { logger.error("\(failure.reason); keeping the current registrations and retrying") }
-            known = failure
-            let use = Int64((ContinuousClock.now - begin) / .milliseconds(1))
-            try? await Task.sleep(for: .milliseconds(pauses.next(afterUse: use, random: &random)))
+            if failure != lastFailure {
+                logger.error("\(failure.reason); keeping the current registrations and retrying")
+            }
+            lastFailure = failure
+            let connectedTime = Int64((ContinuousClock.now - begin) / .milliseconds(1))
+            try? await Task.sleep(for: .milliseconds(backoff.next(afterUse: connectedTime, random: &random)))
         }
     }
 
@@ -153,11 +155,11 @@ package final class Publisher: Sendable {
     private var now: Int64 { Int64((ContinuousClock.now - start) / .milliseconds(1)) }
 
     /// Performs the pending writes.
-    private func settle() async {
+    private func writePending() async {
         do throws(TargetError) {
             try await verifyPermanentRegistrations()
         } catch {
-            return lose(error)
+            return handleOutage(error)
         }
         let (steps, retryAt, hasNewList) = state.withLock { state in
             (state.core.steps(now: now), state.retryAt, state.hasNewList)
@@ -168,22 +170,22 @@ package final class Publisher: Sendable {
             for step in try await renewBatch(steps) where !Task.isCancelled { try await take(step) }
             if cleansUp { try await removeLeftovers() }
         } catch {
-            return lose(error)
+            return handleOutage(error)
         }
-        let isBack = state.withLock { state in
+        let hasRecovered = state.withLock { state in
             defer { state.retryAt = nil }
             return state.retryAt != nil
         }
-        if isBack { logger.info("the registry is reachable again") }
+        if hasRecovered { logger.info("the registry is reachable again") }
     }
 
     /// Renews leases in one request if the registry supports that. Returns the remaining steps.
     private func renewBatch(_ steps: [PublisherCore.Step]) async throws(TargetError) -> [PublisherCore.Step] {
         let services = steps.compactMap(\.renewed)
         guard services.count > 1 else { return steps }
-        let left = Set(try await target.refreshBatch(services).map(\.key))
+        let remaining = Set(try await target.refreshBatch(services).map(\.key))
         return steps.filter { step in
-            guard let service = step.renewed, !left.contains(service.key) else { return true }
+            guard let service = step.renewed, !remaining.contains(service.key) else { return true }
             state.withLock { $0.core.done(step, now: now) }
             return false
         }
@@ -214,7 +216,7 @@ package final class Publisher: Sendable {
             state.withLock { $0.core.done(step, lease: lease, now: now) }
         } catch {
             guard error.kind == .refused else { throw error }
-            logger.warning("\(step.words): \(error.reason)")
+            logger.warning("\(step.failureMessage): \(error.reason)")
             state.withLock { $0.core.refused(step, now: now) }
         }
     }
@@ -250,13 +252,13 @@ package final class Publisher: Sendable {
     }
 
     /// Handles a failure of the registry: marks all registrations for rewriting and schedules a retry with backoff.
-    private func lose(_ failure: TargetError) {
+    private func handleOutage(_ failure: TargetError) {
         guard !Task.isCancelled else { return }
         var random = SystemRandomNumberGenerator()
         let isChange = state.withLock { state in
             state.core.markAllPossiblyLost()
             // Passing 1 reaches `resetThreshold`, so the backoff restarts with each new outage.
-            let pause = state.pauses.next(afterUse: state.retryAt == nil ? 1 : 0, random: &random)
+            let pause = state.backoff.next(afterUse: state.retryAt == nil ? 1 : 0, random: &random)
             defer { state.retryAt = .now + .milliseconds(pause) }
             return state.retryAt == nil
         }
@@ -271,7 +273,7 @@ extension PublisherCore.Step {
     }
 
     /// The start of the log message for a rejected step.
-    fileprivate var words: String {
+    fileprivate var failureMessage: String {
         switch self {
         case .register(let service), .refresh(let service): "failed to register \(service.key.id)"
         case .deregister(let service): "failed to deregister \(service.key.id)"

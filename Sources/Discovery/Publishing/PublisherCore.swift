@@ -11,19 +11,19 @@ struct PublisherCore: Sendable {
     private struct Written: Sendable {
         let service: PublishedService
         /// The interval between refreshes; nil without a lease. `due` is the time of the next one.
-        let pause: Int64?
+        let refreshInterval: Int64?
         var due: Int64?
         /// Whether the registry may have lost it.
         var mayBeLost = false
     }
 
-    private struct Refusal: Sendable {
+    private struct Rejection: Sendable {
         let service: PublishedService
         let until: Int64
     }
 
     /// The delay before retrying a registration that the registry rejected.
-    private static let refusalTime: Int64 = 600_000
+    private static let rejectionRetryDelay: Int64 = 600_000
 
     let hasGlobalIDs: Bool
     /// The interval between refreshes; nil means a third of the lease.
@@ -31,7 +31,7 @@ struct PublisherCore: Sendable {
 
     private var wanted: [PublishedService.Key: PublishedService] = [:]
     private var written: [PublishedService.Key: Written] = [:]
-    private var refusals: [PublishedService.Key: Refusal] = [:]
+    private var rejections: [PublishedService.Key: Rejection] = [:]
 
     init(hasGlobalIDs: Bool, renewal: Int64? = nil) {
         self.hasGlobalIDs = hasGlobalIDs
@@ -46,7 +46,7 @@ struct PublisherCore: Sendable {
     /// Sets the desired registrations. If several have the same key in the registry, the first wins.
     mutating func want(_ services: [PublishedService]) {
         wanted = Dictionary(services.map { (targetKey($0.key), $0) }) { first, _ in first }
-        refusals = refusals.filter { wanted[$0.key] == $0.value.service }
+        rejections = rejections.filter { wanted[$0.key] == $0.value.service }
     }
 
     /// Whether a key in the registry belongs to a desired registration.
@@ -62,14 +62,14 @@ struct PublisherCore: Sendable {
     }
 
     /// Whether any written registration has no lease, and so is never refreshed.
-    var hasPermanent: Bool { written.values.contains { $0.pause == nil } }
+    var hasPermanent: Bool { written.values.contains { $0.refreshInterval == nil } }
 
     /// Returns the pending steps in order. Registrations come before removals, so a service that moves always has an
     /// instance.
     func steps(now: Int64) -> [Step] {
         var steps: [Step] = []
         for (targetKey, service) in wanted.sorted(by: { $0.key < $1.key }) {
-            if let refusal = refusals[targetKey], refusal.until > now { continue }
+            if let rejection = rejections[targetKey], rejection.until > now { continue }
             guard let known = written[targetKey], known.service == service, !known.mayBeLost else {
                 // Deregister first, because the registry may retain the old check's status.
                 if let old = written[targetKey]?.service, old.check != service.check { steps.append(.deregister(old)) }
@@ -88,12 +88,15 @@ struct PublisherCore: Sendable {
         case .register(let service):
             let seconds = lease ?? service.lease
             // The configured interval does not apply to a lease that differs from the requested one.
-            let pause = seconds.map { lease == nil ? renewal ?? $0.thirdInMilliseconds : $0.thirdInMilliseconds }
-            written[targetKey(service.key)] = Written(service: service, pause: pause, due: pause.map { now + $0 })
-            refusals[targetKey(service.key)] = nil
+            let refreshInterval = seconds.map {
+                lease == nil ? renewal ?? $0.thirdInMilliseconds : $0.thirdInMilliseconds
+            }
+            written[targetKey(service.key)] = Written(
+                service: service, refreshInterval: refreshInterval, due: refreshInterval.map { now + $0 })
+            rejections[targetKey(service.key)] = nil
         case .refresh(let service):
             let targetKey = targetKey(service.key)
-            let due = written[targetKey]?.pause.map { now + $0 }
+            let due = written[targetKey]?.refreshInterval.map { now + $0 }
             written[targetKey]?.due = due
         case .deregister(let service): written[targetKey(service.key)] = nil
         }
@@ -103,7 +106,7 @@ struct PublisherCore: Sendable {
     mutating func refused(_ step: Step, now: Int64) {
         switch step {
         case .register(let service), .refresh(let service):
-            refusals[targetKey(service.key)] = Refusal(service: service, until: now + Self.refusalTime)
+            rejections[targetKey(service.key)] = Rejection(service: service, until: now + Self.rejectionRetryDelay)
         case .deregister(let service): written[targetKey(service.key)] = nil
         }
     }

@@ -18,7 +18,7 @@ package struct RegdnsTarget: RegistryTarget {
 
     package func register(_ service: PublishedService) async throws(TargetError) -> Int? {
         let attributes = service.attributes.sorted { $0.key < $1.key }
-        var members: [(String, JSONValue)] = [
+        var fields: [(String, JSONValue)] = [
             ("service_name", .string(service.key.service)), ("instance_id", .string(service.key.id)),
             (
                 "endpoint",
@@ -28,13 +28,13 @@ package struct RegdnsTarget: RegistryTarget {
             ("tags", .array(service.tags.map(JSONValue.string))),
         ]
         if !attributes.isEmpty {
-            members.append(("metadata", .object(attributes.map { ($0.key, .string($0.value)) })))
+            fields.append(("metadata", .object(attributes.map { ($0.key, .string($0.value)) })))
         }
         let lease = service.lease ?? defaultLease
-        if let lease { members.append(("ttl", .number("\(lease)"))) }
-        let reply = try await server.send(.POST, "/api/v1/instances", .json(.object(members)))
-        let given = (try? JSONValue.parse(reply.body))?.member("ttl")?.int64Value.map { Int($0) }
-        return given == lease ? nil : given
+        if let lease { fields.append(("ttl", .number("\(lease)"))) }
+        let reply = try await server.send(.POST, "/api/v1/instances", .json(.object(fields)))
+        let grantedLease = (try? JSONValue.parse(reply.body))?.member("ttl")?.int64Value.map { Int($0) }
+        return grantedLease == lease ? nil : grantedLease
     }
 
     package func refresh(_ service: PublishedService) async throws(TargetError) {
@@ -43,7 +43,7 @@ package struct RegdnsTarget: RegistryTarget {
     }
 
     package func refreshBatch(_ services: [PublishedService]) async throws(TargetError) -> [PublishedService] {
-        var left: [PublishedService] = []
+        var remaining: [PublishedService] = []
         for start in stride(from: 0, to: services.count, by: Self.maxBatchSize) {
             let part = services[start..<min(start + Self.maxBatchSize, services.count)]
             let ids = JSONValue.array(part.map { .string($0.key.id) })
@@ -52,12 +52,12 @@ package struct RegdnsTarget: RegistryTarget {
             // Older servers do not support batched heartbeats.
             if let gone = (try? JSONValue.parse(reply.body))?.member("gone")?.arrayValue {
                 let lost = Set(gone.compactMap(\.stringValue))
-                left += part.filter { lost.contains($0.key.id) }
+                remaining += part.filter { lost.contains($0.key.id) }
             } else {
-                left += part
+                remaining += part
             }
         }
-        return left
+        return remaining
     }
 
     /// The most IDs that a server accepts in one batch.
@@ -71,8 +71,10 @@ package struct RegdnsTarget: RegistryTarget {
 
     package func registered() async throws(TargetError) -> [PublishedService.Key] {
         let list = try await server.getJSON("/api/v1/instances?status=ALL&fields=service_name")
-        return (list?.member("instances")?.arrayValue ?? []).compactMap { one in
-            guard let id = one.member("id")?.stringValue, let service = one.member("service_name")?.stringValue else {
+        return (list?.member("instances")?.arrayValue ?? []).compactMap { instance in
+            guard let id = instance.member("id")?.stringValue,
+                let service = instance.member("service_name")?.stringValue
+            else {
                 return nil
             }
             return PublishedService.Key(service: service, id: id)

@@ -52,27 +52,27 @@ package struct TargetAddress: Hashable, Sendable {
         switch kind {
         case "consul-unix", "consulkv-unix": try self.init(socket: rest, hasKeys: kind == "consulkv-unix")
         case "consul", "consul-tls":
-            let (origin, path, isNamed) = try Self.parseLocation(rest, Self.consul, isSecure: kind == "consul-tls")
+            let (origin, path, hasHost) = try Self.parseLocation(rest, Self.consul, isSecure: kind == "consul-tls")
             self.init(
-                origin, path.isEmpty ? .consul : .consulKeys(folder: path), isNamed ? nil : Self.consul.setting)
+                origin, path.isEmpty ? .consul : .consulKeys(folder: path), hasHost ? nil : Self.consul.setting)
         case "consulkv":
-            let (origin, path, isNamed) = try Self.parseLocation(rest, Self.consul)
-            self.init(origin, .consulKeys(folder: path), isNamed ? nil : Self.consul.setting)
+            let (origin, path, hasHost) = try Self.parseLocation(rest, Self.consul)
+            self.init(origin, .consulKeys(folder: path), hasHost ? nil : Self.consul.setting)
         case "etcd":
-            let (origin, path, isNamed) = try Self.parseLocation(rest, Self.etcd)
-            self.init(origin, .etcd(folder: path), isNamed ? nil : Self.etcd.setting)
+            let (origin, path, hasHost) = try Self.parseLocation(rest, Self.etcd)
+            self.init(origin, .etcd(folder: path), hasHost ? nil : Self.etcd.setting)
         case "skydns2":
-            let (origin, domain, isNamed) = try Self.parseLocation(rest, Self.etcd)
+            let (origin, domain, hasHost) = try Self.parseLocation(rest, Self.etcd)
             guard !domain.isEmpty, !domain.contains("/") else {
                 throw Problem(
                     why: "has no valid domain",
                     remedy: "use the SkyDNS domain as the path, as in skydns2:///skydns.local")
             }
-            self.init(origin, .skyDNS(domain: domain), isNamed ? nil : Self.etcd.setting)
+            self.init(origin, .skyDNS(domain: domain), hasHost ? nil : Self.etcd.setting)
         case "regdns":
-            let (origin, path, isNamed) = try Self.parseLocation(rest, Self.regdns)
+            let (origin, path, hasHost) = try Self.parseLocation(rest, Self.regdns)
             guard path.isEmpty else { throw Problem(why: "must not have a path", remedy: "use regdns://HOST:PORT") }
-            self.init(origin, .regdns, isNamed ? nil : Self.regdns.setting)
+            self.init(origin, .regdns, hasHost ? nil : Self.regdns.setting)
         default:
             throw Problem(
                 why: "has an unsupported URL scheme", remedy: Self.remedy)
@@ -98,11 +98,11 @@ package struct TargetAddress: Hashable, Sendable {
             HTTPOrigin(socket: String(socket)), hasKeys ? .consulKeys(folder: Self.trimmed(parts[1])) : .consul, nil)
     }
 
-    /// Parses the `//HOST:PORT/PATH` after the scheme. `isNamed` is false if the host is omitted and defaults to
+    /// Parses the `//HOST:PORT/PATH` after the scheme. `hasHost` is false if the host is omitted and defaults to
     /// 127.0.0.1.
     private static func parseLocation(
-        _ rest: Substring, _ usual: Defaults, isSecure: Bool = false
-    ) throws(Problem) -> (origin: HTTPOrigin, path: String, isNamed: Bool) {
+        _ rest: Substring, _ defaults: Defaults, isSecure: Bool = false
+    ) throws(Problem) -> (origin: HTTPOrigin, path: String, hasHost: Bool) {
         let named = rest.hasPrefix("//") ? rest.dropFirst(2) : rest
         let authority = rest.hasPrefix("//") ? named.prefix { $0 != "/" } : named.prefix(0)
         let path = named[authority.endIndex...]
@@ -111,7 +111,7 @@ package struct TargetAddress: Hashable, Sendable {
         let hasPort = authority.drop { $0 != "]" }.contains(":") || !authority.contains("]") && authority.contains(":")
         let host = authority.isEmpty ? "127.0.0.1" : authority
         guard path.isEmpty || path.hasPrefix("/"), !rest.contains(where: { "?#".contains($0) }),
-            let url = HTTPURL(scheme + host + (hasPort ? "" : ":\(usual.port)"))
+            let url = HTTPURL(scheme + host + (hasPort ? "" : ":\(defaults.port)"))
         else { throw Problem(why: "is not a valid registry URL", remedy: remedy) }
         return (url.origin, trimmed(path), !authority.isEmpty)
     }

@@ -48,7 +48,7 @@ package struct TargetServer: Sendable {
         guard !(200..<300).contains(reply.status), !accepted.contains(reply.status) else { return reply }
         // These statuses mean overloaded or leaderless. Any other error would recur on a retry.
         let isUnavailable = reply.status >= 500 || [408, 429].contains(reply.status)
-        let reason = "\(agent.origin) responded with status \(reply.status)\(words(reply))"
+        let reason = "\(agent.origin) responded with status \(reply.status)\(errorDetail(reply))"
         throw TargetError(isUnavailable ? .unavailable : .refused, reason)
     }
 
@@ -68,7 +68,7 @@ package struct TargetServer: Sendable {
     }
 
     /// Returns the first line of an error response's message.
-    private func words(_ reply: HTTPReply) -> String {
+    private func errorDetail(_ reply: HTTPReply) -> String {
         let json = try? JSONValue.parse(reply.body)
         let known = ["detail", "message", "Error"].lazy.compactMap { json?.member($0)?.stringValue }.first
         let text = known ?? String(decoding: reply.body.prefix(200), as: UTF8.self)

@@ -3,8 +3,8 @@ import HTTPClient
 import RegistryStore
 import Synchronization
 
-/// A source that mirrors the services of an external Consul cluster. It uses one blocking query for the service names
-/// and one for each service.
+/// A discovery source (a *catalog*) that mirrors the services of an external Consul cluster. It uses one blocking query
+/// for the service names and one for each service.
 final class ConsulCatalog: SharedCatalogSource {
     typealias SourceObject = RetainingList<ConsulInstance>.Element
 

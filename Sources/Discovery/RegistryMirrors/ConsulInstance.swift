@@ -23,7 +23,7 @@ struct ConsulInstance: Hashable, Sendable {
         let encodedNode = PercentText.encode(nodeName.utf8, where: PercentText.isUnreserved)
         id = "\(String(decoding: encodedNode, as: UTF8.self)):\(serviceID)"
         var metadata: [(String, JSONValue)] = []
-        if case .object(let members)? = body.member("Meta") { metadata = members }
+        if case .object(let fields)? = body.member("Meta") { metadata = fields }
         guard !metadata.contains(where: { $0.0 == CatalogOrigin.mirrorMark }) else {
             item = nil
             return

@@ -111,7 +111,7 @@ final class ConsulSession {
             isFirst = false
             changes = [:]
         case .expiryDue:
-            // An empty update lets the catalog drop instances that have been missing for too long.
+            // An empty update lets `ConsulCatalog` drop instances that have been missing for too long.
             if !isFirst { emit(.some([:])) }
             wait(for: .expiryDue, Self.expiryInterval, &group)
         }
@@ -143,10 +143,10 @@ final class ConsulSession {
             let path = "/v1/catalog/services"
             let (json, next) = try await ConsulSession.fetch(
                 server, path, cursor, waitSeconds: ConsulSession.waitSeconds)
-            guard case .object(let members) = json else {
+            guard case .object(let fields) = json else {
                 throw server.sourceError("sent an invalid Consul service list")
             }
-            return .names(Set(members.map(\.0)), next)
+            return .names(Set(fields.map(\.0)), next)
         }
     }
 
@@ -185,7 +185,7 @@ final class ConsulSession {
         // Consul adds up to 1/16 of the wait time as jitter.
         let reply = try await server.get(
             path + query, wait: cursor.index > 0 ? .seconds(waitSeconds + waitSeconds / 16) : .zero)
-        guard reply.status == 200 else { throw server.refusal(reply, "services") }
+        guard reply.status == 200 else { throw server.listError(reply, "services") }
         guard let index = reply.headers.first(name: "X-Consul-Index").flatMap({ UInt64($0) }), index > 0,
             let json = try? JSONValue.parse(reply.body)
         else { throw server.sourceError("sent a response that is not from the Consul API") }

@@ -5,8 +5,8 @@ import NIOHTTP1
 import RegistryStore
 import Synchronization
 
-/// A source that mirrors the instances of an external Eureka server. Like a Eureka client, it fetches the full list and
-/// then polls for deltas.
+/// A discovery source (a *catalog*) that mirrors the instances of an external Eureka server. Like a Eureka client, it
+/// fetches the full list and then polls for deltas.
 final class EurekaCatalog: SharedCatalogSource {
     typealias SourceObject = RetainingList<RemoteEurekaInstance>.Element
 
@@ -50,7 +50,7 @@ final class EurekaCatalog: SharedCatalogSource {
         _ server: RegistryServers.Server, _ emit: (CatalogEvent<SourceObject>) -> Void, isFirst: Bool
     ) async throws(CatalogError) -> Bool {
         let reply = try await server.get("/apps", ["Accept": ApplicationList.accept])
-        guard reply.status == 200 else { throw server.refusal(reply, "applications") }
+        guard reply.status == 200 else { throw server.listError(reply, "applications") }
         let all = try Self.parse(reply, server)
         let list = Dictionary(all.instances.map { ($0.name, $0) }) { _, last in last }
         let now = clock.monotonicMilliseconds()
@@ -92,16 +92,16 @@ final class EurekaCatalog: SharedCatalogSource {
     ) async throws(CatalogError) -> Bool {
         guard let changes = try await readDelta(server) else { return false }
         let now = clock.monotonicMilliseconds()
-        let (isChanged, isWhole, sourceObjects) = state.withLock { state in
+        let (isChanged, matchesHash, sourceObjects) = state.withLock { state in
             var isChanged = state.list.drop(now: now)
             for change in changes.instances {
                 isChanged = state.list.set(change.name, change.isGone ? nil : change) || isChanged
             }
-            let isWhole = ApplicationList.hash(of: state.list.listed) == changes.hash
-            return (isChanged, isWhole, state.list.all)
+            let matchesHash = ApplicationList.hash(of: state.list.listed) == changes.hash
+            return (isChanged, matchesHash, state.list.all)
         }
         if isChanged { emit(.all(sourceObjects)) }
-        return isWhole
+        return matchesHash
     }
 
     private static func parse(

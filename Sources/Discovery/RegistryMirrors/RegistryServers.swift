@@ -36,7 +36,7 @@ final class RegistryServers: Sendable {
         }
 
         /// Returns the error for a failed list request. `what` names the objects, such as "services".
-        func refusal(_ reply: HTTPReply, _ what: String) -> CatalogError {
+        func listError(_ reply: HTTPReply, _ what: String) -> CatalogError {
             let remedy = [401, 403].contains(reply.status) ? "; use credentials with read access" : ""
             return sourceError("failed to list \(what) (status \(reply.status))\(remedy)")
         }
@@ -50,7 +50,7 @@ final class RegistryServers: Sendable {
     private let servers: [Server]
     private let logger: Logger
     /// The index of the current server, which advances on each failure.
-    private let failures = Atomic<Int>(0)
+    private let currentIndex = Atomic<Int>(0)
 
     /// - Parameters:
     ///   - headers: Sent with every request, in addition to the credentials in `addresses`.
@@ -78,13 +78,13 @@ final class RegistryServers: Sendable {
     func follow(_ body: (Server) async throws(CatalogError) -> Void) async throws(CatalogError) {
         var reasons: [String] = []
         for remaining in (0..<servers.count).reversed() {
-            let number = failures.load(ordering: .relaxed)
+            let number = currentIndex.load(ordering: .relaxed)
             do throws(CatalogError) {
                 return try await body(servers[number % servers.count])
             } catch {
                 // Cancellation does not mean that the server failed.
                 guard !Task.isCancelled else { throw error }
-                failures.store((number + 1) % servers.count, ordering: .relaxed)
+                currentIndex.store((number + 1) % servers.count, ordering: .relaxed)
                 if remaining > 0 { logger.warning("\(error.reason); trying the next server") }
                 reasons.append(error.reason)
             }
@@ -94,7 +94,7 @@ final class RegistryServers: Sendable {
 
     /// Whether the server that is being followed responds to a GET request in time.
     func responds(to target: String, within timeout: Duration) async -> Bool {
-        let server = servers[failures.load(ordering: .relaxed) % servers.count]
+        let server = servers[currentIndex.load(ordering: .relaxed) % servers.count]
         return await server.agent.responds(to: server.makeRequest(target), within: timeout)
     }
 

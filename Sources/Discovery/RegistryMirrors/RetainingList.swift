@@ -12,7 +12,8 @@ struct RetainingList<SourceObject: Hashable & Sendable>: Sendable {
         /// Whether the other registry no longer lists it.
         let isMissing: Bool
 
-        /// What the instance registers: `read` of it while it is listed. A missing one only retains its entries.
+        /// Converts the instance to registrations with `read`. For a missing instance, the result keeps its existing
+        /// entries but writes nothing.
         func reading(_ read: (SourceObject) -> CatalogReading) -> CatalogReading {
             isMissing ? read(sourceObject).retainingOnly : read(sourceObject)
         }

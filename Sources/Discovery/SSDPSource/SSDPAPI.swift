@@ -14,7 +14,7 @@ struct SSDPAPI: Sendable {
 
     /// The maximum number of attempts at a change that conflicts with concurrent ones.
     private static let maxAttempts = 8
-    private static let refusal = APIError(
+    private static let changeFailed = APIError(
         .badRequest, "Failed to change the URNs", detail: "the body is not a valid URN list")
 
     func addRoutes(to routes: inout RouteTable<Operation>) {
@@ -27,22 +27,22 @@ struct SSDPAPI: Sendable {
         add(.get, "", "SSDPURNs") { _ throws(APIError) in response(list.current().names) }
         add(.put, "", "SetSSDPURNs") { invocation throws(APIError) in
             let names = try Self.names(invocation.call.body)
-            return try await change { (known) throws(APIError) in known = names }
+            return try await change { (urns) throws(APIError) in urns = names }
         }
         add(.post, "", "AddSSDPURNs") { invocation throws(APIError) in
             let added = try Self.names(invocation.call.body)
-            return try await change { (known) throws(APIError) in
+            return try await change { (urns) throws(APIError) in
                 do throws(SSDPNames.ParseError) {
-                    for (urn, tag) in added.tags.sorted(by: { $0.key < $1.key }) { try known.add(urn, tag: tag) }
+                    for (urn, tag) in added.tags.sorted(by: { $0.key < $1.key }) { try urns.add(urn, tag: tag) }
                 } catch {
-                    throw Self.refusal.with(detail: "the result \(error.reason)")
+                    throw Self.changeFailed.with(detail: "the result \(error.reason)")
                 }
             }
         }
         add(.delete, "/{urn}", "RemoveSSDPURN") { invocation throws(APIError) in
             let urn = invocation.parameters[0]
-            return try await change { (known) throws(APIError) in
-                guard known.remove(urn) else {
+            return try await change { (urns) throws(APIError) in
+                guard urns.remove(urn) else {
                     throw APIError(.notFound, "URN not found", detail: "urn: \"\(urn.prefix(255))\" is not listed")
                 }
             }
@@ -59,7 +59,7 @@ struct SSDPAPI: Sendable {
         do throws(SSDPNames.ParseError) {
             return try SSDPNames(parsing: body)
         } catch {
-            throw refusal.with(detail: "the body \(error.reason)")
+            throw changeFailed.with(detail: "the body \(error.reason)")
         }
     }
 
@@ -85,17 +85,17 @@ struct SSDPAPI: Sendable {
             } catch .preconditionFailed {
                 continue
             } catch {
-                throw APIError(error, failing: Self.refusal.message)
+                throw APIError(error, failing: Self.changeFailed.message)
             }
         }
-        throw APIError(.conflict, Self.refusal.message, detail: "the list was changed concurrently; try again")
+        throw APIError(.conflict, Self.changeFailed.message, detail: "the list was changed concurrently; try again")
     }
 
     private func apply(_ intents: [Intent]) async throws(APIError) {
         do throws(RegistryError) {
             try await writer.apply(intents)
         } catch {
-            throw APIError(error, failing: Self.refusal.message)
+            throw APIError(error, failing: Self.changeFailed.message)
         }
     }
 }

@@ -5,7 +5,8 @@ import NIOCore
 package import RegistryStore
 import Synchronization
 
-/// A source that registers the devices that announce themselves by SSDP on the configured interfaces.
+/// A discovery source (a *catalog*) that registers the devices that announce themselves by SSDP on the configured
+/// interfaces.
 package final class SSDPCatalog: CatalogSource {
     package enum SourceObject: Sendable {
         case device(SSDPDevice)
@@ -32,7 +33,7 @@ package final class SSDPCatalog: CatalogSource {
     private let wakes = Mutex<AsyncStream<Void>.Continuation?>(nil)
 
     /// The interval in milliseconds between checks of the interfaces, the URN list and expiry times.
-    private static let pause: Int64 = 1_000
+    private static let pollInterval: Int64 = 1_000
     /// The times in milliseconds at which searches are sent after startup, a new interface or a new URN list. There are
     /// several because datagrams can be lost.
     private static let searches: [Int64] = [0, 1_000, 3_000]
@@ -104,7 +105,7 @@ package final class SSDPCatalog: CatalogSource {
             }
             isFirst = false
             // The sleep only throws on cancellation.
-            try? await Task.sleep(for: .milliseconds(Self.pause))
+            try? await Task.sleep(for: .milliseconds(Self.pollInterval))
         }
         return nil
     }

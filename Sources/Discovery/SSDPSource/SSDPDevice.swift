@@ -42,7 +42,7 @@ package struct SSDPDevice: Hashable, Sendable {
 
     /// Removes the IPv6 zone, as in `http://[fe80::1%25eth0]:80/`, which is meaningful only on the device.
     private static func withoutZone(_ url: String) -> String {
-        guard let mark = url.firstIndex(of: "%"), let end = url[mark...].firstIndex(of: "]") else { return url }
-        return String(url[..<mark] + url[end...])
+        guard let percent = url.firstIndex(of: "%"), let end = url[percent...].firstIndex(of: "]") else { return url }
+        return String(url[..<percent] + url[end...])
     }
 }

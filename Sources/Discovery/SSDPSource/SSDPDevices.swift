@@ -16,7 +16,7 @@ struct SSDPDevices: Sendable {
     }
 
     /// Identifies one service of one device.
-    private struct Offer: Hashable {
+    private struct ServiceKey: Hashable {
         let device: String
         let urn: String
     }
@@ -24,7 +24,7 @@ struct SSDPDevices: Sendable {
     private struct PortAnnouncement {
         var location: String
         /// When the announcement expires.
-        var end: Int64
+        var expiresAt: Int64
         var bootID: Int64?
     }
 
@@ -32,27 +32,27 @@ struct SSDPDevices: Sendable {
     private(set) var names = SSDPNames()
     private(set) var counters = Counters()
     /// The announcements of each service, by the index of the `SSDPPort` that received them.
-    private var offers: [Offer: [Int: PortAnnouncement]] = [:]
+    private var announcementsByService: [ServiceKey: [Int: PortAnnouncement]] = [:]
     /// Ports that cannot receive at the moment. Their announcements do not expire.
     private var closed: Set<Int> = []
     /// A lower bound on the next expiry time.
-    private var firstEnd = Int64.max
+    private var nextExpiry = Int64.max
 
     /// - Parameter maxCount: The maximum number of services across all devices. The excess is dropped and counted.
     init(maxCount: Int = 10_000) { self.maxCount = maxCount }
 
-    var isFull: Bool { offers.count >= maxCount }
+    var isFull: Bool { announcementsByService.count >= maxCount }
 
     /// All current services, by stable ID.
     var devices: [String: SSDPDevice] {
         var devices: [String: SSDPDevice] = [:]
-        for (offer, announcements) in offers {
+        for (key, announcements) in announcementsByService {
             let best = announcements.min { a, b in
                 (SSDPDevice.rank(a.value.location), a.key) < (SSDPDevice.rank(b.value.location), b.key)
             }
-            guard let best, let service = names.service(of: offer.urn) else { continue }
-            devices["\(offer.device) \(offer.urn)"] = SSDPDevice(
-                device: offer.device, urn: offer.urn, service: service, location: best.value.location)
+            guard let best, let service = names.service(of: key.urn) else { continue }
+            devices["\(key.device) \(key.urn)"] = SSDPDevice(
+                device: key.device, urn: key.urn, service: service, location: best.value.location)
         }
         return devices
     }
@@ -73,53 +73,53 @@ struct SSDPDevices: Sendable {
             counters.unlisted += 1
             return false
         }
-        let offer = Offer(device: message.device, urn: message.urn)
-        let known = offers[offer]?[port]
+        let key = ServiceKey(device: message.device, urn: message.urn)
+        let known = announcementsByService[key]?[port]
         switch message.kind {
         case .alive:
-            guard offers[offer] != nil || offers.count < maxCount else {
+            guard announcementsByService[key] != nil || announcementsByService.count < maxCount else {
                 counters.dropped += 1
                 return false
             }
-            let end = now + message.maxAge * 1000
-            offers[offer, default: [:]][port] = PortAnnouncement(
-                location: message.location, end: end, bootID: message.bootID)
-            firstEnd = min(firstEnd, end)
+            let expiresAt = now + message.maxAge * 1000
+            announcementsByService[key, default: [:]][port] = PortAnnouncement(
+                location: message.location, expiresAt: expiresAt, bootID: message.bootID)
+            nextExpiry = min(nextExpiry, expiresAt)
             return known?.location != message.location
         case .update(let next):
-            offers[offer]?[port]?.bootID = next ?? message.bootID
+            announcementsByService[key]?[port]?.bootID = next ?? message.bootID
             return false
         case .byebye:
             // Ignore a delayed `byebye` from before the device rebooted.
             if let messageBoot = message.bootID, let present = known?.bootID, messageBoot < present { return false }
             guard known != nil else { return false }
-            remove(offer, at: port)
+            remove(key, at: port)
             return true
         }
     }
 
     /// Removes announcements whose `max-age` has passed.
     mutating func expire(now: Int64) -> Bool {
-        guard now >= firstEnd else { return false }
-        firstEnd = .max
+        guard now >= nextExpiry else { return false }
+        nextExpiry = .max
         var hasChanged = false
-        for (offer, announcements) in offers {
+        for (key, announcements) in announcementsByService {
             for (port, announcement) in announcements where !closed.contains(port) {
-                if announcement.end <= now {
-                    remove(offer, at: port)
+                if announcement.expiresAt <= now {
+                    remove(key, at: port)
                     counters.expired += 1
                     hasChanged = true
                 } else {
-                    firstEnd = min(firstEnd, announcement.end)
+                    nextExpiry = min(nextExpiry, announcement.expiresAt)
                 }
             }
         }
         return hasChanged
     }
 
-    private mutating func remove(_ offer: Offer, at port: Int) {
-        offers[offer]?[port] = nil
-        if offers[offer]?.isEmpty == true { offers[offer] = nil }
+    private mutating func remove(_ key: ServiceKey, at port: Int) {
+        announcementsByService[key]?[port] = nil
+        if announcementsByService[key]?.isEmpty == true { announcementsByService[key] = nil }
     }
 
     /// Sets the URN list and drops services that are no longer in it. New URNs appear with the next announcement or
@@ -127,7 +127,7 @@ struct SSDPDevices: Sendable {
     mutating func use(_ names: SSDPNames) -> Bool {
         guard names != self.names else { return false }
         self.names = names
-        offers = offers.filter { names.tags[$0.key.urn] != nil }
+        announcementsByService = announcementsByService.filter { names.tags[$0.key.urn] != nil }
         return true
     }
 
@@ -136,11 +136,11 @@ struct SSDPDevices: Sendable {
         let opened = closed.subtracting(ports)
         closed = ports
         guard !opened.isEmpty else { return }
-        for (offer, announcements) in offers {
+        for (key, announcements) in announcementsByService {
             for (port, announcement) in announcements where opened.contains(port) {
-                let end = max(announcement.end, now + searchTime)
-                offers[offer]?[port]?.end = end
-                firstEnd = min(firstEnd, end)
+                let expiresAt = max(announcement.expiresAt, now + searchTime)
+                announcementsByService[key]?[port]?.expiresAt = expiresAt
+                nextExpiry = min(nextExpiry, expiresAt)
             }
         }
     }

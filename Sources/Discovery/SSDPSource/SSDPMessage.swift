@@ -45,18 +45,18 @@ struct SSDPMessage: Hashable, Sendable {
         var lines = datagram.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)[...]
         // Text after the last newline is a truncated line.
         lines.removeLast()
-        let isNotice: Bool
+        let isNotify: Bool
         let start = lines.popFirst().map { String(decoding: Self.visible($0), as: UTF8.self) } ?? ""
         switch start.uppercased().split(separator: " ") {
-        case ["NOTIFY", "*", "HTTP/1.1"], ["NOTIFY", "*", "HTTP/1.0"]: isNotice = true
+        case ["NOTIFY", "*", "HTTP/1.1"], ["NOTIFY", "*", "HTTP/1.0"]: isNotify = true
         case ["M-SEARCH", "*", "HTTP/1.1"], ["M-SEARCH", "*", "HTTP/1.0"]: throw .search
-        case let words where ["HTTP/1.1", "HTTP/1.0"].contains(words.first) && words.dropFirst().first == "200":
-            isNotice = false
+        case let tokens where ["HTTP/1.1", "HTTP/1.0"].contains(tokens.first) && tokens.dropFirst().first == "200":
+            isNotify = false
         default: throw .unusable
         }
         let fields = Self.fields(lines)
-        kind = isNotice ? try Self.kind(fields) : .alive
-        urn = fields[isNotice ? "nt" : "st"] ?? ""
+        kind = isNotify ? try Self.kind(fields) : .alive
+        urn = fields[isNotify ? "nt" : "st"] ?? ""
         let parts = (fields["usn"] ?? "").split(separator: ":", maxSplits: 2, omittingEmptySubsequences: false)
         device = parts.count > 1 ? String(parts[1]) : ""
         location = fields["location"] ?? ""
@@ -110,10 +110,10 @@ struct SSDPMessage: Hashable, Sendable {
         return rest
     }
 
-    /// Compares `name` case-insensitively with the lowercase name `small`.
-    private static func isSame(_ small: [UInt8], _ name: ArraySlice<UInt8>) -> Bool {
-        small.count == name.count
-            && zip(small, name).allSatisfy { $0 == ((0x41...0x5a).contains($1) ? $1 | 0x20 : $1) }
+    /// Compares `name` case-insensitively with `lowercase`, which has no uppercase letters.
+    private static func isSame(_ lowercase: [UInt8], _ name: ArraySlice<UInt8>) -> Bool {
+        lowercase.count == name.count
+            && zip(lowercase, name).allSatisfy { $0 == ((0x41...0x5a).contains($1) ? $1 | 0x20 : $1) }
     }
 
     /// Returns the seconds in a value such as `no-cache, max-age = 60`; nil if there is no valid `max-age`.

@@ -90,10 +90,10 @@ struct SSDPNames: Hashable, Sendable {
     /// The list as deterministic JSON in the format of `init(parsing:)`.
     var json: [UInt8] {
         let groups = Dictionary(grouping: tags.keys.sorted()) { tags[$0] ?? "" }
-        let members = groups.sorted { $0.key < $1.key }.map { tag, urns in
+        let fields = groups.sorted { $0.key < $1.key }.map { tag, urns in
             (tag, JSONValue.array(urns.map(JSONValue.string)))
         }
-        return JSONValue.object([("ssdp", .object([("tags", .object(members))]))]).serialized()
+        return JSONValue.object([("ssdp", .object([("tags", .object(fields))]))]).serialized()
     }
 
     /// Returns the service name by RackHD's rule; nil if the URN is not listed. URNs are case-sensitive.

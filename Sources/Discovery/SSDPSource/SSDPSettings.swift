@@ -61,7 +61,7 @@ package struct SSDPConfiguration: Sendable {
         }
         interfaces = names == ["all"] ? nil : names
         urns = CatalogSettings.text(SSDPSettings.urns, values)
-        let pause = values.value(SSDPSettings.search) ?? .seconds(600)
-        search = pause == .zero ? nil : max(pause, .seconds(Self.minSearchSeconds))
+        let interval = values.value(SSDPSettings.search) ?? .seconds(600)
+        search = interval == .zero ? nil : max(interval, .seconds(Self.minSearchSeconds))
     }
 }

@@ -1,6 +1,6 @@
 package import Settings
 
-/// Helpers for declaring and parsing the settings of sources.
+/// Helpers for declaring and parsing the settings of discovery sources, which flags and type names call *catalogs*.
 package enum CatalogSettings {
     /// Declares the setting for the DNS TTL of a source's instances.
     package static func dnsTTL(_ name: String, help: String) -> Setting<Int> {

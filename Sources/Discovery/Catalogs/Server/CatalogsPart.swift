@@ -7,7 +7,7 @@ package import ServerRuntime
 import ServiceLifecycle
 package import Settings
 
-/// The server component that runs all sources, which discover services that do not register themselves.
+/// The server component that runs all sources (*catalogs*), which discover services that do not register themselves.
 package struct CatalogsPart: Service, ServerPart {
     private let sources: [RunningSource]
 

@@ -23,7 +23,7 @@ package protocol DiscoverySource: Sendable {
     /// default checks nothing.
     func check() throws(UserError) -> [String]
 
-    /// Creates the source at startup. It must not connect yet: `CatalogsPart` runs the follower later.
+    /// Creates the source at startup. It must not connect yet: `CatalogsPart` starts it later.
     func makeSource(_ context: SourceContext) throws(UserError) -> RunningSource
 }
 

@@ -2,7 +2,8 @@ package import APISupport
 import HTTPServer
 package import Metrics
 
-/// A source's follower, and the hooks through which the source extends the server. All hooks do nothing by default.
+/// A discovery source's follower, which copies its instances into the registry, and the hooks through which the source
+/// extends the server. All hooks do nothing by default.
 package struct RunningSource: Sendable {
     let follower: CatalogFollower
     /// The source's location for display, such as a directory or a URL.
