@@ -155,11 +155,11 @@ import Testing
                 let forwarder = forwarder(to: [silent.address, good.address], clock: clock, patience: Self.patience)
                 _ = try await forwarder.ask(ClientQuery("a.example.org"))
                 #expect(silent.count == 1)
-                #expect(forwarder.silentUpstreams == [silent.address])
+                #expect(forwarder.unresponsiveUpstreams == [silent.address])
                 _ = try await forwarder.ask(ClientQuery("b.example.org"))
                 #expect(silent.count == 1, "not asked again")
                 clock.advance(milliseconds: 10000)
-                #expect(forwarder.silentUpstreams == [])
+                #expect(forwarder.unresponsiveUpstreams == [])
                 _ = try await forwarder.ask(ClientQuery("c.example.org"))
                 #expect(silent.count == 2)
             }
@@ -172,7 +172,7 @@ import Testing
         } _: { upstream in
             let forwarder = forwarder(to: [upstream.address], patience: Self.patience)
             try await forwarder.expectAddress(ClientQuery("a.example.org"))
-            #expect(forwarder.silentUpstreams == [])
+            #expect(forwarder.unresponsiveUpstreams == [])
         }
     }
 

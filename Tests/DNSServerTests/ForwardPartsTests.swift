@@ -41,7 +41,7 @@ import Testing
                 if let expected { model.insert(model.remove(at: expected), at: 0) }
             default:
                 let octets = 1 + random.below(60)
-                cache.insert(step, octets: octets, for: Self.key(key))
+                cache.insert(step, size: octets, for: Self.key(key))
                 model.removeAll { $0.key == key }
                 guard capacity > 0, octets <= maxBytes / 8 else { break }
                 while model.count >= capacity || model.reduce(octets, { $0 + $1.octets }) > maxBytes {
@@ -51,7 +51,7 @@ import Testing
                 model.insert((key, step, octets), at: 0)
             }
             #expect(cache.keysByUse == model.map { Self.key($0.key) }, "seed \(random.seed)")
-            #expect(cache.octets == model.reduce(0) { $0 + $1.octets })
+            #expect(cache.totalBytes == model.reduce(0) { $0 + $1.octets })
         }
         #expect(cache.count == model.count)
         #expect(cache.evictions == evictions)
@@ -102,14 +102,14 @@ import Testing
 
     @Test(arguments: ForwardPolicy.allCases) func silentOnesComeLast(_ policy: ForwardPolicy) {
         var order = UpstreamOrder(count: 3, policy: policy, holdDown: .seconds(10))
-        order.noteSilence(of: 0, now: 1000)
-        order.noteSilence(of: 7, now: 1000)
+        order.recordNoResponse(of: 0, now: 1000)
+        order.recordNoResponse(of: 7, now: 1000)
         #expect(order.next(now: 10_999, random: .system).last == 0)
-        #expect(order.silent(now: 10_999) == [0])
-        #expect(order.silent(now: 11_000) == [])
-        order.noteSilence(of: 1, now: 2000)
-        order.noteAnswer(from: 1)
-        #expect(order.silent(now: 2000) == [0])
+        #expect(order.unresponsive(now: 10_999) == [0])
+        #expect(order.unresponsive(now: 11_000) == [])
+        order.recordNoResponse(of: 1, now: 2000)
+        order.recordResponse(from: 1)
+        #expect(order.unresponsive(now: 2000) == [0])
         #expect(Set(order.next(now: 2000, random: .system)) == [0, 1, 2], "everybody is still asked")
     }
 

@@ -16,9 +16,9 @@ import Testing
         } _: { upstream in
             let forwarder = forwarder(to: [try await closedPort()])
             #expect(await forwarder.forward(try Self.client.request) == .failure(.servFail, .networkError))
-            #expect(forwarder.silentUpstreams.count == 1)
+            #expect(forwarder.unresponsiveUpstreams.count == 1)
             forwarder.use(Upstreams(servers: [upstream.address], policy: .sequential))
-            #expect(forwarder.silentUpstreams == [])
+            #expect(forwarder.unresponsiveUpstreams == [])
             try await forwarder.expectAddress(Self.client)
         }
     }

@@ -40,9 +40,9 @@ enum Amalgam8Program {
         Flag(name: "fs_catalog", summary: "--catalog-files"),
     ]
 
-    /// Returns whether `word` is a flag unique to this program. No other emulated program has `_` in flag names.
-    static func hasOwnFlag(_ word: String) -> Bool {
-        GoFlags.isOne(of: flags.filter { $0.name.contains("_") }, word)
+    /// Returns whether `argument` is a flag unique to this program. No other emulated program has `_` in flag names.
+    static func hasOwnFlag(_ argument: String) -> Bool {
+        GoFlags.isOne(of: flags.filter { $0.name.contains("_") }, argument)
     }
 
     /// The action that a command line requests.
@@ -59,9 +59,9 @@ enum Amalgam8Program {
         let line = try GoFlags(arguments, of: name, flags: flags + version)
         if line.isHelpRequested { return .help }
         if version.contains(where: { line.text($0.name) != nil }) { return .version }
-        if let word = line.rest.first {
+        if let argument = line.rest.first {
             throw UserError(
-                what: "command line", why: "\(PlainText.quoted(word)) is not a flag of \(name)",
+                what: "command line", why: "\(PlainText.quoted(argument)) is not a flag of \(name)",
                 remedy: "see '\(name) --help'")
         }
         var variables: [String: String] = [:]

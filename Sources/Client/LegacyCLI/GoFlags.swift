@@ -60,9 +60,9 @@ struct GoFlags {
         argument.drop { $0 == "-" }.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
     }
 
-    /// Returns whether `word` is one of `flags`.
-    static func isOne(of flags: [Flag], _ word: String) -> Bool {
-        guard word.hasPrefix("-"), let name = parts(word).first else { return false }
+    /// Returns whether `argument` is one of `flags`.
+    static func isOne(of flags: [Flag], _ argument: String) -> Bool {
+        guard argument.hasPrefix("-"), let name = parts(argument).first else { return false }
         return flags.contains { $0.name == name }
     }
 

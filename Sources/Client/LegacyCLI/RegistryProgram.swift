@@ -78,9 +78,9 @@ struct RegistryProgram {
     }
 
     private static func read(_ line: GoFlags) throws(UserError) -> ParsedArguments {
-        if let word = line.rest.first {
+        if let argument = line.rest.first {
             throw UserError(
-                what: "command line", why: "\(PlainText.quoted(word)) is not a flag of \(name)",
+                what: "command line", why: "\(PlainText.quoted(argument)) is not a flag of \(name)",
                 remedy: "see '\(name) --help'")
         }
         var parsed = ParsedArguments()

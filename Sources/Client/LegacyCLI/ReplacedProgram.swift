@@ -29,22 +29,22 @@ package enum ReplacedProgram: String, CaseIterable {
         if let name = line.first?.split(separator: "/").last, let program = Self(rawValue: String(name)) {
             return (program, line.dropFirst())
         }
-        let words = line.dropFirst()
-        if let named = words.first.flatMap(Self.init) { return (named, words.dropFirst()) }
-        if words.first == "help", let named = words.dropFirst().first.flatMap(Self.init) {
+        let arguments = line.dropFirst()
+        if let named = arguments.first.flatMap(Self.init) { return (named, arguments.dropFirst()) }
+        if arguments.first == "help", let named = arguments.dropFirst().first.flatMap(Self.init) {
             // Only registry-cli has commands. Another program would ignore `--help` after an argument, and start.
-            let command = named == .registryCLI ? Array(words.dropFirst(2).prefix(1)) : []
+            let command = named == .registryCLI ? Array(arguments.dropFirst(2).prefix(1)) : []
             return (named, ArraySlice(command + ["--help"]))
         }
-        return inferred(by: words).map { ($0, words) }
+        return inferred(by: arguments).map { ($0, arguments) }
     }
 
     /// Infers the program from its flags or from a registry URL argument.
-    private static func inferred(by words: ArraySlice<String>) -> Self? {
-        guard let first = words.first, let last = words.last else { return nil }
+    private static func inferred(by arguments: ArraySlice<String>) -> Self? {
+        guard let first = arguments.first, let last = arguments.last else { return nil }
         let isAddress = last.contains("://") || (try? TargetAddress(last)) != nil
-        if isAddress, words.count == 1 || RegistratorProgram.hasFlag(first) { return .registrator }
-        return first.hasPrefix("-") && words.contains(where: Amalgam8Program.hasOwnFlag) ? .a8registry : nil
+        if isAddress, arguments.count == 1 || RegistratorProgram.hasFlag(first) { return .registrator }
+        return first.hasPrefix("-") && arguments.contains(where: Amalgam8Program.hasOwnFlag) ? .a8registry : nil
     }
 
     /// Runs the program, or translates its command line if regdns has an equivalent command.

@@ -39,8 +39,9 @@ extension Forwarder {
             /// Until when the expired entry may be served if no upstream responds.
             var staleUntil: Int64
             /// Until when the stale entry is served without querying upstream, after a recent failure.
-            var heldUntil = Int64.min
-            /// The version of the upstream list. A cached failure or hold ends when the list changes.
+            var retryAfter = Int64.min
+            /// The version of the upstream list. A cached failure and `retryAfter` no longer apply when the list
+            /// changes.
             var generation: Int
             /// The index of the upstream that responded.
             var server: Int?
@@ -90,7 +91,7 @@ extension Forwarder {
         }
 
         /// The configured minimum and maximum cache TTL.
-        var bounds: ForwardedAnswer.TTLBounds {
+        var ttlBounds: ForwardedAnswer.TTLBounds {
             ForwardedAnswer.TTLBounds(
                 lower: configuration.cacheMinTTL.ttlSeconds, upper: configuration.cacheMaxTTL.ttlSeconds)
         }
@@ -118,11 +119,11 @@ extension Forwarder {
         mutating func nextOrder(now: Int64, random: ForwarderRandom) -> [Int] { order.next(now: now, random: random) }
 
         /// Returns the upstreams that did not respond to their last query.
-        func silent(now: Int64) -> [SocketAddress] { order.silent(now: now).map { upstreams.servers[$0] } }
+        func unresponsive(now: Int64) -> [SocketAddress] { order.unresponsive(now: now).map { upstreams.servers[$0] } }
 
         // MARK: Cache
 
-        /// Returns a fresh cached result, or a stale one that is on hold after an upstream failure.
+        /// Returns a fresh cached result, or a stale one if upstream failed recently and is not to be retried yet.
         mutating func cached(_ key: QuestionKey, now: Int64) -> Resolution? {
             guard let entry = cache.value(for: key) else { return nil }
             switch entry.result {
@@ -135,7 +136,7 @@ extension Forwarder {
                     counters.cacheHits += 1
                     return .answer(answer, .seconds(UInt32(clamping: max(0, now &- entry.since) / 1000)))
                 }
-                return now < entry.heldUntil && entry.generation == generation ? stale(key, now: now) : nil
+                return now < entry.retryAfter && entry.generation == generation ? stale(key, now: now) : nil
             }
         }
 
@@ -149,12 +150,12 @@ extension Forwarder {
 
         /// Returns a fresh result if there is one by now. Otherwise returns the stale response and serves it for a
         /// while without querying upstream (RFC 8767 §5).
-        private mutating func hold(_ key: QuestionKey, now: Int64) -> Resolution? {
+        private mutating func startServingStale(_ key: QuestionKey, now: Int64) -> Resolution? {
             if let known = cached(key, now: now) { return known }
             guard let expired = stale(key, now: now) else { return nil }
             let (end, generation) = (now &+ configuration.staleTTL.milliseconds, generation)
             cache.update(key) { entry in
-                entry.heldUntil = end
+                entry.retryAfter = end
                 entry.generation = generation
             }
             return expired
@@ -163,8 +164,8 @@ extension Forwarder {
         /// Returns the origin of the result that `cached` would return.
         mutating func origin(_ key: QuestionKey, now: Int64) -> ForwardOrigin? {
             guard let entry = cache.value(for: key) else { return nil }
-            let isHeld = now < entry.heldUntil && entry.generation == generation && now < entry.staleUntil
-            guard now < entry.freshUntil || isHeld else { return nil }
+            let isServedStale = now < entry.retryAfter && entry.generation == generation && now < entry.staleUntil
+            guard now < entry.freshUntil || isServedStale else { return nil }
             if case .failed = entry.result, entry.generation != generation { return nil }
             let index = entry.generation == generation ? entry.server : nil
             return .cached(
@@ -194,7 +195,7 @@ extension Forwarder {
                     result: .answer(answer), since: now, freshUntil: end,
                     staleUntil: end &+ configuration.serveStale.milliseconds, generation: flight.generation,
                     server: server)
-                cache.insert(entry, octets: answer.cacheCost, for: flight.key)
+                cache.insert(entry, size: answer.cacheCost, for: flight.key)
                 if cache.has(flight.key), let copy = answer.composed(for: flight.key, since: now, until: end) {
                     sharedCache.publish(copy, for: flight.key)
                 }
@@ -204,13 +205,13 @@ extension Forwarder {
                 guard flight.generation == generation else {
                     return cached(flight.key, now: now) ?? stale(flight.key, now: now) ?? result
                 }
-                if let expired = hold(flight.key, now: now) { return expired }
+                if let expired = startServingStale(flight.key, now: now) { return expired }
                 counters.failures += 1
                 let end = now &+ configuration.failureTTL.milliseconds
                 let entry = CacheEntry(
                     result: .failed(rcode, reason), since: now, freshUntil: end, staleUntil: end,
                     generation: generation)
-                cache.insert(entry, octets: MemoryLayout<CacheEntry>.size, for: flight.key)
+                cache.insert(entry, size: MemoryLayout<CacheEntry>.size, for: flight.key)
                 return result
             }
         }
@@ -243,7 +244,7 @@ extension Forwarder {
 
         /// Returns the stale response and the waiters to resume with it. The query itself continues.
         mutating func endWaiting(for flight: Flight, now: Int64) -> (result: Resolution, waiters: [Waiter])? {
-            guard flights[flight] != nil, let expired = hold(flight.key, now: now) else { return nil }
+            guard flights[flight] != nil, let expired = startServingStale(flight.key, now: now) else { return nil }
             return (expired, takeWaiters(of: flight))
         }
 
@@ -262,10 +263,10 @@ extension Forwarder {
                 return (report.result, waiters)
             }
             if flight.generation == generation {
-                for index in report.answering { order.noteAnswer(from: indices[index]) }
-                for index in report.silent { order.noteSilence(of: indices[index], now: now) }
+                for index in report.responsive { order.recordResponse(from: indices[index]) }
+                for index in report.unresponsive { order.recordNoResponse(of: indices[index], now: now) }
             }
-            let server = report.answeredLast.flatMap { indices.indices.contains($0) ? indices[$0] : nil }
+            let server = report.resultServer.flatMap { indices.indices.contains($0) ? indices[$0] : nil }
             return (store(report.result, from: server, of: flight, now: now), waiters)
         }
 

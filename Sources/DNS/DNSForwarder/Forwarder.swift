@@ -47,9 +47,9 @@ package final class Forwarder: QueryForwarder {
     package var counters: ForwarderCounters { state.withLock { $0.snapshot() } }
 
     /// The upstreams that did not respond to their last query, in configuration order.
-    package var silentUpstreams: [SocketAddress] {
+    package var unresponsiveUpstreams: [SocketAddress] {
         let time = now()
-        return state.withLock { $0.silent(now: time) }
+        return state.withLock { $0.unresponsive(now: time) }
     }
 
     /// The current upstreams.
@@ -70,14 +70,14 @@ package final class Forwarder: QueryForwarder {
     /// Returns the result if no upstream query is needed: a cached response or failure, or a name that is never
     /// forwarded. Takes time linear in the response size.
     package func cachedAnswer(_ request: ForwardRequest) -> ForwardOutcome? {
-        guard let resolution = known(request, countsMiss: false) else { return nil }
+        guard let resolution = immediateResult(request, countsMiss: false) else { return nil }
         return outcome(of: resolution, for: request)
     }
 
     /// Answers from the cache or from upstream. With the default settings it always returns within five seconds.
     /// Cancellation is ignored.
     package func forward(_ request: ForwardRequest) async -> ForwardOutcome {
-        if let resolution = known(request, countsMiss: true) { return outcome(of: resolution, for: request) }
+        if let resolution = immediateResult(request, countsMiss: true) { return outcome(of: resolution, for: request) }
         return outcome(of: await resolve(request, zone: nil), for: request)
     }
 
@@ -99,20 +99,20 @@ package final class Forwarder: QueryForwarder {
     /// Like `lookup`, but returns nil instead of querying upstream.
     package func cachedLookup(name: DomainName, type: RRType) -> ForwardedRRset? {
         let request = ForwardRequest(lookup: name, type: type)
-        return known(request, countsMiss: false).map { rrset(of: $0, type: type) }
+        return immediateResult(request, countsMiss: false).map { rrset(of: $0, type: type) }
     }
 
     /// Resolves an external target or CNAME for one of this server's own responses.
     package func lookup(name: DomainName, type: RRType) async -> ForwardedRRset {
         let request = ForwardRequest(lookup: name, type: type)
-        if let resolution = known(request, countsMiss: true) { return rrset(of: resolution, type: type) }
+        if let resolution = immediateResult(request, countsMiss: true) { return rrset(of: resolution, type: type) }
         return rrset(of: await resolve(request, zone: nil), type: type)
     }
 
     // MARK: - Cached and fixed results
 
     /// Returns the cached result, or the fixed result for a name that is never forwarded.
-    private func known(_ request: ForwardRequest, countsMiss: Bool) -> Resolution? {
+    private func immediateResult(_ request: ForwardRequest, countsMiss: Bool) -> Resolution? {
         let time = now()
         return state.withLock { state in
             let found = state.cached(request.key, now: time) ?? fixedAnswer(for: request, state.upstreams)
@@ -189,7 +189,7 @@ package final class Forwarder: QueryForwarder {
         }
         let round = UpstreamRound(
             request: request, isStub: flight.zone != nil, upstreams: upstreams,
-            bounds: flight.zone == nil ? state.withLock { $0.bounds } : ForwardedAnswer.TTLBounds(),
+            bounds: flight.zone == nil ? state.withLock { $0.ttlBounds } : ForwardedAnswer.TTLBounds(),
             exchange: UpstreamExchange(group: group, tap: tap) { self.count(\.unsuitablePackets) }, random: random)
         let report = await round.run()
         staleTimer?.cancel()

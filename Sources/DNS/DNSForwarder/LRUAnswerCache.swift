@@ -8,7 +8,7 @@ struct LRUAnswerCache<Value> {
     private struct Slot {
         var key: QuestionKey
         var value: Value
-        var octets: Int
+        var size: Int
         /// The slot indices of the neighbours in the LRU list, or `none` at either end.
         var newer: Int
         var older: Int
@@ -29,7 +29,7 @@ struct LRUAnswerCache<Value> {
     private var oldest = Self.none
 
     /// The total size of all entries in bytes.
-    private(set) var octets = 0
+    private(set) var totalBytes = 0
     /// The number of entries evicted to stay within the limits.
     private(set) var evictions = 0
     var count: Int { indices.count }
@@ -47,12 +47,12 @@ struct LRUAnswerCache<Value> {
 
     /// Evicts the least recently used entry.
     private mutating func evict() {
-        var passedOver = 0
-        while passedOver < Self.maxSkipped, oldest != newest, wasUsed(slots[oldest].key) {
+        var skipped = 0
+        while skipped < Self.maxSkipped, oldest != newest, wasUsed(slots[oldest].key) {
             let index = oldest
             unlink(index)
             linkAsNewest(index)
-            passedOver += 1
+            skipped += 1
         }
         remove(slots[oldest].key)
         evictions += 1
@@ -76,14 +76,14 @@ struct LRUAnswerCache<Value> {
 
     /// Inserts or replaces the value for `key`. A value larger than an eighth of the size limit is not cached, so that
     /// one response cannot flush the others.
-    mutating func insert(_ value: Value, octets size: Int, for key: QuestionKey) {
+    mutating func insert(_ value: Value, size: Int, for key: QuestionKey) {
         remove(key)
         guard capacity > 0, size <= maxBytes / 8 else { return }
-        while count >= capacity || octets + size > maxBytes, oldest != Self.none { evict() }
+        while count >= capacity || totalBytes + size > maxBytes, oldest != Self.none { evict() }
         let index = slots.count
-        slots.append(Slot(key: key, value: value, octets: size, newer: Self.none, older: Self.none))
+        slots.append(Slot(key: key, value: value, size: size, newer: Self.none, older: Self.none))
         indices[key] = index
-        octets += size
+        totalBytes += size
         linkAsNewest(index)
     }
 
@@ -100,7 +100,7 @@ struct LRUAnswerCache<Value> {
         guard let index = indices.removeValue(forKey: key) else { return }
         didRemove(key)
         unlink(index)
-        octets -= slots[index].octets
+        totalBytes -= slots[index].size
         // Move the last slot into the gap to keep the array dense.
         let last = slots.count - 1
         if index != last {

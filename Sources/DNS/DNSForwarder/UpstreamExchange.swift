@@ -24,27 +24,27 @@ struct UpstreamExchange: Sendable {
     let group: any EventLoopGroup
     var tap: ForwarderTap?
     /// Called on an event loop for each ignored packet.
-    let noteUnsuitable: @Sendable () -> Void
+    let onMismatch: @Sendable () -> Void
 
     /// Sends `query` and waits for its response until `deadline`.
     func send(
         _ query: UpstreamQuery, at server: SocketAddress, over transport: DNSTransport, until deadline: NIODeadline
     ) async -> ExchangeOutcome {
-        let note = noteUnsuitable
+        let reportMismatch = onMismatch
         let tap = tap.map { $0.recordQuery(query.octets, server, transport) }
         do {
             return try await DNSExchange.ask(
                 query.octets, at: server, over: transport, group: group, until: deadline
-            ) { message, passedOver in
+            ) { message, ignoredCount in
                 let verdict = query.validate(message)
-                if case .unsuitable = verdict {} else { tap?(message) }
+                if case .mismatched = verdict {} else { tap?(message) }
                 switch verdict {
                 case .answer(let message): return .answer(message)
                 case .truncated: return .needsTCP
                 case .withoutEDNS: return .withoutEDNS
-                case .unsuitable:
-                    note()
-                    return passedOver + 1 < Self.maxUnsuitable ? nil : ExchangeOutcome.needsTCP
+                case .mismatched:
+                    reportMismatch()
+                    return ignoredCount + 1 < Self.maxUnsuitable ? nil : ExchangeOutcome.needsTCP
                 }
             }
         } catch {

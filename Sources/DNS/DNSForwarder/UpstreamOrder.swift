@@ -6,7 +6,7 @@ struct UpstreamOrder {
     private let holdDownMilliseconds: Int64
     private var nextStart = 0
     /// For each server, the time until which it is tried last, in monotonic milliseconds.
-    private var heldUntil: [Int64]
+    private var holdDownUntil: [Int64]
 
     init(_ upstreams: Upstreams, holdDown: Duration) {
         self.init(count: upstreams.servers.count, policy: upstreams.policy, holdDown: holdDown)
@@ -15,14 +15,14 @@ struct UpstreamOrder {
     init(count: Int, policy: ForwardPolicy, holdDown: Duration) {
         self.policy = policy
         self.holdDownMilliseconds = holdDown.milliseconds
-        self.heldUntil = Array(repeating: .min, count: count)
+        self.holdDownUntil = Array(repeating: .min, count: count)
     }
 
     /// Returns all server indices in the order to try them for the next query. O(servers).
     mutating func next(now: Int64, random: ForwarderRandom) -> [Int] {
-        guard !heldUntil.isEmpty else { return [] }
+        guard !holdDownUntil.isEmpty else { return [] }
         var generator = random
-        var order = Array(heldUntil.indices)
+        var order = Array(holdDownUntil.indices)
         switch policy {
         case .sequential: break
         case .random: order.shuffle(using: &generator)
@@ -30,7 +30,7 @@ struct UpstreamOrder {
             order = Self.rotated(count: order.count, start: nextStart)
             nextStart = (nextStart + 1) % order.count
         }
-        return order.filter { heldUntil[$0] <= now } + order.filter { heldUntil[$0] > now }
+        return order.filter { holdDownUntil[$0] <= now } + order.filter { holdDownUntil[$0] > now }
     }
 
     /// Returns the indices `0..<count`, beginning at `start` and wrapping around.
@@ -39,17 +39,17 @@ struct UpstreamOrder {
     }
 
     /// Records that a server responded, with any RCODE.
-    mutating func noteAnswer(from index: Int) {
-        guard heldUntil.indices.contains(index) else { return }
-        heldUntil[index] = .min
+    mutating func recordResponse(from index: Int) {
+        guard holdDownUntil.indices.contains(index) else { return }
+        holdDownUntil[index] = .min
     }
 
     /// Records that a server timed out or was unreachable.
-    mutating func noteSilence(of index: Int, now: Int64) {
-        guard heldUntil.indices.contains(index) else { return }
-        heldUntil[index] = now &+ holdDownMilliseconds
+    mutating func recordNoResponse(of index: Int, now: Int64) {
+        guard holdDownUntil.indices.contains(index) else { return }
+        holdDownUntil[index] = now &+ holdDownMilliseconds
     }
 
     /// Returns the indices of the servers that are currently tried last.
-    func silent(now: Int64) -> [Int] { heldUntil.indices.filter { heldUntil[$0] > now } }
+    func unresponsive(now: Int64) -> [Int] { holdDownUntil.indices.filter { holdDownUntil[$0] > now } }
 }

@@ -6,7 +6,7 @@ struct UpstreamQuery: Sendable {
     /// The classification of a packet from the server.
     enum Verdict {
         /// The packet does not match the query and is ignored (RFC 5452 §9.1).
-        case unsuitable
+        case mismatched
         /// The response is truncated and must be fetched over TCP.
         case truncated
         /// The server does not support EDNS (RFC 6891 §7).
@@ -33,8 +33,8 @@ struct UpstreamQuery: Sendable {
         if request.checkingDisabled { flags.insert(.checkingDisabled) }
         var edns: EDNS?
         if withEDNS {
-            let mark = EDNS.Option(code: .stubLoop, data: [1])
-            edns = EDNS(dnssecOK: request.dnssecOK, options: isStub ? [mark] : [])
+            let loopOption = EDNS.Option(code: .stubLoop, data: [1])
+            edns = EDNS(dnssecOK: request.dnssecOK, options: isStub ? [loopOption] : [])
         }
         octets = ResponseWriter(limit: 512, id: id, flags: flags, question: question, edns: edns).finish()
     }
@@ -43,16 +43,16 @@ struct UpstreamQuery: Sendable {
     func validate(_ octets: [UInt8]) -> Verdict {
         guard var reader = try? MessageReader(octets), reader.id == id, reader.flags.contains(.response),
             reader.flags.opcode == .query
-        else { return .unsuitable }
-        let refusesForm = reader.flags.headerRCODE == .formErr || reader.flags.headerRCODE == .notImp
-        if hasEDNS, refusesForm, reader.questionCount == 0 { return .withoutEDNS }
+        else { return .mismatched }
+        let rejectsFormat = reader.flags.headerRCODE == .formErr || reader.flags.headerRCODE == .notImp
+        if hasEDNS, rejectsFormat, reader.questionCount == 0 { return .withoutEDNS }
         guard reader.questionCount == 1, let echoed = try? reader.nextQuestion(), echoed.type == question.type,
             echoed.rrClass == question.rrClass, echoed.name.folded == name
-        else { return .unsuitable }
+        else { return .mismatched }
         // A server may truncate at any byte, so none of the response is used.
         if reader.flags.contains(.truncated) { return .truncated }
-        guard let message = try? Message(reading: octets) else { return .unsuitable }
-        if hasEDNS, refusesForm || message.rcode == .badVers { return .withoutEDNS }
+        guard let message = try? Message(reading: octets) else { return .mismatched }
+        if hasEDNS, rejectsFormat || message.rcode == .badVers { return .withoutEDNS }
         return .answer(message)
     }
 }

@@ -13,11 +13,11 @@ struct UpstreamRound {
     struct Report: Sendable {
         var result: Forwarder.Resolution
         /// The servers that responded, with any RCODE.
-        var answering: Set<Int> = []
+        var responsive: Set<Int> = []
         /// The index of the server whose response is the result.
-        var answeredLast: Int?
+        var resultServer: Int?
         /// The servers that timed out or were unreachable.
-        var silent: Set<Int> = []
+        var unresponsive: Set<Int> = []
         /// The number of messages sent. One of the `tries` sends several if it falls back to TCP or drops EDNS.
         var sent = 0
         var tries = 0
@@ -61,7 +61,7 @@ struct UpstreamRound {
             {
             case .answer(let answer):
                 report.result = .answer(answer, .seconds(0))
-                report.answeredLast = index
+                report.resultServer = index
                 return report
             case .failing(let reason):
                 lastError = (.servFail, reason)
@@ -73,9 +73,10 @@ struct UpstreamRound {
                 queue.removeAll { $0 == index }
             case .noResponse: break
             }
-            if queue.isEmpty, hasSpareTry, let silent = servers.indices.first(where: report.silent.contains) {
+            if queue.isEmpty, hasSpareTry, let unresponsive = servers.indices.first(where: report.unresponsive.contains)
+            {
                 hasSpareTry = false
-                queue.append(silent)
+                queue.append(unresponsive)
             }
         }
         if let lastError {
@@ -101,8 +102,8 @@ struct UpstreamRound {
             report.sent += 1
             switch await exchange.send(query, at: upstreams.servers[index], over: transport, until: deadline) {
             case .answer(let message):
-                report.silent.remove(index)
-                report.answering.insert(index)
+                report.unresponsive.remove(index)
+                report.responsive.insert(index)
                 return evaluate(message)
             case .needsTCP where transport == .udp:
                 transport = .tcp
@@ -112,11 +113,11 @@ struct UpstreamRound {
                 report.ednsFallbacks += 1
             case .timedOut:
                 report.timeouts += 1
-                report.silent.insert(index)
+                report.unresponsive.insert(index)
                 return .noResponse
             case .unreachable, .needsTCP, .withoutEDNS:
                 report.networkErrors += 1
-                report.silent.insert(index)
+                report.unresponsive.insert(index)
                 return .noResponse
             }
         }

@@ -24,13 +24,13 @@ struct ZoneDirectory: Sendable {
         let identity = FileStatus(path)
         self.identity = identity
         let names = try Self.names(path, locations.directorySetting).sorted()
-        let taken = Set(locations.named.compactMap { Self.name(of: $0.file, in: identity) })
-        hasNamed = !taken.isEmpty
-        let kinds = names.filter { !taken.contains($0) }.map { (name: $0, kind: ZoneFileName($0)) }
+        let namedFiles = Set(locations.named.compactMap { Self.name(of: $0.file, in: identity) })
+        hasNamed = !namedFiles.isEmpty
+        let kinds = names.filter { !namedFiles.contains($0) }.map { (name: $0, kind: ZoneFileName($0)) }
         let zones = kinds.compactMap { _, kind -> OwnerName? in
             if case .zone(let zone, nil) = kind { zone } else { nil }
         }
-        let firsts = Set(zones)
+        let unambiguousZones = Set(zones)
         for (name, kind) in kinds {
             switch kind {
             // A name like `registry.db` is more likely to be a database than a zone file, so check the content.
@@ -38,7 +38,7 @@ struct ZoneDirectory: Sendable {
                 skippedFiles.append(name)
             case .zone(let zone, let second):
                 // `db.NAME.zone` holds the zone `db.NAME` if another file is named after `NAME`.
-                let isSecond = second != nil && firsts.contains(zone)
+                let isSecond = second != nil && unambiguousZones.contains(zone)
                 sources.append(ZoneSource(file: file(name), zone: isSecond ? second : zone))
             case .ambiguous: sources.append(ZoneSource(file: file(name), zone: nil))
             case .copy, .other: if !name.hasPrefix(".") { skippedFiles.append(name) }

@@ -19,7 +19,7 @@ struct ZoneSelection: Sendable {
 
     private(set) var zones: [ZoneSource: ZoneFile] = [:]
     /// Placeholders that return SERVFAIL for zones without a usable file.
-    private(set) var unknown: [OwnerName: ServedZone] = [:]
+    private(set) var placeholders: [OwnerName: ServedZone] = [:]
     private(set) var problems: [ZoneSource: Problem] = [:]
     /// Files with a CNAME that conflicts with a registered instance. The conflict can end without any change to the
     /// file.
@@ -102,12 +102,12 @@ struct ZoneSelection: Sendable {
             return "serving the zone anyway"
         }
         guard let apex = result?.apex, owners[apex] == nil else { return "the file is not loaded" }
-        if unknown[apex] == nil { unknown[apex] = previous?.unknown[apex] ?? view.prepareUnknown(apex) }
+        if placeholders[apex] == nil { placeholders[apex] = previous?.placeholders[apex] ?? view.prepareUnknown(apex) }
         return "the file is not loaded, so queries for \(apex) get SERVFAIL"
     }
 
     /// All zones to publish to the view, in a stable order.
     var served: [ServedZone] {
-        zones.sorted { $0.key < $1.key }.map(\.value.served) + unknown.sorted { $0.key < $1.key }.map(\.value)
+        zones.sorted { $0.key < $1.key }.map(\.value.served) + placeholders.sorted { $0.key < $1.key }.map(\.value)
     }
 }

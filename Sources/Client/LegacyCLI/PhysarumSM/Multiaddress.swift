@@ -28,7 +28,7 @@ struct Multiaddress: Hashable, Sendable {
     var hostPort: String { HostPort.text(host, port) }
 
     /// Returns the values of `-bootstrap`, or else of `P2P_BOOTSTRAPS`, and the name of that source for error messages.
-    static func bootstraps(_ line: GoFlags) -> (texts: [String], place: String) {
+    static func bootstraps(_ line: GoFlags) -> (texts: [String], source: String) {
         if let texts = line.given["bootstrap"] { return (texts, "-bootstrap") }
         let variable = "P2P_BOOTSTRAPS"
         let texts = ProcessEnvironment.environment[variable]?.split(whereSeparator: \.isWhitespace).map(String.init)

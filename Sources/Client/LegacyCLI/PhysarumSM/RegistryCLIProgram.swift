@@ -54,13 +54,13 @@ enum RegistryCLIProgram {
             StandardStreams.print(help)
             return .done
         }
-        guard let word = line.rest.first else {
+        guard let argument = line.rest.first else {
             throw UserError(
                 .refused, what: name, why: "the command is missing", remedy: "see '\(name) --help'")
         }
-        guard let subcommand = Subcommand(rawValue: word) else {
+        guard let subcommand = Subcommand(rawValue: argument) else {
             throw UserError(
-                .refused, what: name, why: "\(PlainText.quoted(word)) is not a valid command",
+                .refused, what: name, why: "\(PlainText.quoted(argument)) is not a valid command",
                 remedy: "see '\(name) --help'")
         }
         let options = try GoFlags(
@@ -135,7 +135,7 @@ enum RegistryCLIProgram {
 
     /// Returns the servers from `-bootstrap` or `P2P_BOOTSTRAPS`.
     private static func servers(_ line: GoFlags) throws(UserError) -> [ServerURL] {
-        let (texts, place) = Multiaddress.bootstraps(line)
+        let (texts, source) = Multiaddress.bootstraps(line)
         guard !texts.isEmpty else {
             throw UserError(
                 .refused, what: "-bootstrap", why: "is required unless P2P_BOOTSTRAPS is set",
@@ -146,7 +146,7 @@ enum RegistryCLIProgram {
             let url = Multiaddress(text).map { "http://" + $0.hostPort } ?? (text.contains("://") ? text : nil)
             guard let url else {
                 throw UserError(
-                    .refused, what: place, why: "\(PlainText.quoted(text)) is not a valid server address",
+                    .refused, what: source, why: "\(PlainText.quoted(text)) is not a valid server address",
                     remedy: "use the HTTP port of a regdns server, such as /ip4/127.0.0.1/tcp/8080")
             }
             servers.append(try ServerURL(url))

@@ -65,9 +65,9 @@ enum RegistryServiceProgram {
     }
 
     private static func read(_ line: GoFlags) throws(UserError) -> ParsedArguments {
-        if let word = line.rest.first {
+        if let argument = line.rest.first {
             throw UserError(
-                what: "command line", why: "\(PlainText.quoted(word)) is not a flag of \(name)",
+                what: "command line", why: "\(PlainText.quoted(argument)) is not a flag of \(name)",
                 remedy: "see '\(name) --help'")
         }
         var parsed = ParsedArguments()
@@ -94,12 +94,12 @@ enum RegistryServiceProgram {
         parsed.defaults["REGDNS_GOSSIP"] = "0.0.0.0:7946"
         let isNew = try line.isOn("new-etcd-cluster")
         if isNew { parsed.defaults["REGDNS_JOIN_TIMEOUT"] = "0s" }
-        let (texts, place) = Multiaddress.bootstraps(line)
+        let (texts, source) = Multiaddress.bootstraps(line)
         var seeds: [String] = []
         for text in texts {
             guard let address = Multiaddress(text) else {
                 throw UserError(
-                    what: place, why: "\(PlainText.quoted(text)) is not a valid node address",
+                    what: source, why: "\(PlainText.quoted(text)) is not a valid node address",
                     remedy: "use the gossip port of another node, such as /ip4/10.0.0.1/tcp/7946")
             }
             seeds.append(address.hostPort)

@@ -30,14 +30,14 @@ extension JSONValue {
     ///
     /// Fields of `other` take precedence, and fields that only this object has are preserved.
     func overlaid(with other: JSONValue) -> JSONValue {
-        guard case .object(var members) = self, case .object(let others) = other else { return other }
+        guard case .object(var fields) = self, case .object(let others) = other else { return other }
         for (name, value) in others {
-            if let index = members.lastIndex(where: { $0.0 == name }) {
-                members[index].1 = members[index].1.overlaid(with: value)
+            if let index = fields.lastIndex(where: { $0.0 == name }) {
+                fields[index].1 = fields[index].1.overlaid(with: value)
             } else {
-                members.append((name, value))
+                fields.append((name, value))
             }
         }
-        return .object(members)
+        return .object(fields)
     }
 }

@@ -75,8 +75,10 @@ package struct ForwardingPart: ServerPart, ForwardingProvider {
     package func reload() async { provider.reload(acceptsEmptyFile: true) }
 
     package var degradations: [Degradation] {
-        let silent = forwarder.silentUpstreams.map { "upstream \(SocketEndpoint.text(of: $0)) is not responding" }
-        return ([provider.degradation].compactMap { $0 } + silent).map { .init(what: "forwarding", why: $0) }
+        let unresponsive = forwarder.unresponsiveUpstreams.map {
+            "upstream \(SocketEndpoint.text(of: $0)) is not responding"
+        }
+        return ([provider.degradation].compactMap { $0 } + unresponsive).map { .init(what: "forwarding", why: $0) }
     }
 
     package func metrics() -> [MetricFamily] { forwarder.counters.metrics }

@@ -18,20 +18,20 @@ struct GeneratedText {
     /// Parses a token. Returns nil if a modifier is malformed.
     init?(_ item: TextToken) {
         var text: [UInt8] = []
-        var left = item.octets
-        while let octet = left.popFirst() {
+        var rest = item.octets
+        while let octet = rest.popFirst() {
             switch octet {
             case UInt8(ascii: "\\"):
                 // Keep the escape for the name or RDATA parser, unless it is an escaped quote within quotes.
-                if !item.isQuoted || left.first != UInt8(ascii: "\"") { text.append(octet) }
-                if let escaped = left.popFirst() { text.append(escaped) }
+                if !item.isQuoted || rest.first != UInt8(ascii: "\"") { text.append(octet) }
+                if let escaped = rest.popFirst() { text.append(escaped) }
             case UInt8(ascii: "$"):
-                if left.first == UInt8(ascii: "$") {
-                    text += left.prefix(1)
-                    left = left.dropFirst()
+                if rest.first == UInt8(ascii: "$") {
+                    text += rest.prefix(1)
+                    rest = rest.dropFirst()
                     continue
                 }
-                guard let number = Self.form(&left) else { return nil }
+                guard let number = Self.parseModifier(&rest) else { return nil }
                 parts += [.text(text), number]
                 text = []
             default: text.append(octet)
@@ -41,12 +41,12 @@ struct GeneratedText {
     }
 
     /// Consumes an optional `{offset,width,base}` modifier. Returns nil if it is malformed.
-    private static func form(_ left: inout ArraySlice<UInt8>) -> Part? {
-        guard left.first == UInt8(ascii: "{") else { return .number(offset: 0, width: 0, base: UInt8(ascii: "d")) }
-        guard let end = left.firstIndex(of: UInt8(ascii: "}")) else { return nil }
-        let fields = left[(left.startIndex + 1)..<end].split(
+    private static func parseModifier(_ rest: inout ArraySlice<UInt8>) -> Part? {
+        guard rest.first == UInt8(ascii: "{") else { return .number(offset: 0, width: 0, base: UInt8(ascii: "d")) }
+        guard let end = rest.firstIndex(of: UInt8(ascii: "}")) else { return nil }
+        let fields = rest[(rest.startIndex + 1)..<end].split(
             separator: UInt8(ascii: ","), omittingEmptySubsequences: false)
-        left = left[(end + 1)...]
+        rest = rest[(end + 1)...]
         guard (1...3).contains(fields.count), let offset = Int32(String(decoding: fields[0], as: UTF8.self)) else {
             return nil
         }
