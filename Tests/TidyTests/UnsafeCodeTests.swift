@@ -6,6 +6,7 @@ struct UnsafeCodeTests {
     /// The names of the only files that may contain unsafe code. Each must justify it in a SAFETY comment.
     static let allowedFiles: Set<String> = [
         "AESGCM.swift",
+        "AcceptedAuthorization.swift",
         "AnswerBlock+Sole.swift",
         "AnswerBlock.swift",
         "AnswerEngine+Routing.swift",

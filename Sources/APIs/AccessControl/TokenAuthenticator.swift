@@ -53,6 +53,22 @@ final class TokenAuthenticator: Authenticator {
         }
     }
 
+    /// The test fails once the token has expired or the keys have been reloaded.
+    func revalidator(for credentials: Credentials) -> (@Sendable () -> Bool)? {
+        guard case .token(let token) = credentials else { return nil }
+        let hash = TokenHash(token)
+        let (expiry, generation) = state.withLock { ($0.cache.expiry(of: hash), $0.generation) }
+        guard let expiry else { return nil }
+        return { [self] in
+            guard Double(clock.unixMilliseconds()) / 1_000 < expiry else { return false }
+            return state.withLock { state in
+                guard state.generation == generation else { return false }
+                state.cache.countHit()
+                return true
+            }
+        }
+    }
+
     private func check(_ token: String) -> AuthenticationVerdict {
         let hash = TokenHash(token)
         let now = Double(clock.unixMilliseconds()) / 1_000

@@ -14,6 +14,8 @@ package struct Amalgam8Dialect: APIDialect {
         .bearer(in: call.headers)
     }
 
+    package var usesOnlyBearerTokens: Bool { true }
+
     package func accepts(contentType: String?) -> Bool { HeaderText.isJSON(contentType: contentType) }
 
     package func response(for error: APIError) -> HTTPResponse {

@@ -20,6 +20,14 @@ package enum AuthenticationVerdict: Sendable {
 /// Maps credentials to a namespace. There is one implementation per `--auth` mode, and they can be chained.
 package protocol Authenticator: Sendable {
     func authenticate(_ credentials: Credentials) -> Deferred<AuthenticationVerdict>
+
+    /// For credentials that were just accepted, returns a cheap test of whether they are still valid. Returns nil if
+    /// they must be authenticated again for each request.
+    func revalidator(for credentials: Credentials) -> (@Sendable () -> Bool)?
+}
+
+extension Authenticator {
+    package func revalidator(for credentials: Credentials) -> (@Sendable () -> Bool)? { nil }
 }
 
 /// Mode `none`: every request uses the namespace `default`. Any other token is not recognized, so that a misconfigured
@@ -56,6 +64,13 @@ package final class AuthenticatorChain: Authenticator {
 
     package func authenticate(_ credentials: Credentials) -> Deferred<AuthenticationVerdict> {
         authenticate(credentials, startingAt: 0)
+    }
+
+    package func revalidator(for credentials: Credentials) -> (@Sendable () -> Bool)? {
+        for link in links {
+            if let revalidator = link.revalidator(for: credentials) { return revalidator }
+        }
+        return nil
     }
 
     private func authenticate(_ credentials: Credentials, startingAt first: Int) -> Deferred<AuthenticationVerdict> {

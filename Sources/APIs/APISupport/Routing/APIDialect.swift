@@ -6,6 +6,9 @@ package protocol APIDialect: Sendable {
     /// Extracts the credentials from a request's headers, path or query.
     func credentials(of call: HTTPCall, _ parameters: PathParameters) -> Credentials
 
+    /// Whether `credentials` reads only a bearer token, so that a repeated `Authorization` header has the same result.
+    var usesOnlyBearerTokens: Bool { get }
+
     /// Returns whether the API accepts a body with this content type.
     func accepts(contentType: String?) -> Bool
 
@@ -15,4 +18,8 @@ package protocol APIDialect: Sendable {
 
     /// Adds the headers and encoding that all of the API's responses share.
     func complete(_ response: inout HTTPResponse, to call: HTTPCall)
+}
+
+extension APIDialect {
+    package var usesOnlyBearerTokens: Bool { false }
 }

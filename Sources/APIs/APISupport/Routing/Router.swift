@@ -52,11 +52,11 @@ package final class Router: HTTPResponder {
         case .methodNotAllowed(let allowed, let other):
             // Use the dialect of the API that owns the path.
             let rejection = RequestRejection.wrongMethod(allowed: allowed)
-            return .respond(refusal(rejection, of: head, "MethodNotAllowed", start, other.dialect))
+            return .respond(reject(rejection, of: head, "MethodNotAllowed", start, other.dialect))
         case .malformed:
-            return .respond(refusal(.malformedPath, of: head, "MalformedPath", start))
+            return .respond(reject(.malformedPath, of: head, "MalformedPath", start))
         case .notFound:
-            return .respond(refusal(.noRoute, of: head, "NotFound", start))
+            return .respond(reject(.noRoute, of: head, "NotFound", start))
         }
     }
 
@@ -72,13 +72,17 @@ package final class Router: HTTPResponder {
         }
         let dialect = operation.dialect ?? dialect
         if case .known = head.bodyLength, !dialect.accepts(contentType: head.headers[.contentType]) {
-            return .respond(refusal(.contentType, of: head, operation, start))
+            return .respond(reject(.contentType, of: head, operation, start))
+        }
+        let reusesAuthorization = operators == nil && !operation.admitsOperators && dialect.usesOnlyBearerTokens
+        if reusesAuthorization, let subject = head.origin.acceptedAuthorization.subject(of: head.headers) {
+            return plan(operation, after: .namespace(Namespace(text: subject)), parameters, head, start, .tenant)
         }
         let credentials = dialect.credentials(of: head, parameters)
-        if credentials == .malformed { return .respond(refusal(.malformedCredentials, of: head, operation, start)) }
+        if credentials == .malformed { return .respond(reject(.malformedCredentials, of: head, operation, start)) }
         if let operators {
             if let rejection = operators.refusal(of: credentials, head) {
-                return .respond(refusal(rejection, of: head, operation, start))
+                return .respond(reject(rejection, of: head, operation, start))
             }
             return plan(operation, for: .default, parameters, start)
         }
@@ -86,16 +90,18 @@ package final class Router: HTTPResponder {
         if visibility == .all {
             guard head.headers[NamespaceHeader.name] == nil else {
                 let error = NamespaceHeader.unsupported("use the ns query parameter")
-                return .respond(refusal(.namespaceRejected(error), of: head, operation, start))
+                return .respond(reject(.namespaceRejected(error), of: head, operation, start))
             }
             return plan(operation, for: .default, parameters, start, visibility)
         }
         switch authenticator.authenticate(credentials) {
         case .now(let verdict):
-            switch namespace(verdict, head) {
-            case .success(let namespace): return plan(operation, for: namespace, parameters, start, visibility)
-            case .failure(let refusal): return .respond(self.refusal(refusal.rejection, of: head, operation, start))
+            if reusesAuthorization, case .namespace(let namespace) = verdict,
+                let revalidator = authenticator.revalidator(for: credentials)
+            {
+                head.origin.acceptedAuthorization.remember(head.headers, as: namespace.text, while: revalidator)
             }
+            return plan(operation, after: verdict, parameters, head, start, visibility)
         case .later(let wait), .longPoll(let wait), .cancelOnDisconnect(let wait):
             // Read the body in the meantime: it is small, and verification may be slow.
             return .read { [self] call in
@@ -108,11 +114,21 @@ package final class Router: HTTPResponder {
                         case .now(let response): return response
                         case .later(let wait), .longPoll(let wait), .cancelOnDisconnect(let wait): return await wait()
                         }
-                    case .failure(let refusal): return self.refusal(refusal.rejection, of: call, operation, start)
+                    case .failure(let error): return reject(error.rejection, of: call, operation, start)
                     }
                 }
                 return operation.cancelsOnDisconnect ? .cancelOnDisconnect(response) : .later(response)
             }
+        }
+    }
+
+    private func plan(
+        _ operation: Operation, after verdict: AuthenticationVerdict, _ parameters: PathParameters, _ head: HTTPCall,
+        _ start: RequestStart, _ visibility: Invocation.Visibility
+    ) -> HTTPPlan {
+        switch namespace(verdict, head) {
+        case .success(let namespace): plan(operation, for: namespace, parameters, start, visibility)
+        case .failure(let error): .respond(reject(error.rejection, of: head, operation, start))
         }
     }
 
@@ -128,29 +144,29 @@ package final class Router: HTTPResponder {
     }
 
     /// Wraps a rejection, so that it can be the failure of a `Result`.
-    private struct Refusal: Error { let rejection: RequestRejection }
+    private struct RejectionError: Error { let rejection: RequestRejection }
 
     /// Returns the namespace that the request acts for, after checking `NamespaceHeader` and the tenant's quota.
-    private func namespace(_ verdict: AuthenticationVerdict, _ call: HTTPCall) -> Result<Namespace, Refusal> {
+    private func namespace(_ verdict: AuthenticationVerdict, _ call: HTTPCall) -> Result<Namespace, RejectionError> {
         switch verdict {
         case .operator:
             // Operators do not use up a tenant's request quota.
             do throws(APIError) {
                 return .success(try NamespaceHeader.value(in: call.headers) ?? .default)
             } catch {
-                return .failure(Refusal(rejection: .namespaceRejected(error)))
+                return .failure(RejectionError(rejection: .namespaceRejected(error)))
             }
         case .namespace(let namespace):
             do throws(APIError) {
                 try NamespaceHeader.check(call.headers, matches: namespace)
             } catch {
-                return .failure(Refusal(rejection: .namespaceRejected(error)))
+                return .failure(RejectionError(rejection: .namespaceRejected(error)))
             }
             guard let quota = rules.quota, !quota.admits(namespace) else { return .success(namespace) }
-            return .failure(Refusal(rejection: .quotaExceeded(retryAfterSeconds: 1)))
-        case .missing: return .failure(Refusal(rejection: .noCredentials))
-        case .refused, .notRecognised: return .failure(Refusal(rejection: .refusedCredentials))
-        case .unavailable: return .failure(Refusal(rejection: .issuerUnavailable))
+            return .failure(RejectionError(rejection: .quotaExceeded(retryAfterSeconds: 1)))
+        case .missing: return .failure(RejectionError(rejection: .noCredentials))
+        case .refused, .notRecognised: return .failure(RejectionError(rejection: .refusedCredentials))
+        case .unavailable: return .failure(RejectionError(rejection: .issuerUnavailable))
         }
     }
 
@@ -158,7 +174,7 @@ package final class Router: HTTPResponder {
         _ operation: Operation, _ invocation: Invocation, _ start: RequestStart
     ) -> Deferred<HTTPResponse> {
         if operation.needsState, !rules.initialLoad.isComplete {
-            return .now(refusal(.notReady, of: invocation.call, operation, start))
+            return .now(reject(.notReady, of: invocation.call, operation, start))
         }
         let namespace = invocation.namespace
         return switch start.withTrace({ operation.handler(invocation) }) {
@@ -200,14 +216,14 @@ package final class Router: HTTPResponder {
         return response
     }
 
-    private func refusal(
+    private func reject(
         _ rejection: RequestRejection, of call: HTTPCall, _ operation: Operation, _ start: RequestStart
     ) -> HTTPResponse {
         finish(.failure((operation.dialect ?? dialect).error(for: rejection)), call, operation, start)
     }
 
     /// Returns the error response for a request that matched no operation.
-    private func refusal(
+    private func reject(
         _ rejection: RequestRejection, of call: HTTPCall, _ name: String, _ start: RequestStart,
         _ ownDialect: (any APIDialect)? = nil
     ) -> HTTPResponse {
@@ -235,7 +251,7 @@ package final class Router: HTTPResponder {
             }
         default: break
         }
-        return refusal(rejection, of: call ?? HTTPCall(method: .get, target: "/"), "Refused", RequestStart(trace: nil))
+        return reject(rejection, of: call ?? HTTPCall(method: .get, target: "/"), "Refused", RequestStart(trace: nil))
     }
 
     /// Records metrics, the trace and a debug-level access log line. The query is never logged, because it may contain

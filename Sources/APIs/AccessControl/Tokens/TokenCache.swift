@@ -40,6 +40,12 @@ struct TokenCache<Content: Sendable>: Sendable {
         return found.content
     }
 
+    /// Returns when a token that was just used expires: infinity if it never does, or nil if it is not cached.
+    func expiry(of token: TokenHash) -> Double? { newer[token].map { $0.expiry ?? .infinity } }
+
+    /// Counts a use of a cached token that needed no lookup.
+    mutating func countHit() { statistics.hits += 1 }
+
     mutating func insert(_ content: Content, until expiry: Double?, of token: TokenHash) {
         insert(CacheEntry(content: content, expiry: expiry), of: token)
     }

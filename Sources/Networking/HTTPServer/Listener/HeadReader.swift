@@ -73,8 +73,9 @@ struct HeadReader {
             return nil
         }
         guard var bytes = input.readSlice(length: position) else { return nil }
-        // Copy the head out of a much larger read buffer, which a pending request would otherwise retain.
-        if bytes.storageCapacity > 4 * max(bytes.readableBytes, 512) {
+        // Copy the head out of a much larger read buffer, which a pending request would otherwise retain. Pipelined
+        // requests that follow need the buffer anyway.
+        if bytes.storageCapacity > 4 * max(bytes.readableBytes + input.readableBytes, 512) {
             bytes = ByteBuffer(bytes: bytes.readableBytesView)
         }
         head.fields = HTTPFields(bytes, fieldRanges)

@@ -55,6 +55,7 @@ package struct HTTPCall: Sendable {
         package let isTLS: Bool
         /// Whether either end of the connection is a loopback address.
         let isLoopback: Bool
+        package let acceptedAuthorization = AcceptedAuthorization()
 
         package init(peer: String? = nil, arrival: ListenAddress? = nil, isTLS: Bool = false) {
             self.peer = peer
