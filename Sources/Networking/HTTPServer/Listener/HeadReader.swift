@@ -10,7 +10,7 @@ enum RequestError: Error {
     func rejection(_ limits: HTTPLimits) -> RequestRejection {
         switch self {
         case .malformed(let expected): .malformed(expected: expected)
-        case .tooLong: .headTooLong(bound: limits.headerBytes)
+        case .tooLong: .headTooLong(limit: limits.headerBytes)
         case .unsupportedTransferCoding: .unsupportedTransferCoding
         }
     }
@@ -36,7 +36,7 @@ struct RequestHead {
     var isFromBrowser = false
 
     /// Validates and classifies the value of `Host` or `:authority`, or the authority of a full URL.
-    mutating func noteAuthority(_ authority: Span<UInt8>) throws(RequestError) {
+    mutating func parseAuthority(_ authority: Span<UInt8>) throws(RequestError) {
         guard let kind = HostSyntax.kind(of: authority) else {
             throw .malformed(expected: "a host name or IP address with an optional port in Host and the authority")
         }
@@ -53,6 +53,8 @@ struct HeadReader {
     private var position = 0
     private var lineStart = 0
     private var start = 0
+    /// The number of control characters in the current line so far. A valid line has one, its carriage return.
+    private var controlCount = 0
     private var hasRequestLine = false
     private var fieldRanges: [HTTPFields.FieldRange] = []
     private var head = RequestHead()
@@ -71,18 +73,19 @@ struct HeadReader {
             return nil
         }
         guard var bytes = input.readSlice(length: position) else { return nil }
-        // Copy the head out of a much larger read buffer, which a pending request would otherwise retain.
-        if bytes.storageCapacity > 4 * max(bytes.readableBytes, 512) {
+        // Copy the head out of a much larger read buffer, which a pending request would otherwise retain. Pipelined
+        // requests that follow need the buffer anyway.
+        if bytes.storageCapacity > 4 * max(bytes.readableBytes + input.readableBytes, 512) {
             bytes = ByteBuffer(bytes: bytes.readableBytesView)
         }
         head.fields = HTTPFields(bytes, fieldRanges)
         if head.isHTTP10, !requestsKeepAlive { head.keepAlive = false }
-        defer { begin() }
+        defer { reset() }
         return head
     }
 
     /// Resets the parser for the next head.
-    private mutating func begin() {
+    private mutating func reset() {
         (position, lineStart, start) = (0, 0, 0)
         (hasRequestLine, hasLength, requestsKeepAlive) = (false, false, false)
         fieldRanges = []
@@ -99,12 +102,15 @@ struct HeadReader {
             guard position < bytes.count else { break }
             guard bytes[position] == 0x0a else {
                 position &+= 1
+                controlCount &+= 1
                 continue
             }
             let isEmpty = position == lineStart || position == lineStart + 1 && bytes[lineStart] == 0x0d
             let line = isEmpty ? 0..<0 : lineStart..<(position - 1)
             position &+= 1
             lineStart = position
+            let mayHaveControls = controlCount > 1
+            controlCount = 0
             if isEmpty {
                 if hasRequestLine, position - start >= 2, bytes[position - 2] == 0x0d { return true }
                 // Some clients send an extra empty line after a body.
@@ -118,7 +124,9 @@ struct HeadReader {
             guard line.count <= limits.headerFieldBytes, position - start <= limits.headerBytes else { throw .tooLong }
             if hasRequestLine {
                 guard fieldRanges.count < limits.headerFields else { throw .tooLong }
-                try readField(bytes, line)
+                let field = try Self.field(bytes, line, mayHaveControls: mayHaveControls)
+                fieldRanges.append(field)
+                try interpretHeader(bytes.extracting(field.name), bytes.extracting(field.value))
             } else {
                 try readRequestLine(bytes, line)
                 hasRequestLine = true
@@ -173,7 +181,7 @@ struct HeadReader {
             guard start <= url.count, Self.isNamed(url.extracting(0..<start), scheme) else { continue }
             var end = start
             while end < url.count, url[end] != UInt8(ascii: "/"), url[end] != UInt8(ascii: "?") { end &+= 1 }
-            try head.noteAuthority(url.extracting(start..<end))
+            try head.parseAuthority(url.extracting(start..<end))
             head.target = scheme + HeaderBytes.text(url.extracting(start..<url.count))
             return
         }
@@ -205,15 +213,13 @@ struct HeadReader {
 
     // MARK: Headers
 
-    private mutating func readField(_ bytes: Span<UInt8>, _ line: Range<Int>) throws(RequestError) {
-        let field = try Self.field(bytes, line)
-        fieldRanges.append(field)
-        try note(bytes.extracting(field.name), bytes.extracting(field.value))
-    }
-
     /// Validates a header or trailer line, and locates its name and value.
+    ///
+    /// - Parameter mayHaveControls: False if the caller has already found the line free of control characters.
     @inline(__always)
-    static func field(_ bytes: Span<UInt8>, _ line: Range<Int>) throws(RequestError) -> HTTPFields.FieldRange {
+    static func field(
+        _ bytes: Span<UInt8>, _ line: Range<Int>, mayHaveControls: Bool = true
+    ) throws(RequestError) -> HTTPFields.FieldRange {
         var end = line.lowerBound
         while end < line.upperBound, HeaderBytes.isToken(bytes[end]) { end &+= 1 }
         guard end > line.lowerBound, end < line.upperBound, bytes[end] == UInt8(ascii: ":") else {
@@ -223,19 +229,19 @@ struct HeadReader {
         var value = (end + 1)..<line.upperBound
         while let first = value.first, HeaderBytes.isBlank(bytes[first]) { value.removeFirst() }
         while let last = value.last, HeaderBytes.isBlank(bytes[last]) { value.removeLast() }
-        guard HeaderBytes.controlIndex(in: bytes.extracting(value), from: 0) == value.count else {
+        guard !mayHaveControls || HeaderBytes.controlIndex(in: bytes.extracting(value), from: 0) == value.count else {
             throw .malformed(expected: "header values without control characters")
         }
         return HTTPFields.FieldRange(name: name, value: value)
     }
 
     /// Records the headers that affect framing, the connection, and the Origin and Host checks.
-    private mutating func note(_ name: Span<UInt8>, _ value: Span<UInt8>) throws(RequestError) {
+    private mutating func interpretHeader(_ name: Span<UInt8>, _ value: Span<UInt8>) throws(RequestError) {
         // Each number is the length of the header's name, which rules out most headers without comparing bytes.
         switch name.count {
         case 4 where Self.isNamed(name, "host"):
             head.hosts += 1
-            try head.noteAuthority(value)
+            try head.parseAuthority(value)
         case 6 where Self.isNamed(name, "origin"), 14 where Self.isNamed(name, "sec-fetch-site"):
             head.isFromBrowser = true
         case 6 where Self.isNamed(name, "expect"):
@@ -257,13 +263,13 @@ struct HeadReader {
             }
             hasLength = true
             if length > 0 { head.bodyLength = .known(length) }
-        case 17 where Self.isNamed(name, "transfer-encoding"): try noteTransferEncoding(value)
+        case 17 where Self.isNamed(name, "transfer-encoding"): try parseTransferEncoding(value)
         default: break
         }
     }
 
     /// Accepts exactly one `chunked` in HTTP/1.1. A proxy might frame anything else differently (RFC 9112 section 6.1).
-    private mutating func noteTransferEncoding(_ value: Span<UInt8>) throws(RequestError) {
+    private mutating func parseTransferEncoding(_ value: Span<UInt8>) throws(RequestError) {
         guard !head.isHTTP10 else { throw .malformed(expected: "no Transfer-Encoding in HTTP/1.0") }
         let error = RequestError.malformed(expected: "Transfer-Encoding: chunked, once and without Content-Length")
         var (start, isChunked, hasOtherCoding) = (0, head.bodyLength == .chunked, false)
@@ -299,9 +305,9 @@ struct HeadReader {
         var number = 0
         for index in 0..<bytes.count {
             guard bytes[index] >= 0x30, bytes[index] <= 0x39 else { return nil }
-            let (tens, first) = number.multipliedReportingOverflow(by: 10)
-            let (sum, second) = tens.addingReportingOverflow(Int(bytes[index] - 0x30))
-            number = first || second ? .max : sum
+            let (tens, productOverflows) = number.multipliedReportingOverflow(by: 10)
+            let (sum, sumOverflows) = tens.addingReportingOverflow(Int(bytes[index] - 0x30))
+            number = productOverflows || sumOverflows ? .max : sum
         }
         return number
     }
