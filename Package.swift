@@ -267,7 +267,9 @@ let testTargets: [Target] = [
             "APISupport", "Basics", "ConsulAPI", "DNSWire", "EtcdAPI", "EurekaAPI", "HTTPAdmin", "HTTPServer",
             "HealthChecks", "Memberlist", "RegdnsTestKit", "RegistryStore", "Replication", "Logging",
         ], exclude: ["README.md"]),
-    tests("AccessControlTests", ["AccessControl", "Cryptography", "RegdnsTestKit"]),
+    tests(
+        "AccessControlTests",
+        ["APISupport", "AccessControl", "Cryptography", "HTTPServer", "RegdnsTestKit", "RegistryStore", "Logging"]),
     tests("BackupTests", ["Backup"]),
     tests("BasicsTests", ["Basics"]),
     tests(
