@@ -18,6 +18,15 @@ struct TargetPolicyTests {
         TargetPolicy(allowedNetworks: networks.compactMap(IPNetwork.parse))
     }
 
+    @Test("A remote client sees response bodies only from the allowed networks")
+    func bodies() {
+        let address = ServiceHost(text: "10.0.0.1")
+        #expect(!policy().revealsBody(from: address, for: target(nil)))
+        #expect(!policy("10.1.0.0/16").revealsBody(from: address, for: target(nil)))
+        #expect(policy("10.0.0.0/8").revealsBody(from: address, for: target(nil)))
+        #expect(policy().revealsBody(from: address, for: target(nil, isLocal: true)))
+    }
+
     @Test(
         "Link-local and metadata addresses are excluded, whatever else allows them",
         arguments: [

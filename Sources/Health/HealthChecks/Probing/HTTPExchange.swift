@@ -56,6 +56,7 @@ final class HTTPExchange {
             switch check.followsRedirects && !isExpected ? request.redirect(for: head) : nil {
             case .follow(let next): HTTPExchange(probe, request: next).start()
             case .refuse(let reason): probe.finish(ProbeOutcome(.critical, "\(head.status.code): \(reason)"))
+            case nil where !probe.revealsBody: probe.finish(outcome(of: head))
             case nil:
                 response = head
                 probe.finish(within: Self.bodyTimeout) { self.outcome(of: head) }

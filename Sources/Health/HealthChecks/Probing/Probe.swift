@@ -17,6 +17,9 @@ final class Probe {
     /// What the probe does, such as `TCP connect 10.0.0.1:80`. It starts the output.
     var summary = ""
 
+    /// Whether the output may include the response body from the address that the probe is connected to.
+    private(set) var revealsBody = false
+
     private let namespace: Namespace
     private let deadline: NIODeadline
     /// Nil once the probe has finished or was cancelled.
@@ -151,6 +154,7 @@ final class Probe {
             case .success(let channel):
                 guard completion != nil else { return channel.close(promise: nil) }
                 isConnected = true
+                revealsBody = addresses.first.map { environment.policy.revealsBody(from: $0, for: target) } ?? false
                 connected(channel)
             case .failure(let error):
                 channel = nil

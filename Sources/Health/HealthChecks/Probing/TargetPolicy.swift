@@ -65,6 +65,12 @@ package struct TargetPolicy: Hashable, Sendable {
         return target.owns(host) || mayResolveToAllowedAddress ? nil : .foreign
     }
 
+    /// Returns whether a check's output may include the body of a response from `address`. A remote client chooses its
+    /// instance's address freely, and could otherwise read any HTTP service that the server can reach.
+    func revealsBody(from address: ServiceHost, for target: ProbeTarget) -> Bool {
+        target.hasLocalRegistrant || isInAllowedNetwork(address)
+    }
+
     private func isInAllowedNetwork(_ address: ServiceHost) -> Bool {
         guard !allowedNetworks.isEmpty, let number = address.addressNumber else { return false }
         let isIPv4 = number >> 32 == 0xffff
