@@ -34,10 +34,8 @@ struct ConsulRequest: Sendable {
 
     var namespace: Namespace { invocation.namespace }
     var body: [UInt8] { invocation.call.body }
-    /// Whether the client is on this machine.
-    var isLocalRequest: Bool {
-        PeerText.isLocalRequest(invocation.call.origin.peer) { invocation.call.headers[HeaderName($0)] }
-    }
+    /// Whether the client is a program on this machine, and neither a browser nor a proxy.
+    var isLocalRequest: Bool { invocation.call.isFromLocalProgram }
     /// The first path parameter: a service, node, check, session or key.
     var name: String { invocation.parameters[0] }
 

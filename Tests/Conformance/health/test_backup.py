@@ -107,6 +107,18 @@ class BackupTest(HealthTest):
         self.assertEqual(target.request("POST", "/api/v1/import", line, REMOTE)[0], 400)
         self.assertFalse(target.call("GET", "/api/v1/services")["services"])
 
+    def test_a_browser_cannot_authorize_a_probe(self):
+        browser, target = {"Sec-Fetch-Site": "same-origin"}, self.server()
+        service = {"Name": "api", "Address": "127.0.0.1", "Check": {"TCP": self.web.endpoint, "Interval": "1s"}}
+        for method, path, body in (
+            ("POST", "/api/v1/import", self.exported("checked")),
+            ("PUT", "/v1/agent/service/register", service),
+        ):
+            status, error = target.request(method, path, body, browser)
+            self.assertEqual(status, 400, path)
+            self.assertIn("loopback", str(error))
+            target.call(method, path, body)
+
     def test_invalid_lines_name_the_field(self):
         instance = {"service_name": "s", "endpoint": {"type": "tcp", "value": "192.0.2.1:80"}}
         for line, field in (

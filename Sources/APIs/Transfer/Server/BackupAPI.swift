@@ -73,7 +73,7 @@ package struct BackupAPI: Sendable {
         try transfer.writer.checkContent(failing: failure.message)
         let restorer = NamespaceRestorer(
             transfer: transfer, tenant: tenant, isDryRun: isDryRun,
-            isLocalClient: PeerText.isLocalRequest(call.origin.peer) { call.headers[HeaderName($0)] })
+            isLocalClient: call.isFromLocalProgram)
         let results = try await restorer.run(operations)
         return HTTPResponse(
             status: .ok, headers: [.contentType: HTTPResponse.jsonType], body: .bytes(RestoreResult.encode(results)))

@@ -97,7 +97,7 @@ package struct TransferAPI: Sendable {
         case .key(let key): try await write(key, lease: entry.lease, in: namespace)
         case .consulNode(let node):
             let call = invocation.call
-            let isLocalRequest = PeerText.isLocalRequest(call.origin.peer) { call.headers[HeaderName($0)] }
+            let isLocalRequest = call.isFromLocalProgram
             try await consul.importNode(node, isLocalRequest: isLocalRequest, in: namespace)
         case .consulSession(let session): try await consul.importSession(session, in: namespace)
         case .drain(let record): try await write(record, in: namespace)
@@ -120,7 +120,7 @@ package struct TransferAPI: Sendable {
         instance entry: TransferEntry, _ details: InstanceDetails?, _ invocation: Invocation
     ) async throws(APIError) {
         let (call, namespace) = (invocation.call, invocation.namespace)
-        let isLocalRequest = PeerText.isLocalRequest(call.origin.peer) { call.headers[HeaderName($0)] }
+        let isLocalRequest = call.isFromLocalProgram
         let registration = try admit(
             entry.checks, for: Self.registration(of: entry, details), in: namespace, isLocalClient: isLocalRequest)
         guard let instance = registration.instance else { throw Self.failure }
