@@ -70,6 +70,24 @@ struct ScheduleCoreTests {
         #expect(fixture.play([.passing, .passing]) == [expected, "-"])
     }
 
+    @Test(
+        "With the default timeout, a target that hangs is critical within interval × fall + 1 s",
+        arguments: [200, 1_000, 2_000, 10_000, 60_000] as [Int64], [2, 3])
+    func hanging(_ milliseconds: Int64, _ fall: Int) throws {
+        var fixture = Fixture()
+        let timeout = HealthCheck.defaultTimeout(interval: .milliseconds(milliseconds))
+        fixture.set("a/web/tcp") { ($0.interval, $0.timeout, $0.fall) = (.milliseconds(milliseconds), timeout, fall) }
+        fixture.finish(try #require(fixture.advance(0).first))
+        let limit = fixture.now + .milliseconds(milliseconds * Int64(fall) + 1_000)
+        for count in 1...fall {
+            fixture.now = try #require(fixture.core.nextDeadline)
+            let start = try #require(fixture.advance(0).first)
+            fixture.now = fixture.now + TimeAmount(timeout)
+            #expect(fixture.finish(start, .timeout)?.state == (count == fall ? .critical : nil))
+        }
+        #expect(fixture.now <= limit)
+    }
+
     @Test("Probes keep a fixed rate, and a stall causes no burst")
     func fixedRate() throws {
         var fixture = Fixture()

@@ -287,144 +287,144 @@ extension DescriptionText {
         ,"description":"The host to probe. The default is the instance's; others need --check-targets"},"port":{"type"\#
         :["integer","null"],"minimum":1,"maximum":65535,"description":"The port to probe. The default is the instance'\#
         s"},"interval":{"type":["string","null"],"description":"Time between probes, from 100ms to 24h. The default is\#
-         10s"},"timeout":{"type":["string","null"],"description":"Up to 30s. The default is 5s, or the interval if tha\#
-        t is shorter"},"rise":{"type":["integer","null"],"minimum":1,"maximum":1000,"description":"Consecutive success\#
-        es that end the critical state. The default is 1"},"fall":{"type":["integer","null"],"minimum":1,"maximum":100\#
-        0,"description":"Consecutive failures that begin the critical state. The default is 2"},"path":{"type":["strin\#
-        g","null"],"pattern":"^/","maxLength":2048,"description":"HTTP path and query. The default is /"},"method":{"t\#
-        ype":["string","null"],"description":"HTTP method. The default is GET"},"headers":{"type":["object","null"],"a\#
-        dditionalProperties":{"type":["string","array"],"items":{"type":"string"}},"description":"HTTP request headers\#
-        "},"body":{"type":["string","null"],"description":"HTTP request body"},"expected_status":{"type":["integer","s\#
-        tring","array","null"],"description":"The HTTP statuses that pass: a status, a range such as \"200-399\", or a\#
-         list of those. By default 2xx passes and 429 is a warning"},"follow_redirects":{"type":["boolean","null"],"de\#
-        scription":"Whether to follow redirects to the same host. The default is true"},"service":{"type":["string","n\#
-        ull"],"maxLength":512,"description":"The gRPC service to check. The default is the whole server"},"tls":{"type\#
-        ":["boolean","null"],"description":"Whether a gRPC probe uses TLS"},"tls_server_name":{"type":["string","null"\#
-        ],"minLength":1,"maxLength":253,"description":"The name to send and verify in TLS"},"tls_skip_verify":{"type":\#
-        ["boolean","null"],"description":"Whether to accept any certificate"},"ttl":{"type":["string","null"],"descrip\#
-        tion":"How long the report of a TTL check is valid, from 1s to 24h. Required for that type"}},"example":{"type\#
-        ":"http","path":"/healthz","interval":"2s"}},"Health":{"type":"object","description":"The health of an instanc\#
-        e. Lists omit it for an instance that has no checks and is not drained, unless it is requested in fields","add\#
-        itionalProperties":false,"required":["state","reason","checks"],"properties":{"state":{"enum":["passing","warn\#
-        ing","critical","maintenance"],"description":"maintenance while drained, otherwise the worst state of the chec\#
-        ks"},"reason":{"type":"string","description":"Why the state is not passing"},"checks":{"type":"array","items":\#
-        {"$ref":"#/components/schemas/CheckResult"}},"since":{"type":"string","description":"RFC 3339 time when the st\#
-        ate began"},"node":{"type":"string","description":"The node that runs the checks"},"drain":{"type":"object","d\#
-        escription":"The drain that applies to the instance","additionalProperties":false,"required":["reason"],"prope\#
-        rties":{"reason":{"type":"string"},"since":{"type":"string","description":"RFC 3339 time"},"host":{"type":"str\#
-        ing","description":"Present if the whole host is drained"}}}}},"CheckResult":{"type":"object","description":"T\#
-        he state of a check as of its last transition","additionalProperties":false,"required":["id","type","state","o\#
-        utput"],"properties":{"id":{"type":"string"},"type":{"type":"string"},"state":{"enum":["passing","warning","cr\#
-        itical","maintenance"]},"output":{"type":"string","description":"The output of the probe or report that caused\#
-         the transition"},"since":{"type":"string","description":"RFC 3339 time of the transition"},"pending":{"type":\#
-        "boolean","description":"Present while the check has never passed"}}},"CheckReport":{"type":["object","null"],\#
-        "description":"The report of a TTL check","properties":{"state":{"type":["string","null"],"pattern":"^(passing\#
-        |warning|critical)$","description":"passing (the default), warning or critical"},"output":{"type":["string","n\#
-        ull"],"description":"Text to show with the state. Long output is truncated"}},"example":{"state":"warning","ou\#
-        tput":"disk is 90% full"}},"DrainRequest":{"type":["object","null"],"description":"The request body that drain\#
-        s an instance or a host","properties":{"reason":{"type":["string","null"],"maxLength":1024,"description":"Show\#
-        n as the reason of the maintenance state"}},"example":{"reason":"kernel upgrade"}},"Drain":{"type":"object","d\#
-        escription":"The drain of an instance or a host","additionalProperties":false,"required":["reason"],"propertie\#
-        s":{"instance":{"type":"string","description":"The ID of the drained instance"},"host":{"type":"string","descr\#
-        iption":"The drained host"},"reason":{"type":"string"},"since":{"type":"string","description":"RFC 3339 time"}\#
-        }},"Policy":{"type":"object","description":"A routing policy. The options apply in this order, and responses o\#
-        mit those that are off. Field names are case-sensitive","additionalProperties":false,"properties":{"service":{\#
-        "type":["string","null"],"description":"The service name in lower case. In a request it is optional and must m\#
-        atch the path"},"fail_open":{"type":["integer","null"],"minimum":1,"maximum":100,"description":"Ignore failed \#
-        checks while fewer than this percentage of the instances are healthy"},"failover":{"type":["boolean","null"],"\#
-        description":"Return only the best priority that has a healthy instance"},"weighted":{"type":["boolean","null"\#
-        ],"description":"Order A and AAAA records by weight"},"max_answers":{"type":["integer","null"],"minimum":1,"ma\#
-        ximum":1000,"description":"The most addresses in a response"}},"example":{"weighted":true,"max_answers":2}},"D\#
-        efinition":{"type":"object","description":"A service definition. It may contain any additional fields","proper\#
-        ties":{"content_hash":{"type":["string","null"]},"docker_hash":{"type":["string","null"],"description":"Contai\#
-        ner image reference"},"requirements":{"type":["object","null"],"properties":{"cpu":{"type":["number","null"]},\#
-        "memory":{"type":["number","null"]},"network":{"type":["object","null"],"properties":{"soft":{"type":["object"\#
-        ,"null"],"properties":{"rtt":{"type":["number","null"],"description":"Round-trip time in milliseconds"}}},"har\#
-        d":{"type":["object","null"],"properties":{"rtt":{"type":["number","null"],"description":"Round-trip time in m\#
-        illiseconds"}}}}}}}},"example":{"content_hash":"Qm1","docker_hash":"team/web@sha256:1f","requirements":{"netwo\#
-        rk":{"soft":{"rtt":20}},"cpu":2}}},"Record":{"type":"object","description":"A DNS record, with its data in zon\#
-        e file format","additionalProperties":false,"required":["name","type","ttl","data"],"properties":{"name":{"typ\#
-        e":"string"},"type":{"type":"string"},"ttl":{"type":"integer"},"data":{"type":"string"}}},"Answer":{"type":"ob\#
-        ject","description":"A DNS response with an explanation","additionalProperties":false,"required":["name","type\#
-        ","rcode","authoritative","truncated","source","answers","authority","additional","why"],"properties":{"name":\#
-        {"type":"string","description":"The queried name, with a trailing dot"},"type":{"type":"string"},"rcode":{"typ\#
-        e":"string","description":"NOERROR, NXDOMAIN, REFUSED, SERVFAIL, \u2026"},"authoritative":{"type":"boolean"},"\#
-        truncated":{"type":"boolean","description":"Whether some records were omitted"},"source":{"enum":["registry","\#
-        zone","forward","cache","local","none"],"description":"Origin of the response: registered instances (registry)\#
-        , a zone file (zone), an upstream server (forward), the forwarding cache (cache), a built-in name (local), or \#
-        none if the query was refused or failed"},"answers":{"type":"array","items":{"$ref":"#/components/schemas/Reco\#
-        rd"}},"authority":{"type":"array","items":{"$ref":"#/components/schemas/Record"}},"additional":{"type":"array"\#
-        ,"items":{"$ref":"#/components/schemas/Record"}},"why":{"type":"array","items":{"$ref":"#/components/schemas/R\#
-        eason"}}},"example":{"name":"web.skydns.local.","type":"A","rcode":"NOERROR","authoritative":true,"truncated":\#
-        false,"source":"registry","answers":[{"name":"web.skydns.local.","type":"A","ttl":60,"data":"10.0.0.7"}],"auth\#
-        ority":[],"additional":[],"why":[{"what":"domain","text":"web.skydns.local is in the domain skydns.local, whic\#
-        h is served from the registry."},{"what":"instance","text":"web/i1 matches as an instance of the service; its \#
-        TTL of 60 s is the time left on its lease.","key":"/skydns/local/skydns/web/i1","id":"i1","service":"web"}]}},\#
-        "Reason":{"type":"object","description":"One step of the explanation","additionalProperties":false,"required":\#
-        ["what","text"],"properties":{"what":{"enum":["domain","name","instance","left_out","health","policy","record"\#
-        ,"alias","part","ttl","forward","access","nothing"],"description":"The topic: the domain or zone (domain), the\#
-         meaning of the name (name), an included instance (instance), an omitted instance (left_out), an instance's he\#
-        alth, checks or drain (health), the routing policy (policy), zone file records (record), a CNAME (alias), a su\#
-        bset of a large result (part), the TTL (ttl), upstream servers (forward), access rules (access), or why there \#
-        are no records (nothing)"},"text":{"type":"string","description":"A human-readable explanation"},"key":{"type"\#
-        :"string","description":"Key of the instance concerned"},"id":{"type":"string"},"service":{"type":"string"}}},\#
-        "Uptime":{"type":"object","additionalProperties":false,"required":["UPTIME"],"properties":{"UPTIME":{"type":"o\#
-        bject","additionalProperties":false,"required":["healthy","properties"],"properties":{"healthy":{"type":"boole\#
-        an"},"properties":{"type":"object","additionalProperties":false,"required":["uptime","load_1m","load_5m","load\#
-        _15m","build_version","build_revision","build_date","build_goversion"],"properties":{"uptime":{"type":"string"\#
-        ,"description":"A duration such as 1h2m3s"},"load_1m":{"type":"number"},"load_5m":{"type":"number"},"load_15m"\#
-        :{"type":"number"},"build_version":{"type":"string"},"build_revision":{"type":"string"},"build_date":{"type":"\#
-        string"},"build_goversion":{"type":"string","description":"The Swift compiler version"}}}}}}},"Readiness":{"ty\#
-        pe":"object","additionalProperties":false,"required":["ready","reasons"],"properties":{"ready":{"type":"boolea\#
-        n"},"reasons":{"type":"array","items":{"type":"string"},"description":"Why the server is not ready"},"degraded\#
-        ":{"type":"array","items":{"type":"string"},"description":"Problems that do not affect readiness"}}},"Status":\#
-        {"type":"object","additionalProperties":false,"required":["node","version","ready","not_ready","uptime_seconds\#
-        ","revision","facts","counts","figures","degraded","warnings"],"properties":{"node":{"type":"string"},"version\#
-        ":{"type":"string"},"ready":{"type":"boolean"},"not_ready":{"type":"array","items":{"type":"string"}},"uptime_\#
-        seconds":{"type":"integer"},"revision":{"type":"integer"},"facts":{"type":"object","additionalProperties":{"ty\#
-        pe":"string"}},"counts":{"type":"object","additionalProperties":{"type":"integer"},"description":"Numbers of s\#
-        ervices, instances, leases and other entries"},"figures":{"type":"object","additionalProperties":{"type":["num\#
-        ber","null"]},"description":"Other metrics, such as queries per second and the number of members"},"degraded":\#
-        {"type":"array","items":{"type":"object","additionalProperties":false,"required":["what","why"],"properties":{\#
-        "what":{"type":"string"},"why":{"type":"string"}}}},"warnings":{"type":"array","items":{"type":"string"},"desc\#
-        ription":"Settings that are risky or have no effect"}}},"Source":{"type":"object","description":"A source that\#
-         regdns discovers services from","additionalProperties":false,"required":["source","place","state","writer","t\#
-        hings","registrations","entries","complaints","counts"],"properties":{"source":{"type":"string"},"place":{"typ\#
-        e":"string"},"state":{"enum":["connecting","connected","lost"]},"problem":{"type":"string"},"writer":{"type":"\#
-        boolean","description":"Whether this node writes the instances of this source to the registry"},"last_list":{"\#
-        type":"string"},"things":{"type":"integer","description":"Number of objects in the source, such as files or co\#
-        ntainers"},"registrations":{"type":"integer"},"entries":{"type":"integer"},"complaints":{"type":"array","items\#
-        ":{"type":"string"}},"counts":{"type":"object","additionalProperties":{"type":"integer"}}}},"URNs":{"type":"ob\#
-        ject","description":"The URNs of the SSDP devices to register, in the format of RackHD's registry.json","requi\#
-        red":["ssdp"],"properties":{"ssdp":{"type":"object","required":["tags"],"properties":{"tags":{"type":"object",\#
-        "description":"URNs by tag; each URN belongs to one tag","propertyNames":{"pattern":"^[^\\x00-\\x20\\x7f]{1,64\#
-        }$"},"additionalProperties":{"type":"array","items":{"type":"string","pattern":"^[^\\x00-\\x20\\x7f]{1,255}$"}\#
-        }}}}},"example":{"ssdp":{"tags":{"RackHD":["urn:schemas-upnp-org:service:api:2.0"]}}}},"Member":{"type":"objec\#
-        t","additionalProperties":false,"required":["name","address","state","role","version","ready","rtt_ms","since"\#
-        ,"incarnation","self","metadata"],"properties":{"name":{"type":"string"},"address":{"type":"string"},"state":{\#
-        "enum":["alive","suspect","dead","left"]},"role":{"type":"string"},"version":{"type":"string"},"ready":{"type"\#
-        :["boolean","null"]},"rtt_ms":{"type":["number","null"]},"since":{"type":"string","description":"RFC 3339 time\#
-         of the last state change"},"incarnation":{"type":"integer"},"self":{"type":"boolean"},"metadata":{"type":"obj\#
-        ect","additionalProperties":{"type":"string"}},"metadata_hex":{"type":"string"}}},"Sync":{"type":"object","add\#
-        itionalProperties":false,"required":["phase","origin","context_hash","entries_hash","origins","peers","queues"\#
-        ],"properties":{"phase":{"type":"string"},"origin":{"type":"string"},"context_hash":{"type":"string"},"entries\#
-        _hash":{"type":"string"},"origins":{"type":"array","items":{"type":"object","additionalProperties":false,"requ\#
-        ired":["origin","head","floor","gaps","hash"],"properties":{"origin":{"type":"string"},"head":{"type":"integer\#
-        "},"floor":{"type":"integer"},"gaps":{"type":"integer"},"hash":{"type":"string"}}}},"peers":{"type":"array","i\#
-        tems":{"type":"object","additionalProperties":false,"required":["name","agreed"],"properties":{"name":{"type":\#
-        "string"},"agreed":{"type":["string","null"]}}}},"queues":{"type":"object","additionalProperties":{"type":"int\#
-        eger"}}}},"Verification":{"type":"object","additionalProperties":false,"required":["equal","context_hash","ent\#
-        ries_hash","members"],"properties":{"equal":{"type":"boolean"},"context_hash":{"type":"string"},"entries_hash"\#
-        :{"type":"string"},"members":{"type":"array","items":{"type":"object","additionalProperties":false,"required":\#
-        ["name","verdict"],"properties":{"name":{"type":"string"},"verdict":{"enum":["equal","behind","diverged","sile\#
-        nt"]},"context_hash":{"type":"string"},"entries_hash":{"type":"string"}}}}}},"Keys":{"type":"object","addition\#
-        alProperties":false,"required":["encrypted","epoch","kept","keys"],"properties":{"encrypted":{"type":"boolean"\#
-        },"epoch":{"type":"integer","description":"Index of the current key derived from the passphrase"},"kept":{"typ\#
-        e":"boolean","description":"Whether the keys are persisted across a restart"},"warning":{"type":"string"},"key\#
-        s":{"type":"array","items":{"type":"object","additionalProperties":false,"required":["kind","fingerprint","pri\#
-        mary"],"properties":{"kind":{"enum":["key","passphrase"]},"fingerprint":{"type":"string"},"primary":{"type":"b\#
-        oolean"}}}}}},"GossipKey":{"type":"object","required":["key"],"properties":{"key":{"type":"string","descriptio\#
-        n":"16, 24 or 32 bytes in base64","pattern":"^([A-Za-z0-9+/]{22}==|[A-Za-z0-9+/]{32}|[A-Za-z0-9+/]{43}=)$"}},"\#
-        example":{"key":"MDEyMzQ1Njc4OWFiY2RlZg=="}}}}}
+         10s"},"timeout":{"type":["string","null"],"description":"Up to 30s. The default is half the interval, from 50\#
+        0ms to 5s, and at most the interval"},"rise":{"type":["integer","null"],"minimum":1,"maximum":1000,"descriptio\#
+        n":"Consecutive successes that end the critical state. The default is 1"},"fall":{"type":["integer","null"],"m\#
+        inimum":1,"maximum":1000,"description":"Consecutive failures that begin the critical state. The default is 2"}\#
+        ,"path":{"type":["string","null"],"pattern":"^/","maxLength":2048,"description":"HTTP path and query. The defa\#
+        ult is /"},"method":{"type":["string","null"],"description":"HTTP method. The default is GET"},"headers":{"typ\#
+        e":["object","null"],"additionalProperties":{"type":["string","array"],"items":{"type":"string"}},"description\#
+        ":"HTTP request headers"},"body":{"type":["string","null"],"description":"HTTP request body"},"expected_status\#
+        ":{"type":["integer","string","array","null"],"description":"The HTTP statuses that pass: a status, a range su\#
+        ch as \"200-399\", or a list of those. By default 2xx passes and 429 is a warning"},"follow_redirects":{"type"\#
+        :["boolean","null"],"description":"Whether to follow redirects to the same host. The default is true"},"servic\#
+        e":{"type":["string","null"],"maxLength":512,"description":"The gRPC service to check. The default is the whol\#
+        e server"},"tls":{"type":["boolean","null"],"description":"Whether a gRPC probe uses TLS"},"tls_server_name":{\#
+        "type":["string","null"],"minLength":1,"maxLength":253,"description":"The name to send and verify in TLS"},"tl\#
+        s_skip_verify":{"type":["boolean","null"],"description":"Whether to accept any certificate"},"ttl":{"type":["s\#
+        tring","null"],"description":"How long the report of a TTL check is valid, from 1s to 24h. Required for that t\#
+        ype"}},"example":{"type":"http","path":"/healthz","interval":"2s"}},"Health":{"type":"object","description":"T\#
+        he health of an instance. Lists omit it for an instance that has no checks and is not drained, unless it is re\#
+        quested in fields","additionalProperties":false,"required":["state","reason","checks"],"properties":{"state":{\#
+        "enum":["passing","warning","critical","maintenance"],"description":"maintenance while drained, otherwise the \#
+        worst state of the checks"},"reason":{"type":"string","description":"Why the state is not passing"},"checks":{\#
+        "type":"array","items":{"$ref":"#/components/schemas/CheckResult"}},"since":{"type":"string","description":"RF\#
+        C 3339 time when the state began"},"node":{"type":"string","description":"The node that runs the checks"},"dra\#
+        in":{"type":"object","description":"The drain that applies to the instance","additionalProperties":false,"requ\#
+        ired":["reason"],"properties":{"reason":{"type":"string"},"since":{"type":"string","description":"RFC 3339 tim\#
+        e"},"host":{"type":"string","description":"Present if the whole host is drained"}}}}},"CheckResult":{"type":"o\#
+        bject","description":"The state of a check as of its last transition","additionalProperties":false,"required":\#
+        ["id","type","state","output"],"properties":{"id":{"type":"string"},"type":{"type":"string"},"state":{"enum":[\#
+        "passing","warning","critical","maintenance"]},"output":{"type":"string","description":"The output of the prob\#
+        e or report that caused the transition"},"since":{"type":"string","description":"RFC 3339 time of the transiti\#
+        on"},"pending":{"type":"boolean","description":"Present while the check has never passed"}}},"CheckReport":{"t\#
+        ype":["object","null"],"description":"The report of a TTL check","properties":{"state":{"type":["string","null\#
+        "],"pattern":"^(passing|warning|critical)$","description":"passing (the default), warning or critical"},"outpu\#
+        t":{"type":["string","null"],"description":"Text to show with the state. Long output is truncated"}},"example"\#
+        :{"state":"warning","output":"disk is 90% full"}},"DrainRequest":{"type":["object","null"],"description":"The \#
+        request body that drains an instance or a host","properties":{"reason":{"type":["string","null"],"maxLength":1\#
+        024,"description":"Shown as the reason of the maintenance state"}},"example":{"reason":"kernel upgrade"}},"Dra\#
+        in":{"type":"object","description":"The drain of an instance or a host","additionalProperties":false,"required\#
+        ":["reason"],"properties":{"instance":{"type":"string","description":"The ID of the drained instance"},"host":\#
+        {"type":"string","description":"The drained host"},"reason":{"type":"string"},"since":{"type":"string","descri\#
+        ption":"RFC 3339 time"}}},"Policy":{"type":"object","description":"A routing policy. The options apply in this\#
+         order, and responses omit those that are off. Field names are case-sensitive","additionalProperties":false,"p\#
+        roperties":{"service":{"type":["string","null"],"description":"The service name in lower case. In a request it\#
+         is optional and must match the path"},"fail_open":{"type":["integer","null"],"minimum":1,"maximum":100,"descr\#
+        iption":"Ignore failed checks while fewer than this percentage of the instances are healthy"},"failover":{"typ\#
+        e":["boolean","null"],"description":"Return only the best priority that has a healthy instance"},"weighted":{"\#
+        type":["boolean","null"],"description":"Order A and AAAA records by weight"},"max_answers":{"type":["integer",\#
+        "null"],"minimum":1,"maximum":1000,"description":"The most addresses in a response"}},"example":{"weighted":tr\#
+        ue,"max_answers":2}},"Definition":{"type":"object","description":"A service definition. It may contain any add\#
+        itional fields","properties":{"content_hash":{"type":["string","null"]},"docker_hash":{"type":["string","null"\#
+        ],"description":"Container image reference"},"requirements":{"type":["object","null"],"properties":{"cpu":{"ty\#
+        pe":["number","null"]},"memory":{"type":["number","null"]},"network":{"type":["object","null"],"properties":{"\#
+        soft":{"type":["object","null"],"properties":{"rtt":{"type":["number","null"],"description":"Round-trip time i\#
+        n milliseconds"}}},"hard":{"type":["object","null"],"properties":{"rtt":{"type":["number","null"],"description\#
+        ":"Round-trip time in milliseconds"}}}}}}}},"example":{"content_hash":"Qm1","docker_hash":"team/web@sha256:1f"\#
+        ,"requirements":{"network":{"soft":{"rtt":20}},"cpu":2}}},"Record":{"type":"object","description":"A DNS recor\#
+        d, with its data in zone file format","additionalProperties":false,"required":["name","type","ttl","data"],"pr\#
+        operties":{"name":{"type":"string"},"type":{"type":"string"},"ttl":{"type":"integer"},"data":{"type":"string"}\#
+        }},"Answer":{"type":"object","description":"A DNS response with an explanation","additionalProperties":false,"\#
+        required":["name","type","rcode","authoritative","truncated","source","answers","authority","additional","why"\#
+        ],"properties":{"name":{"type":"string","description":"The queried name, with a trailing dot"},"type":{"type":\#
+        "string"},"rcode":{"type":"string","description":"NOERROR, NXDOMAIN, REFUSED, SERVFAIL, \u2026"},"authoritativ\#
+        e":{"type":"boolean"},"truncated":{"type":"boolean","description":"Whether some records were omitted"},"source\#
+        ":{"enum":["registry","zone","forward","cache","local","none"],"description":"Origin of the response: register\#
+        ed instances (registry), a zone file (zone), an upstream server (forward), the forwarding cache (cache), a bui\#
+        lt-in name (local), or none if the query was refused or failed"},"answers":{"type":"array","items":{"$ref":"#/\#
+        components/schemas/Record"}},"authority":{"type":"array","items":{"$ref":"#/components/schemas/Record"}},"addi\#
+        tional":{"type":"array","items":{"$ref":"#/components/schemas/Record"}},"why":{"type":"array","items":{"$ref":\#
+        "#/components/schemas/Reason"}}},"example":{"name":"web.skydns.local.","type":"A","rcode":"NOERROR","authorita\#
+        tive":true,"truncated":false,"source":"registry","answers":[{"name":"web.skydns.local.","type":"A","ttl":60,"d\#
+        ata":"10.0.0.7"}],"authority":[],"additional":[],"why":[{"what":"domain","text":"web.skydns.local is in the do\#
+        main skydns.local, which is served from the registry."},{"what":"instance","text":"web/i1 matches as an instan\#
+        ce of the service; its TTL of 60 s is the time left on its lease.","key":"/skydns/local/skydns/web/i1","id":"i\#
+        1","service":"web"}]}},"Reason":{"type":"object","description":"One step of the explanation","additionalProper\#
+        ties":false,"required":["what","text"],"properties":{"what":{"enum":["domain","name","instance","left_out","he\#
+        alth","policy","record","alias","part","ttl","forward","access","nothing"],"description":"The topic: the domai\#
+        n or zone (domain), the meaning of the name (name), an included instance (instance), an omitted instance (left\#
+        _out), an instance's health, checks or drain (health), the routing policy (policy), zone file records (record)\#
+        , a CNAME (alias), a subset of a large result (part), the TTL (ttl), upstream servers (forward), access rules \#
+        (access), or why there are no records (nothing)"},"text":{"type":"string","description":"A human-readable expl\#
+        anation"},"key":{"type":"string","description":"Key of the instance concerned"},"id":{"type":"string"},"servic\#
+        e":{"type":"string"}}},"Uptime":{"type":"object","additionalProperties":false,"required":["UPTIME"],"propertie\#
+        s":{"UPTIME":{"type":"object","additionalProperties":false,"required":["healthy","properties"],"properties":{"\#
+        healthy":{"type":"boolean"},"properties":{"type":"object","additionalProperties":false,"required":["uptime","l\#
+        oad_1m","load_5m","load_15m","build_version","build_revision","build_date","build_goversion"],"properties":{"u\#
+        ptime":{"type":"string","description":"A duration such as 1h2m3s"},"load_1m":{"type":"number"},"load_5m":{"typ\#
+        e":"number"},"load_15m":{"type":"number"},"build_version":{"type":"string"},"build_revision":{"type":"string"}\#
+        ,"build_date":{"type":"string"},"build_goversion":{"type":"string","description":"The Swift compiler version"}\#
+        }}}}}},"Readiness":{"type":"object","additionalProperties":false,"required":["ready","reasons"],"properties":{\#
+        "ready":{"type":"boolean"},"reasons":{"type":"array","items":{"type":"string"},"description":"Why the server i\#
+        s not ready"},"degraded":{"type":"array","items":{"type":"string"},"description":"Problems that do not affect \#
+        readiness"}}},"Status":{"type":"object","additionalProperties":false,"required":["node","version","ready","not\#
+        _ready","uptime_seconds","revision","facts","counts","figures","degraded","warnings"],"properties":{"node":{"t\#
+        ype":"string"},"version":{"type":"string"},"ready":{"type":"boolean"},"not_ready":{"type":"array","items":{"ty\#
+        pe":"string"}},"uptime_seconds":{"type":"integer"},"revision":{"type":"integer"},"facts":{"type":"object","add\#
+        itionalProperties":{"type":"string"}},"counts":{"type":"object","additionalProperties":{"type":"integer"},"des\#
+        cription":"Numbers of services, instances, leases and other entries"},"figures":{"type":"object","additionalPr\#
+        operties":{"type":["number","null"]},"description":"Other metrics, such as queries per second and the number o\#
+        f members"},"degraded":{"type":"array","items":{"type":"object","additionalProperties":false,"required":["what\#
+        ","why"],"properties":{"what":{"type":"string"},"why":{"type":"string"}}}},"warnings":{"type":"array","items":\#
+        {"type":"string"},"description":"Settings that are risky or have no effect"}}},"Source":{"type":"object","desc\#
+        ription":"A source that regdns discovers services from","additionalProperties":false,"required":["source","pla\#
+        ce","state","writer","things","registrations","entries","complaints","counts"],"properties":{"source":{"type":\#
+        "string"},"place":{"type":"string"},"state":{"enum":["connecting","connected","lost"]},"problem":{"type":"stri\#
+        ng"},"writer":{"type":"boolean","description":"Whether this node writes the instances of this source to the re\#
+        gistry"},"last_list":{"type":"string"},"things":{"type":"integer","description":"Number of objects in the sour\#
+        ce, such as files or containers"},"registrations":{"type":"integer"},"entries":{"type":"integer"},"complaints"\#
+        :{"type":"array","items":{"type":"string"}},"counts":{"type":"object","additionalProperties":{"type":"integer"\#
+        }}}},"URNs":{"type":"object","description":"The URNs of the SSDP devices to register, in the format of RackHD'\#
+        s registry.json","required":["ssdp"],"properties":{"ssdp":{"type":"object","required":["tags"],"properties":{"\#
+        tags":{"type":"object","description":"URNs by tag; each URN belongs to one tag","propertyNames":{"pattern":"^[\#
+        ^\\x00-\\x20\\x7f]{1,64}$"},"additionalProperties":{"type":"array","items":{"type":"string","pattern":"^[^\\x0\#
+        0-\\x20\\x7f]{1,255}$"}}}}}},"example":{"ssdp":{"tags":{"RackHD":["urn:schemas-upnp-org:service:api:2.0"]}}}},\#
+        "Member":{"type":"object","additionalProperties":false,"required":["name","address","state","role","version","\#
+        ready","rtt_ms","since","incarnation","self","metadata"],"properties":{"name":{"type":"string"},"address":{"ty\#
+        pe":"string"},"state":{"enum":["alive","suspect","dead","left"]},"role":{"type":"string"},"version":{"type":"s\#
+        tring"},"ready":{"type":["boolean","null"]},"rtt_ms":{"type":["number","null"]},"since":{"type":"string","desc\#
+        ription":"RFC 3339 time of the last state change"},"incarnation":{"type":"integer"},"self":{"type":"boolean"},\#
+        "metadata":{"type":"object","additionalProperties":{"type":"string"}},"metadata_hex":{"type":"string"}}},"Sync\#
+        ":{"type":"object","additionalProperties":false,"required":["phase","origin","context_hash","entries_hash","or\#
+        igins","peers","queues"],"properties":{"phase":{"type":"string"},"origin":{"type":"string"},"context_hash":{"t\#
+        ype":"string"},"entries_hash":{"type":"string"},"origins":{"type":"array","items":{"type":"object","additional\#
+        Properties":false,"required":["origin","head","floor","gaps","hash"],"properties":{"origin":{"type":"string"},\#
+        "head":{"type":"integer"},"floor":{"type":"integer"},"gaps":{"type":"integer"},"hash":{"type":"string"}}}},"pe\#
+        ers":{"type":"array","items":{"type":"object","additionalProperties":false,"required":["name","agreed"],"prope\#
+        rties":{"name":{"type":"string"},"agreed":{"type":["string","null"]}}}},"queues":{"type":"object","additionalP\#
+        roperties":{"type":"integer"}}}},"Verification":{"type":"object","additionalProperties":false,"required":["equ\#
+        al","context_hash","entries_hash","members"],"properties":{"equal":{"type":"boolean"},"context_hash":{"type":"\#
+        string"},"entries_hash":{"type":"string"},"members":{"type":"array","items":{"type":"object","additionalProper\#
+        ties":false,"required":["name","verdict"],"properties":{"name":{"type":"string"},"verdict":{"enum":["equal","b\#
+        ehind","diverged","silent"]},"context_hash":{"type":"string"},"entries_hash":{"type":"string"}}}}}},"Keys":{"t\#
+        ype":"object","additionalProperties":false,"required":["encrypted","epoch","kept","keys"],"properties":{"encry\#
+        pted":{"type":"boolean"},"epoch":{"type":"integer","description":"Index of the current key derived from the pa\#
+        ssphrase"},"kept":{"type":"boolean","description":"Whether the keys are persisted across a restart"},"warning"\#
+        :{"type":"string"},"keys":{"type":"array","items":{"type":"object","additionalProperties":false,"required":["k\#
+        ind","fingerprint","primary"],"properties":{"kind":{"enum":["key","passphrase"]},"fingerprint":{"type":"string\#
+        "},"primary":{"type":"boolean"}}}}}},"GossipKey":{"type":"object","required":["key"],"properties":{"key":{"typ\#
+        e":"string","description":"16, 24 or 32 bytes in base64","pattern":"^([A-Za-z0-9+/]{22}==|[A-Za-z0-9+/]{32}|[A\#
+        -Za-z0-9+/]{43}=)$"}},"example":{"key":"MDEyMzQ1Njc4OWFiY2RlZg=="}}}}}
         """#
 }

@@ -1113,7 +1113,7 @@ components:
         host: {type: [string, 'null'], minLength: 1, maxLength: 253, description: "The host to probe. The default is the instance's; others need --check-targets"}
         port: {type: [integer, 'null'], minimum: 1, maximum: 65535, description: "The port to probe. The default is the instance's"}
         interval: {type: [string, 'null'], description: 'Time between probes, from 100ms to 24h. The default is 10s'}
-        timeout: {type: [string, 'null'], description: 'Up to 30s. The default is 5s, or the interval if that is shorter'}
+        timeout: {type: [string, 'null'], description: 'Up to 30s. The default is half the interval, from 500ms to 5s, and at most the interval'}
         rise: {type: [integer, 'null'], minimum: 1, maximum: 1000, description: 'Consecutive successes that end the critical state. The default is 1'}
         fall: {type: [integer, 'null'], minimum: 1, maximum: 1000, description: 'Consecutive failures that begin the critical state. The default is 2'}
         path: {type: [string, 'null'], pattern: '^/', maxLength: 2048, description: 'HTTP path and query. The default is /'}

@@ -66,8 +66,12 @@ package struct HealthCheck: Hashable, Sendable {
     /// The most checks that an instance of the HTTP API or of a source may have.
     package static let maxCount = 16
 
-    /// A probe ends within its interval by default, so a backend that hangs is detected as fast as one that refuses.
-    package static func defaultTimeout(interval: Duration) -> Duration { min(interval, .seconds(5)) }
+    /// Two timeouts fit into one interval by default, so a backend that hangs is detected as fast as one that refuses.
+    package static func defaultTimeout(interval: Duration) -> Duration {
+        // A whole number of milliseconds, like the durations that a client sets.
+        let half = Duration.milliseconds(Int64(interval / .milliseconds(2)))
+        return min(interval, max(half, .milliseconds(500)), .seconds(5))
+    }
 
     /// Whether regdns sends probes, as opposed to waiting for reports.
     package var isActive: Bool { kind != .ttl }

@@ -18,7 +18,7 @@ struct HealthFormatTests {
         let checks = try HealthCheck.parse(Self.checks)
         #expect(checks.map(\.id) == ["https", "tcp", "tcp-2", "grpc", "job"])
         #expect(checks[0].method == "POST" && checks[0].expectedStatuses == [204...204, 300...399])
-        #expect(checks[1].timeout == .seconds(2) && checks[2].timeout == .seconds(5))
+        #expect(checks[1].timeout == .seconds(1) && checks[2].timeout == .seconds(5))
         #expect(try HealthCheck.list(from: .array(checks.map(\.json))) == checks)
         #expect(try HealthCheck.parse("null").isEmpty)
     }

@@ -16,7 +16,9 @@ struct CheckOptions: ParsableArguments {
     @Option(help: ArgumentHelp("Time between probes (default: 10s).", valueName: "DURATION"))
     var checkInterval: String?
 
-    @Option(help: ArgumentHelp("How long a probe may take (default: the interval, at most 5s).", valueName: "DURATION"))
+    @Option(
+        help: ArgumentHelp(
+            "How long a probe may take (default: half the interval, usually 500ms to 5s).", valueName: "DURATION"))
     var checkTimeout: String?
 
     @Option(help: ArgumentHelp("Consecutive successes that make the instance healthy (default: 1).", valueName: "N"))

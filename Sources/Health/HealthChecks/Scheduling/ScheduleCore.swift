@@ -50,7 +50,7 @@ struct ScheduleCore {
         var isHanging = false
         /// The scheduled time of the next or running probe. It advances in whole intervals.
         var due = NIODeadline.distantPast
-        /// When that probe can start: not before `due`, nor before the previous probe has finished.
+        /// When that probe can start: normally at `due`, but never before the previous probe has finished.
         var deadline = NIODeadline.distantPast
         var heapIndex: Int?
         var ticket: Queue.Ticket?
@@ -180,11 +180,13 @@ struct ScheduleCore {
         // Intervals that have passed entirely are skipped, so that a delay does not cause a burst of probes.
         let interval = TimeAmount(check.target.interval).nanoseconds
         check.due = check.due + .nanoseconds(max(1, (now - check.due).nanoseconds / interval) * interval)
-        schedule(check, now: now)
+        let isReported = check.state.record(outcome, rise: check.target.check.rise, fall: check.target.check.fall)
+        // While a healthy target hangs, probes start early enough to time out when they are due. Otherwise the last
+        // timeout would delay the transition, compared with a target that refuses connections.
+        let lead = check.isHanging && check.state.state.isHealthy ? TimeAmount(check.target.timeout) : .zero
+        schedule(check, early: lead, now: now)
 
-        guard check.state.record(outcome, rise: check.target.check.rise, fall: check.target.check.fall) else {
-            return nil
-        }
+        guard isReported else { return nil }
         let transition = CheckTransition(
             key: check.key, state: check.state.state, output: outcome.printableOutput(limit: check.target.outputLimit),
             isPending: check.state.isPending)
@@ -200,9 +202,10 @@ struct ScheduleCore {
         }
     }
 
-    private mutating func schedule(_ check: ScheduledCheck, now: NIODeadline) {
+    private mutating func schedule(_ check: ScheduledCheck, early lead: TimeAmount = .zero, now: NIODeadline) {
         let step = UInt64(Self.resolution.nanoseconds)
-        check.deadline = .uptimeNanoseconds((max(check.due, now).uptimeNanoseconds + step - 1) / step * step)
+        let start = check.due > now + lead ? check.due - lead : now
+        check.deadline = .uptimeNanoseconds((start.uptimeNanoseconds + step - 1) / step * step)
         deadlines.update(check)
     }
 
