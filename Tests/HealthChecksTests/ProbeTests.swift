@@ -34,6 +34,25 @@ struct ProbeTests {
         #expect(refused == ProbeOutcome(.critical, "TCP connect 127.0.0.2:\(server.port): connection refused"))
     }
 
+    @Test("A TCP probe whose socket connects to itself fails")
+    func selfConnection() async throws {
+        var network = ProbeNetwork.loopback()
+        network.openSocket = { _ in
+            let descriptor = socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
+            var address = sockaddr(
+                sa_family: sa_family_t(AF_INET), sa_data: (0, 0, 127, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 0))
+            var length = socklen_t(MemoryLayout<sockaddr>.size)
+            // SAFETY: `address` and `length` are live locals, and `length` is the size of `address`.
+            let isConnected =
+                unsafe bind(descriptor, &address, length) == 0 && getsockname(descriptor, &address, &length) == 0
+                && connect(descriptor, &address, length) == 0
+            #expect(isConnected)
+            return .success(descriptor)
+        }
+        let server = try await ProbeServer()
+        #expect(try await server.probe(server.target(.tcp), network: network).output.hasSuffix("connection refused"))
+    }
+
     @Test(
         "The status decides an HTTP probe",
         arguments: [
@@ -134,6 +153,8 @@ struct ProbeTests {
         target.hasLocalRegistrant = false
         #expect(try await server.probe(target, network: network).kind == .blocked)
         #expect(connected.withLock { $0 } == ["::1", "127.0.0.1"])
+        let blocked = try await server.probe(target, network: .loopback(resolve: { _ in ["127.0.1.1"] }))
+        #expect(blocked.output.contains("register the check with that address"))
     }
 
     @Test("The system resolver returns both address families", arguments: ["127.0.0.1", "::1"])

@@ -112,7 +112,12 @@ final class Probe {
                 let refusals = addresses.map { environment.policy.refusal(of: $0, for: target) }
                 let allowed = zip(addresses, refusals).filter { $1 == nil }.map(\.0)
                 if allowed.isEmpty, let address = addresses.first, case let refusal?? = refusals.first {
-                    let reason = "\(name) resolves to \(address.text), which \(refusal.explanation)"
+                    // A native check of a name may move between nodes, so even a local client must give the address.
+                    let explanation =
+                        refusal == .loopback
+                        ? "is a loopback address; register the check with that address, from the server's machine"
+                        : refusal.explanation
+                    let reason = "\(name) resolves to \(address.text), which \(explanation)"
                     return finish(ProbeOutcome(.blocked, reason))
                 }
                 use(allowed.prefix(Self.maxAddresses))

@@ -60,15 +60,34 @@ final class TCPConnector {
         var finished: [(attempt: Attempt, errno: Int32)] = []
         for ((owner, attempt), event) in zip(pending, events) where hasPolled {
             guard event.revents != 0 || attempt.deadline <= now else { continue }
-            let isConnected = event.revents == Int16(POLLOUT)
-            finished.append(
-                (attempt, isConnected ? 0 : event.revents == 0 ? ETIMEDOUT : Self.error(attempt.descriptor)))
+            if event.revents == Int16(POLLOUT) {
+                finished.append((attempt, Self.isConnectedToItself(attempt.descriptor) ? ECONNREFUSED : 0))
+            } else {
+                finished.append((attempt, event.revents == 0 ? ETIMEDOUT : Self.error(attempt.descriptor)))
+            }
             cancel(for: owner)
         }
         if !attempts.isEmpty { collect(after: min(max(delay * 2, .milliseconds(1)), Self.maxDelay)) }
         for (attempt, code) in finished {
             attempt.completion(code == 0 ? nil : IOError(errnoCode: code, reason: "connect"))
         }
+    }
+
+    /// If nothing listens on a local port and the kernel picks that port as the source, the socket connects to itself
+    /// (a simultaneous open, RFC 9293 §3.5).
+    private static func isConnectedToItself(_ descriptor: Int32) -> Bool {
+        typealias Query = (Int32, UnsafeMutablePointer<sockaddr>?, UnsafeMutablePointer<socklen_t>?) -> Int32
+        // SAFETY: `bytes` is a live buffer of `length` bytes, and the call keeps no pointer.
+        func address(_ query: Query) -> [UInt8]? {
+            var bytes = [UInt8](repeating: 0, count: MemoryLayout<sockaddr_in6>.size)
+            var length = socklen_t(bytes.count)
+            let status = unsafe bytes.withUnsafeMutableBytes {
+                unsafe query(descriptor, $0.baseAddress?.assumingMemoryBound(to: sockaddr.self), &length)
+            }
+            return status == 0 ? bytes : nil
+        }
+        guard let local = unsafe address({ unsafe getsockname($0, $1, $2) }) else { return false }
+        return unsafe local == address({ unsafe getpeername($0, $1, $2) })
     }
 
     /// Returns why a socket did not connect, or 0 if it did.
