@@ -151,6 +151,24 @@ struct HealthMonitorTests {
         #expect(try node.health("local").results.map(\.type) == ["tcp"])
     }
 
+    @Test(
+        "After a partition, a node takes back the checks that pass here and failed on the other side",
+        arguments: [HealthState.passing, .critical], [HealthState.passing, .critical])
+    func healedPartition(own: HealthState, other: HealthState) async throws {
+        let node = try MonitorFixture(membership: .shared("n1"))
+        node.see(["n2": .alive])
+        try node.register("a", [tcp])
+        await node.settle()
+        node.probe("a", own)
+        await node.settle()
+        try node.overwrite { ($0.node, $0.results[0].state) = ("n2", other) }
+        await node.settle()
+        let isReclaimed = own == .passing && other == .critical
+        #expect(try node.health().node == (isReclaimed ? "n1" : "n2"))
+        #expect(try node.health().state == (isReclaimed ? own : other))
+        #expect(node.service.scheduler.count == (isReclaimed ? 1 : 0))
+    }
+
     @Test("A renamed node adopts its loopback checks, but not before it has settled")
     func renamedNode() async throws {
         let node = try MonitorFixture(membership: .shared("n1", formerNode: "old"))

@@ -31,6 +31,15 @@ struct NodeMembershipTests {
         #expect(membership.state(of: "a") == .absent && membership.state(of: "b") == .unknown)
     }
 
+    @Test("A former name that stays alive belongs to another node", arguments: [true, false])
+    func formerName(staysAlive: Bool) {
+        let membership = NodeMembership.shared("n1", formerNode: "old")
+        let end = MembershipTracker.renameMilliseconds + (staysAlive ? 1 : 0)
+        for time in [0, end] { membership.update(MemberList(nodes: ["old": .alive]), now: moment(time)) }
+        membership.update(MemberList(nodes: ["old": .left]), now: moment(end + 1))
+        #expect(membership.state(of: "old") == (staysAlive ? .left : .formerSelf))
+    }
+
     @Test("Each key has one successor, and the keys are spread over the nodes")
     func successors() {
         let names = ["n1", "n2", "n3"]

@@ -21,13 +21,18 @@ struct MembershipTracker {
     /// How long a name must be missing from the list before it is `absent`. A new node's writes can arrive before the
     /// list includes it.
     static let absenceMilliseconds: Int64 = 3_000
+    /// How long the former name can appear alive after a restart. If it stays alive, it belongs to another node, for
+    /// example the one whose data directory this node was copied from.
+    static let renameMilliseconds: Int64 = 300_000
     /// The most nodes to remember. Beyond it, every unlisted node is `absent` immediately.
     static let maxNodes = 4_096
 
     private(set) var view: MembershipView
     /// The unlisted names that callers have looked up, with the monotonic time of the first list that lacked them.
     private var missing: [String: Int64?] = [:]
-    private let formerNode: String?
+    private var formerNode: String?
+    /// The monotonic time since which the former name has been listed as alive.
+    private var formerNodeAliveSince: Int64?
 
     init(_ view: MembershipView, formerNode: String? = nil) {
         self.view = view
@@ -62,12 +67,23 @@ struct MembershipTracker {
             case (.failed, _): view.nodes[node] = .failed(since: now.unix)
             }
         }
-        if let formerNode, view.nodes[formerNode] != .alive { view.nodes[formerNode] = .formerSelf }
+        trackFormerNode(now: now.monotonic)
         declareAbsent(now: now.monotonic)
         if view.nodes.count > Self.maxNodes {
             view.nodes = view.nodes.filter { list.nodes[$0.key] != nil || $0.value == .formerSelf }
             view.unlisted = .absent
         }
+    }
+
+    private mutating func trackFormerNode(now: Int64) {
+        guard let name = formerNode else { return }
+        guard view.nodes[name] == .alive else {
+            (view.nodes[name], formerNodeAliveSince) = (.formerSelf, nil)
+            return
+        }
+        let since = formerNodeAliveSince ?? now
+        formerNodeAliveSince = since
+        if now - since > Self.renameMilliseconds { formerNode = nil }
     }
 
     private mutating func declareAbsent(now: Int64) {

@@ -171,6 +171,8 @@ struct HealthMonitor {
             let hasAllRecords = registry.isMirror ? service.writer.hasContent : planner.view.isSettled
             results = CheckReport.results(of: entry, in: registry, detectsExpiry: hasAllRecords, now: now.unix)
             results.merge(checks.results(of: key)) { $1 }
+        } else if let intent = planner.reclaim(entry, results: checks.results(of: key, ifRunningChecksOf: entry)) {
+            return Write(key: key, intent: intent, isTakeover: true)
         } else {
             checks.remove(key)
         }

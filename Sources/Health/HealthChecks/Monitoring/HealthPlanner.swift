@@ -76,6 +76,24 @@ package struct HealthPlanner: Sendable {
         return entry.amend(to: health)
     }
 
+    /// Returns the write that takes checks back from another node that reports a failure which this node does not see.
+    ///
+    /// A node that is cut off from the network takes over every check and fails it. Without this write, those results
+    /// would remove healthy instances from the whole cluster when the partition heals. The other node sees no failure
+    /// to correct afterwards, so the checks do not move back and forth.
+    ///
+    /// - Parameter results: The results of the active checks that this node is still running, by check ID.
+    func reclaim(_ entry: Entry, results: [String: CheckResult]) -> Intent? {
+        guard var health = entry.health, let registration = entry.registration, health.localRegistrant == nil,
+            results.values.allSatisfy({ $0.state != .critical }),
+            health.results.contains(where: { $0.state == .critical && results[$0.id] != nil }),
+            !health.checks.probeLoopback(of: registration)
+        else { return nil }
+        health.node = view.localNode
+        health.results = health.results.map { results[$0.id] ?? $0 }
+        return entry.amend(to: health)
+    }
+
     /// Returns the write that records whether a drained instance exists, or removes a drain that has outlived it.
     package func amend(drainRecord entry: Entry, instanceExists: Bool) -> Intent? {
         guard var record = DrainRecord(entry), case .instance = record.target, isSuccessor(for: entry) else {

@@ -30,6 +30,19 @@ struct RunningChecks {
     /// Returns the latest results of an instance's checks, by check ID.
     func results(of key: EntryKey) -> [String: CheckResult] { instances[key]?.checks.mapValues(\.result) ?? [:] }
 
+    /// Like `results(of:)`, but empty unless the running checks are exactly the entry's active checks.
+    func results(of key: EntryKey, ifRunningChecksOf entry: Entry) -> [String: CheckResult] {
+        guard let known = instances[key], known.createRevision == entry.createRevision,
+            let registration = entry.registration, let health = entry.health
+        else { return [:] }
+        let isLocal = registrants.isLocal(registration, in: key.namespace)
+        let active = health.checks.filter(\.isActive)
+        let isSame = active.allSatisfy {
+            known.checks[$0.id]?.target == ProbeTarget($0, of: registration, hasLocalRegistrant: isLocal)
+        }
+        return isSame && active.count == known.checks.count ? results(of: key) : [:]
+    }
+
     /// Starts the entry's new and changed checks from their stored results, and stops those that it no longer has.
     mutating func update(_ key: EntryKey, to entry: Entry, now: Int64) {
         guard let registration = entry.registration, let id = entry.identity?.id, let health = entry.health else {
