@@ -105,3 +105,11 @@ class ClusterTest(HealthTest):
         self.agent.stop()
         wait_for(lambda: all(checks(self.peer, name) is None for name in ("web", "plain", "retired")), "all are gone")
         self.assert_recovers()
+
+    def test_agent_that_stops_again_before_it_has_restored_its_services(self):
+        self.agent.stop()
+        wait_for(lambda: all(checks(self.peer, name) is None for name in ("web", "plain", "retired")), "all are gone")
+        self.agent.start("--node", "n2")
+        wait_for(lambda: checks(self.agent, "plain") is None, "the removal has arrived")
+        self.agent.stop()
+        self.assert_recovers()

@@ -55,6 +55,8 @@ package struct ConsulPart: Service, ServerPart {
             await api.follow(report: report)
             await checks
         }
+        // The data directory already has the removals that peers sent, so only this process can still undo them.
+        await api.recoverBeforeWrite()
     }
 
     package func metrics() -> [MetricFamily] {
