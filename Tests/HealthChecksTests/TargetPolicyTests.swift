@@ -18,6 +18,15 @@ struct TargetPolicyTests {
         TargetPolicy(allowedNetworks: networks.compactMap(IPNetwork.parse))
     }
 
+    @Test("Only a loopback network allows loopback for remote clients")
+    func wideNetworks() {
+        for host in ["127.0.0.1", "::1", "0.0.0.0"] {
+            #expect(policy("0.0.0.0/0", "::/0").refusalWithoutResolving(target(host)) == .loopback)
+        }
+        #expect(policy("127.0.0.0/8").refusalWithoutResolving(target("127.0.0.1")) == nil)
+        #expect(policy("::1/128").refusalWithoutResolving(target("::1")) == nil)
+    }
+
     @Test("A remote client sees response bodies only from the allowed networks")
     func bodies() {
         let address = ServiceHost(text: "10.0.0.1")

@@ -74,7 +74,11 @@ package struct TargetPolicy: Hashable, Sendable {
     private func isInAllowedNetwork(_ address: ServiceHost) -> Bool {
         guard !allowedNetworks.isEmpty, let number = address.addressNumber else { return false }
         let isIPv4 = number >> 32 == 0xffff
-        return allowedNetworks.contains { $0.isIPv4 == isIPv4 && $0.matchesPrefix(of: number) }
+        // Loopback must be named explicitly: `0.0.0.0/0` should not expose the server's own operator endpoints.
+        let minPrefixLength = address.isLoopback ? (isIPv4 ? 8 : 128) : 0
+        return allowedNetworks.contains {
+            $0.isIPv4 == isIPv4 && $0.prefixLength >= minPrefixLength && $0.matchesPrefix(of: number)
+        }
     }
 
     private func expectation(_ refusal: Refusal, _ target: ProbeTarget) -> String {
