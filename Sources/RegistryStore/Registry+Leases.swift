@@ -11,7 +11,7 @@ extension Registry {
         try checkWritable()
         return try locked { (state) throws(RegistryError) in
             let lease = try state.core.grant(id, milliseconds: milliseconds, in: namespace, now: clock.now)
-            state.journal?.noteOther()
+            state.journal?.advancePosition()
             return lease
         }
     }

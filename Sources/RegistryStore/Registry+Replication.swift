@@ -106,7 +106,7 @@ extension Registry {
         locked { state in
             var session = SyncSession(context: state.core.fullContext, isRepair: isRepair, limits: limits)
             session.isRejoining = state.core.isRejoining
-            if mayBuffer, !isRepair, state.core.isBlank { session.filling = BulkLoadBuffer(state.core) }
+            if mayBuffer, !isRepair, state.core.isBlank { session.bulkLoad = BulkLoadBuffer(state.core) }
             return session
         }
     }
@@ -119,10 +119,10 @@ extension Registry {
     package func receive(_ page: SyncPage, in session: inout SyncSession) throws(SyncError) -> SyncProgress {
         guard try session.admit(page) else { return SyncProgress(receipt: .empty(revision: revision), state: .open) }
         var progress: SyncProgress
-        if session.filling != nil {
-            session.filling?.add(page.operations, now: clock.now)
+        if session.bulkLoad != nil {
+            session.bulkLoad?.add(page.operations, now: clock.now)
             progress = SyncProgress(receipt: .empty(revision: revision), state: .open)
-            if session.hasAllPages || session.filling?.isFull == true {
+            if session.hasAllPages || session.bulkLoad?.isFull == true {
                 (progress.receipt, progress.filled) = applyBuffered(of: &session)
             }
         } else {
@@ -166,7 +166,7 @@ extension Registry {
                 state.core.repair(page.operations, peerContext: peerContext, now: clock.now)
             ])
             // Persist a newly issued sequence number, even if no entry carries it.
-            if state.core.clock.sequence != last { state.journal?.noteOther() }
+            if state.core.clock.sequence != last { state.journal?.advancePosition() }
             return notifications
         }
         guard let notifications else { return nil }

@@ -1,20 +1,20 @@
 import Synchronization
 
-/// This node's revision sequence, `StoreCore.row`. See `RevisionSequence` for the rules.
+/// This node's revision sequence, `StoreCore.revisionSequence`. See `RevisionSequence` for the rules.
 extension Registry {
     /// Classifies a revision supplied by a client.
     package func status(ofRevision number: Int64) -> RevisionStatus {
-        state.withLock { $0.core.row.status(of: number, current: $0.core.revision) }
+        state.withLock { $0.core.revisionSequence.status(of: number, current: $0.core.revision) }
     }
 
     /// Returns whether a watch from this revision would miss nothing, provided that the change feed goes back far
     /// enough.
     package func canFollow(fromRevision number: Int64) -> Bool {
-        state.withLock { $0.core.row.canFollow(from: number, current: $0.core.revision) }
+        state.withLock { $0.core.revisionSequence.canFollow(from: number, current: $0.core.revision) }
     }
 
     /// Whether this node issues the clock-based revisions of a gossip cluster.
-    package var followsClock: Bool { state.withLock { $0.core.row.followsClock } }
+    package var followsClock: Bool { state.withLock { $0.core.revisionSequence.followsClock } }
 
     /// Starts the revision sequence, or continues a restored one. Call this before serving clients, and not for a
     /// mirror.
@@ -25,8 +25,9 @@ extension Registry {
     package func beginRevisions(at start: Int64, mark: UInt8) {
         move { core, clock in
             let first = ClusterRevisions.byClock(like: 0, unixMilliseconds: start)
-            let revision = core.row.stretches.isEmpty ? max(core.revision, first - 1) : core.revision
-            return core.row.continueSequence(from: revision, mark: mark, unixMilliseconds: clock.unixMilliseconds)
+            let revision = core.revisionSequence.stretches.isEmpty ? max(core.revision, first - 1) : core.revision
+            return core.revisionSequence.continueSequence(
+                from: revision, mark: mark, unixMilliseconds: clock.unixMilliseconds)
         }
     }
 
@@ -41,9 +42,10 @@ extension Registry {
             let isAllowed =
                 tenant.hasSameTenant(as: .default)
                 ? foreign <= ClusterRevisions.highestPlausible(unixMilliseconds: now)
-                : core.row.followsClock && foreign <= ClusterRevisions.maxTenantRevision(unixMilliseconds: now)
+                : core.revisionSequence.followsClock
+                    && foreign <= ClusterRevisions.maxTenantRevision(unixMilliseconds: now)
             guard foreign >= core.revision, isAllowed else { return core.revision }
-            return core.row.leapForClient(above: foreign, last: core.revision)
+            return core.revisionSequence.leapForClient(above: foreign, last: core.revision)
         }
     }
 
@@ -92,14 +94,14 @@ extension Registry {
                 let maxRevision = content.entries.lazy.compactMap { $0.revisions?.modified }.max() ?? 0
                 return state.core.startNewStretch(above: max(reserved ?? 0, maxRevision), clock)
             }
-            state.core.row.restore(history.stretches, unixMilliseconds: clock.unixMilliseconds)
+            state.core.revisionSequence.restore(history.stretches, unixMilliseconds: clock.unixMilliseconds)
             state.core.setRevision(history.revision)
         }
         let refused = restore(content, isRenamed: isRenamed)
         state.withLock { state in
             if let history {
                 state.core.setRevision(history.revision)
-                state.core.remember(history)
+                state.core.restoreFeed(from: history)
                 if let reserved { state.core.startNewStretch(above: reserved, clock) }
             } else if state.core.feed.compactedRevision > 0 {
                 // Move past the compacted revision, so that a new watch that resumes from the current revision is not
@@ -127,7 +129,7 @@ extension Registry {
             batches.removeAll { $0.revision > last }
             return HistoryPage(
                 after: start, through: isComplete ? last : reached, batches: batches, compacted: known,
-                stretches: state.core.row.stretches)
+                stretches: state.core.revisionSequence.stretches)
         }
     }
 
@@ -165,6 +167,6 @@ extension StoreCore {
         let last = revision
         let known = max(number, last)
         let byClock = ClusterRevisions.byClock(like: known, unixMilliseconds: clock.unixMilliseconds())
-        setRevision(row.leap(above: max(known, byClock &- 1), last: last))
+        setRevision(revisionSequence.leap(above: max(known, byClock &- 1), last: last))
     }
 }

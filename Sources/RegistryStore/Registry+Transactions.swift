@@ -12,21 +12,21 @@ extension Registry {
     /// and the conditions are revalidated against concurrent changes before the first step runs.
     package func transact(_ steps: [Step]) throws(RegistryError) -> (results: [StepResult], receipt: Receipt) {
         let values = LongValues(steps.lazy.flatMap(\.written), reader)
-        var findings: ConditionResults = [:]
+        var conditionResults: ConditionResults = [:]
         var evaluations = 0
         while true {
             let attempt = try perform(values) { (core, now) throws(RegistryError) in
-                try core.transact(steps, findings, now: now)
+                try core.transact(steps, conditionResults, now: now)
             }
             switch attempt {
             case .done(let readings, let receipt): return (readings.map(\.result), receipt)
             case .again: state.yieldToWaiters()
-            case .evaluate(let evaluate):
+            case .evaluate(let snapshot):
                 evaluations += 1
                 guard evaluations <= Self.maxEvaluations else {
                     throw .limitExceeded(limit: "transaction_looks", value: evaluations, bound: Self.maxEvaluations)
                 }
-                findings = try evaluate.findings(for: steps)
+                conditionResults = try snapshot.conditionResults(for: steps)
             }
         }
     }

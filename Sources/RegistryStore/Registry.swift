@@ -114,7 +114,7 @@ package final class Registry: Sendable {
         _ body: (inout State) throws(Failure) -> Value
     ) throws(Failure) -> Value {
         try state.withLock { (state) throws(Failure) -> Value in
-            defer { state.lockSteps.note(state.core.steps.take()) }
+            defer { state.lockSteps.record(state.core.steps.take()) }
             return try body(&state)
         }
     }
@@ -238,16 +238,16 @@ extension Registry.State {
         for outcome in outcomes {
             if let batch = outcome.batch {
                 hasChanged = true
-                journal?.note(batch.changes, leases: core.leases)
+                journal?.record(batch.changes, leases: core.leases)
                 let observers = observers(of: batch)
                 for observer in observers { observer.registryDidChange(batch) }
                 if batch.isLong { concerned = observers }
             }
             if !outcome.restamps.isEmpty {
-                journal?.note(outcome.restamps, leases: core.leases)
+                journal?.record(outcome.restamps, leases: core.leases)
                 for observer in observers { observer.registryDidRestamp(outcome.restamps) }
             }
-            if outcome.hasUnseenDeletes { journal?.noteOther() }
+            if outcome.hasUnseenDeletes { journal?.advancePosition() }
         }
         enforceJournalLimit()
         let waiters = hasChanged ? waiters.take(before: core.revision) : []

@@ -22,7 +22,7 @@ package final class TenantShare: Sendable {
     private struct State {
         var total = 0
         /// Has no entry for tenants without slots, so it is never larger than the pool.
-        var held: [Namespace: Int] = [:]
+        var slotCounts: [Namespace: Int] = [:]
     }
 
     private let isEnforced: Bool
@@ -34,8 +34,8 @@ package final class TenantShare: Sendable {
     package func acquire(for tenant: Namespace, limit: Int) -> Bool {
         guard isEnforced else { return true }
         return state.withLock { state in
-            guard state.held[tenant, default: 0] < limit - state.total else { return false }
-            state.held[tenant, default: 0] += 1
+            guard state.slotCounts[tenant, default: 0] < limit - state.total else { return false }
+            state.slotCounts[tenant, default: 0] += 1
             state.total += 1
             return true
         }
@@ -45,7 +45,7 @@ package final class TenantShare: Sendable {
     package func release(_ count: Int, for tenant: Namespace) {
         guard isEnforced else { return }
         state.withLock { state in
-            state.held[tenant] = state.held[tenant].flatMap { $0 > count ? $0 - count : nil }
+            state.slotCounts[tenant] = state.slotCounts[tenant].flatMap { $0 > count ? $0 - count : nil }
             state.total -= count
         }
     }

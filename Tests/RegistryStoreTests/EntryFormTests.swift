@@ -51,7 +51,7 @@ struct EntryFormTests {
                     #expect(entry.registration?.hasSameBytes(as: given) == true, "\(given)")
                     #expect(entry.storedValue == stored)
                     #expect(entry.isVisibleInstance == (given.instance != nil))
-                    #expect(entry.shown(as: nil).registration?.hasSameBytes(as: given) == true)
+                    #expect(entry.withDerivedIdentity(nil).registration?.hasSameBytes(as: given) == true)
                 }
             }
         }
@@ -121,7 +121,7 @@ struct EntryFormTests {
 
     private static func entry(_ content: Content, _ stored: [UInt8]?) -> Entry {
         Entry(
-            in: EntrySpace(.default), key: [1], content: content, storedValue: stored, lease: nil,
+            in: NamespaceBox(.default), key: [1], content: content, storedValue: stored, lease: nil,
             deadlineSlot: LeaseDeadlines.none, version: Version(hlc: 1, kind: .write, origin: 1, sequence: 1),
             createRevision: 1, modRevision: 1, putCount: 1, registeredAt: 0)
     }

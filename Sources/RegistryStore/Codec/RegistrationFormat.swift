@@ -167,36 +167,36 @@ extension ByteReader {
     /// Returns nil for any other registration. The reader's position is then unspecified, and it must be discarded.
     ///
     /// - Parameter neighbor: The attributes of an instance that has an address and no other strings.
-    mutating func twin(
-        of neighbor: CommonAttributes, as form: RegistrationFormat
+    mutating func idAndAddress(
+        matching neighbor: CommonAttributes, as form: RegistrationFormat
     ) throws(ByteError) -> (id: String, address: PackedAddress)? {
         var (host, port, id) = (ServiceHost.none, 0, "")
         var address: PackedAddress?
-        var isTwin = true
-        for part in form.order where isTwin {
+        var matches = true
+        for part in form.order where matches {
             switch part {
-            case .flags: isTwin = try byte() == Flags.instance.rawValue
+            case .flags: matches = try byte() == Flags.instance.rawValue
             case .host: host = try self.host(form)
             case .numbers:
                 port = try signed()
                 // Priority, weight, target strip and TTL.
-                isTwin = try hasZeros(4)
-            case .texts: isTwin = try hasZeros(2)
+                matches = try hasZeros(4)
+            case .texts: matches = try hasZeros(2)
             case .names:
-                isTwin = try has(neighbor.service)
+                matches = try has(neighbor.service)
                 id = try text()
             case .tags:
-                isTwin = try count() == neighbor.tags.count
-                for tag in neighbor.tags where isTwin { isTwin = try has(tag) }
+                matches = try count() == neighbor.tags.count
+                for tag in neighbor.tags where matches { matches = try has(tag) }
             case .state:
-                isTwin = try has(neighbor.status)
-                if isTwin { isTwin = try has(neighbor.endpointType) }
-                if isTwin { address = PackedAddress(try text()) }
-            case .origin: isTwin = try has(neighbor.origin)
-            case .documents: isTwin = form == .row ? try hasZeros(2) : true
+                matches = try has(neighbor.status)
+                if matches { matches = try has(neighbor.endpointType) }
+                if matches { address = PackedAddress(try text()) }
+            case .origin: matches = try has(neighbor.origin)
+            case .documents: matches = form == .row ? try hasZeros(2) : true
             }
         }
-        guard isTwin, isAtEnd, let address, address != .absent, address == PackedAddress(host, port: port) else {
+        guard matches, isAtEnd, let address, address != .absent, address == PackedAddress(host, port: port) else {
             return nil
         }
         return id.isEmpty || KeyID.isLong(id) ? nil : (id, address)

@@ -4,7 +4,7 @@ struct ConditionResult: Sendable {
     let revision: Int64
     let holds: Bool
     /// A key whose entry alone makes the condition false, or nil if none is known.
-    var witness: [UInt8]?
+    var counterexample: [UInt8]?
 }
 
 /// Condition results, keyed by `StepCondition.identity`.
@@ -21,24 +21,24 @@ struct ConditionSnapshot: Sendable {
     private static let pageEntries = 512
 
     /// Evaluates the conditions on the branches that `steps` would take.
-    func findings(for steps: [Step]) throws(RegistryError) -> ConditionResults {
-        var findings: ConditionResults = [:]
+    func conditionResults(for steps: [Step]) throws(RegistryError) -> ConditionResults {
+        var conditionResults: ConditionResults = [:]
         var reads = 0
-        try evaluate(at: steps, &findings, &reads)
-        return findings
+        try evaluate(at: steps, &conditionResults, &reads)
+        return conditionResults
     }
 
     private func evaluate(
-        at steps: [Step], _ findings: inout ConditionResults, _ reads: inout Int
+        at steps: [Step], _ conditionResults: inout ConditionResults, _ reads: inout Int
     ) throws(RegistryError) {
         for case .branch(let conditions, let then, let otherwise) in steps {
             var holds = true
             for condition in conditions where holds {
-                let finding = try evaluate(at: condition, &reads)
-                findings[condition.identity] = finding
-                holds = finding.holds
+                let result = try evaluate(at: condition, &reads)
+                conditionResults[condition.identity] = result
+                holds = result.holds
             }
-            try evaluate(at: holds ? then : otherwise, &findings, &reads)
+            try evaluate(at: holds ? then : otherwise, &conditionResults, &reads)
         }
     }
 
@@ -50,8 +50,8 @@ struct ConditionSnapshot: Sendable {
             reads += page.entries.count
             try Validation.checkLimit("transaction_reads", reads, maxReads)
             if !condition.holds(page.entries) {
-                let witness = page.entries.first { !condition.holds([$0]) }
-                return ConditionResult(revision: revision, holds: false, witness: witness?.key)
+                let counterexample = page.entries.first { !condition.holds([$0]) }
+                return ConditionResult(revision: revision, holds: false, counterexample: counterexample?.key)
             }
             guard page.more, let last = page.entries.last else { break }
             lower = last.key + [0]
@@ -82,16 +82,16 @@ extension StoreCore {
     /// must be evaluated again.
     ///
     /// - Parameter stepsLeft: The remaining number of changes that may be examined.
-    func holds(_ condition: StepCondition, _ finding: ConditionResult, _ stepsLeft: inout Int) -> Bool? {
-        guard finding.revision != revision else { return finding.holds }
-        guard finding.holds else {
-            guard let key = finding.witness, let entry = entry(condition.namespace, key: key),
+    func holds(_ condition: StepCondition, _ earlierResult: ConditionResult, _ stepsLeft: inout Int) -> Bool? {
+        guard earlierResult.revision != revision else { return earlierResult.holds }
+        guard earlierResult.holds else {
+            guard let key = earlierResult.counterexample, let entry = entry(condition.namespace, key: key),
                 !condition.holds([entry])
             else { return nil }
             return false
         }
-        guard finding.revision >= feed.compactedRevision,
-            let changes = feed.changes(after: finding.revision, max: stepsLeft)
+        guard earlierResult.revision >= feed.compactedRevision,
+            let changes = feed.changes(after: earlierResult.revision, max: stepsLeft)
         else { return nil }
         steps.add(changes.count)
         stepsLeft -= changes.count

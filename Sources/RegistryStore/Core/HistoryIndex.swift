@@ -34,7 +34,7 @@ enum HistoryOrder: TreeOrder {
 
     /// Returns a search key that sorts before all past entries of `key` and of later keys.
     static func start(_ namespace: Namespace, _ key: [UInt8]) -> [UInt8] {
-        SortBytes(namespace.text, then: marked(key)).joined
+        SortBytes(namespace.text, then: escaped(key)).joined
     }
 
     /// Returns a search key that sorts after all past entries of a namespace.
@@ -46,7 +46,7 @@ enum HistoryOrder: TreeOrder {
     }
 
     fileprivate static func sortKey(_ key: [UInt8], revision: Int64, serial: Int) -> [UInt8] {
-        var sortKey = marked(key)
+        var sortKey = escaped(key)
         // Append the two-byte terminator, then the revision and the serial number as eight big-endian bytes each.
         sortKey.reserveCapacity(sortKey.count + 18)
         sortKey += [0, 0]
@@ -60,7 +60,7 @@ enum HistoryOrder: TreeOrder {
 
     /// Escapes zero bytes in a key. Two zero bytes terminate the key in a sort key, so the changes of one key stay
     /// contiguous.
-    private static func marked(_ key: [UInt8]) -> [UInt8] {
+    private static func escaped(_ key: [UInt8]) -> [UInt8] {
         key.contains(0) ? key.flatMap { $0 == 0 ? [0, 1] : [$0] } : key
     }
 }

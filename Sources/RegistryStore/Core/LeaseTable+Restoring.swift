@@ -5,7 +5,7 @@ extension LeaseTable {
         var (slots, own) = (0, 0)
         let entries = content.entries.span
         for index in entries.indices {
-            guard let id = entries[index].ownLeaseID, let slot = Self.ownSlot(of: id) else { continue }
+            guard let id = entries[index].ownLeaseID, let slot = Self.encodedSlot(of: id) else { continue }
             slots = max(slots, slot + 1)
             own += 1
         }

@@ -3,6 +3,9 @@ import DequeModule
 /// All leases, stored as columns indexed by slot. A lease takes 50 bytes plus its deadline, and a single-entry lease
 /// needs no heap object.
 ///
+/// A *single-entry* lease (`LeaseRequest.own`) belongs to one entry and ends with it. A *granted* lease (`isShared`)
+/// is created separately and can have many entries.
+///
 /// The ID of a single-entry lease encodes its slot, so it needs no index: bit 62 is set, followed by a 38-bit counter
 /// that starts at a random value and the 24-bit slot. Granted (etcd v3) leases, whose IDs clients may choose, are
 /// looked up in a dictionary.
@@ -25,7 +28,7 @@ struct LeaseTable {
     /// Whether persisted leases are being restored (see `beginRestoring`).
     var isRestoring = false
     /// The slots of leases whose ID does not encode their slot: granted leases and those created on other nodes.
-    private var granted: [Int64: UInt32] = [:]
+    private var slotsByID: [Int64: UInt32] = [:]
     /// The tenant of each granted lease. A single-entry lease belongs to the tenant of its entry.
     private(set) var tenants = LeaseTenants()
     /// The names of the owner nodes. The first is this node.
@@ -40,12 +43,12 @@ struct LeaseTable {
     /// The IDs of granted leases that have changed and need to be persisted. Nil if persistence is off.
     var touched: Set<Int64>?
 
-    private static let sharedMark = UInt16(1) << 15
-    private static let suspendedMark = UInt16(1) << 14
+    private static let sharedBit = UInt16(1) << 15
+    private static let suspendedBit = UInt16(1) << 14
     /// The owner number of leases that an external store manages.
-    private static let mirrorOwner = suspendedMark - 1
+    private static let mirrorOwner = suspendedBit - 1
     /// The bit that is set in a lease ID that encodes its slot.
-    private static let ownMark = Int64(1) << 62
+    private static let encodedSlotBit = Int64(1) << 62
     private static let serialMask = (UInt64(1) << 38) - 1
     /// The maximum number of leases examined in one expiry pass.
     private static let maxChecks = 4_096
@@ -64,13 +67,13 @@ struct LeaseTable {
 
     /// Returns the slot of a live lease.
     func slot(of id: LeaseID) -> UInt32? {
-        if let slot = Self.ownSlot(of: id), slot < ids.count, ids[slot] == id.rawValue { return UInt32(slot) }
-        return granted[id.rawValue]
+        if let slot = Self.encodedSlot(of: id), slot < ids.count, ids[slot] == id.rawValue { return UInt32(slot) }
+        return slotsByID[id.rawValue]
     }
 
     /// Returns the slot encoded in a single-entry lease's ID, or nil for other IDs.
-    static func ownSlot(of id: LeaseID) -> Int? {
-        id.rawValue & ownMark != 0 && id.rawValue > 0 ? Int(id.rawValue & 0xff_ffff) : nil
+    static func encodedSlot(of id: LeaseID) -> Int? {
+        id.rawValue & encodedSlotBit != 0 && id.rawValue > 0 ? Int(id.rawValue & 0xff_ffff) : nil
     }
 
     /// Returns the slot of a live lease, or nil if it belongs to another tenant. The kind of `namespace` is ignored.
@@ -91,7 +94,7 @@ struct LeaseTable {
     func attached(_ slot: UInt32) -> LeaseEntries { attachedEntries[Int(slot)] }
     func length(_ slot: UInt32) -> Int64 { lengths[Int(slot)] }
     /// Returns whether the lease is suspended (does not count down), whichever node owns it.
-    func isSuspended(_ slot: UInt32) -> Bool { ownerNodes[Int(slot)] & Self.suspendedMark != 0 }
+    func isSuspended(_ slot: UInt32) -> Bool { ownerNodes[Int(slot)] & Self.suspendedBit != 0 }
     /// Returns whether this node owns the lease.
     func isOwnedLocally(_ slot: UInt32) -> Bool { ownerNode(slot) == 0 }
     func ownerNodeName(_ slot: UInt32) -> String { isMirrored(slot) ? "" : ownerNodeNames.names[Int(ownerNode(slot))] }
@@ -100,11 +103,11 @@ struct LeaseTable {
     /// Returns whether the lease's duration is known. A mirrored lease is created before its duration has been fetched.
     func hasLength(_ slot: UInt32) -> Bool { lengths[Int(slot)] >= 0 }
     private func ownerNode(_ slot: UInt32) -> UInt16 {
-        ownerNodes[Int(slot)] & ~(Self.sharedMark | Self.suspendedMark)
+        ownerNodes[Int(slot)] & ~(Self.sharedBit | Self.suspendedBit)
     }
 
     /// Returns whether this is a granted lease, which exists independently of its keys and may have many.
-    func isShared(_ slot: UInt32) -> Bool { ownerNodes[Int(slot)] & Self.sharedMark != 0 }
+    func isShared(_ slot: UInt32) -> Bool { ownerNodes[Int(slot)] & Self.sharedBit != 0 }
 
     func info(_ slot: UInt32, now: Int64) -> LeaseInfo {
         let deadline = deadlines.deadline(slot)
@@ -155,8 +158,8 @@ struct LeaseTable {
     private mutating func freshID(slot: UInt32) -> Int64 {
         while true {
             nextSerial = (nextSerial &+ 1) & Self.serialMask
-            let id = Self.ownMark | Int64(nextSerial << 24) | Int64(slot)
-            if granted[id] == nil { return id }
+            let id = Self.encodedSlotBit | Int64(nextSerial << 24) | Int64(slot)
+            if slotsByID[id] == nil { return id }
         }
     }
 
@@ -167,7 +170,7 @@ struct LeaseTable {
         id: LeaseID?, shared: Bool, length: Int64, ownerNode: UInt16 = 0, of namespace: Namespace = .default
     ) -> UInt32? {
         let slot: UInt32
-        let old = id.flatMap { isRestoring && !shared ? Self.ownSlot(of: $0) : nil }
+        let old = id.flatMap { isRestoring && !shared ? Self.encodedSlot(of: $0) : nil }
         let isOldSlotFree = old.map { $0 < ids.count && ids[$0] == 0 } ?? false
         if let old, isOldSlotFree {
             slot = UInt32(old)
@@ -182,10 +185,10 @@ struct LeaseTable {
         let chosen = id?.rawValue ?? freshID(slot: slot)
         ids[index] = chosen
         lengths[index] = length
-        ownerNodes[index] = ownerNode | (shared ? Self.sharedMark : 0)
+        ownerNodes[index] = ownerNode | (shared ? Self.sharedBit : 0)
         if ownerNode == 0 { ownCount += 1 }
         attachedEntries[index] = .empty
-        if shared || id != nil && !isOldSlotFree { granted[chosen] = slot }
+        if shared || id != nil && !isOldSlotFree { slotsByID[chosen] = slot }
         if shared { touched?.insert(chosen) }
         if shared { tenants.insert(LeaseID(chosen), of: namespace) }
         return slot
@@ -217,7 +220,7 @@ struct LeaseTable {
             touched?.insert(ids[index])
             tenants.remove(id(slot))
         }
-        if granted[ids[index]] == slot { granted[ids[index]] = nil }
+        if slotsByID[ids[index]] == slot { slotsByID[ids[index]] = nil }
         ids[index] = 0
         attachedEntries[index] = .empty
         ownerVersions[slot] = nil
@@ -226,7 +229,7 @@ struct LeaseTable {
     }
 
     /// Records a heartbeat for a lease that another node owns.
-    mutating func noteHeartbeat(_ slot: UInt32, now: Moment) { heartbeats[slot] = now.monotonic }
+    mutating func recordHeartbeat(_ slot: UInt32, now: Moment) { heartbeats[slot] = now.monotonic }
 
     /// For a lease that another node owns, returns the milliseconds since this node last received a heartbeat, or nil
     /// if there was none within the lease's duration.
@@ -266,7 +269,7 @@ struct LeaseTable {
 
     private mutating func mark(_ slot: UInt32, suspended: Bool) {
         let index = Int(slot)
-        ownerNodes[index] = suspended ? ownerNodes[index] | Self.suspendedMark : ownerNodes[index] & ~Self.suspendedMark
+        ownerNodes[index] = suspended ? ownerNodes[index] | Self.suspendedBit : ownerNodes[index] & ~Self.suspendedBit
     }
 
     /// Restarts a lease with its current duration. A suspended lease stays suspended.
@@ -359,7 +362,7 @@ struct LeaseTable {
         copy.attachedEntries = Column()
         copy.wheel = LeaseWheel()
         copy.free = Deque()
-        (copy.granted, copy.ownerVersions, copy.heartbeats) = ([:], [:], [:])
+        (copy.slotsByID, copy.ownerVersions, copy.heartbeats) = ([:], [:], [:])
         (copy.preservedLocalSlots, copy.preservedRemoteSlots) = ([], [])
         return copy
     }
@@ -421,7 +424,7 @@ struct LeaseTable {
     mutating func setOwnerNode(_ slot: UInt32, _ ownerNode: UInt16) {
         if isShared(slot) { touched?.insert(ids[Int(slot)]) }
         ownCount += (ownerNode == 0 ? 1 : 0) - (isOwnedLocally(slot) ? 1 : 0)
-        ownerNodes[Int(slot)] = ownerNode | (ownerNodes[Int(slot)] & (Self.sharedMark | Self.suspendedMark))
+        ownerNodes[Int(slot)] = ownerNode | (ownerNodes[Int(slot)] & (Self.sharedBit | Self.suspendedBit))
     }
 
     /// Returns whether an operation with this version may set the lease's owner, and records the version if so. In

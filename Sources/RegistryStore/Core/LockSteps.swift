@@ -26,7 +26,7 @@ package struct LockSteps: Hashable, Sendable {
 
     package init() {}
 
-    mutating func note(_ steps: Int) {
+    mutating func record(_ steps: Int) {
         total &+= steps
         maxSteps = max(maxSteps, steps)
         holds[Self.bounds.firstIndex { steps <= $0 } ?? Self.bounds.count] &+= 1

@@ -35,9 +35,9 @@ struct RangeRead: Sendable {
     let revision: Int64
     let keys: OrderedTree<KeyOrder>
     /// For a read at an earlier revision, the changes to undo.
-    var past: Past?
+    var history: History?
 
-    struct Past: Sendable {
+    struct History: Sendable {
         let tree: OrderedTree<HistoryOrder>
         let revision: Int64
         /// All changes after the revision, oldest first, if there are few. Without this, a paginated list at a fixed
@@ -46,9 +46,9 @@ struct RangeRead: Sendable {
     }
 
     var result: RangeResult {
-        guard let past else { return keys.range(lower, upper, limit: limit, revision: revision) }
-        if upper == lower + [0] { return one(past.tree, after: past.revision) }
-        let (changed, difference) = changed(past)
+        guard let history else { return keys.range(lower, upper, limit: limit, revision: revision) }
+        if upper == lower + [0] { return readSingleKey(history.tree, after: history.revision) }
+        let (changed, difference) = changed(history)
         guard !changed.isEmpty else { return keys.range(lower, upper, limit: limit, revision: revision) }
         let total = keys.count(from: lower, to: upper) + difference
         let entries = merge(changed, wanted: min(total, max(limit, 0)))
@@ -56,16 +56,16 @@ struct RangeRead: Sendable {
     }
 
     /// An upper bound on the number of changes that the read scans. O(log n).
-    var pastCount: Int {
-        guard let past, upper != lower + [0] else { return 0 }
-        if let recent = past.recent { return recent.count }
+    var historyScanCount: Int {
+        guard let history, upper != lower + [0] else { return 0 }
+        if let recent = history.recent { return recent.count }
         let end = upper.map { HistoryOrder.start(namespace, $0) } ?? HistoryOrder.end(namespace)
-        return max(0, past.tree.rank(end) - past.tree.rank(HistoryOrder.start(namespace, lower)))
+        return max(0, history.tree.rank(end) - history.tree.rank(HistoryOrder.start(namespace, lower)))
     }
 
     /// Reads a single key, in time proportional to its own history.
-    private func one(_ past: OrderedTree<HistoryOrder>, after revision: Int64) -> RangeResult {
-        let next = past.first(atOrAfter: HistoryOrder.probe(namespace, lower, after: revision))
+    private func readSingleKey(_ history: OrderedTree<HistoryOrder>, after revision: Int64) -> RangeResult {
+        let next = history.first(atOrAfter: HistoryOrder.probe(namespace, lower, after: revision))
         let isSameKey = next.map { $0.key == lower && $0.namespace == namespace } ?? false
         let entries = [isSameKey ? next?.entry : keys.find(lower)].compactMap { $0 }
         return RangeResult(
@@ -75,7 +75,7 @@ struct RangeRead: Sendable {
 
     /// Returns the earlier state of each key that has changed since, in key order, and how many more keys existed then
     /// than now.
-    private func changed(_ past: Past) -> (entries: [HistoryEntry], difference: Int) {
+    private func changed(_ history: History) -> (entries: [HistoryEntry], difference: Int) {
         var changed: [HistoryEntry] = []
         var difference = 0
         var exists = false
@@ -83,7 +83,7 @@ struct RangeRead: Sendable {
             guard item.namespace == namespace, upper.map({ ByteOrder.compare(item.key, $0) < 0 }) ?? true else {
                 return false
             }
-            guard item.revision > past.revision else { return true }
+            guard item.revision > history.revision else { return true }
             // A key's first change after the revision gives its state then, and its last change gives its state now.
             if changed.last?.key != item.key {
                 if exists { difference -= 1 }
@@ -93,11 +93,13 @@ struct RangeRead: Sendable {
             exists = item.leavesEntry
             return true
         }
-        if let recent = past.recent {
-            let below = recent.filter { $0.namespace == namespace && ByteOrder.compare($0.key, lower) >= 0 }
-            for item in below.sorted(by: { ByteOrder.compare($0.sortKey, $1.sortKey) < 0 }) where !add(item) { break }
+        if let recent = history.recent {
+            let candidates = recent.filter { $0.namespace == namespace && ByteOrder.compare($0.key, lower) >= 0 }
+            for item in candidates.sorted(by: { ByteOrder.compare($0.sortKey, $1.sortKey) < 0 }) where !add(item) {
+                break
+            }
         } else {
-            past.tree.forEach(from: HistoryOrder.start(namespace, lower), add)
+            history.tree.forEach(from: HistoryOrder.start(namespace, lower), add)
         }
         return (changed, exists ? difference - 1 : difference)
     }
@@ -111,18 +113,18 @@ struct RangeRead: Sendable {
         if wanted > 0 {
             keys.forEach(from: lower) { entry in
                 if let upper, ByteOrder.compare(entry.key, upper) >= 0 { return false }
-                while let past = rest.first {
-                    let order = ByteOrder.compare(past.key, entry.key)
+                while let earlier = rest.first {
+                    let order = ByteOrder.compare(earlier.key, entry.key)
                     if order > 0 { break }
                     rest.removeFirst()
-                    add(past.entry)
+                    add(earlier.entry)
                     if order == 0 { return entries.count < wanted }
                 }
                 add(entry)
                 return entries.count < wanted
             }
         }
-        for past in rest { add(past.entry) }
+        for earlier in rest { add(earlier.entry) }
         return entries
     }
 }

@@ -8,14 +8,14 @@ extension StoreCore {
         _ previous: Entry, to value: PutValue, lease request: LeaseRequest, _ batch: inout Batch, now: Moment
     ) throws(RegistryError) {
         try Validation.check(lease: request, limits: limits)
-        let (index, key) = (space(previous.namespace), previous.key)
+        let (index, key) = (ensureIndex(for: previous.namespace), previous.key)
         var draft = try draft(amending: previous, to: value, in: index)
         let lease = try acquireLease(request, in: index.namespace, of: previous, isSameValue: false, &batch, now: now)
         guard !draft.isSame || !lease.isSame else { return }
         if !draft.isSame { draft.shareStrings(in: index, beside: previous) }
         let version = clock.successor(.write, over: previous.version.hlc)
         let current = Entry(
-            in: index.space, key: key, content: draft.content, storedValue: draft.storedValue, lease: lease.id,
+            in: index.namespaceBox, key: key, content: draft.content, storedValue: draft.storedValue, lease: lease.id,
             deadlineSlot: lease.slot, version: version, createRevision: previous.createRevision,
             modRevision: batch.revision, putCount: previous.putCount &+ 1, registeredAt: previous.registeredAt,
             derivedIdentity: identity(
@@ -37,7 +37,7 @@ extension StoreCore {
     /// Removes an entry as the expiry of its lease would.
     mutating func expire(_ entry: Entry, _ batch: inout Batch, now: Moment) {
         let version = clock.expiry(of: entry.version, now: now)
-        remove(entry, version: version, in: space(entry.namespace), &batch)
+        remove(entry, version: version, in: ensureIndex(for: entry.namespace), &batch)
         batch.clocklessChanges += 1
         batch.latestExpiry = max(batch.latestExpiry, version.hlc)
     }

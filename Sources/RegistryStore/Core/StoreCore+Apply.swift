@@ -76,7 +76,7 @@ extension StoreCore {
 
     mutating func delete(_ entry: Entry, _ batch: inout Batch, now: Moment) {
         let version = clock.next(.delete, over: entry.version.hlc, now: now)
-        remove(entry, version: version, in: space(entry.namespace), &batch)
+        remove(entry, version: version, in: ensureIndex(for: entry.namespace), &batch)
     }
 
     /// Renews an entry's lease. If another node owns it and the heartbeat cannot be forwarded, this node takes
@@ -115,9 +115,9 @@ extension StoreCore {
 
     /// Writes an entry again with the given version.
     mutating func rewrite(_ entry: Entry, as version: Version, _ batch: inout Batch) {
-        let index = space(entry.namespace)
+        let index = ensureIndex(for: entry.namespace)
         let current = Entry(
-            in: entry.space, key: entry.key, content: entry.content, storedValue: entry.storedValue,
+            in: entry.namespaceBox, key: entry.key, content: entry.content, storedValue: entry.storedValue,
             lease: entry.lease, deadlineSlot: entry.deadlineSlot, version: version,
             createRevision: entry.createRevision, modRevision: batch.revision, putCount: entry.putCount &+ 1,
             registeredAt: entry.registeredAt,
@@ -139,7 +139,7 @@ extension StoreCore {
     ) throws(RegistryError) {
         try Validation.check(namespace: namespace, key: key, limits: limits)
         try Validation.check(lease: request, limits: limits)
-        let index = space(namespace)
+        let index = ensureIndex(for: namespace)
         var neighbor = index.byKey.nearest(to: key)
         let previous = neighbor?.key == key ? neighbor : nil
         try check(preconditions, previous, at: intentIndex)
@@ -176,26 +176,26 @@ extension StoreCore {
             if isEqual, lease.id != nil { batch.repeats.append((EntryKey(namespace, key), version.hlc)) }
         }
         if !draft.isSame { draft.shareStrings(in: index, beside: neighbor) }
-        let due =
+        let resolution =
             draft.isIDFree
             ? ResolvedIdentity(isFree: true)
             : resolveIdentity(
                 of: draft.content, key: key, version: version, modRevision: batch.revision, over: previous,
                 beside: neighbor, in: index)
         let current = Entry(
-            in: index.space, key: previous?.key ?? key, content: draft.content,
+            in: index.namespaceBox, key: previous?.key ?? key, content: draft.content,
             storedValue: draft.storedValue, lease: lease.id, deadlineSlot: lease.slot, version: version,
             createRevision: previous?.createRevision ?? batch.revision, modRevision: batch.revision,
             putCount: (previous?.putCount ?? 0) &+ 1,
             registeredAt: draft.isSame ? previous?.registeredAt ?? now.unix : now.unix,
-            derivedIdentity: due.identity)
+            derivedIdentity: resolution.identity)
         try checkRoom(for: current, over: previous, in: index)
-        replace(previous, by: current, beside: neighbor, isFree: due.isFree, in: index, &batch)
+        replace(previous, by: current, beside: neighbor, isFree: resolution.isFree, in: index, &batch)
         if let reason = draft.skipReason {
             batch.skipped[batch.changes.count] = SkippedValue(namespace: namespace, key: key, reason: reason)
         }
         // An equal write with a new version can take over a contested instance ID.
-        let isChanged = !isEqual || version != previous?.version && due.identity != previous?.derivedIdentity
+        let isChanged = !isEqual || version != previous?.version && resolution.identity != previous?.derivedIdentity
         batch.changes.append(
             Change(
                 kind: .write, previous: previous, current: current, contentChanged: isChanged, version: version,

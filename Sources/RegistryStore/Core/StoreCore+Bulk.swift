@@ -9,7 +9,7 @@ extension StoreCore {
     /// entry must have the identity that it would get if its ID were uncontested.
     mutating func add(all entries: [Entry], to index: NamespaceIndex, _ batch: inout Batch) {
         guard !entries.isEmpty else { return }
-        let ahead = BackgroundResult(isLong: entries.count >= Self.longCount) { [addition = index.addition] in
+        let pendingAddition = BackgroundResult(isLong: entries.count >= Self.longCount) { [addition = index.addition] in
             var addition = addition
             addition.add(entries)
             return addition
@@ -23,7 +23,7 @@ extension StoreCore {
             count(nil, for: new[position])
             batch.changes.append(Change(added: new[position]))
         }
-        let addition = ahead.take()
+        let addition = pendingAddition.take()
         serviceCount -= index.serviceCount
         index.take(addition)
         serviceCount += index.serviceCount
@@ -45,7 +45,7 @@ extension StoreCore {
         let identity = identity(
             of: entry.content, key: entry.key, version: entry.version, modRevision: entry.modRevision, over: nil,
             in: index)
-        let current = entry.shown(as: identity)
+        let current = entry.withDerivedIdentity(identity)
         replace(nil, by: current, in: index, &batch)
         batch.changes.append(Change(added: current))
     }

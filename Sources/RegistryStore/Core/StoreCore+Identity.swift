@@ -142,7 +142,7 @@ extension StoreCore {
                 of: entry.content, key: entry.key, version: entry.version, modRevision: entry.modRevision, over: nil,
                 in: index)
         }
-        let current = entry.shown(as: identity)
+        let current = entry.withDerivedIdentity(identity)
         replace(entry, by: current, in: index, &batch)
         batch.changes.append(
             Change(
@@ -204,10 +204,10 @@ extension Entry {
 
     /// The IDs that the entry would prefer but that other entries hold.
     var missedIDs: [(id: String, isClaim: Bool)] {
-        guard let shown = derivedIdentity?.id else { return [] }
+        guard let derivedID = derivedIdentity?.id else { return [] }
         var missed: [(id: String, isClaim: Bool)] = []
         if let claim = claimedID { missed.append((claim, true)) }
-        if KeyID.isLong(shown) { missed.append((KeyID.short(key), false)) }
+        if KeyID.isLong(derivedID) { missed.append((KeyID.short(key), false)) }
         return missed
     }
 

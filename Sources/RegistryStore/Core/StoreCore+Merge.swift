@@ -4,16 +4,16 @@ extension StoreCore {
     mutating func merge(_ operations: [RemoteOperation], now: Moment) -> Outcome {
         merge(operations, now: now) { core, operation in
             !core.isKnown(operation.version)
-        } settle: { _, _, _, _ in
+        } onSuperseded: { _, _, _, _ in
         }
     }
 
     /// - Parameters:
-    ///   - isOpen: Returns whether an operation should be considered.
-    ///   - settle: Handles an operation that loses to its key's current version.
+    ///   - shouldMerge: Returns whether an operation should be considered.
+    ///   - onSuperseded: Handles an operation that loses to its key's current version.
     mutating func merge(
-        _ operations: [RemoteOperation], now: Moment, where isOpen: (borrowing StoreCore, RemoteOperation) -> Bool,
-        settle: (inout StoreCore, RemoteOperation, _ current: Entry?, inout Batch) -> Void
+        _ operations: [RemoteOperation], now: Moment, where shouldMerge: (borrowing StoreCore, RemoteOperation) -> Bool,
+        onSuperseded: (inout StoreCore, RemoteOperation, _ current: Entry?, inout Batch) -> Void
     ) -> Outcome {
         var batch = beginBatch()
         batch.hasTombstones = true
@@ -21,13 +21,13 @@ extension StoreCore {
         var refused = 0
         var new = NewEntries(hasRoom: hasRoom(for: operations))
         steps.add(operations.count)
-        for operation in operations where isOpen(self, operation) {
+        for operation in operations where shouldMerge(self, operation) {
             guard isAcceptable(operation) else {
                 refused += 1
                 continue
             }
-            let index = space(operation.namespace)
-            if new.mustFlush(before: operation, in: index) { put(&new, &batch) }
+            let index = ensureIndex(for: operation.namespace)
+            if new.mustFlush(before: operation, in: index) { flush(&new, &batch) }
             let current = index.byKey.find(operation.key)
             let known = current?.version ?? tombstones.find(operation.namespace, operation.key)?.version
             let wins = MergeRule.wins(operation.version, over: known)
@@ -39,7 +39,7 @@ extension StoreCore {
             clock.observe(operation.version.hlc, unix: now.unix)
             remember(operation.version)
             guard wins else {
-                settle(&self, operation, current, &batch)
+                onSuperseded(&self, operation, current, &batch)
                 continue
             }
             if overrule(operation, over: current, &batch, now: now) { continue }
@@ -59,7 +59,7 @@ extension StoreCore {
                     wasLeased: operation.wasLeased || operation.version.kind == .expiry)
             }
         }
-        put(&new, &batch)
+        flush(&new, &batch)
         for operation in operations { dropEmpty(operation.namespace) }
         var outcome = commit(batch, now: now)
         outcome.fresh = fresh
@@ -161,7 +161,7 @@ extension StoreCore {
         let lease = acquireRemoteLease(operation, of: previous, restarts: !keepsLease, &batch, now: now)
         let amended = previous.flatMap { operation.version.isSameClientWrite(as: $0.version) ? $0 : nil }
         let current = Entry(
-            in: index.space, key: previous?.key ?? operation.key, content: draft.content,
+            in: index.namespaceBox, key: previous?.key ?? operation.key, content: draft.content,
             storedValue: draft.storedValue, lease: lease.id, deadlineSlot: lease.slot, version: operation.version,
             createRevision: previous?.createRevision ?? batch.revision, modRevision: batch.revision,
             putCount: (previous?.putCount ?? 0) &+ 1, registeredAt: amended?.registeredAt ?? now.unix,
@@ -242,7 +242,7 @@ extension StoreCore {
         }
         let lease = acquireRemoteLease(operation, of: nil, &batch, now: now)
         let entry = Entry(
-            in: index.space, key: operation.key, content: draft.content, storedValue: draft.storedValue,
+            in: index.namespaceBox, key: operation.key, content: draft.content, storedValue: draft.storedValue,
             lease: lease.id, deadlineSlot: lease.slot, version: operation.version, createRevision: batch.revision,
             modRevision: batch.revision, putCount: 1, registeredAt: now.unix,
             derivedIdentity: reader.identity(of: draft.content, key: operation.key, in: index.namespace))
@@ -253,7 +253,7 @@ extension StoreCore {
     }
 
     /// Inserts the buffered entries and empties the buffer.
-    private mutating func put(_ new: inout NewEntries, _ batch: inout Batch) {
+    private mutating func flush(_ new: inout NewEntries, _ batch: inout Batch) {
         guard let index = new.index else { return }
         add(all: KeyOrder.sorted(new.entries), to: index, &batch)
         new = NewEntries(hasRoom: new.hasRoom)

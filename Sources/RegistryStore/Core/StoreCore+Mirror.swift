@@ -12,7 +12,7 @@ extension StoreCore {
         var batch = beginBatch(revision: restarts ? wanted : max(wanted, nextRevision))
         var mirror = MirrorBatch(expired: endedLeases(by: spaces, now: now))
         for space in spaces {
-            let index = self.space(space.namespace)
+            let index = self.ensureIndex(for: space.namespace)
             for change in space.changes {
                 switch change {
                 case .put(let value): put(value, in: index, &mirror, &batch, now: now)
@@ -70,7 +70,7 @@ extension StoreCore {
             keepsTime = registration.differsOnlyInHealth(from: previous.registration)
         }
         let current = Entry(
-            in: index.space, key: previous?.key ?? value.key, content: draft.content,
+            in: index.namespaceBox, key: previous?.key ?? value.key, content: draft.content,
             storedValue: draft.storedValue, lease: lease.id, deadlineSlot: lease.slot, version: version,
             createRevision: value.createRevision, modRevision: value.modRevision, putCount: value.putCount,
             registeredAt: keepsTime ? previous?.registeredAt ?? now.unix : now.unix,
@@ -174,7 +174,7 @@ extension StoreCore {
             version = clock.next(.delete, over: entry.version.hlc, now: now)
         }
         if entry.lease != nil { mirror.touched.insert(entry.deadlineSlot) }
-        remove(entry, version: version, in: space(entry.namespace), &batch)
+        remove(entry, version: version, in: ensureIndex(for: entry.namespace), &batch)
     }
 
     /// Records a lease's duration and remaining time as reported by the external store. Returns false if no local key
@@ -199,25 +199,25 @@ extension StoreCore {
     /// Plans intents by applying them and rolling them back, so they are rejected for the same reasons as in the
     /// built-in store.
     mutating func dryRun(_ intents: [Intent], now: Moment) throws(RegistryError) -> [PlannedWrite] {
-        let counted = counters
+        let countersBefore = counters
         var batch = beginBatch()
         batch.isDryRun = true
         var plan: [PlannedWrite] = []
-        var refusal: RegistryError?
+        var failure: RegistryError?
         do throws(RegistryError) {
             try Validation.checkLimit("intents", intents.count, limits.maxIntentsPerBatch)
             for (intentIndex, intent) in intents.enumerated() {
                 plan += try dryRun(intent, at: intentIndex, &batch, now: now)
             }
         } catch {
-            refusal = error
+            failure = error
         }
         rollBack(batch, now: now)
         for intent in intents { dropEmpty(intent.namespace) }
-        counters = counted
-        if let refusal {
+        counters = countersBefore
+        if let failure {
             counters.refusals += 1
-            throw refusal
+            throw failure
         }
         return plan
     }

@@ -44,10 +44,10 @@ extension StoreCore {
 
     /// - Parameters:
     ///   - total: what all tenants hold after the write.
-    ///   - held: what the writing tenant holds after the write; only computed when the store is nearly full.
-    private func checkShare(_ name: String, total: Int, limit: Int, held: () -> Int) throws(RegistryError) {
+    ///   - tenantUsage: what the writing tenant holds after the write; only computed when the store is nearly full.
+    private func checkShare(_ name: String, total: Int, limit: Int, tenantUsage: () -> Int) throws(RegistryError) {
         let share = min(max(limit - total, 0), .max / Self.shareFactor) * Self.shareFactor
-        if total > share { try Validation.checkLimit(name, held(), share) }
+        if total > share { try Validation.checkLimit(name, tenantUsage(), share) }
     }
 
     private func sum(of tenant: Namespace, _ value: (NamespaceIndex) -> Int) -> Int {

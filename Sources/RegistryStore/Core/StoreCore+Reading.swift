@@ -28,7 +28,7 @@ extension StoreCore {
     }
 
     /// The most changes added to the history index per lock hold.
-    private static let pastSteps = 500
+    private static let maxIndexedChanges = 500
 
     /// Like `read`, but at an earlier revision. Must not be called during a batch.
     ///
@@ -43,14 +43,14 @@ extension StoreCore {
             return read(namespace, lower: lower, upper: upper, limit: limit, maxImmediateCount: maxImmediateCount)
         }
         guard revision >= feed.compactedRevision else { throw .compacted(oldest: feed.compactedRevision) }
-        guard past.follow(feed, max: Self.pastSteps, steps) else { return nil }
-        let recent = past.changes(after: revision, max: Self.pastSteps)
+        guard historyIndex.follow(feed, max: Self.maxIndexedChanges, steps) else { return nil }
+        let recent = historyIndex.changes(after: revision, max: Self.maxIndexedChanges)
         steps.add(recent?.count ?? 0)
         return .open(
             RangeRead(
                 namespace: namespace, lower: lower, upper: upper, limit: limit, revision: self.revision,
                 keys: namespaces[namespace]?.byKey ?? OrderedTree(),
-                past: .init(tree: past.tree, revision: revision, recent: recent)))
+                history: .init(tree: historyIndex.tree, revision: revision, recent: recent)))
     }
 
     func entry(_ namespace: Namespace, key: [UInt8]) -> Entry? { namespaces[namespace]?.byKey.find(key) }

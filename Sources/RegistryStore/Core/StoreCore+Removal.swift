@@ -3,7 +3,7 @@ extension StoreCore {
     /// Removes an entry, and its lease if that is a single-entry lease.
     mutating func remove(_ entry: Entry, version: Version, in index: NamespaceIndex, _ batch: inout Batch) {
         replace(entry, by: nil, in: index, &batch)
-        note(removalOf: entry, version, &batch)
+        record(removalOf: entry, version, &batch)
     }
 
     /// Removes entries of one namespace, sorted by key. This is faster than removing them one by one, which shortens
@@ -19,13 +19,13 @@ extension StoreCore {
             return
         }
         // Retain the old trees, so that their nodes are freed after the lock is released.
-        if entries.count > ChangeBatch.longCount { batch.garbage.append(index.orders) }
+        if entries.count > ChangeBatch.longCount { batch.garbage.append(index.treeSnapshot) }
         drop(entries, from: index)
         let start = batch.changes.count
         batch.changes.reserveCapacity(start + entries.count)
         for entry in entries {
             recordFollowUps(by: entry, for: nil, in: index, &batch)
-            note(removalOf: entry, version(&clock, entry), &batch)
+            record(removalOf: entry, version(&clock, entry), &batch)
         }
         batch.run = start..<batch.changes.count
     }
@@ -37,13 +37,13 @@ extension StoreCore {
         var rest = leases.attached(slot).entries[...]
         while let namespace = rest.first?.namespace {
             let part = rest.prefix { $0.namespace == namespace }
-            remove(all: Array(part), in: space(namespace), &batch, version: version)
+            remove(all: Array(part), in: ensureIndex(for: namespace), &batch, version: version)
             dropEmpty(namespace)
             rest = rest[part.endIndex...]
         }
     }
 
-    private func note(removalOf entry: Entry, _ version: Version, _ batch: inout Batch) {
+    private func record(removalOf entry: Entry, _ version: Version, _ batch: inout Batch) {
         if entry.lease != nil, !leases.isShared(entry.deadlineSlot) { batch.slotsToRelease.append(entry.deadlineSlot) }
         batch.changes.append(
             Change(kind: version.kind, previous: entry, current: nil, contentChanged: true, version: version))

@@ -27,18 +27,18 @@ extension StoreCore {
     ///
     /// - Parameter findings: Condition results from an earlier evaluation outside the lock.
     mutating func transact(
-        _ steps: [Step], _ findings: ConditionResults, now: Moment
+        _ steps: [Step], _ conditionResults: ConditionResults, now: Moment
     ) throws(RegistryError) -> (attempt: TransactionAttempt, outcome: Outcome?) {
-        var sums = TransactionSums(findings: findings)
-        guard let plan = try plan(steps, &sums) else {
-            return (sums.isHistoryIndexBehind ? .again : .evaluate(conditionSnapshot(at: steps)), nil)
+        var usage = TransactionUsage(conditionResults: conditionResults)
+        guard let plan = try plan(steps, &usage) else {
+            return (usage.isHistoryIndexBehind ? .again : .evaluate(conditionSnapshot(at: steps)), nil)
         }
         let intents = Self.intents(of: plan)
         var batch = beginBatch(of: intents)
         let results: [StepReading]
         do throws(RegistryError) {
             var intentIndex = 0
-            results = try run(plan, &intentIndex, &sums, &batch, now: now)
+            results = try run(plan, &intentIndex, &usage, &batch, now: now)
             try checkFence(batch)
             try checkPersistence(batch)
         } catch {
@@ -57,13 +57,13 @@ extension StoreCore {
         /// A read of the current state: the namespace, the lower and upper bounds, and the limit.
         case range(Namespace, [UInt8], [UInt8]?, Int)
         /// A historical read, prepared before the first step runs.
-        case past(RangeReading)
+        case historicalRange(RangeReading)
         case branch(Bool, [Planned])
     }
 
     /// The work that a transaction has done so far, for enforcing its limits.
-    private struct TransactionSums {
-        let findings: ConditionResults
+    private struct TransactionUsage {
+        let conditionResults: ConditionResults
         var steps = 0
         var writes = 0
         /// The number of entries read or scheduled to be read.
@@ -81,33 +81,33 @@ extension StoreCore {
 
     /// Evaluates conditions and selects branches. Returns nil if conditions must first be evaluated outside the lock,
     /// or if the history index is behind.
-    private mutating func plan(_ steps: [Step], _ sums: inout TransactionSums) throws(RegistryError) -> [Planned]? {
+    private mutating func plan(_ steps: [Step], _ usage: inout TransactionUsage) throws(RegistryError) -> [Planned]? {
         var planned: [Planned] = []
         for step in steps {
-            try countStep(&sums)
+            try countStep(&usage)
             switch step {
             case .intent(let intent):
-                sums.writes += 1
-                try Validation.checkLimit("transaction_writes", sums.writes, limits.maxWritesPerTransaction)
+                usage.writes += 1
+                try Validation.checkLimit("transaction_writes", usage.writes, limits.maxWritesPerTransaction)
                 planned.append(.intent(intent))
             case .range(let namespace, let lower, let upper, let limit, nil):
-                try count(namespace, lower, upper, limit: limit, &sums)
+                try count(namespace, lower, upper, limit: limit, &usage)
                 planned.append(.range(namespace, lower, upper, limit))
-            case .range(let namespace, let lower, let upper, let limit, let past?):
+            case .range(let namespace, let lower, let upper, let limit, let readRevision?):
                 let reading = try read(
-                    namespace, lower: lower, upper: upper, limit: limit, at: past,
-                    maxImmediateCount: min(Self.shortRead, sums.shortReads))
+                    namespace, lower: lower, upper: upper, limit: limit, at: readRevision,
+                    maxImmediateCount: min(Self.shortRead, usage.shortReads))
                 guard let reading else {
-                    sums.isHistoryIndexBehind = true
+                    usage.isHistoryIndexBehind = true
                     return nil
                 }
-                if case .read(let result) = reading { sums.countShortRead(result.entries.count) }
-                try count(namespace, lower, upper, limit: limit, &sums)
-                if case .open(let read) = reading { sums.reads += read.pastCount / Self.changesPerRead }
-                planned.append(.past(reading))
+                if case .read(let result) = reading { usage.countShortRead(result.entries.count) }
+                try count(namespace, lower, upper, limit: limit, &usage)
+                if case .open(let read) = reading { usage.reads += read.historyScanCount / Self.changesPerRead }
+                planned.append(.historicalRange(reading))
             case .branch(let conditions, let then, let otherwise):
-                guard let holds = try conditionsHold(conditions, &sums),
-                    let inner = try plan(holds ? then : otherwise, &sums)
+                guard let holds = try conditionsHold(conditions, &usage),
+                    let inner = try plan(holds ? then : otherwise, &usage)
                 else { return nil }
                 planned.append(.branch(holds, inner))
             }
@@ -115,24 +115,24 @@ extension StoreCore {
         return planned
     }
 
-    private func countStep(_ sums: inout TransactionSums) throws(RegistryError) {
-        sums.steps += 1
+    private func countStep(_ usage: inout TransactionUsage) throws(RegistryError) {
+        usage.steps += 1
         steps.add()
-        try Validation.checkLimit("transaction_steps", sums.steps, limits.maxStepsPerTransaction)
+        try Validation.checkLimit("transaction_steps", usage.steps, limits.maxStepsPerTransaction)
     }
 
-    private func conditionsHold(_ conditions: [StepCondition], _ sums: inout TransactionSums) throws(RegistryError)
+    private func conditionsHold(_ conditions: [StepCondition], _ usage: inout TransactionUsage) throws(RegistryError)
         -> Bool?
     {
         for condition in conditions {
-            try countStep(&sums)
+            try countStep(&usage)
             let (namespace, lower, upper) = (condition.namespace, condition.lower, condition.upper)
-            let count = try count(namespace, lower, upper, limit: .max, &sums)
-            if let entries = shortRead(condition, count, &sums) {
+            let count = try count(namespace, lower, upper, limit: .max, &usage)
+            if let entries = shortRead(condition, count, &usage) {
                 if !condition.holds(entries) { return false }
             } else {
-                guard let finding = sums.findings[condition.identity],
-                    let holds = holds(condition, finding, &sums.shortReads)
+                guard let earlierResult = usage.conditionResults[condition.identity],
+                    let holds = holds(condition, earlierResult, &usage.shortReads)
                 else { return nil }
                 if !holds { return false }
             }
@@ -141,14 +141,14 @@ extension StoreCore {
     }
 
     /// Returns the entries that a condition covers, or nil if they are too many or too large to examine under the lock.
-    private func shortRead(_ condition: StepCondition, _ count: Int, _ sums: inout TransactionSums) -> [Entry]? {
+    private func shortRead(_ condition: StepCondition, _ count: Int, _ usage: inout TransactionUsage) -> [Entry]? {
         // Decide an empty range now, because an earlier result may rest on entries that no longer exist.
         guard count > 0 else { return [] }
-        guard count <= sums.shortReads else { return nil }
-        sums.shortReads -= count
+        guard count <= usage.shortReads else { return nil }
+        usage.shortReads -= count
         let entries = range(condition.namespace, lower: condition.lower, upper: condition.upper, limit: .max).entries
-        sums.shortBytes -= entries.reduce(0) { $0 + $1.cost }
-        return sums.shortBytes >= 0 ? entries : nil
+        usage.shortBytes -= entries.reduce(0) { $0 + $1.cost }
+        return usage.shortBytes >= 0 ? entries : nil
     }
 
     /// The number of historical changes that cost as much to scan as one entry costs to read.
@@ -157,11 +157,11 @@ extension StoreCore {
     /// Charges a range's size against the transaction's read limit before it is read, and returns that size.
     @discardableResult
     private func count(
-        _ namespace: Namespace, _ lower: [UInt8], _ upper: [UInt8]?, limit: Int, _ sums: inout TransactionSums
+        _ namespace: Namespace, _ lower: [UInt8], _ upper: [UInt8]?, limit: Int, _ usage: inout TransactionUsage
     ) throws(RegistryError) -> Int {
         let count = min(namespaces[namespace]?.byKey.count(from: lower, to: upper) ?? 0, max(limit, 0))
-        sums.reads += count
-        try Validation.checkLimit("transaction_reads", sums.reads, limits.maxReadsPerTransaction)
+        usage.reads += count
+        try Validation.checkLimit("transaction_reads", usage.reads, limits.maxReadsPerTransaction)
         return count
     }
 
@@ -169,14 +169,14 @@ extension StoreCore {
         plan.flatMap { step -> [Intent] in
             switch step {
             case .intent(let intent): [intent]
-            case .range, .past: []
+            case .range, .historicalRange: []
             case .branch(_, let steps): intents(of: steps)
             }
         }
     }
 
     private mutating func run(
-        _ plan: [Planned], _ intentIndex: inout Int, _ sums: inout TransactionSums, _ batch: inout Batch, now: Moment
+        _ plan: [Planned], _ intentIndex: inout Int, _ usage: inout TransactionUsage, _ batch: inout Batch, now: Moment
     ) throws(RegistryError) -> [StepReading] {
         var results: [StepReading] = []
         for step in plan {
@@ -189,12 +189,12 @@ extension StoreCore {
             case .range(let namespace, let lower, let upper, let limit):
                 let reading = read(
                     namespace, lower: lower, upper: upper, limit: limit,
-                    maxImmediateCount: min(Self.shortRead, sums.shortReads))
-                if case .read(let result) = reading { sums.countShortRead(result.entries.count) }
+                    maxImmediateCount: min(Self.shortRead, usage.shortReads))
+                if case .read(let result) = reading { usage.countShortRead(result.entries.count) }
                 results.append(.range(reading))
-            case .past(let reading): results.append(.range(reading))
+            case .historicalRange(let reading): results.append(.range(reading))
             case .branch(let holds, let steps):
-                results.append(.branch(holds, try run(steps, &intentIndex, &sums, &batch, now: now)))
+                results.append(.branch(holds, try run(steps, &intentIndex, &usage, &batch, now: now)))
             }
         }
         return results

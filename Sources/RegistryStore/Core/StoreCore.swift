@@ -12,7 +12,7 @@ struct StoreCore: ~Copyable {
     var limits: RegistryLimits
     private(set) var namespaces: [Namespace: NamespaceIndex] = [:]
     /// The most recently written namespace, cached because the next write usually goes there too.
-    private var recent: NamespaceIndex?
+    private var lastIndex: NamespaceIndex?
     /// The number of namespaces of each tenant, keyed by the tenant's registrations namespace.
     private(set) var tenants: [Namespace: Int] = [:]
     var leases: LeaseTable
@@ -20,7 +20,7 @@ struct StoreCore: ~Copyable {
     /// The recent changes, from which watches resume.
     var feed: ChangeFeed
     /// The index of the change feed by key, for reads at earlier revisions.
-    var past = HistoryIndex()
+    var historyIndex = HistoryIndex()
     /// The large values of the current write, parsed before the lock was taken.
     var longValues = LongValues()
     /// The work done during the current lock hold.
@@ -64,7 +64,7 @@ struct StoreCore: ~Copyable {
     /// The revision of the last batch, as etcd clients see it. 0 before the first batch.
     private(set) var revision: Int64 = 0
     /// The source of this node's revisions.
-    var row = RevisionSequence()
+    var revisionSequence = RevisionSequence()
     private(set) var entryCount = 0
     private(set) var entryBytes = 0
     private(set) var instanceCount = 0
@@ -84,7 +84,7 @@ struct StoreCore: ~Copyable {
         var remoteBeyondLimit = 0
 
         /// Counts changes by kind. Takes a span, because copying a change would retain its entries.
-        fileprivate mutating func note(_ changes: Span<Change>) {
+        fileprivate mutating func add(_ changes: Span<Change>) {
             for index in changes.indices where !changes[index].isSideEffect {
                 if changes[index].current != nil {
                     puts += 1
@@ -181,7 +181,7 @@ struct StoreCore: ~Copyable {
         return batch
     }
 
-    var nextRevision: Int64 { row.next(after: revision) }
+    var nextRevision: Int64 { revisionSequence.next(after: revision) }
 
     /// Begins a batch in a mirror, whose revisions come from the external store.
     func beginBatch(revision: Int64) -> Batch { Batch(revision: revision, clockBefore: clock) }
@@ -207,8 +207,8 @@ struct StoreCore: ~Copyable {
                 receipt: Receipt(revision: revision, changes: []), restamps: restamps,
                 hasUnseenDeletes: hasUnseenDeletes)
         }
-        counters.note(batch.changes.span)
-        let notices = noteSkipped(batch)
+        counters.add(batch.changes.span)
+        let notices = recordSkipped(batch)
         revision = batch.revision
         let isOneRun = batch.changes.count == 1 || batch.run == batch.changes.indices
         let result = ChangeBatch(
@@ -220,7 +220,7 @@ struct StoreCore: ~Copyable {
     }
 
     /// Records the batch's skipped values, and clears those that it replaced.
-    private mutating func noteSkipped(_ batch: Batch) -> [SkippedValue] {
+    private mutating func recordSkipped(_ batch: Batch) -> [SkippedValue] {
         guard !skipped.isEmpty || !batch.skipped.isEmpty else { return [] }
         var notices: [SkippedValue] = []
         for (index, change) in batch.changes.enumerated() {
@@ -240,7 +240,7 @@ struct StoreCore: ~Copyable {
         // Evicting one change per new change is amortized. Count only the excess, which a large change can cause.
         steps.add(max(0, feed.dropped - before - batch.changes.count))
         // Remove more than were added, so that the index drains when historical reads stop.
-        past.forget(feed, max: min(2 * batch.changes.count, limits.stepsPerHold), steps)
+        historyIndex.forget(feed, max: min(2 * batch.changes.count, limits.stepsPerHold), steps)
         return garbage
     }
 
@@ -262,7 +262,7 @@ struct StoreCore: ~Copyable {
     /// Undoes all of the batch's changes.
     mutating func rollBack(_ batch: Batch, now: Moment) {
         for change in batch.changes.reversed() {
-            swap(change.current, for: change.previous, in: space(change.namespace))
+            swap(change.current, for: change.previous, in: ensureIndex(for: change.namespace))
         }
         for slot in batch.allocated { leases.release(slot) }
         for record in batch.changed.reversed() { leases.restore(record, now: now.monotonic) }
@@ -271,10 +271,10 @@ struct StoreCore: ~Copyable {
     }
 
     /// Returns a namespace's index, creating it if necessary. `dropEmpty` removes it again.
-    mutating func space(_ namespace: Namespace) -> NamespaceIndex {
-        if let recent, recent.namespace == namespace { return recent }
+    mutating func ensureIndex(for namespace: Namespace) -> NamespaceIndex {
+        if let lastIndex, lastIndex.namespace == namespace { return lastIndex }
         if let index = namespaces[namespace] {
-            recent = index
+            lastIndex = index
             return index
         }
         let index = NamespaceIndex(namespace: namespace, ranksByRevision: isMirror)
@@ -292,7 +292,7 @@ struct StoreCore: ~Copyable {
     mutating func dropEmpty(_ namespace: Namespace) {
         guard let index = namespaces[namespace], index.isEmpty else { return }
         namespaces[namespace] = nil
-        recent = nil
+        lastIndex = nil
         let tenant = namespace.with(.registrations)
         tenants[tenant] = tenants[tenant].flatMap { $0 > 1 ? $0 - 1 : nil }
     }
@@ -323,7 +323,7 @@ struct StoreCore: ~Copyable {
     /// Updates the totals and the replica, catalog and drain indexes when `current` replaces `previous`.
     mutating func count(_ previous: Entry?, for current: Entry?) {
         steps.add()
-        if let replica { Self.note(previous, current, in: replica) }
+        if let replica { Self.updateReplicaIndex(previous, current, in: replica) }
         catalogs.replace(previous, by: current)
         if let previous {
             entryCount -= 1
@@ -339,7 +339,7 @@ struct StoreCore: ~Copyable {
         }
     }
 
-    private static func note(_ previous: Entry?, _ current: Entry?, in replica: ReplicaIndex) {
+    private static func updateReplicaIndex(_ previous: Entry?, _ current: Entry?, in replica: ReplicaIndex) {
         if let previous, let current, previous.version == current.version { return replica.replace(by: current) }
         if let previous { replica.remove(previous) }
         if let current { replica.insert(current) }

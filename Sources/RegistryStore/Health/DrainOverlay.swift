@@ -33,7 +33,7 @@ extension Entry {
             registration = registration.withHealth(health)
         }
         return Entry(
-            in: space, key: key, content: .service(registration), storedValue: storedValue, lease: lease,
+            in: namespaceBox, key: key, content: .service(registration), storedValue: storedValue, lease: lease,
             deadlineSlot: deadlineSlot, version: version, createRevision: createRevision, modRevision: modRevision,
             putCount: putCount, registeredAt: registeredAt, derivedIdentity: derivedIdentity)
     }
@@ -93,7 +93,7 @@ extension StoreCore {
         let drain = drains.drain(for: entry)
         guard entry.isRawInstance, drain != entry.overlaidDrain else { return nil }
         let current = entry.overlaid(with: drain)
-        swap(entry, for: current, in: space(entry.namespace))
+        swap(entry, for: current, in: ensureIndex(for: entry.namespace))
         return current
     }
 

@@ -3,7 +3,7 @@ import Basics
 /// The entries of one namespace, indexed by key, by instance ID and by service. Every change costs O(log n).
 final class NamespaceIndex {
     /// The namespace, as an object that the entries share.
-    let space: EntrySpace
+    let namespaceBox: NamespaceBox
     private(set) var byKey = OrderedTree<KeyOrder>()
     private(set) var byID = OrderedTree<IDOrder>()
     private(set) var byService = OrderedTree<ServiceOrder>()
@@ -21,11 +21,11 @@ final class NamespaceIndex {
     private var probe: [UInt8] = []
 
     init(namespace: Namespace, ranksByRevision: Bool = false) {
-        space = EntrySpace(namespace)
+        namespaceBox = NamespaceBox(namespace)
         self.ranksByRevision = ranksByRevision
     }
 
-    var namespace: Namespace { space.namespace }
+    var namespace: Namespace { namespaceBox.namespace }
     var isEmpty: Bool { byKey.isEmpty }
 
     /// Replaces `previous` with `current`. Either may be nil; if both are given, they have the same key. The ID of
@@ -70,10 +70,10 @@ final class NamespaceIndex {
         /// original index must not change until the addition is applied.
         mutating func add(_ entries: [Entry]) {
             let isLong = entries.count >= longCount
-            let shown = entries.filter(\.isVisibleInstance)
-            let sorted = BackgroundResult(isLong: isLong) { ServiceOrder.sorted(shown) }
+            let instances = entries.filter(\.isVisibleInstance)
+            let sorted = BackgroundResult(isLong: isLong) { ServiceOrder.sorted(instances) }
             let keys = BackgroundResult(isLong: isLong) { [byKey] in byKey.with(all: entries) }
-            let (ids, hasEqual) = IDOrder.sort(shown)
+            let (ids, hasEqual) = IDOrder.sort(instances)
             let services = sorted.take()
             let others = hasEqual || !byID.isEmpty ? contested(among: ids) : []
             guard others.isEmpty else {
@@ -139,9 +139,9 @@ final class NamespaceIndex {
             }
             services.append(service)
         }
-        let shown = visibleCount == entries.count ? entries : entries.filter(\.isVisibleInstance)
-        byID.remove(scattered: shown)
-        byService.remove(all: isInOrder ? shown : ServiceOrder.sorted(shown))
+        let instances = visibleCount == entries.count ? entries : entries.filter(\.isVisibleInstance)
+        byID.remove(scattered: instances)
+        byService.remove(all: isInOrder ? instances : ServiceOrder.sorted(instances))
         if !isInOrder { services = services.sorted { ByteOrder.compare($0, $1) < 0 } }
         for (position, service) in services.enumerated() where !hasInstance(of: service) {
             if position == 0 || !ByteOrder.same(services[position - 1], service) {
@@ -151,7 +151,7 @@ final class NamespaceIndex {
     }
 
     /// A snapshot of all three trees. Holding it defers freeing the nodes that are removed later.
-    var orders: any Sendable { (byKey, byID, byService) }
+    var treeSnapshot: any Sendable { (byKey, byID, byService) }
 
     private static func hasSameIndexPositions(_ a: Entry, _ b: Entry) -> Bool {
         if let identity = a.derivedIdentity, identity === b.derivedIdentity { return true }

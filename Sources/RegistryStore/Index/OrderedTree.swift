@@ -13,11 +13,11 @@ struct OrderedTree<Order: TreeOrder>: Sendable {
 
     init() {}
 
-    /// Builds a tree on top of one level of nodes, as returned by `TreeNode.row`.
-    init(over row: [TreeNode<Order>]) {
-        var row = row
-        while row.count > 1 { row = TreeNode.row(over: row) }
-        root = row.first ?? root
+    /// Builds a tree on top of one level of nodes, as returned by `TreeNode.leaves` or `TreeNode.parents`.
+    init(over level: [TreeNode<Order>]) {
+        var level = level
+        while level.count > 1 { level = TreeNode.parents(of: level) }
+        root = level.first ?? root
         while root.content.children.count == 1 { root = root.content.children[0] }
     }
 

@@ -14,7 +14,7 @@
 /// - All elements start with `prefix`, and `digests[i]` holds the bytes of `elements[i]` that follow it.
 ///
 /// Copies of a tree share nodes, so a node may be mutated only while it is uniquely referenced, like an array's
-/// storage. Call `own` before mutating a child.
+/// storage. Call `makeUnique` before mutating a child.
 // SAFETY: `@unchecked Sendable`: elements are Sendable, and a node that two trees can reach is never written.
 final class TreeNode<Order: TreeOrder>: @unchecked Sendable {
     /// A struct, so that exclusive access is checked once per call instead of once per array.

@@ -1,21 +1,21 @@
 /// Bulk operations on runs of nearby elements, using one tree traversal instead of one per element.
 ///
 /// Nodes that hold part of the run are rebuilt and all others are reused, so snapshots of the tree are unaffected. A
-/// *row* is a sequence of adjacent nodes at one level of the tree.
+/// *run* is a sorted array of elements, and a *level* is a sequence of adjacent nodes at the same depth.
 extension OrderedTree {
     /// Builds a tree from sorted, distinct elements.
-    init(sorted elements: [Element]) { self.init(over: TreeNode.row(of: elements)) }
+    init(sorted elements: [Element]) { self.init(over: TreeNode.leaves(of: elements)) }
 
     /// Removes sorted elements, which must all be in the tree.
     mutating func remove(all run: [Element]) {
-        guard isClose(run) else {
+        guard isDense(run) else {
             for element in run { remove(Order.sortBytes(of: element).joined) }
             return
         }
         self = OrderedTree(
-            over: root.row(after: run[...], isRemoval: true) { leaf, run in
+            over: root.rebuilt(for: run[...], isRemoval: true) { leaf, run in
                 var next = run.startIndex
-                return leaf.row(of: { element in
+                return leaf.filtered(by: { element in
                     guard next < run.endIndex, element === run[next] else { return true }
                     next += 1
                     return false
@@ -31,7 +31,7 @@ extension OrderedTree {
             return
         }
         let removed = Set(elements.map { ObjectIdentifier($0) })
-        self = OrderedTree(over: root.row(of: { !removed.contains(ObjectIdentifier($0)) }))
+        self = OrderedTree(over: root.filtered(by: { !removed.contains(ObjectIdentifier($0)) }))
     }
 
     /// Inserts sorted, distinct elements and returns the elements that they replaced.
@@ -40,10 +40,10 @@ extension OrderedTree {
             self = OrderedTree(sorted: run)
             return []
         }
-        guard isClose(run) else { return run.compactMap { insert($0) } }
+        guard isDense(run) else { return run.compactMap { insert($0) } }
         var replaced: [Element] = []
         self = OrderedTree(
-            over: root.row(after: run[...]) { leaf, run in
+            over: root.rebuilt(for: run[...]) { leaf, run in
                 var merged: [Element] = []
                 merged.reserveCapacity(leaf.content.elements.count + run.count)
                 var rest = run
@@ -57,7 +57,7 @@ extension OrderedTree {
                         merged.append(element)
                     }
                 }
-                return TreeNode.row(of: merged + rest)
+                return TreeNode.leaves(of: merged + rest)
             })
         return replaced
     }
@@ -71,7 +71,7 @@ extension OrderedTree {
 
     /// Returns whether the run is dense enough that rebuilding its nodes is cheaper than changing each element
     /// individually.
-    private func isClose(_ run: [Element]) -> Bool {
+    private func isDense(_ run: [Element]) -> Bool {
         guard run.count >= NodeContent<Order>.minCount, let first = run.first, let last = run.last else { return false }
         let span = rank(Order.sortBytes(of: last).joined) - rank(Order.sortBytes(of: first).joined)
         return span < 4 * run.count
@@ -84,8 +84,8 @@ extension TreeNode {
     ///
     /// - Parameter isRemoval: Whether the run is being removed. A subtree that holds nothing else is then dropped
     ///   without being visited.
-    fileprivate func row(
-        after run: ArraySlice<Order.Element>, isRemoval: Bool = false,
+    fileprivate func rebuilt(
+        for run: ArraySlice<Order.Element>, isRemoval: Bool = false,
         _ change: (_ leaf: TreeNode, _ run: ArraySlice<Order.Element>) -> [TreeNode]
     ) -> [TreeNode] {
         if isRemoval, run.count == content.total { return [] }
@@ -100,46 +100,46 @@ extension TreeNode {
             if part.isEmpty {
                 child.join(&children)
             } else {
-                for node in child.row(after: part, isRemoval: isRemoval, change) { node.join(&children) }
+                for node in child.rebuilt(for: part, isRemoval: isRemoval, change) { node.join(&children) }
             }
         }
-        return Self.row(over: children)
+        return Self.parents(of: children)
     }
 
     /// Returns the nodes that replace this one when only the elements matching `isIncluded` are retained.
-    fileprivate func row(of isIncluded: (Order.Element) -> Bool) -> [TreeNode] {
+    fileprivate func filtered(by isIncluded: (Order.Element) -> Bool) -> [TreeNode] {
         guard !content.isLeaf else {
             let rest = content.filter(isIncluded)
             return rest.elements.isEmpty ? [] : [TreeNode(rest)]
         }
         var children: [TreeNode] = []
-        for child in content.children { for node in child.row(of: isIncluded) { node.join(&children) } }
-        return Self.row(over: children)
+        for child in content.children { for node in child.filtered(by: isIncluded) { node.join(&children) } }
+        return Self.parents(of: children)
     }
 
-    /// Appends this node to `row`, merging it with the previous node if either is underfull.
-    private func join(_ row: inout [TreeNode]) {
+    /// Appends this node to `level`, merging it with the previous node if either is underfull.
+    private func join(_ level: inout [TreeNode]) {
         let minCount = NodeContent<Order>.minCount
-        guard let last = row.last, min(last.content.elements.count, content.elements.count) < minCount else {
-            return row.append(self)
+        guard let last = level.last, min(last.content.elements.count, content.elements.count) < minCount else {
+            return level.append(self)
         }
-        row.removeLast()
+        level.removeLast()
         guard !content.isLeaf else {
-            row += Self.row(of: last.content.elements + content.elements)
+            level += Self.leaves(of: last.content.elements + content.elements)
             return
         }
         var children = last.content.children
         for child in content.children { child.join(&children) }
-        row += Self.row(over: children)
+        level += Self.parents(of: children)
     }
 
     /// Builds the leaves for sorted elements.
-    fileprivate static func row(of elements: [Order.Element]) -> [TreeNode] {
+    fileprivate static func leaves(of elements: [Order.Element]) -> [TreeNode] {
         parts(elements.count).map { TreeNode(NodeContent(elements: Array(elements[$0]), children: [])) }
     }
 
     /// Builds the parent nodes for a level of nodes.
-    static func row(over children: [TreeNode]) -> [TreeNode] {
+    static func parents(of children: [TreeNode]) -> [TreeNode] {
         parts(children.count).map { part in
             TreeNode(
                 NodeContent(

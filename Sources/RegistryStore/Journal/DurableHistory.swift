@@ -122,7 +122,7 @@ extension StoreCore {
     ///
     /// The history is truncated at the first change that does not match, as when an entry could not be restored because
     /// of a limit.
-    mutating func remember(_ history: DurableHistory) {
+    mutating func restoreFeed(from history: DurableHistory) {
         var states: [Location: Entry?] = [:]
         states.reserveCapacity(history.batches.reduce(0) { $0 + $1.changes.count })
         var batches: [ChangeBatch] = []
@@ -174,9 +174,10 @@ extension StoreCore {
         } else if let after, !change.contentChanged {
             version = after.version
         }
-        let space = after?.space ?? namespaces[change.namespace]?.space ?? EntrySpace(change.namespace)
+        let namespaceBox =
+            after?.namespaceBox ?? namespaces[change.namespace]?.namespaceBox ?? NamespaceBox(change.namespace)
         return Entry(
-            in: space, key: after?.key ?? change.key, content: content, storedValue: storedValue,
+            in: namespaceBox, key: after?.key ?? change.key, content: content, storedValue: storedValue,
             lease: before.lease, deadlineSlot: LeaseDeadlines.none, version: version, createRevision: revisions.created,
             modRevision: revisions.modified, putCount: revisions.puts, registeredAt: after?.registeredAt ?? 0,
             derivedIdentity: identity)

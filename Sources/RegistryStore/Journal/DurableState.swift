@@ -40,17 +40,17 @@ package struct DurableEntry: Hashable, Sendable {
     /// The ID and duration of the single-entry lease, if any.
     private let leaseNumber: Int64
     private let leaseLength: Int64
-    private var marks: Marks
+    private var flags: Flags
     private let rare: Rare?
 
-    private struct Marks: OptionSet {
+    private struct Flags: OptionSet {
         let rawValue: UInt8
-        static let ownLease = Marks(rawValue: 1)
-        static let suspended = Marks(rawValue: 2)
+        static let ownLease = Flags(rawValue: 1)
+        static let suspended = Flags(rawValue: 2)
         /// The entry's revisions are known.
-        static let numbered = Marks(rawValue: 4)
+        static let numbered = Flags(rawValue: 4)
         /// The value has been interpreted by a `ValueReader`.
-        static let read = Marks(rawValue: 8)
+        static let read = Flags(rawValue: 8)
     }
 
     /// Rarely used fields, boxed to keep the struct small.
@@ -79,17 +79,18 @@ package struct DurableEntry: Hashable, Sendable {
         case .registration(let registration): draft = .init(content: .service(registration), storedValue: nil)
         }
         draft.shareStrings(with: previous?.entry.instance)
-        let space = previous.flatMap { $0.entry.namespace == namespace ? $0.entry.space : nil }
-        let slot = ownLease.flatMap { LeaseTable.ownSlot(of: $0.id) }.map { UInt32($0) }
+        let namespaceBox = previous.flatMap { $0.entry.namespace == namespace ? $0.entry.namespaceBox : nil }
+        let slot = ownLease.flatMap { LeaseTable.encodedSlot(of: $0.id) }.map { UInt32($0) }
         let identity = reader?.reader.identity(of: draft.content, key: key, in: namespace)
         entry = Entry(
-            in: space ?? EntrySpace(namespace), key: key, content: draft.content, storedValue: draft.storedValue,
+            in: namespaceBox ?? NamespaceBox(namespace), key: key, content: draft.content,
+            storedValue: draft.storedValue,
             lease: lease, deadlineSlot: slot ?? LeaseDeadlines.none, version: version,
             createRevision: revisions?.created ?? 0, modRevision: revisions?.modified ?? 0,
             putCount: revisions?.puts ?? 0, registeredAt: registeredAt, derivedIdentity: identity)
-        marks = Self.marks(of: ownLease)
-        if revisions != nil { marks.insert(.numbered) }
-        if reader != nil { marks.insert(.read) }
+        flags = Self.flags(of: ownLease)
+        if revisions != nil { flags.insert(.numbered) }
+        if reader != nil { flags.insert(.read) }
         (leaseNumber, leaseLength) = (ownLease?.id.rawValue ?? 0, ownLease?.milliseconds ?? 0)
         rare = Rare(ownLease?.ownerNode, draft.skipReason)
     }
@@ -106,25 +107,25 @@ package struct DurableEntry: Hashable, Sendable {
     ) {
         var value = value
         guard previous.isRead, previous.entry.canBeTemplate,
-            let twin = try? value.twin(of: previous.entry.common, as: .row)
+            let parsed = try? value.idAndAddress(matching: previous.entry.common, as: .row)
         else { return nil }
-        let slot = ownLease.flatMap { LeaseTable.ownSlot(of: $0.id) }.map { UInt32($0) }
+        let slot = ownLease.flatMap { LeaseTable.encodedSlot(of: $0.id) }.map { UInt32($0) }
         entry = Entry(
-            like: previous.entry, key: key, id: twin.id, address: twin.address, lease: lease,
+            like: previous.entry, key: key, id: parsed.id, address: parsed.address, lease: lease,
             deadlineSlot: slot ?? LeaseDeadlines.none, version: version, revisions, registeredAt: registeredAt)
-        marks = Self.marks(of: ownLease).union([.numbered, .read])
+        flags = Self.flags(of: ownLease).union([.numbered, .read])
         (leaseNumber, leaseLength) = (ownLease?.id.rawValue ?? 0, ownLease?.milliseconds ?? 0)
         rare = Rare(ownLease?.ownerNode, nil)
     }
 
     package init(_ entry: Entry, ownLease: DurableLease?) {
         self.entry = entry
-        marks = Self.marks(of: ownLease).union(.numbered)
+        flags = Self.flags(of: ownLease).union(.numbered)
         (leaseNumber, leaseLength) = (ownLease?.id.rawValue ?? 0, ownLease?.milliseconds ?? 0)
         rare = Rare(ownLease?.ownerNode, nil)
     }
 
-    private static func marks(of lease: DurableLease?) -> Marks {
+    private static func flags(of lease: DurableLease?) -> Flags {
         guard let lease else { return [] }
         return lease.isSuspended ? [.ownLease, .suspended] : .ownLease
     }
@@ -144,7 +145,7 @@ package struct DurableEntry: Hashable, Sendable {
     package var registeredAt: Int64 { entry.registeredAt }
     package var lease: LeaseID? { entry.lease }
     package var instance: InstanceAttributes? { entry.instance }
-    var isRead: Bool { marks.contains(.read) }
+    var isRead: Bool { flags.contains(.read) }
     /// Why the value is not a usable service, although its key is a service key.
     var skipReason: String? { rare?.skipReason }
 
@@ -152,28 +153,28 @@ package struct DurableEntry: Hashable, Sendable {
     package var ownLease: DurableLease? {
         ownLeaseID.map {
             DurableLease(
-                id: $0, milliseconds: leaseLength, isShared: false, isSuspended: marks.contains(.suspended),
+                id: $0, milliseconds: leaseLength, isShared: false, isSuspended: flags.contains(.suspended),
                 ownerNode: rare?.leaseOwnerNode)
         }
     }
 
-    var ownLeaseID: LeaseID? { marks.contains(.ownLease) ? LeaseID(leaseNumber) : nil }
+    var ownLeaseID: LeaseID? { flags.contains(.ownLease) ? LeaseID(leaseNumber) : nil }
 
     /// Whether its revisions are known.
-    package var isNumbered: Bool { marks.contains(.numbered) }
+    package var isNumbered: Bool { flags.contains(.numbered) }
 
     /// The entry's revisions. If nil, they are unknown and the entry is restored as if it were created at startup.
     package var revisions: EntryRevisions? {
         get { isNumbered ? EntryRevisions(entry) : nil }
         set {
-            if newValue == nil { marks.remove(.numbered) } else { marks.insert(.numbered) }
+            if newValue == nil { flags.remove(.numbered) } else { flags.insert(.numbered) }
             if let newValue { entry = entry.moved(to: entry.deadlineSlot, version: entry.version, newValue) }
         }
     }
 
     /// Returns whether both entries are in the same namespace.
     func hasSameNamespace(_ other: DurableEntry) -> Bool {
-        entry.space === other.entry.space || namespace == other.namespace
+        entry.namespaceBox === other.entry.namespaceBox || namespace == other.namespace
     }
 
     package func precedes(_ other: DurableEntry) -> Bool {

@@ -7,23 +7,23 @@ extension StoreCore {
     ///   versions, so that peers learn the new name.
     /// - Returns: The outcome, and the number of entries that could not be restored.
     mutating func restore(_ content: DurableContent, isRenamed: Bool, now: Moment) -> (outcome: Outcome, refused: Int) {
-        if let retained = content.clock {
-            clock.restore(retained.hlc)
-            context.restore(origin: retained.origin, head: retained.sequence, gaps: [])
-            lastSync = retained.syncedAt.map { now.monotonic &- max(0, now.unix &- $0) }
+        if let persisted = content.clock {
+            clock.restore(persisted.hlc)
+            context.restore(origin: persisted.origin, head: persisted.sequence, gaps: [])
+            lastSync = persisted.syncedAt.map { now.monotonic &- max(0, now.unix &- $0) }
         }
-        for (origin, retained) in content.origins.sorted(by: { $0.key < $1.key }) {
-            context.restore(origin: origin, head: retained.head, gaps: retained.gaps)
+        for (origin, persisted) in content.origins.sorted(by: { $0.key < $1.key }) {
+            context.restore(origin: origin, head: persisted.head, gaps: persisted.gaps)
         }
         tombstones.restore(content, now: now)
         leasesExtendedAt = now.monotonic
         leases.beginRestoring(content)
         for lease in content.leases { _ = restoreLease(lease, now: now) }
         var batch = beginBatch()
-        var (retained, position) = (0, 0)
+        var (restoredCount, position) = (0, 0)
         batch.changes.reserveCapacity(content.entries.count)
         while position < content.entries.count {
-            retained += restoreNamespace(content.entries, from: &position, isRenamed: isRenamed, &batch, now: now)
+            restoredCount += restoreNamespace(content.entries, from: &position, isRenamed: isRenamed, &batch, now: now)
         }
         leases.endRestoring()
         assignFreedIDs(&batch)
@@ -39,7 +39,7 @@ extension StoreCore {
             }
             leases.release(slot)
         }
-        return (finishRestore(batch), content.entries.count - retained)
+        return (finishRestore(batch), content.entries.count - restoredCount)
     }
 
     private mutating func finishRestore(_ batch: Batch) -> Outcome {
@@ -60,30 +60,30 @@ extension StoreCore {
     private mutating func restoreNamespace(
         _ all: [DurableEntry], from position: inout Int, isRenamed: Bool, _ batch: inout Batch, now: Moment
     ) -> Int {
-        let retained = all.span
-        let namespace = retained[position].namespace
-        let index = space(namespace)
+        let persisted = all.span
+        let namespace = persisted[position].namespace
+        let index = ensureIndex(for: namespace)
         defer { dropEmpty(namespace) }
         let hadEntries = !index.isEmpty
         // Used to detect duplicates. Stays nil while the keys are in ascending order.
         var seen: Set<[UInt8]>?
         var entries: [Entry] = []
         // Usually one namespace has most or all of the entries.
-        if retained[retained.count - 1].hasSameNamespace(retained[position]) {
-            entries.reserveCapacity(retained.count - position)
+        if persisted[persisted.count - 1].hasSameNamespace(persisted[position]) {
+            entries.reserveCapacity(persisted.count - position)
         }
         let start = position
-        while position < retained.count {
+        while position < persisted.count {
             if position > start {
-                guard retained[position].hasSameNamespace(retained[position - 1]) else { break }
-                if seen == nil, ByteOrder.compare(retained[position - 1].key, retained[position].key) >= 0 {
-                    seen = Set((start..<position).map { retained[$0].key })
+                guard persisted[position].hasSameNamespace(persisted[position - 1]) else { break }
+                if seen == nil, ByteOrder.compare(persisted[position - 1].key, persisted[position].key) >= 0 {
+                    seen = Set((start..<position).map { persisted[$0].key })
                 }
             }
             position += 1
-            guard seen?.insert(retained[position - 1].key).inserted ?? true,
-                !hadEntries || index.byKey.find(retained[position - 1].key) == nil,
-                let restored = self.entry(of: retained[position - 1], isRenamed: isRenamed, &batch, now: now)
+            guard seen?.insert(persisted[position - 1].key).inserted ?? true,
+                !hadEntries || index.byKey.find(persisted[position - 1].key) == nil,
+                let restored = self.entry(of: persisted[position - 1], isRenamed: isRenamed, &batch, now: now)
             else { continue }
             entries.append(restored)
         }
@@ -93,17 +93,17 @@ extension StoreCore {
 
     /// Restores one entry and its lease. Returns nil if the key is invalid or the lease cannot be restored.
     private mutating func entry(
-        of retained: borrowing DurableEntry, isRenamed: Bool, _ batch: inout Batch, now: Moment
+        of persisted: borrowing DurableEntry, isRenamed: Bool, _ batch: inout Batch, now: Moment
     ) -> Entry? {
-        guard retained.isRead else {
-            return entry(of: retained.read(by: SharedReader(reader)), isRenamed: isRenamed, &batch, now: now)
+        guard persisted.isRead else {
+            return entry(of: persisted.read(by: SharedReader(reader)), isRenamed: isRenamed, &batch, now: now)
         }
-        let entry = retained.entry
+        let entry = persisted.entry
         guard !entry.key.isEmpty, entry.key.count <= limits.maxKeyBytes else { return nil }
         var slot = LeaseDeadlines.none
         var version = entry.version
         if let lease = entry.lease {
-            guard let found = retained.ownLease.map({ restoreLease($0, now: now) }) ?? leases.slot(of: lease) else {
+            guard let found = persisted.ownLease.map({ restoreLease($0, now: now) }) ?? leases.slot(of: lease) else {
                 return nil
             }
             slot = found
@@ -112,13 +112,13 @@ extension StoreCore {
             _ = leases.claimOwnership(slot, of: version)
             if isRenamed, leases.isOwnedLocally(slot) { version = clock.next(.write, over: version.hlc, now: now) }
         }
-        if let reason = retained.skipReason {
+        if let reason = persisted.skipReason {
             batch.skipped[batch.skipped.count] = SkippedValue(
                 namespace: entry.namespace, key: entry.key, reason: reason)
         }
-        if slot == entry.deadlineSlot, version == entry.version, retained.isNumbered { return entry }
+        if slot == entry.deadlineSlot, version == entry.version, persisted.isNumbered { return entry }
         return entry.moved(
-            to: slot, version: version, retained.revisions ?? EntryRevisions(firstPutAt: batch.revision))
+            to: slot, version: version, persisted.revisions ?? EntryRevisions(firstPutAt: batch.revision))
     }
 
     /// Creates and starts a persisted lease. Returns nil if the lease is invalid, its ID is in use or the table is
@@ -139,14 +139,14 @@ extension StoreCore {
 extension TombstoneTable {
     /// Restores persisted tombstones and floors. A tombstone's age includes the time that the node was down.
     fileprivate mutating func restore(_ content: DurableContent, now: Moment) {
-        for (origin, retained) in content.origins.sorted(by: { $0.key < $1.key }) where retained.floor > 0 {
-            restoreFloor(of: origin, to: retained.floor)
+        for (origin, persisted) in content.origins.sorted(by: { $0.key < $1.key }) where persisted.floor > 0 {
+            restoreFloor(of: origin, to: persisted.floor)
         }
-        for retained in content.tombstones.sorted(by: { $0.removedAt < $1.removedAt }) {
-            let age = max(0, now.unix &- retained.removedAt)
+        for persisted in content.tombstones.sorted(by: { $0.removedAt < $1.removedAt }) {
+            let age = max(0, now.unix &- persisted.removedAt)
             insert(
-                retained.namespace, retained.key, retained.version, at: now.monotonic &- age,
-                wasLeased: retained.wasLeased)
+                persisted.namespace, persisted.key, persisted.version, at: now.monotonic &- age,
+                wasLeased: persisted.wasLeased)
         }
     }
 }

@@ -9,7 +9,7 @@ final class JournalPosition: Sendable {
 /// tables.
 struct StoreJournal {
     let position: JournalPosition
-    private(set) var notes: [JournalRecord] = []
+    private(set) var records: [JournalRecord] = []
     /// Whether the journal overflowed, so that a full snapshot must be persisted.
     private(set) var hasOverflowed = false
     let maxCount: Int
@@ -22,40 +22,40 @@ struct StoreJournal {
     }
 
     /// Records the changes that have a new version, and advances the position if there are any.
-    mutating func note(_ changes: [Change], leases: LeaseTable) {
+    mutating func record(_ changes: [Change], leases: LeaseTable) {
         var isChanged = false
         for change in changes where change.hasNewVersion {
             isChanged = true
-            if notes.count >= maxCount { overflow() }
+            if records.count >= maxCount { overflow() }
             guard !hasOverflowed else { continue }
             if let entry = change.current {
-                notes.append(.put(entry, ownLease: leases.ownLease(of: entry)))
+                records.append(.put(entry, ownLease: leases.ownLease(of: entry)))
             } else if let previous = change.previous {
-                notes.append(.removed(previous))
+                records.append(.removed(previous))
             }
         }
         if isChanged { position.count.add(1, ordering: .relaxed) }
     }
 
     /// The number of pending records, or `maxCount` after an overflow.
-    var count: Int { hasOverflowed ? maxCount : notes.count }
+    var count: Int { hasOverflowed ? maxCount : records.count }
 
     /// Advances the position for a change that is not to an entry, such as a lease grant or revocation, or a repeated
     /// delete.
-    func noteOther() { position.count.add(1, ordering: .relaxed) }
+    func advancePosition() { position.count.add(1, ordering: .relaxed) }
 
     /// Discards the records and requires a full snapshot instead.
     mutating func overflow() {
         hasOverflowed = true
-        notes = []
+        records = []
     }
 
     mutating func take() -> [JournalRecord] {
         defer {
-            notes = []
+            records = []
             hasOverflowed = false
         }
-        return notes
+        return records
     }
 }
 

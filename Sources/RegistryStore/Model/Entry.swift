@@ -7,7 +7,7 @@ package enum Content: Hashable, Sendable {
 }
 
 /// A boxed namespace, so that each entry holds one reference instead of a string.
-final class EntrySpace: Sendable {
+final class NamespaceBox: Sendable {
     let namespace: Namespace
     init(_ namespace: Namespace) { self.namespace = namespace }
 }
@@ -20,7 +20,7 @@ final class EntrySpace: Sendable {
 // SAFETY: `@unchecked Sendable` because Swift does not check classes with a superclass. All properties are constant and
 // Sendable.
 package final class Entry: InstanceRecord, @unchecked Sendable {
-    let space: EntrySpace
+    let namespaceBox: NamespaceBox
     /// The exact key bytes, which identify the entry. They are compared without case folding or decoding.
     package let key: [UInt8]
     /// The raw lease ID, or 0 if there is no lease.
@@ -28,8 +28,8 @@ package final class Entry: InstanceRecord, @unchecked Sendable {
     /// The slot from which the lease's deadline can be read without a lock, or `LeaseDeadlines.none` if there is no
     /// lease.
     package let deadlineSlot: UInt32
-    /// The `Mark` flags in the low bits, and the upper bits of `putCount` above them.
-    private let marks: UInt32
+    /// The `Flag` values in the low bits, and the upper bits of `putCount` above them.
+    private let flags: UInt32
     /// The fields of `version`, stored without its kind to save space.
     private let hlc: UInt64
     private let origin: UInt64
@@ -41,8 +41,8 @@ package final class Entry: InstanceRecord, @unchecked Sendable {
     /// `registeredAt` in the high bits, and the lower bits of `putCount` below it.
     private let time: Int64
 
-    /// The flags in `marks`.
-    private enum Mark {
+    /// The bits of `flags`.
+    private enum Flag {
         static let answered: UInt32 = 1
         static let fromCatalog: UInt32 = 2
         static let service: UInt32 = 4
@@ -52,7 +52,7 @@ package final class Entry: InstanceRecord, @unchecked Sendable {
     }
     /// The number of bits of `putCount` that are stored in `time`.
     private static let lowerBits: Int64 = 16
-    private static let maxPuts = (Int64(1) << (lowerBits + 32 - Int64(Mark.bits))) - 1
+    private static let maxPuts = (Int64(1) << (lowerBits + 32 - Int64(Flag.bits))) - 1
     private static let maxTime = Int64.max >> lowerBits
 
     /// - Parameters:
@@ -61,11 +61,11 @@ package final class Entry: InstanceRecord, @unchecked Sendable {
     ///   - derivedIdentity: The identity for an entry that cannot use one from its value: a plain SkyDNS value, or an
     ///     instance whose ID is held by another key.
     init(
-        in space: EntrySpace, key: [UInt8], content: Content, storedValue: [UInt8]?, lease: LeaseID?,
+        in namespaceBox: NamespaceBox, key: [UInt8], content: Content, storedValue: [UInt8]?, lease: LeaseID?,
         deadlineSlot: UInt32, version: Version, createRevision: Int64, modRevision: Int64, putCount: Int64,
         registeredAt: Int64, derivedIdentity: InstanceIdentity? = nil
     ) {
-        self.space = space
+        self.namespaceBox = namespaceBox
         self.key = key
         leaseNumber = lease?.rawValue ?? 0
         self.deadlineSlot = deadlineSlot
@@ -74,16 +74,16 @@ package final class Entry: InstanceRecord, @unchecked Sendable {
         sequence = version.sequence
         self.createRevision = createRevision
         self.modRevision = modRevision
-        var marks: UInt32
-        (time, marks) = Self.pack(registeredAt, putCount)
+        var flags: UInt32
+        (time, flags) = Self.pack(registeredAt, putCount)
         var instance: InstanceRecord?
         var address = PackedAddress.absent
         var overflow: PlainRegistration?
         if case .service(let registration) = content {
             instance = registration.instance?.record
-            marks |= instance == nil ? Mark.service : Mark.service | Mark.instance
-            if registration.isAnswered { marks |= Mark.answered }
-            if storedValue == nil, registration.instance?.isFromCatalog == true { marks |= Mark.fromCatalog }
+            flags |= instance == nil ? Flag.service : Flag.service | Flag.instance
+            if registration.isAnswered { flags |= Flag.answered }
+            if storedValue == nil, registration.instance?.isFromCatalog == true { flags |= Flag.fromCatalog }
             let plain = registration.isPlain ? PackedAddress(registration.host, port: registration.port) : nil
             // Store the endpoint's address if it is packed, and otherwise the registration's.
             if let instance, instance.rare?.endpoint == nil {
@@ -93,19 +93,19 @@ package final class Entry: InstanceRecord, @unchecked Sendable {
             }
             if plain != address { overflow = PlainRegistration(registration) }
         }
-        self.marks = marks
+        self.flags = flags
         super.init(
             common: instance?.common ?? .empty, id: instance?.instanceID ?? "", address: address,
             rare: .of(
                 instance?.rare, storedValue: storedValue, derivedIdentity: derivedIdentity, registration: overflow))
     }
 
-    /// Packs the registration time and put count into `time` and the upper bits of `marks`.
-    private static func pack(_ registeredAt: Int64, _ putCount: Int64) -> (time: Int64, marks: UInt32) {
+    /// Packs the registration time and put count into `time` and the upper bits of `flags`.
+    private static func pack(_ registeredAt: Int64, _ putCount: Int64) -> (time: Int64, flags: UInt32) {
         let puts = min(max(putCount, 0), maxPuts)
         return (
             min(max(registeredAt, -maxTime), maxTime) << lowerBits | puts & ~(~0 << lowerBits),
-            UInt32(truncatingIfNeeded: puts >> lowerBits) << Mark.bits
+            UInt32(truncatingIfNeeded: puts >> lowerBits) << Flag.bits
         )
     }
 
@@ -116,25 +116,26 @@ package final class Entry: InstanceRecord, @unchecked Sendable {
         like neighbor: Entry, key: [UInt8], id: String, address: PackedAddress, lease: LeaseID?, deadlineSlot: UInt32,
         version: Version, _ revisions: EntryRevisions, registeredAt: Int64
     ) {
-        space = neighbor.space
+        namespaceBox = neighbor.namespaceBox
         self.key = key
         leaseNumber = lease?.rawValue ?? 0
         self.deadlineSlot = deadlineSlot
         (hlc, origin, sequence) = (version.hlc, version.origin, version.sequence)
         (createRevision, modRevision) = (revisions.created, revisions.modified)
-        let (time, marks) = Self.pack(registeredAt, revisions.puts)
-        (self.time, self.marks) = (time, marks | neighbor.marks & ~(~0 << Mark.bits))
+        let (time, flags) = Self.pack(registeredAt, revisions.puts)
+        (self.time, self.flags) = (time, flags | neighbor.flags & ~(~0 << Flag.bits))
         super.init(common: neighbor.common, id: id, address: address, rare: nil)
     }
 
     /// Whether the entry can be a template for `init(like:)`: it is an instance with a packed address and no rare
     /// fields.
-    var canBeTemplate: Bool { marks & Mark.instance != 0 && rare == nil && address != .absent }
+    var canBeTemplate: Bool { flags & Flag.instance != 0 && rare == nil && address != .absent }
 
     /// Returns a copy with a different derived identity. Nil means the identity in its value.
-    func shown(as identity: InstanceIdentity?) -> Entry {
+    func withDerivedIdentity(_ identity: InstanceIdentity?) -> Entry {
         Entry(
-            in: space, key: key, content: content, storedValue: storedValue, lease: lease, deadlineSlot: deadlineSlot,
+            in: namespaceBox, key: key, content: content, storedValue: storedValue, lease: lease,
+            deadlineSlot: deadlineSlot,
             version: version, createRevision: createRevision, modRevision: modRevision, putCount: putCount,
             registeredAt: registeredAt, derivedIdentity: identity)
     }
@@ -142,22 +143,22 @@ package final class Entry: InstanceRecord, @unchecked Sendable {
     /// Returns a copy with a different lease slot, version and revisions.
     func moved(to slot: UInt32, version: Version, _ revisions: EntryRevisions) -> Entry {
         Entry(
-            in: space, key: key, content: content, storedValue: storedValue, lease: lease, deadlineSlot: slot,
+            in: namespaceBox, key: key, content: content, storedValue: storedValue, lease: lease, deadlineSlot: slot,
             version: version, createRevision: revisions.created, modRevision: revisions.modified,
             putCount: revisions.puts, registeredAt: registeredAt, derivedIdentity: derivedIdentity)
     }
 
-    package var namespace: Namespace { space.namespace }
+    package var namespace: Namespace { namespaceBox.namespace }
 
     /// Whether the entry produces any DNS records.
-    package var isAnswered: Bool { marks & Mark.answered != 0 }
+    package var isAnswered: Bool { flags & Flag.answered != 0 }
 
     /// Whether the entry came from a discovery source and has not been overwritten through an etcd API.
-    package var isFromCatalog: Bool { marks & Mark.fromCatalog != 0 }
+    package var isFromCatalog: Bool { flags & Flag.fromCatalog != 0 }
 
     /// The number of puts since the key was created, starting at 1 (etcd's version).
     package var putCount: Int64 {
-        Int64(marks >> Mark.bits) << Self.lowerBits | time & ~(~0 << Self.lowerBits)
+        Int64(flags >> Flag.bits) << Self.lowerBits | time & ~(~0 << Self.lowerBits)
     }
 
     /// The time of the last put that was not a renewal, in Unix milliseconds.
@@ -177,11 +178,11 @@ package final class Entry: InstanceRecord, @unchecked Sendable {
 
     package var content: Content { registration.map { .service($0) } ?? .opaque }
 
-    var isService: Bool { marks & Mark.service != 0 }
+    var isService: Bool { flags & Flag.service != 0 }
 
     /// The registration, or nil if the entry is not a service.
     package var registration: Registration? {
-        guard marks & Mark.service != 0 else { return nil }
+        guard flags & Flag.service != 0 else { return nil }
         var registration = rare?.registration?.registration ?? Registration(host: address.host, port: address.port)
         registration.instance = instance
         return registration
@@ -189,11 +190,11 @@ package final class Entry: InstanceRecord, @unchecked Sendable {
 
     /// The registration's host. Cheaper than building the whole `registration`.
     package var host: ServiceHost? {
-        marks & Mark.service != 0 ? rare?.registration?.registration.host ?? address.host : nil
+        flags & Flag.service != 0 ? rare?.registration?.registration.host ?? address.host : nil
     }
 
     /// The registration's instance attributes, if it has any.
-    package var instance: InstanceAttributes? { marks & Mark.instance != 0 ? InstanceAttributes(self) : nil }
+    package var instance: InstanceAttributes? { flags & Flag.instance != 0 ? InstanceAttributes(self) : nil }
 
     /// The service, ID and tags that the HTTP APIs report, or nil if they do not list this entry.
     package var identity: InstanceIdentity? {
@@ -202,7 +203,7 @@ package final class Entry: InstanceRecord, @unchecked Sendable {
     }
 
     /// Whether the HTTP APIs list this entry as an instance.
-    package var isVisibleInstance: Bool { marks & Mark.instance != 0 || derivedIdentity != nil }
+    package var isVisibleInstance: Bool { flags & Flag.instance != 0 || derivedIdentity != nil }
 
     /// The instance ID under which the entry is indexed.
     var indexedID: String? { derivedIdentity?.id ?? instance?.id }

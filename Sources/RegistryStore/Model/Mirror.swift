@@ -88,7 +88,8 @@ extension Entry {
     /// Returns a planned entry under the key that the external store uses for it.
     package func stored(at key: [UInt8]) -> Entry {
         Entry(
-            in: space, key: key, content: content, storedValue: storedValue, lease: lease, deadlineSlot: deadlineSlot,
+            in: namespaceBox, key: key, content: content, storedValue: storedValue, lease: lease,
+            deadlineSlot: deadlineSlot,
             version: version, createRevision: createRevision, modRevision: modRevision, putCount: putCount,
             registeredAt: registeredAt, derivedIdentity: derivedIdentity)
     }
@@ -96,7 +97,7 @@ extension Entry {
     /// Returns the entry as the external store holds it after accepting the write at `revision`.
     package func written(over previous: Entry?, at revision: Int64, lease: LeaseID?) -> Entry {
         Entry(
-            in: space, key: key, content: content, storedValue: storedValue, lease: lease,
+            in: namespaceBox, key: key, content: content, storedValue: storedValue, lease: lease,
             deadlineSlot: LeaseDeadlines.none, version: version, createRevision: previous?.createRevision ?? revision,
             modRevision: revision, putCount: (previous?.putCount ?? 0) &+ 1, registeredAt: registeredAt,
             derivedIdentity: derivedIdentity)

@@ -38,7 +38,7 @@ package struct Namespace: Hashable, Comparable, Sendable, CustomStringConvertibl
     package init(_ tenant: String, _ kind: Kind = .registrations) {
         let needsMark: Bool
         switch kind {
-        case .registrations: needsMark = Self.isInner(tenant)
+        case .registrations: needsMark = Self.isInternalEncoding(tenant)
         case .directories:
             if ByteOrder.same(tenant, Self.defaultTenant) {
                 text = Self.defaultDirectories
@@ -55,19 +55,19 @@ package struct Namespace: Hashable, Comparable, Sendable, CustomStringConvertibl
     package init(text: String) { self.text = text }
 
     /// Returns whether `text` is an internal encoding instead of a bare tenant name.
-    private static func isInner(_ text: String) -> Bool {
+    private static func isInternalEncoding(_ text: String) -> Bool {
         text.utf8.first == mark || ByteOrder.same(text, defaultDirectories)
     }
 
     /// The name of the tenant.
     package var tenant: String {
-        guard Self.isInner(text) else { return text }
+        guard Self.isInternalEncoding(text) else { return text }
         return text.utf8.first == Self.mark ? String(text.unicodeScalars.dropFirst(2)) : Self.defaultTenant
     }
 
     /// The kind, or nil if it was introduced by a later version.
     package var kind: Kind? {
-        guard Self.isInner(text) else { return .registrations }
+        guard Self.isInternalEncoding(text) else { return .registrations }
         return text.utf8.first == Self.mark ? text.utf8.dropFirst().first.flatMap(Kind.init) : .directories
     }
 

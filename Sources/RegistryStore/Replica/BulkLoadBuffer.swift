@@ -44,7 +44,7 @@ struct BulkLoadBuffer: Sendable {
 
     /// The buffered entries of one namespace.
     private struct Part {
-        let space: EntrySpace
+        let namespaceBox: NamespaceBox
         /// The entries in arrival order.
         var entries: [Entry] = []
         /// The entries of each page sorted by key, concatenated in page order.
@@ -87,7 +87,7 @@ struct BulkLoadBuffer: Sendable {
             let slot = operations[index].lease.map { leaseSlot($0, of: operations[index]) }
             drafts.append(
                 EntryBuilder.Draft(
-                    operation: index, partIndex: partIndex, space: parts[partIndex].space,
+                    operation: index, partIndex: partIndex, namespaceBox: parts[partIndex].namespaceBox,
                     slot: slot ?? LeaseDeadlines.none))
             estimatedEntryBytes += Entry.cost(of: operations[index].value ?? .bytes([]), key: operations[index].key)
             let version = operations[index].version
@@ -107,11 +107,11 @@ struct BulkLoadBuffer: Sendable {
 
     /// Sets `partIndex` to the namespace's part, adding one if necessary.
     private mutating func findPart(of namespace: Namespace) {
-        if partIndex < parts.count, parts[partIndex].space.namespace == namespace { return }
+        if partIndex < parts.count, parts[partIndex].namespaceBox.namespace == namespace { return }
         partIndex = partIndexes[namespace] ?? parts.count
         guard partIndex == parts.count else { return }
         partIndexes[namespace] = partIndex
-        parts.append(Part(space: EntrySpace(namespace)))
+        parts.append(Part(namespaceBox: NamespaceBox(namespace)))
     }
 
     private mutating func leaseSlot(_ lease: RemoteOperation.RemoteLease, of operation: RemoteOperation) -> UInt32 {
@@ -167,11 +167,11 @@ struct BulkLoadBuffer: Sendable {
         var hasKey = [Bool](repeating: false, count: leases.count)
         // Build the replica index in the background while the other indexes are built here.
         let all = parts.count == 1 ? parts[0].entries : parts.flatMap(\.entries)
-        let ahead = entryBuilder.replicaKey.map { _ in
+        let pendingReplica = entryBuilder.replicaKey.map { _ in
             BackgroundResult(isLong: count >= Self.longCount) { [sums] in ReplicaIndex.Content(all, sums) }
         }
-        for part in parts.sorted(by: { $0.space.namespace < $1.space.namespace }) {
-            let index = NamespaceIndex(namespace: part.space.namespace)
+        for part in parts.sorted(by: { $0.namespaceBox.namespace < $1.namespaceBox.namespace }) {
+            let index = NamespaceIndex(namespace: part.namespaceBox.namespace)
             let (sorted, hasEqual) = KeyOrder.sort(part.sorted)
             let latest = hasEqual ? Self.latest(sorted) : sorted
             var addition = index.addition
@@ -195,10 +195,10 @@ struct BulkLoadBuffer: Sendable {
             }
             if !index.isEmpty { bulkContent.indexes.append(index) }
         }
-        guard let ahead, let replicaKey = entryBuilder.replicaKey else { return bulkContent }
+        guard let pendingReplica, let replicaKey = entryBuilder.replicaKey else { return bulkContent }
         let content =
             bulkContent.changes.count == count
-            ? ahead.take() : ReplicaIndex.Content(bulkContent.changes.compactMap(\.current), key: replicaKey)
+            ? pendingReplica.take() : ReplicaIndex.Content(bulkContent.changes.compactMap(\.current), key: replicaKey)
         guard let content else { return nil }
         bulkContent.replica = ReplicaIndex(key: replicaKey, content)
         return bulkContent
@@ -231,7 +231,7 @@ struct EntryBuilder: Sendable {
         let operation: Int
         /// The index of the entry's namespace in `BulkLoadBuffer.parts`.
         let partIndex: Int
-        let space: EntrySpace
+        let namespaceBox: NamespaceBox
         let slot: UInt32
     }
 
@@ -255,7 +255,7 @@ struct EntryBuilder: Sendable {
     private func entry(
         of operation: RemoteOperation, _ draft: Draft, beside previous: Entry?, _ page: inout BuiltPage, now: Moment
     ) -> Entry {
-        let (namespace, key) = (draft.space.namespace, operation.key)
+        let (namespace, key) = (draft.namespaceBox.namespace, operation.key)
         var read =
             switch operation.value {
             case .bytes(let bytes): reader.draft(bytes, key: key, in: namespace)
@@ -264,7 +264,7 @@ struct EntryBuilder: Sendable {
             }
         read.shareStrings(with: previous?.instance)
         let entry = Entry(
-            in: draft.space, key: key, content: read.content, storedValue: read.storedValue,
+            in: draft.namespaceBox, key: key, content: read.content, storedValue: read.storedValue,
             lease: operation.lease?.id, deadlineSlot: draft.slot, version: operation.version,
             createRevision: revision, modRevision: revision, putCount: 1, registeredAt: now.unix,
             derivedIdentity: reader.identity(of: read.content, key: key, in: namespace))
@@ -329,14 +329,14 @@ extension StoreCore {
             bulkContent.changes.count + bulkContent.contested.count <= limits.remoteEntries,
             bulkContent.bytes <= limits.remoteMemoryBytes
         else { return nil }
-        for held in bulkContent.leases {
-            let lease = held.lease
+        for buffered in bulkContent.leases {
+            let lease = buffered.lease
             guard
                 let slot = leases.allocate(
                     id: lease.id, shared: lease.isShared, length: lease.milliseconds,
-                    ownerNode: leases.ownerNodeNumber(lease.ownerNode), of: held.namespace)
+                    ownerNode: leases.ownerNodeNumber(lease.ownerNode), of: buffered.namespace)
             else { continue }
-            _ = leases.claimOwnership(slot, of: held.version)
+            _ = leases.claimOwnership(slot, of: buffered.version)
             leases.start(slot, length: lease.milliseconds, suspended: lease.isSuspended, now: now)
         }
         // Disable the replica index during the loop: the prebuilt one already includes these entries.
@@ -358,7 +358,7 @@ extension StoreCore {
         batch.hasTombstones = true
         batch.changes = bulkContent.changes
         batch.skipped = bulkContent.skipped
-        for entry in bulkContent.contested { add(entry, to: space(entry.namespace), &batch) }
+        for entry in bulkContent.contested { add(entry, to: ensureIndex(for: entry.namespace), &batch) }
         // Release leases that only a superseded version of an entry used.
         for slot in 0..<UInt32(bulkContent.leases.count) where leases.attached(slot).isEmpty { leases.release(slot) }
         return commit(batch, now: now)
@@ -376,20 +376,20 @@ extension Registry {
     ///   `fresh` operations.
     @discardableResult
     package func applyBuffered(of session: inout SyncSession) -> (receipt: MergeReceipt, filled: Int) {
-        guard var filling = session.filling else { return (.empty(revision: revision), 0) }
-        session.filling = nil
-        filling.settle()
-        guard let bulkContent = filling.buildContent() else { return (merge(inParts: filling.operations), 0) }
+        guard var bulkLoad = session.bulkLoad else { return (.empty(revision: revision), 0) }
+        session.bulkLoad = nil
+        bulkLoad.settle()
+        guard let bulkContent = bulkLoad.buildContent() else { return (merge(inParts: bulkLoad.operations), 0) }
         let notifications = locked { state in
             state.core.fill(with: bulkContent, now: clock.now).map { state.publish([$0]) }
         }
-        guard let notifications else { return (merge(inParts: filling.operations), 0) }
+        guard let notifications else { return (merge(inParts: bulkLoad.operations), 0) }
         finish(notifications)
         var receipt = merge(inParts: bulkContent.rest)
         let filled = notifications.outcomes[0].receipt.changes
         receipt.receipt = Receipt(
             revision: receipt.revision, changes: receipt.changes.isEmpty ? filled : filled + receipt.changes)
-        BackgroundResult.free(consume filling)
+        BackgroundResult.free(consume bulkLoad)
         return (receipt, bulkContent.changes.count)
     }
 

@@ -94,11 +94,11 @@ extension StoreCore {
 
     func compare(with digest: ReplicaDigest) -> DigestVerdict {
         let complete = fullContext
-        for row in digest.origins {
-            guard let known = complete.origins[row.origin] else { return .lacking }
+        for remote in digest.origins {
+            guard let known = complete.origins[remote.origin] else { return .lacking }
             // The digest has only the number of missing operations. The exact gaps are sent in the sync request.
-            let mayLack = known.head < row.head || known.missing > row.missing
-            if known.completeHead < row.head, mayLack || known.head > row.head { return .lacking }
+            let mayLack = known.head < remote.head || known.missing > remote.missing
+            if known.completeHead < remote.head, mayLack || known.head > remote.head { return .lacking }
         }
         let own = summary(of: complete)
         guard digest.summary != own else { return .covered }
@@ -106,10 +106,10 @@ extension StoreCore {
         // If the peer is behind on any origin, that explains the difference.
         var isMissingSome = false
         for (origin, known) in complete.origins {
-            guard let row = remoteOrigins[origin], row.head == known.head, row.missing == known.missing else {
+            guard let remote = remoteOrigins[origin], remote.head == known.head, remote.missing == known.missing else {
                 return .covered
             }
-            isMissingSome = isMissingSome || row.missing > 0
+            isMissingSome = isMissingSome || remote.missing > 0
         }
         // Equal numbers of missing operations need not be the same operations.
         if isMissingSome { return .lacking }

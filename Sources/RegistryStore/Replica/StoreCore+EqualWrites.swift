@@ -39,7 +39,7 @@ extension StoreCore {
 
     /// Gives an entry a new version and leaves its value, lease and revisions alone. Cannot be rolled back.
     mutating func restamp(_ entry: Entry, as version: Version, _ batch: inout Batch) {
-        let index = space(entry.namespace)
+        let index = ensureIndex(for: entry.namespace)
         // The latest write owns a contested instance ID. If that moves the ID, clients do see a change.
         let identity = identity(
             of: entry.content, key: entry.key, version: version, modRevision: entry.modRevision, over: entry, in: index)

@@ -9,7 +9,7 @@ extension StoreCore {
         merge(operations, now: now) { core, operation in
             // An operation with this process's origin and a sequence number that it has not issued yet is bogus.
             operation.version.origin != core.clock.origin || operation.version.sequence <= core.clock.sequence
-        } settle: { core, operation, current, batch in
+        } onSuperseded: { core, operation, current, batch in
             guard operation.value != nil else { return }
             if let current {
                 guard operation.version < current.version, peerContext.contains(current.version.dot) else { return }

@@ -18,7 +18,7 @@ extension StoreCore {
             } else {
                 var version = entry.version
                 version.kind = .delete
-                remove(entry, version: version, in: space(entry.namespace), &batch)
+                remove(entry, version: version, in: ensureIndex(for: entry.namespace), &batch)
                 endGrantedLeaseIfEmpty(of: entry, &batch)
                 dropEmpty(entry.namespace)
             }

@@ -56,7 +56,7 @@ extension StoreCore {
     ) {
         let version = clock.stamp(.delete, hlc: time)
         if let current {
-            remove(current, version: version, in: space(current.namespace), &batch)
+            remove(current, version: version, in: ensureIndex(for: current.namespace), &batch)
             updateTombstones(batch.changes.suffix(1), now: now)
         } else {
             tombstones.insert(

@@ -34,7 +34,7 @@ package struct SyncSession: Sendable {
     var refused = 0
     private(set) var isClosed = false
     /// The buffer for bulk-loading a blank store, until it is applied.
-    var filling: BulkLoadBuffer?
+    var bulkLoad: BulkLoadBuffer?
 
     init(context: CausalContext, isRepair: Bool = false, limits: RegistryLimits) {
         self.context = context

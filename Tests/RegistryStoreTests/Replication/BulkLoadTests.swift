@@ -72,7 +72,7 @@ struct BulkLoadTests {
         for _ in 0..<random.below(120) { try Self.change(pair.a, &random) }
         let nodes = [pair.b, merging]
         var sessions = [pair.b.registry.beginSession(mayBuffer: true), merging.registry.beginSession()]
-        #expect(sessions[0].filling != nil && sessions[1].filling == nil)
+        #expect(sessions[0].bulkLoad != nil && sessions[1].bulkLoad == nil)
         var source = pair.a.registry.openSync(to: sessions[0].context)
         var states = [SyncProgress.State.open, .open]
         let pageSize = 1 + random.below(30)
@@ -89,7 +89,7 @@ struct BulkLoadTests {
             }
         }
         if states[0] == .open { pair.b.registry.applyBuffered(of: &sessions[0]) }
-        #expect(sessions[0].filling == nil)
+        #expect(sessions[0].bulkLoad == nil)
         #expect(states[0] == states[1])
         #expect(
             Self.content(pair.b).filter { $0.key != pair.b.key("own") }
