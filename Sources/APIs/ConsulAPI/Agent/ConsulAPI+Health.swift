@@ -28,7 +28,7 @@ extension ConsulAPI {
 
     /// Reconciles the services and nodes of this agent that have changed.
     func reconcileChanged() async {
-        membership.setNeedsPresence(inventory.hasLocalRecords, for: "consul")
+        membership.setNeedsPresence(inventory.hasLocalRecords, for: "consul", isOptional: true)
         let keys = inventory.takeChangedLocal()
         await withTaskGroup(of: Void.self) { group in
             for (index, key) in keys.enumerated() {

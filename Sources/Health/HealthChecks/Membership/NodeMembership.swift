@@ -10,8 +10,8 @@ package final class NodeMembership: Sendable {
         var tracker: MembershipTracker
         var generation: UInt64 = 0
         var isInUse = false
-        /// The features that need this node to write a presence record.
-        var presenceUsers: Set<String> = []
+        /// The features that need this node to write a presence record, and whether it is optional for each.
+        var presenceUsers: [String: Bool] = [:]
         var observers: [@Sendable () -> Void] = []
     }
 
@@ -67,9 +67,13 @@ package final class NodeMembership: Sendable {
 
     /// Requests that this node announces its presence in the external store, so that other nodes can detect its
     /// failure. It does so while any feature requests it. Has no effect with the memory store.
-    package func setNeedsPresence(_ isNeeded: Bool, for feature: String) {
-        let hasChanged = state.withLock {
-            isNeeded ? $0.presenceUsers.insert(feature).inserted : $0.presenceUsers.remove(feature) != nil
+    ///
+    /// - Parameter isOptional: Whether the feature works without the record, so that a lack of permission to write it
+    ///   is not an error.
+    package func setNeedsPresence(_ isNeeded: Bool, for feature: String, isOptional: Bool = false) {
+        let hasChanged = state.withLock { state in
+            defer { state.presenceUsers[feature] = isNeeded ? isOptional : nil }
+            return isNeeded != (state.presenceUsers[feature] != nil)
         }
         if hasChanged { demandContinuation.yield() }
     }
@@ -91,6 +95,7 @@ package final class NodeMembership: Sendable {
     /// Whether anything depends on the status of other nodes.
     var isInUse: Bool { state.withLock { $0.isInUse } }
     var needsPresence: Bool { state.withLock { !$0.presenceUsers.isEmpty } }
+    var isPresenceOptional: Bool { state.withLock { !$0.presenceUsers.values.contains(false) } }
 
     /// Records that something depends on the membership, which `view` alone does not.
     func markInUse() { use { _ in } }

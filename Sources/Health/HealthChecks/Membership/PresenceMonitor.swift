@@ -24,6 +24,8 @@ struct PresenceMonitor {
     var reachableSince: Int64?
     /// The monotonic time of the last renewal, or nil if this node has no record.
     var renewedAt: Int64?
+    /// Whether the store denied the last write, as it does for a user that was set up for an earlier version.
+    var isDenied = false
 
     /// Runs until the task is cancelled. The record is left to expire, so that a quick restart moves no checks.
     mutating func run() async {
@@ -42,6 +44,9 @@ struct PresenceMonitor {
         var isReachable = isStoreCurrent()
         if !membership.needsPresence {
             renewedAt = nil
+        } else if isDenied, canSkipRecord {
+            // No other node can write its record either, so a missing one does not show a failure.
+            isReachable = false
         } else if isReachable {
             let exists = registry.entry(namespace: Self.namespace, key: key) != nil
             // If this node's record was lost, those of other live nodes may have been lost too.
@@ -58,7 +63,14 @@ struct PresenceMonitor {
         membership.update(isSettled ? memberList : nil, now: now)
     }
 
-    private func renew(_ key: [UInt8], exists: Bool) async -> Bool {
+    /// Whether nothing requires this node's record. Any health record shows that another node has the permission, and
+    /// that node would consider this one failed.
+    private var canSkipRecord: Bool {
+        membership.isPresenceOptional && !registry.namespaces().contains { $0.kind == .health }
+    }
+
+    private mutating func renew(_ key: [UInt8], exists: Bool) async -> Bool {
+        isDenied = false
         // A renewal adds no revision to the store's history, unlike a put.
         if exists, (try? await writer.apply([.renew(namespace: Self.namespace, key: key)])) != nil { return true }
         do {
@@ -69,7 +81,8 @@ struct PresenceMonitor {
             ])
             return true
         } catch {
-            onFailure(error)
+            if case .unavailable(let reason, _) = error { isDenied = reason.contains("denied the write") }
+            if !isDenied || !canSkipRecord { onFailure(error) }
             return false
         }
     }
