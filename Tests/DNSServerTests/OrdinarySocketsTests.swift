@@ -29,7 +29,7 @@ import Testing
         for text in each.listeners {
             let socket = try DatagramSocket(binding: here, onlyIPv6: false, answerSize: 512)
             held.append(socket)
-            sockets.note(
+            sockets.register(
                 socket, at: try SocketAddress(ipAddress: text, port: 53), onlyIPv6: each.listeners.count > 1)
         }
         func address(_ text: String) throws -> ClientAddress {

@@ -77,9 +77,9 @@ import Testing
                     }
                     let known = server.view.readTree { look(&$0) }
                     let new = server.view.readTree { tree in
-                        let kept = tree.known
-                        tree.known = MemberCache()
-                        defer { tree.known = kept }
+                        let kept = tree.memberCache
+                        tree.memberCache = MemberCache()
+                        defer { tree.memberCache = kept }
                         return look(&tree)
                     }
                     guard known == new, known.0?.count ?? 0 == known.1.count else {

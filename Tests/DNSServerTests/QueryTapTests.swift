@@ -31,7 +31,7 @@ import Testing
             let tap = QueryTap(choice)
             let rings = [tap.makeRing(), tap.makeRing()]
             let query = try Self.query("web.skydns.local")
-            for now in 0..<1000 { rings[now % 2].note(Self.metadata, query, [1], now: Int64(now)) }
+            for now in 0..<1000 { rings[now % 2].record(Self.metadata, query, [1], now: Int64(now)) }
             #expect(Self.take(tap).count == count)
         }
     }
@@ -45,7 +45,7 @@ import Testing
         let answers = (0..<3000).map { [UInt8](repeating: UInt8($0 % 251), count: 1001) }
         var kept = 0
         for turn in 1...3 {
-            for answer in answers { ring.note(Self.metadata, query, answer, now: 0) }
+            for answer in answers { ring.record(Self.metadata, query, answer, now: 0) }
             let questions = Self.take(tap)
             #expect(
                 questions.count < answers.count && kept + questions.count + tap.droppedCount == turn * answers.count)
@@ -64,7 +64,7 @@ import Testing
         async let writer: Void = Task.detached {
             for number in 0..<count {
                 let octets = [UInt8](repeating: UInt8(number % 256), count: 20 + number % 300)
-                ring.note(Self.metadata, octets, octets, now: 0)
+                ring.record(Self.metadata, octets, octets, now: 0)
             }
         }.value
         var seen = 0
@@ -84,14 +84,14 @@ import Testing
         let tap = QueryTap(.all)
         let ring = tap.makeRing()
         let answer: [UInt8] = [0, 1, 0x87, 3, 0, 1, 1, 2, 0, 0, 0, 0, 9]
-        ring.note(
+        ring.record(
             Self.metadata, try Self.query("web.skydns.local") + [UInt8](repeating: 0, count: 60_000), answer, now: 0)
-        ring.note(Self.metadata, [1, 2, 3], answer, now: 0)
+        ring.record(Self.metadata, [1, 2, 3], answer, now: 0)
         // The query log ignores unanswered and upstream queries.
-        ring.note(Self.metadata, [1, 2, 3], [], now: 0)
+        ring.record(Self.metadata, [1, 2, 3], [], now: 0)
         var forwarded = Self.metadata
         forwarded.isForwarded = true
-        ring.note(forwarded, [1, 2, 3], answer, now: 0)
+        ring.record(forwarded, [1, 2, 3], answer, now: 0)
         let questions = Self.take(tap)
         #expect(questions.count == 2)
         let entry = try #require(questions.first)
@@ -105,7 +105,7 @@ import Testing
     func frames() throws {
         let tap = QueryTap(.all, of: .messages)
         let ring = tap.makeRing()
-        ring.note(Self.metadata, [1, 2], [3], now: 0)
+        ring.record(Self.metadata, [1, 2], [3], now: 0)
         var octets: [UInt8] = []
         tap.take { DnstapFrames(identity: "n", version: "v").append($0, to: &octets) }
         let endpoints: [UInt8] =

@@ -19,12 +19,12 @@ package final class DNSServerService: Service {
     private let forwarder: any QueryForwarder
     private let stubs: StubMatcher?
     private let logger: Logger
-    private let bound: Mutex<Bound?> = Mutex(nil)
+    private let resources: Mutex<Resources?> = Mutex(nil)
     /// One histogram per thread and event loop.
     private let latencies: Mutex<[LatencyHistogram]> = Mutex([])
 
     /// The resources that `bind` creates and `run` uses.
-    private struct Bound: Sendable {
+    private struct Resources: Sendable {
         var workers: [UDPWorker]
         var xdp: [XDPInterface] = []
         var tcp: TCPServer
@@ -58,7 +58,7 @@ package final class DNSServerService: Service {
     package func use(_ configuration: ViewConfiguration, allowRecursion: [IPNetwork]) {
         view.use(configuration)
         stubs?.use(configuration)
-        bound.withLock { $0?.deferred }?.allow(allowRecursion)
+        resources.withLock { $0?.deferred }?.allow(allowRecursion)
     }
 
     /// Binds UDP and TCP on every address and returns the addresses with their actual ports.
@@ -74,29 +74,29 @@ package final class DNSServerService: Service {
         let explainer = Explainer(
             view: view, registry: registry, engine: try makeEngine(stepBudget: nil), deferred: deferred,
             forwarder: forwarder, stubs: stubs, clock: clock)
-        var bound = Bound(workers: [], tcp: tcp, channels: [], deferred: deferred, explainer: explainer)
+        var resources = Resources(workers: [], tcp: tcp, channels: [], deferred: deferred, explainer: explainer)
         let ordinary = configuration.xdp.isEmpty ? nil : OrdinarySockets()
         var addresses: [SocketAddress] = []
         for wanted in configuration.listen {
             let open = configuration.open.filter { $0.address == wanted }
             let (address, channels) = try await listen(tcp, wanted, open)
-            bound.channels += channels
+            resources.channels += channels
             let shared = open.filter { !$0.isStream }
             for number in 0..<max(1, configuration.threads, shared.count) {
                 let socket = shared.isEmpty ? nil : shared[number % shared.count]
-                bound.workers.append(
+                resources.workers.append(
                     try makeWorker(address, deferred, ordinary, sharing: socket, onlyIPv6: isOnlyIPv6(wanted)))
             }
             addresses.append(address)
         }
         if let ordinary {
             for name in configuration.xdp {
-                let (interface, workers) = try makeWorkers(past: ordinary, at: name, deferred)
-                bound.xdp.append(interface)
-                bound.workers += workers
+                let (interface, workers) = try makeXDPWorkers(bypassing: ordinary, at: name, deferred)
+                resources.xdp.append(interface)
+                resources.workers += workers
             }
         }
-        self.bound.withLock { $0 = bound }
+        self.resources.withLock { $0 = resources }
         return addresses
     }
 
@@ -161,7 +161,7 @@ package final class DNSServerService: Service {
                         } else {
                             try DatagramSocket(binding: address, onlyIPv6: onlyIPv6, answerSize: answerSize)
                         }
-                    ordinary?.note(socket, at: address, onlyIPv6: onlyIPv6)
+                    ordinary?.register(socket, at: address, onlyIPv6: onlyIPv6)
                     return socket
                 },
                 engine: try makeEngine(), deferred: deferred, totals: totals,
@@ -172,8 +172,8 @@ package final class DNSServerService: Service {
     }
 
     /// Creates the AF_XDP workers for an interface: one per receive queue, up to the configured thread count.
-    private func makeWorkers(
-        past ordinary: OrdinarySockets, at name: String, _ deferred: DeferredAnswers
+    private func makeXDPWorkers(
+        bypassing ordinary: OrdinarySockets, at name: String, _ deferred: DeferredAnswers
     ) throws -> (XDPInterface, [UDPWorker]) {
         do {
             let interface = try XDPInterface(name: name, ordinary: ordinary)
@@ -230,20 +230,20 @@ package final class DNSServerService: Service {
 
     /// Serves until graceful shutdown. Call `bind` first.
     package func run() async throws {
-        guard let bound = bound.withLock({ $0 }) else { return }
-        for worker in bound.workers { try worker.start() }
+        guard let resources = resources.withLock({ $0 }) else { return }
+        for worker in resources.workers { try worker.start() }
         await withTaskGroup(of: Void.self) { group in
-            group.addTask { await bound.deferred.run() }
+            group.addTask { await resources.deferred.run() }
             group.addTask { await self.reclaimRegularly() }
             await withGracefulShutdownHandler {
                 await withTaskCancellationHandler {
                     // Returns when the deferred-answer task ends, which `stop` causes.
                     await group.next()
                 } onCancel: {
-                    self.stop(bound)
+                    self.stop(resources)
                 }
             } onGracefulShutdown: {
-                self.stop(bound)
+                self.stop(resources)
             }
             group.cancelAll()
         }
@@ -255,23 +255,23 @@ package final class DNSServerService: Service {
     package func explain(
         _ question: Question, for namespace: Namespace, from client: String?
     ) async -> AnswerExplanation {
-        guard let explainer = bound.withLock({ $0?.explainer }) else {
+        guard let explainer = resources.withLock({ $0?.explainer }) else {
             return AnswerExplanation(message: Explainer.failure(question), source: .none, reasons: [])
         }
         let address = client.flatMap { try? SocketAddress(ipAddress: $0, port: 0) }
         return await explainer.explain(question, for: namespace, from: ClientAddress(address))
     }
 
-    private func stop(_ bound: Bound) {
-        for channel in bound.channels { channel.close(promise: nil) }
-        for interface in bound.xdp { interface.detach() }
-        for worker in bound.workers { worker.stop() }
-        guard !configuration.open.isEmpty else { return bound.deferred.stop() }
+    private func stop(_ resources: Resources) {
+        for channel in resources.channels { channel.close(promise: nil) }
+        for interface in resources.xdp { interface.detach() }
+        for worker in resources.workers { worker.stop() }
+        guard !configuration.open.isEmpty else { return resources.deferred.stop() }
         // Finish the queries already read from inherited sockets, because the next process will not see them.
         Task {
-            for worker in bound.workers { await worker.ended() }
-            await bound.tcp.waitForFirstQueries()
-            bound.deferred.stop()
+            for worker in resources.workers { await worker.ended() }
+            await resources.tcp.waitForFirstQueries()
+            resources.deferred.stop()
         }
     }
 
@@ -288,7 +288,7 @@ package final class DNSServerService: Service {
             let now = view.counts.names
             if now - names > 10_000 + names / 8 { _ = malloc_trim(0) }
             if abs(now - names) > 10_000 + names / 8 { names = now }
-            for interface in bound.withLock({ $0?.xdp ?? [] }) { interface.refresh() }
+            for interface in resources.withLock({ $0?.xdp ?? [] }) { interface.refresh() }
         }
     }
 
@@ -297,17 +297,17 @@ package final class DNSServerService: Service {
         var local = LatencyCounts()
         var slowPath = LatencyCounts()
         for histogram in latencies.withLock({ $0 }) { histogram.add(to: &local) }
-        bound.withLock { $0?.deferred.latency }?.add(to: &slowPath)
+        resources.withLock { $0?.deferred.latency }?.add(to: &slowPath)
         return (local, slowPath)
     }
 
     /// The transport counters, for metrics and status.
     package var transportCounts: [(name: String, help: String, value: UInt64)] {
-        guard let bound = bound.withLock({ $0 }) else { return [] }
-        let tcp = bound.tcp.counters
-        let deferred = bound.deferred.counts
-        let slow = bound.deferred.slowQueries.counts
-        let xdp = bound.xdp.map(\.counts)
+        guard let resources = resources.withLock({ $0 }) else { return [] }
+        let tcp = resources.tcp.counters
+        let deferred = resources.deferred.counts
+        let slow = resources.deferred.slowQueries.counts
+        let xdp = resources.xdp.map(\.counts)
         return [
             (
                 "tcp_connections_open", "Open DNS TCP connections.",
@@ -332,16 +332,16 @@ package final class DNSServerService: Service {
             ),
             (
                 "udp_socket_failures_total", "Failed system calls on DNS UDP sockets.",
-                bound.workers.reduce(0) { $0 &+ $1.failureCount }
+                resources.workers.reduce(0) { $0 &+ $1.failureCount }
             ),
             (
                 "joined_answers_total", "DNS UDP responses sent in one batch with other responses to the same client.",
-                bound.workers.reduce(0) { $0 &+ $1.segmentedCount }
+                resources.workers.reduce(0) { $0 &+ $1.segmentedCount }
             ),
             (
                 "parted_answers_total",
                 "Times the kernel rejected a batch of DNS responses and they were sent individually.",
-                bound.workers.reduce(0) { $0 &+ $1.segmentFallbackCount }
+                resources.workers.reduce(0) { $0 &+ $1.segmentFallbackCount }
             ),
             (
                 "xdp_queries_total", "DNS queries received through AF_XDP (--dns-xdp).",
@@ -369,27 +369,29 @@ package final class DNSServerService: Service {
     }
 
     /// The TCP listener channels. Empty until `bind` returns.
-    package var listeners: [any Channel] { bound.withLock { $0?.channels ?? [] } }
+    package var listeners: [any Channel] { resources.withLock { $0?.channels ?? [] } }
 
     // MARK: Thread health
 
     /// The interfaces served by AF_XDP and their modes, or nil if there are none.
     package var interfaces: String? {
-        let all = bound.withLock { $0?.xdp ?? [] }.filter { $0.queueCount > 0 }
+        let all = resources.withLock { $0?.xdp ?? [] }.filter { $0.queueCount > 0 }
         return all.isEmpty ? nil : all.map { "\($0.name) (\($0.mode))" }.joined(separator: ", ")
     }
 
     /// The liveness signals of the UDP threads and the TCP event loops.
     package var livenessSignals: [LivenessSignal] {
-        guard let bound = bound.withLock({ $0 }) else { return [] }
-        return bound.workers.enumerated().map { number, worker in
+        guard let resources = resources.withLock({ $0 }) else { return [] }
+        return resources.workers.enumerated().map { number, worker in
             LivenessSignal("DNS over UDP, thread \(number + 1) at \(worker.address)") { worker.livenessCount }
-        } + bound.tcp.livenessSignals
+        } + resources.tcp.livenessSignals
     }
 
     /// The UDP threads that currently have no socket, grouped by address.
     package var lostSockets: [LostSockets] {
-        guard let (workers, xdp) = bound.withLock({ $0.map { ($0.workers, $0.xdp.map(\.label)) } }) else { return [] }
+        guard let (workers, xdp) = resources.withLock({ $0.map { ($0.workers, $0.xdp.map(\.label)) } }) else {
+            return []
+        }
         return Dictionary(grouping: workers, by: \.address).compactMap { address, workers in
             let reasons = workers.compactMap(\.lostSocket)
             guard let reason = reasons.first else { return nil }

@@ -1,7 +1,8 @@
 import DNSWire
 import RegistryStore
 
-/// A and AAAA responses for registrations, compatible with SkyDNS.
+/// A and AAAA responses for registrations, compatible with SkyDNS. A `Member` is a registration at or below the
+/// queried name.
 extension Resolver {
     static let addressTypes: Set<RRType> = [.a, .aaaa]
 
@@ -23,7 +24,7 @@ extension Resolver {
         // The first member, in `Member.precedes` order, whose host name could not be resolved conclusively.
         var undetermined: (member: Member, alias: PlainRecord, end: ChainEnd)?
         // Whether any member has an address, or a host name that was resolved conclusively.
-        var knowsSome = false
+        var hasConclusiveMember = false
         var isIncomplete = false
         var followed: Set<[UInt8]> = []
         for member in members {
@@ -33,7 +34,7 @@ extension Resolver {
                 break
             }
             if let address = addressRecord(of: member, owner: owner) {
-                knowsSome = true
+                hasConclusiveMember = true
                 if types.contains(address.type) {
                     sections.answers.append(address.weighted(like: member))
                     lookup.notes?.use(member, records: sections.answers.suffix(1))
@@ -55,7 +56,7 @@ extension Resolver {
             sections.answers += addresses.map { $0.weighted(like: member, sharedBy: addresses.count) }
             if !addresses.isEmpty { lookup.notes?.use(member, records: sections.answers.suffix(addresses.count)) }
             guard found.end.isInconclusive else {
-                knowsSome = true
+                hasConclusiveMember = true
                 continue
             }
             if case .unanswered = found.end { isIncomplete = true }
@@ -65,8 +66,8 @@ extension Resolver {
         }
         if sections.answers.isEmpty, let undetermined {
             if isIncomplete {
-                sections.end = knowsSome ? .notQueried : .unanswered
-            } else if !knowsSome {
+                sections.end = hasConclusiveMember ? .notQueried : .unanswered
+            } else if !hasConclusiveMember {
                 // Return a CNAME to one host, which the client may be able to resolve, instead of denying them all.
                 // Don't if any host is known: A and AAAA may differ, and a CNAME for one type would hide the other.
                 sections.end = mayAlias ? undetermined.end : .notQueried
@@ -90,10 +91,10 @@ extension Resolver {
     private func addresses(
         in found: [PlainRecord], for alias: PlainRecord, types: Set<RRType>, _ lookup: inout Lookup
     ) -> [PlainRecord] {
-        var way = alias
-        for link in found where !types.contains(link.type) { way = lookup.shorter(way, link) }
+        var shortest = alias
+        for link in found where !types.contains(link.type) { shortest = lookup.shorter(shortest, link) }
         return found.filter { types.contains($0.type) }.map { address in
-            var address = lookup.shorter(address, way)
+            var address = lookup.shorter(address, shortest)
             address.owner = alias.owner
             return address
         }

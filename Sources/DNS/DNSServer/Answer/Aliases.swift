@@ -15,14 +15,14 @@ enum ChainEnd {
     /// The last name is external and no upstream responded, or it belongs to the registry, which is not loaded yet.
     case unanswered
     /// The chain loops or is too long.
-    case lost
+    case loopOrTooLong
 
     /// Whether records may exist that we don't know of. Such an outcome must not produce a denial, which clients would
     /// cache.
     var isInconclusive: Bool {
         switch self {
         case .delegated, .notQueried, .unanswered: true
-        case .records, .denied, .lost: false
+        case .records, .denied, .loopOrTooLong: false
         }
     }
 }
@@ -38,10 +38,10 @@ extension Resolver {
         _ target: [UInt8], types: Set<RRType>, chain: [[UInt8]], _ lookup: inout Lookup
     ) -> Sections {
         let folded = TreeName.folded(target)
-        guard chain.count <= Self.maxChainLength, !chain.contains(folded) else { return Sections(end: .lost) }
+        guard chain.count <= Self.maxChainLength, !chain.contains(folded) else { return Sections(end: .loopOrTooLong) }
         guard lookup.chainBudget > 0 else {
             lookup.isPartial = true
-            return Sections(end: .lost)
+            return Sections(end: .loopOrTooLong)
         }
         lookup.chainBudget -= 1
         lookup.dependsOnOthers = true
@@ -185,7 +185,7 @@ extension Resolver {
     func isHidden(_ end: ChainEnd) -> Bool {
         switch end {
         case .denied(_, let zone): zone.flatMap { zones.zones[$0] }?.authority.isDomain ?? false
-        case .lost: true
+        case .loopOrTooLong: true
         case .records, .delegated, .notQueried, .unanswered: false
         }
     }

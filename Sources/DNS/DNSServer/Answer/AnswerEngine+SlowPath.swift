@@ -53,7 +53,7 @@ extension AnswerEngine {
         client: ClientAddress
     ) -> RequestContext {
         let parsed = unsafe QueryParser.parse(RawSpan(_unsafeStart: query, byteCount: length &+ 16), length: length)
-        name = 0
+        nameOffset = 0
         let limit = sizeLimit(for: parsed, transport: transport, client: client)
         return unsafe RequestContext(
             parsed: parsed, query: query, length: length, transport: transport, client: client,
@@ -63,7 +63,8 @@ extension AnswerEngine {
     /// Copies the lowercased query name to the scratch buffer and returns its hash.
     @discardableResult
     private mutating func foldName(of request: RequestContext) -> UInt64 {
-        unsafe table.fold(request.query + WireFormat.headerSize, request.parsed.nameLength, to: nameBuffer(at: name))
+        unsafe table.fold(
+            request.query + WireFormat.headerSize, request.parsed.nameLength, to: nameBuffer(at: nameOffset))
     }
 
     /// Retries a deferred query with the upstream responses it needed.
@@ -84,7 +85,7 @@ extension AnswerEngine {
         unsafe foldName(of: request)
         let folded = foldedName(parsed)
         if let owner = view.domains.owner(of: folded), !notes.mayQuery(owner) { return unsafe refuse(request) }
-        if externals.isEmpty, stubs?.zone(for: folded, asking: notes) != nil { return postpone(.stub) }
+        if externals.isEmpty, stubs?.zone(for: folded, notes: notes) != nil { return postpone(.stub) }
         return unsafe compose(request, externals: externals, notes: notes)
     }
 

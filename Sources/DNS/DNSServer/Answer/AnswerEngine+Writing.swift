@@ -26,7 +26,7 @@ extension AnswerEngine {
         let base = parsed.bodyOffset
         let bytes = block.bodyBytes
         let length = base &+ bytes &+ parsed.optSize
-        guard block.flags & AnswerBlock.Flag.plain != 0, !preserves, length <= output.maxLength else {
+        guard block.flags & AnswerBlock.Flag.plain != 0, !hasPreservedLeases, length <= output.maxLength else {
             return unsafe writeOther(block, for: parsed, query: query, to: output)
         }
         let body = unsafe out + base
@@ -48,7 +48,8 @@ extension AnswerEngine {
         return unsafe .response(length: appendOPT(for: parsed, to: out, at: base &+ bytes))
     }
 
-    /// Writes the response for a `SoleRegistration`. The lowercased query name must be in the scratch buffer.
+    /// Writes the response for a name with exactly one registration (`SoleRegistration`). The lowercased query name
+    /// must be in the scratch buffer.
     @inline(__always)
     private mutating func write(
         sole block: AnswerBlock, for parsed: ParsedQuery, query: UnsafeRawPointer, to output: ResponseBuffer
@@ -58,7 +59,7 @@ extension AnswerEngine {
         let base = parsed.bodyOffset
         let service = isService ? AnswerBlock.serviceSize &+ parsed.nameLength : 0
         let end = base &+ service &+ AnswerBlock.addressSize
-        guard !preserves, end &+ parsed.optSize <= output.maxLength else {
+        guard !hasPreservedLeases, end &+ parsed.optSize <= output.maxLength else {
             return unsafe writeRecords(of: block, for: parsed, query: query, to: output)
         }
         unsafe NameHash.copyRoughly(query, base, to: out)
@@ -163,7 +164,7 @@ extension AnswerEngine {
         if truncated { counters.truncated &+= 1 }
         counters.answered &+= 1
         let length = unsafe appendOPT(for: parsed, to: out, at: base &+ bytes)
-        guard preserves else { return .response(length: length) }
+        guard hasPreservedLeases else { return .response(length: length) }
         return unsafe .response(length: markIfStale(block, for: parsed, in: output, length: length))
     }
 
@@ -268,7 +269,7 @@ extension AnswerEngine {
         if !forwardReader.isInside { forwardReader.enter(forwardedAnswers) }
         guard forwardReader.allows(client) else { return nil }
         // The cache key is the name followed by a flags byte, which temporarily replaces the first padding byte.
-        let end = name &+ parsed.nameLength
+        let end = nameOffset &+ parsed.nameLength
         unsafe scratch.store(
             QuestionKey.flags(dnssecOK: parsed.dnssecOK, checkingDisabled: parsed.checkingDisabled), at: end)
         defer { unsafe scratch.store(UInt8(0), at: end) }

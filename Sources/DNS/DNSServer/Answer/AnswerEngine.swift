@@ -3,6 +3,10 @@ import DNSWire
 import RegistryStore
 
 /// Turns query bytes into response bytes. This is the hot path, and each thread has its own engine.
+///
+/// A *published* response is one that is cached in the view, where all threads read it without locks. A *folded* name
+/// is a lowercased one.
+///
 /// SAFETY: the query has `length` bytes followed by 64 readable bytes of padding. The output has `capacity` bytes, at
 /// least 64 more than any `limit` the caller passes. Published responses are read only between `enter` and `leave`, and
 /// forwarded ones only after `ForwardCacheReader.enter`. Every copy length is checked against the space computed from
@@ -43,7 +47,7 @@ struct AnswerEngine: ~Copyable {
     /// One slot for each query of a batch (see `slotStride`), followed by the memory of `selection`.
     let scratch: RawBlock
     /// The offset in `scratch` of the current query's lowercased name.
-    var name = 0
+    var nameOffset = 0
     var random: UInt64
     let stubs: StubMatcher?
     /// The cached upstream responses.
@@ -57,7 +61,7 @@ struct AnswerEngine: ~Copyable {
     /// Whether forwarded addresses are rotated (round robin). Local responses have their own flag for this.
     private(set) var rotatesAddresses: Bool
     /// Whether any domain is restricted to certain clients.
-    private let isGuarded: Bool
+    private let hasClientRestrictions: Bool
     /// The text of the CHAOS `version.bind` record.
     let version: [UInt8]
     /// How many names a query may visit before it is deferred as slow; nil for no limit.
@@ -74,7 +78,7 @@ struct AnswerEngine: ~Copyable {
     var maxTTL = UInt32.max
     var unixSeconds: Int64 = 0
     /// Whether any expired leases are being preserved.
-    var preserves = false
+    var hasPreservedLeases = false
     /// Whether the registry is known to be current, so that its cached responses may be served.
     private var isRegistryCurrent = true
     /// Whether a cached response can be served with no further checks: there are no client restrictions, stub zones,
@@ -84,7 +88,7 @@ struct AnswerEngine: ~Copyable {
     private var clients: ClientLists
     /// The version of the view's configuration that `forwards` and `clients` were copied from.
     private var configurationCount: UInt64
-    /// The client of the current query. Set only if `isGuarded`.
+    /// The client of the current query. Set only if `hasClientRestrictions`.
     var client = ClientAddress(octets: [])
 
     /// Returns nil if the view has no free reader slot.
@@ -105,7 +109,7 @@ struct AnswerEngine: ~Copyable {
         self.forwardReader = cacheReader
         forwardedAnswers = forwardCache
         forwardedTable = forwardCache.table
-        isGuarded = unsafe view.guarded != nil
+        hasClientRestrictions = unsafe view.guarded != nil
         configurationCount = view.configurationCount
         // Copy the lists so that threads don't contend on their reference counts.
         clients = view.domains.clients.copy
@@ -126,11 +130,11 @@ struct AnswerEngine: ~Copyable {
     mutating func enter(now: Int64, unixSeconds: Int64) {
         self.now = now
         maxTTL = deadlines.maxAnswerSeconds
-        preserves = deadlines.preservedCount > 0
+        hasPreservedLeases = deadlines.preservedCount > 0
         self.unixSeconds = unixSeconds
         isRegistryCurrent = view.isRegistryCurrent(now: now)
         hasStubs = stubs?.isActive == true
-        isSimple = !isGuarded && isRegistryCurrent && !preserves && !hasStubs && !hasDNSSECVariant
+        isSimple = !hasClientRestrictions && isRegistryCurrent && !hasPreservedLeases && !hasStubs && !hasDNSSECVariant
         if view.configurationCount != configurationCount { reloadConfiguration() }
         view.epochs.enter(reader)
         zones = view.zones
@@ -178,7 +182,7 @@ struct AnswerEngine: ~Copyable {
 
     /// The lowercased name of the current query.
     @inline(__always)
-    var foldedBytes: UnsafeRawPointer { unsafe UnsafeRawPointer(nameBuffer(at: name)) }
+    var foldedBytes: UnsafeRawPointer { unsafe UnsafeRawPointer(nameBuffer(at: nameOffset)) }
 
     /// Parses a query into `slot` (below 64), hashes its name and prefetches its hash table bucket.
     mutating func prepare(_ slot: Int, _ query: UnsafeRawPointer, length: Int) {
@@ -207,7 +211,7 @@ struct AnswerEngine: ~Copyable {
             let node = unsafe NameNode(address: candidate)
             unsafe scratch.store(node.answers, at: slot &* Self.slotStride &+ Self.answersOffset)
             prefetch(node.answers)
-            if node.isShort { prefetch(node.end.address) }
+            if node.isShort { prefetch(node.suffix.address) }
         }
         for slot in 0..<count {
             let answers = unsafe scratch.load(slot &* Self.slotStride &+ Self.answersOffset, as: UInt.self)
@@ -249,8 +253,8 @@ struct AnswerEngine: ~Copyable {
         _ slot: Int, _ query: UnsafeRawPointer, length: Int, out: UnsafeMutableRawPointer, capacity: Int,
         transport: Transport, client: @autoclosure () -> ClientAddress
     ) -> AnswerResult {
-        name = slot &* Self.slotStride
-        let parsed = unsafe scratch.load(name &+ Self.parsedOffset, as: ParsedQuery.self)
+        nameOffset = slot &* Self.slotStride
+        let parsed = unsafe scratch.load(nameOffset &+ Self.parsedOffset, as: ParsedQuery.self)
         counters.queries &+= 1
         if isSimple, parsed.disposition == .answer, parsed.qclass.rawValue == WireFormat.classIN,
             let block = published(parsed, hash: hash(slot))
@@ -323,7 +327,7 @@ struct AnswerEngine: ~Copyable {
         guard parsed.qclass.rawValue == WireFormat.classIN else {
             return unsafe answerOtherClass(request(from: client()))
         }
-        if isGuarded, !allows(client(), parsed) { return unsafe refuse(request(from: client())) }
+        if hasClientRestrictions, !allows(client(), parsed) { return unsafe refuse(request(from: client())) }
         if let result = deferToStubZone(parsed) { return result }
         if let result = unsafe answerFromCache(parsed, hash: hash(slot), query: query, to: output, client: client()) {
             return result
@@ -371,8 +375,8 @@ struct AnswerEngine: ~Copyable {
     /// Returns the cached response for a leading wildcard (`*.name`, `any.name`), if it is still valid.
     @inline(never)
     private mutating func publishedWildcard(_ parsed: ParsedQuery) -> AnswerBlock? {
-        let size = unsafe Int(scratch.load(name, as: UInt8.self))
-        guard parsed.nameLength > size &+ 1, isWildcard(at: name &+ 1, size: size),
+        let size = unsafe Int(scratch.load(nameOffset, as: UInt8.self))
+        guard parsed.nameLength > size &+ 1, isWildcard(at: nameOffset &+ 1, size: size),
             let type = WildcardPattern.cacheType(parsed.qtype, length: size)
         else { return nil }
         let base = unsafe foldedBytes + 1 + size
@@ -399,7 +403,7 @@ struct AnswerEngine: ~Copyable {
         return parsed.stubLoop ? .drop : postpone(.stub)
     }
 
-    func foldedName(_ parsed: ParsedQuery) -> [UInt8] { unsafe scratch.bytes(name, parsed.nameLength) }
+    func foldedName(_ parsed: ParsedQuery) -> [UInt8] { unsafe scratch.bytes(nameOffset, parsed.nameLength) }
 
     /// The result of searching the zone files for a name that has no registration.
     private enum NameInFile {
@@ -428,9 +432,9 @@ struct AnswerEngine: ~Copyable {
         // The file has no covering wildcard or delegation, but query wildcards and synthesized names may still match.
         var offset = 0
         while offset < parsed.nameLength {
-            let size = unsafe Int(scratch.load(name &+ offset, as: UInt8.self))
+            let size = unsafe Int(scratch.load(nameOffset &+ offset, as: UInt8.self))
             if size == 0 { return .missing(zone: zone) }
-            if isSpecial(at: name &+ offset &+ 1, size: size) { return .undetermined }
+            if isSpecial(at: nameOffset &+ offset &+ 1, size: size) { return .undetermined }
             offset &+= 1 &+ size
         }
         return .undetermined
@@ -450,7 +454,7 @@ struct AnswerEngine: ~Copyable {
                 let restHash = unsafe offset == 0 ? hash : table.hash(rest, left)
                 if let node = unsafe NameTable.find(rest, left, restHash, in: slots) { return (node, offset) }
             }
-            unsafe offset &+= 1 &+ Int(scratch.load(name &+ offset, as: UInt8.self))
+            unsafe offset &+= 1 &+ Int(scratch.load(nameOffset &+ offset, as: UInt8.self))
         }
         return nil
     }

@@ -12,36 +12,37 @@ extension Resolver {
         defer { lookup.type = .any }
         // Only reverse names are answered outside our zones.
         let types = zone(of: lookup.question) == nil ? [.ptr] : Self.wantedTypes + otherTypes(of: lookup.question)
-        var some = Sections()
-        var keeper: NameLocation?
+        var combined = Sections()
+        var cacheLocation: NameLocation?
         for type in types {
             // An alias has no other RRsets, and the client most likely wants the target's addresses.
-            let isAlias = some.answers.contains { $0.type == .cname }
+            let isAlias = combined.answers.contains { $0.type == .cname }
             guard Self.addressTypes.contains(type) || (!isAlias && lookup.missing.isEmpty) else { break }
             lookup.type = type
             let found = find(&lookup)
             guard case .sections(let more, let location) = found else { return found }
             // Cache the response where a single-type one would be cached, because it is expensive for a large set.
-            if type == types.first { keeper = location }
+            if type == types.first { cacheLocation = location }
             switch more.end {
             // This outcome applies to all types, even if the parent side has a DS record.
             case .delegated where more.answers.isEmpty, .denied(.yxDomain, _): return found
             default: break
             }
             guard !more.answers.isEmpty else {
-                if some.answers.isEmpty, more.end.isInconclusive { some.end = more.end }
+                if combined.answers.isEmpty, more.end.isInconclusive { combined.end = more.end }
                 continue
             }
             // Add only whole RRsets, because a cache would treat a partial one as complete. The first may be truncated,
             // with TC set.
-            let answers = some.answers + more.answers
-            let octets = Self.octets(of: answers, question: lookup.question)
-            guard some.answers.isEmpty || octets <= Self.maxAnyResponseBytes else { continue }
-            some = Sections(
-                answers: answers, unifiesTTL: some.unifiesTTL && more.unifiesTTL, isAuthoritative: more.isAuthoritative)
-            if octets > Self.maxAnyResponseBytes { break }
+            let answers = combined.answers + more.answers
+            let messageSize = Self.messageSize(of: answers, question: lookup.question)
+            guard combined.answers.isEmpty || messageSize <= Self.maxAnyResponseBytes else { continue }
+            combined = Sections(
+                answers: answers, unifiesTTL: combined.unifiesTTL && more.unifiesTTL,
+                isAuthoritative: more.isAuthoritative)
+            if messageSize > Self.maxAnyResponseBytes { break }
         }
-        return .sections(some, keeper)
+        return .sections(combined, cacheLocation)
     }
 
     /// Returns the types at `name` that only a zone file can provide.
@@ -51,7 +52,7 @@ extension Resolver {
     }
 
     /// Returns the size in bytes of a message with `answers` and an OPT record.
-    private static func octets(of answers: [PlainRecord], question: [UInt8]) -> Int {
+    private static func messageSize(of answers: [PlainRecord], question: [UInt8]) -> Int {
         var writer = BodyWriter(question: question)
         for record in Set(answers) { writer.append(record) }
         // An OPT record without options takes 11 bytes.

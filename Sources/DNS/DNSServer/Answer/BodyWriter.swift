@@ -26,16 +26,20 @@ struct BodyWriter {
     /// The size of the message so far, excluding OPT.
     var messageBytes: Int { base + body.count }
 
-    /// Starts a record and returns the RDATA offset to pass to `end`. `known` is the message offset of an earlier copy
-    /// of the owner name, if any.
+    /// Starts a record and returns the RDATA offset to pass to `end`.
+    ///
+    /// - Parameters:
+    ///   - ownerOffset: The message offset of an earlier copy of the owner name, if any.
+    ///   - deadlineSlot: The index in `LeaseDeadlines` of the instance's lease. Each time the response is sent, the
+    ///     record's TTL is capped at the time left on that lease.
     mutating func begin(
-        owner: [UInt8], at known: Int? = nil, type: RRType, rrclass: RRClass = .in, ttl: UInt32,
+        owner: [UInt8], at ownerOffset: Int? = nil, type: RRType, rrclass: RRClass = .in, ttl: UInt32,
         deadlineSlot: UInt32 = LeaseDeadlines.none
     ) -> Int {
         lastTarget = nil
         // A compression pointer is two set bits and a 14-bit offset (RFC 1035 section 4.1.4).
-        if let known, known < 0x4000 {
-            put16(0xC000 | UInt16(known))
+        if let ownerOffset, ownerOffset < 0x4000 {
+            put16(0xC000 | UInt16(ownerOffset))
         } else {
             put(name: owner, compress: true)
         }
@@ -79,16 +83,16 @@ struct BodyWriter {
         put(name: name, compress: compress)
     }
 
-    /// Writes a node's name without compression.
+    /// Writes the name that a `NameNode`, an entry of the view's name table, stores. It is not compressed.
     mutating func put(_ name: NameNode) { name.append(to: &body) }
 
-    /// Whether a label of the question starts `octets` bytes before its end. A pointer may only target such a position.
-    private func hasTail(_ octets: Int) -> Bool {
+    /// Whether a label of the question starts `length` bytes before its end. A pointer may only target such a position.
+    private func questionHasSuffix(_ length: Int) -> Bool {
         var position = 0
-        while position < question.count, question[position] != 0, question.count - position > octets {
+        while position < question.count, question[position] != 0, question.count - position > length {
             position += 1 + Int(question[position])
         }
-        return position < question.count && question[position] != 0 && question.count - position == octets
+        return position < question.count && question[position] != 0 && question.count - position == length
     }
 
     /// Writes a name. If `compress` is true, a suffix shared with the question becomes a pointer.
@@ -97,7 +101,7 @@ struct BodyWriter {
         var position = 0
         while position < name.count, name[position] != 0 {
             let left = name.count - position
-            if hasTail(left), name[position...].elementsEqual(question[(question.count - left)...]) {
+            if questionHasSuffix(left), name[position...].elementsEqual(question[(question.count - left)...]) {
                 put16(0xC000 | UInt16(12 + question.count - left))
                 return
             }

@@ -15,7 +15,7 @@ extension Resolver {
         answer.answerCount = writer.records.count
         if !writer.append(sections.authorities, &positions) { lookup.isPartial = true }
         answer.authorityCount = writer.records.count - answer.answerCount
-        let additionals = deduplicated(sections.additionals, lookup).filter { !answers.contains(shortly: $0) }
+        let additionals = deduplicated(sections.additionals, lookup).filter { !answers.contains(ifShort: $0) }
         for record in Self.aliasesFirst(additionals) {
             writer.append(record, at: positions[record.owner])
             if writer.body.count > BodyWriter.maxBytes {
@@ -156,5 +156,5 @@ extension [PlainRecord] {
 
     /// Whether a list of at most 16 records contains `record`. Longer answers hold only records of the queried type, so
     /// they are not searched.
-    fileprivate func contains(shortly record: PlainRecord) -> Bool { count <= 16 && contains(record) }
+    fileprivate func contains(ifShort record: PlainRecord) -> Bool { count <= 16 && contains(record) }
 }

@@ -19,7 +19,7 @@ struct PlainRecord: Hashable {
     var owner: [UInt8]
     var type: RRType
     var ttl: UInt32
-    /// The slot of the lease that limits the TTL.
+    /// The index in `LeaseDeadlines` of the lease whose remaining time limits the TTL.
     var deadlineSlot: UInt32
     /// The record's weight under a weighted policy.
     var weight = Float(SRVWeights.unscaled(0))
@@ -81,10 +81,10 @@ struct PlainRecord: Hashable {
 }
 
 extension BodyWriter {
-    /// Appends a record. `known` is the message offset of an earlier copy of its owner name.
-    mutating func append(_ record: PlainRecord, at known: Int? = nil) {
+    /// Appends a record. `ownerOffset` is the message offset of an earlier copy of its owner name.
+    mutating func append(_ record: PlainRecord, at ownerOffset: Int? = nil) {
         let start = begin(
-            owner: record.owner, at: known, type: record.type, ttl: record.ttl, deadlineSlot: record.deadlineSlot)
+            owner: record.owner, at: ownerOffset, type: record.type, ttl: record.ttl, deadlineSlot: record.deadlineSlot)
         switch record.data {
         case .ipv4(let address): put32(address)
         case .ipv6(let high, let low):

@@ -232,7 +232,7 @@ extension Resolver {
         case .unanswered where found.answers.isEmpty:
             rcode = .servFail
             sections.isAuthoritative = false
-        case .records, .notQueried, .unanswered, .lost: break
+        case .records, .notQueried, .unanswered, .loopOrTooLong: break
         }
         var answer = compose(sections, &lookup)
         answer.rcode = rcode

@@ -47,18 +47,18 @@ struct Rotation {
     }
 
     /// Returns how many of the first `answers` rotated records fit in `room` bytes, and their size.
-    func fitting(_ block: AnswerBlock, answers: Int, room: Int) -> (answers: Int, octets: Int) {
+    func fitting(_ block: AnswerBlock, answers: Int, room: Int) -> (answers: Int, byteCount: Int) {
         var low = 0
         var high = answers
         while low < high {
             let middle = (low &+ high &+ 1) / 2
-            if octets(block, answers: middle) <= room { low = middle } else { high = middle &- 1 }
+            if byteCount(block, answers: middle) <= room { low = middle } else { high = middle &- 1 }
         }
-        return (low, octets(block, answers: low))
+        return (low, byteCount(block, answers: low))
     }
 
     /// Returns the size in bytes of the first `answers` records after rotation.
-    private func octets(_ block: AnswerBlock, answers: Int) -> Int {
+    private func byteCount(_ block: AnswerBlock, answers: Int) -> Int {
         answers > 0 ? moved(block.end(record(at: answers &- 1)) &- 1) &+ 1 : 0
     }
 }

@@ -1,7 +1,8 @@
 import DNSWire
 import RegistryStore
 
-/// SRV, MX and NS responses, with the targets' addresses in the additional section.
+/// SRV, MX and NS responses, with the targets' addresses in the additional section. A `Member` is a registration at
+/// or below the queried name.
 extension Resolver {
     /// The record sections of a response.
     struct Sections {

@@ -87,8 +87,8 @@ struct AbsentRegistrations {
             return try registry.changes(after: start, limit: Int(Self.maxChanges)).flatMap(\.changes)
         } catch .compacted(let oldest) {
             // Older changes have been compacted.
-            let kept = try? registry.changes(after: max(start, oldest - 1), limit: Int(Self.maxChanges))
-            return kept?.flatMap(\.changes) ?? []
+            let available = try? registry.changes(after: max(start, oldest - 1), limit: Int(Self.maxChanges))
+            return available?.flatMap(\.changes) ?? []
         } catch {
             return []
         }

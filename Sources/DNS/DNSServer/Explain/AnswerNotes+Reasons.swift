@@ -28,7 +28,7 @@ extension AnswerNotes {
             let answers = Set(context.answers.map(PlainRecord.Data.init))
             for (index, candidate) in contents.candidates.enumerated() {
                 guard let why = selection.omission(of: candidate, from: answers) else { continue }
-                contents.candidates[index].use = .leftOut(why)
+                contents.candidates[index].use = .omitted(why)
             }
         }
         let used = contents.candidates.filter(\.use.isAnswered)
@@ -43,7 +43,7 @@ extension AnswerNotes {
         }
         reasons += others.prefix(Self.maxInstances).map { candidate in
             let member = candidate.member
-            let why = absence(of: candidate, twin: answered[member.identity], contents, context)
+            let why = absence(of: candidate, duplicate: answered[member.identity], contents, context)
             return AnswerReason(.leftOut, "\(label(member.entry)) is omitted: \(why).", entry: member.entry)
         }
         if others.count > Self.maxInstances {
@@ -135,14 +135,16 @@ extension AnswerNotes {
 
     /// Describes why a matching registration has no record in the response.
     ///
-    /// - Parameter twin: The included registration with the same `Member.Identity`, if any.
+    /// - Parameter duplicate: The included registration with the same `Member.Identity`, if any.
     private func absence(
-        of candidate: Candidate, twin: Entry?, _ contents: Contents, _ context: Context
+        of candidate: Candidate, duplicate: Entry?, _ contents: Contents, _ context: Context
     ) -> String {
-        if case .leftOut(let why) = candidate.use { return why }
+        if case .omitted(let why) = candidate.use { return why }
         let member = candidate.member
         let registration = member.registration
-        if let twin, twin !== member.entry { return "\(label(twin)) already provides an identical record" }
+        if let duplicate, duplicate !== member.entry {
+            return "\(label(duplicate)) already provides an identical record"
+        }
         if let isForUDP = contents.isForUDP, let type = member.entry.instance?.endpointType, !type.isEmpty,
             isForUDP != (type == "udp")
         {

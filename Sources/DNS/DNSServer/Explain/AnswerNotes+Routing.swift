@@ -27,7 +27,7 @@ extension AnswerNotes {
 
     /// Records the members that failover omitted.
     func failOver(_ members: [Member], to preferred: [Member], priority best: Int, defaults: RecordDefaults) {
-        leaveOut(members, but: preferred) { member in
+        omit(members, but: preferred) { member in
             "its priority \(defaults.priority(member.registration.priority)) is a fallback for priority \(best), "
                 + "which has instances that resolve (failover)"
         }

@@ -12,7 +12,7 @@ final class AnswerNotes: Sendable {
         let member: Member
         /// The name that was searched, in tree labels. Nil if the registration was found by its address.
         let top: [UInt8]?
-        var use = Use.open
+        var use = Use.undecided
         /// Its address or SRV records, from which a policy may select.
         var records: [PlainRecord] = []
     }
@@ -20,18 +20,18 @@ final class AnswerNotes: Sendable {
     /// What became of a candidate.
     enum Use: Sendable {
         /// Not included so far, and no reason for that has been recorded.
-        case open
+        case undecided
         /// Included in the response.
         case answered
         /// Included as an SRV or MX record with this priority. `weights` is nil for MX.
         case served(priority: Int, weights: SRVWeights?)
         /// Omitted for this reason.
-        case leftOut(String)
+        case omitted(String)
 
         var isAnswered: Bool {
             switch self {
             case .answered, .served: true
-            case .open, .leftOut: false
+            case .undecided, .omitted: false
             }
         }
     }
@@ -94,7 +94,7 @@ final class AnswerNotes: Sendable {
     }
 
     /// Records the origin of the response. The first call wins.
-    func settle(_ source: AnswerExplanation.Source) { state.withLock { $0.source = $0.source ?? source } }
+    func setSource(_ source: AnswerExplanation.Source) { state.withLock { $0.source = $0.source ?? source } }
 
     // MARK: Registrations
 
@@ -114,8 +114,8 @@ final class AnswerNotes: Sendable {
         state.withLock { state in for member in members { _ = position(of: member, top, &state) } }
     }
 
-    /// Notes the registrations below a name that its scope hides. Those in `kept` are returned for another reason.
-    func hide(_ members: [Member], _ hidden: ViewTree.Hidden, at node: NameNode, keeping kept: [Member]) {
+    /// Notes the registrations below a name that its scope hides. Those in `included` are returned for another reason.
+    func hide(_ members: [Member], _ hidden: ViewTree.Hidden, at node: NameNode, keeping included: [Member]) {
         guard !members.isEmpty else { return }
         let name = text(node.name)
         let why =
@@ -125,23 +125,23 @@ final class AnswerNotes: Sendable {
             case .nothing, .tagsAndNamespaces:
                 "\(name) belongs to a service, which overrides a tag or Kubernetes namespace of that name"
             }
-        leaveOut(members + kept, but: kept) { _ in why }
-        guard kept.isEmpty else { return }
+        omit(members + included, but: included) { _ in why }
+        guard included.isEmpty else { return }
         note(.name, "\(name) stays reserved while its instances are unhealthy, and for an hour after the last is gone.")
     }
 
-    /// Records why the members that are not in `kept` were omitted. In an ANY query, a member used for any type stays
-    /// included.
-    func leaveOut(_ members: [Member], but kept: [Member], _ why: (Member) -> String) {
-        guard kept.count < members.count else { return }
-        let stay = Set(kept.map { ObjectIdentifier($0.entry) })
+    /// Records why the members that are not in `included` were omitted. In an ANY query, a member used for any type
+    /// stays included.
+    func omit(_ members: [Member], but included: [Member], _ why: (Member) -> String) {
+        guard included.count < members.count else { return }
+        let includedIDs = Set(included.map { ObjectIdentifier($0.entry) })
         state.withLock { state in
-            for member in members where !stay.contains(ObjectIdentifier(member.entry)) {
+            for member in members where !includedIDs.contains(ObjectIdentifier(member.entry)) {
                 guard let position = position(of: member, nil, &state), !state.candidates[position].use.isAnswered
                 else {
                     continue
                 }
-                state.candidates[position].use = .leftOut(why(member))
+                state.candidates[position].use = .omitted(why(member))
             }
         }
     }
@@ -159,9 +159,9 @@ final class AnswerNotes: Sendable {
     }
 
     /// Records the registrations that SkyDNS's group rule omitted.
-    func group(_ members: [Member], _ kept: [Member]) {
-        let group = kept.lazy.map(\.registration.group).first { !$0.isEmpty } ?? ""
-        leaveOut(members, but: kept) { member in
+    func group(_ members: [Member], _ included: [Member]) {
+        let group = included.lazy.map(\.registration.group).first { !$0.isEmpty } ?? ""
+        omit(members, but: included) { member in
             "its group \"\(member.registration.group)\" differs from \"\(group)\", the group of the shortest name"
         }
     }
@@ -170,7 +170,7 @@ final class AnswerNotes: Sendable {
     func use(
         _ member: Member, priority: Int? = nil, weights: SRVWeights? = nil, records: ArraySlice<PlainRecord> = []
     ) {
-        settle(.registry)
+        setSource(.registry)
         state.withLock { state in
             guard let position = position(of: member, nil, &state) else { return }
             state.candidates[position].use = priority.map { .served(priority: $0, weights: weights) } ?? .answered
@@ -193,7 +193,7 @@ final class AnswerNotes: Sendable {
         let name = text(question)
         let apex = text(authority.apex)
         if authority.apex == Localhost.name {
-            settle(.local)
+            setSource(.local)
             return note(.domain, "\(name) always resolves to the loopback address.")
         }
         let own = name == apex ? "\(name) is" : "\(name) is in"
@@ -209,13 +209,13 @@ final class AnswerNotes: Sendable {
 
     /// Records that the query is for the reverse name of a loopback address.
     func noteLocalAddress() {
-        settle(.local)
+        setSource(.local)
         note(.domain, "\(text(question)) is the reverse name of a loopback address.")
     }
 
     /// Records the use of an RRset from a zone file.
     func note(_ file: ZoneNode, _ type: RRType, at owner: [UInt8]) {
-        if file.zone.authority.apex != Localhost.name { settle(.zone) }
+        if file.zone.authority.apex != Localhost.name { setSource(.zone) }
         let nodeName = text(file.node.name)
         let zone = text(file.zone.authority.apex)
         if type == .ns, file.isDelegation {

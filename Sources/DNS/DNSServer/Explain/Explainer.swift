@@ -99,12 +99,12 @@ final class Explainer: Sendable {
         }
         request.rotatesAddresses = view.configuration.roundRobin
         let name = notes.text(notes.question)
-        if let zone = stubs?.zone(for: notes.question, asking: notes) {
+        if let zone = stubs?.zone(for: notes.question, notes: notes) {
             notes.note(
                 .forward,
                 "\(name) is in the stub zone \(zone.name.textWithoutFinalDot), which is forwarded to "
                     + "\(Self.text(zone.servers)).")
-            notes.settle(.forward)
+            notes.setSource(.forward)
             return await deferred.forward(request, of: query, at: zone)
         }
         notes.note(.domain, "\(name) is outside this server's domains and zones.")
@@ -131,19 +131,19 @@ final class Explainer: Sendable {
     private func noteOrigin(_ before: ForwardOrigin?, _ after: ForwardOrigin?, _ name: String, _ notes: AnswerNotes) {
         switch before {
         case .name(let isShort):
-            notes.settle(.local)
+            notes.setSource(.local)
             notes.note(
                 .forward,
                 isShort
                     ? "\(name) has too few labels to be forwarded (--ndots)."
                     : "\(name) is a special-use name that is never forwarded.")
         case .cached(let server, let seconds, let isExpired):
-            notes.settle(.cache)
+            notes.setSource(.cache)
             let origin = server.map { " from \(Self.text([$0]))" } ?? ""
             let state = isExpired ? "; it has expired, but no upstream provided a newer one" : ""
             notes.note(.forward, "This response\(origin) was cached \(seconds) s ago\(state).")
         case nil:
-            notes.settle(.forward)
+            notes.setSource(.forward)
             if case .cached(let server?, _, _) = after {
                 notes.note(.forward, "The query was forwarded to \(Self.text([server])).")
             } else {
@@ -197,13 +197,15 @@ final class Explainer: Sendable {
         if message.flags.contains(.truncated) {
             reasons.append(AnswerReason(.part, "The response is truncated (TC) and does not contain all records."))
         }
-        let bound = registry.deadlines.maxAnswerSeconds
-        if bound != .max {
-            let text = "TTLs are capped at \(bound) s while the store is unreachable."
+        let maxTTL = registry.deadlines.maxAnswerSeconds
+        if maxTTL != .max {
+            let text = "TTLs are capped at \(maxTTL) s while the store is unreachable."
             reasons.append(AnswerReason(.ttl, text))
         }
         if let absent { reasons += removals(absent, notes) }
-        if message.answers.isEmpty { reasons.append(AnswerReason(.nothing, nothing(message, question, name))) }
+        if message.answers.isEmpty {
+            reasons.append(AnswerReason(.nothing, emptyAnswerReason(message, question, name)))
+        }
         return reasons
     }
 
@@ -219,7 +221,7 @@ final class Explainer: Sendable {
     }
 
     /// Describes why the response has no answers.
-    private func nothing(_ message: Message, _ question: Question, _ name: String) -> String {
+    private func emptyAnswerReason(_ message: Message, _ question: Question, _ name: String) -> String {
         let type = question.type
         switch message.rcode {
         case .noError where message.authorities.contains { $0.type == .ns }:

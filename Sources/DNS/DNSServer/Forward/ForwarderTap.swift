@@ -26,7 +26,7 @@ package final class ForwarderTap: Sendable {
             let metadata = QueryMetadata(
                 endpoints: MessageEndpoints(client: nil, server: server), isTCP: transport == .tcp, isForwarded: true,
                 queryTime: queryTime, answeredAt: SystemTime.unixNanoseconds())
-            self.rings.withLock { for ring in $0 { ring.note(metadata, query, answer, now: 0) } }
+            self.rings.withLock { for ring in $0 { ring.record(metadata, query, answer, now: 0) } }
         }
     }
 }

@@ -90,7 +90,7 @@ extension AnswerEngine {
         if truncated { counters.truncated &+= 1 }
         counters.answered &+= 1
         let length = unsafe appendOPT(for: parsed, to: out, at: base &+ bytes)
-        guard preserves else { return .response(length: length) }
+        guard hasPreservedLeases else { return .response(length: length) }
         return unsafe .response(length: markIfStale(block, for: parsed, in: output, length: length))
     }
 

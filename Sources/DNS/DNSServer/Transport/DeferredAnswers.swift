@@ -114,7 +114,7 @@ final class DeferredAnswers: Sendable {
             }
             query.reply(outcome.bytes)
             engine.latency.add(query.age, answers: 1)
-            self.note(query, outcome.bytes)
+            self.record(query, outcome.bytes)
         }
     }
 
@@ -131,7 +131,7 @@ final class DeferredAnswers: Sendable {
                 group.addTask {
                     let answer = await self.respond(to: query)
                     self.latency.add(query.age, answers: 1)
-                    self.note(query, answer)
+                    self.record(query, answer)
                     self.inFlight.subtract(1, ordering: .relaxed)
                 }
             }
@@ -167,13 +167,13 @@ final class DeferredAnswers: Sendable {
     }
 
     /// Passes a query and its response to the query taps.
-    private func note(_ query: DeferredQuery, _ answer: [UInt8]) {
+    private func record(_ query: DeferredQuery, _ answer: [UInt8]) {
         guard isTapped else { return }
         let now = SystemTime.unixNanoseconds()
         let metadata = QueryMetadata(
             endpoints: query.endpoints, isTCP: query.transport == .tcp,
             queryTime: now - Int64(query.age / .nanoseconds(1)), answeredAt: now)
-        engine.withLock { $0.note(metadata, query.bytes, answer, now: clock.monotonicMilliseconds()) }
+        engine.withLock { $0.record(metadata, query.bytes, answer, now: clock.monotonicMilliseconds()) }
     }
 
     private func answer(_ query: DeferredQuery) async -> [UInt8] {

@@ -71,27 +71,27 @@ package struct DnstapFrames: Sendable {
         var whole = ProtobufMessage()
         whole.add(1, identity)
         whole.add(2, version)
-        whole.add(14, message.octets)
+        whole.add(14, message.bytes)
         // `Dnstap.type` is MESSAGE.
         whole.add(15, 1)
-        frames.append(bigEndian: UInt32(truncatingIfNeeded: whole.octets.count))
-        frames += whole.octets
+        frames.append(bigEndian: UInt32(truncatingIfNeeded: whole.bytes.count))
+        frames += whole.bytes
     }
 }
 
 /// A minimal Protocol Buffers encoder.
 private struct ProtobufMessage {
-    private(set) var octets: [UInt8] = []
+    private(set) var bytes: [UInt8] = []
 
-    init() { octets.reserveCapacity(256) }
+    init() { bytes.reserveCapacity(256) }
 
     private mutating func varint(_ value: UInt64) {
         var rest = value
         while rest >= 0x80 {
-            octets.append(UInt8(truncatingIfNeeded: rest) | 0x80)
+            bytes.append(UInt8(truncatingIfNeeded: rest) | 0x80)
             rest >>= 7
         }
-        octets.append(UInt8(truncatingIfNeeded: rest))
+        bytes.append(UInt8(truncatingIfNeeded: rest))
     }
 
     mutating func add(_ field: UInt64, _ value: UInt64) {
@@ -102,7 +102,7 @@ private struct ProtobufMessage {
     mutating func add(_ field: UInt64, _ value: some Collection<UInt8>) {
         varint(field << 3 | 2)
         varint(UInt64(value.count))
-        octets += value
+        bytes += value
     }
 
     /// Adds a timestamp as seconds in `field` and fixed32 nanoseconds in the following field.
@@ -110,7 +110,7 @@ private struct ProtobufMessage {
         add(field, UInt64(max(0, time) / 1_000_000_000))
         varint((field + 1) << 3 | 5)
         let nanoseconds = UInt32(max(0, time) % 1_000_000_000)
-        for shift in stride(from: 0, to: 32, by: 8) { octets.append(UInt8(truncatingIfNeeded: nanoseconds >> shift)) }
+        for shift in stride(from: 0, to: 32, by: 8) { bytes.append(UInt8(truncatingIfNeeded: nanoseconds >> shift)) }
     }
 }
 
@@ -126,8 +126,8 @@ package struct FrameStreamReplies: Sendable {
     package init() {}
 
     /// Buffers received bytes and returns the control frames that they complete.
-    package mutating func take(_ octets: some Sequence<UInt8>) throws(Malformed) -> [DnstapFrames.Control] {
-        pending += octets
+    package mutating func take(_ bytes: some Sequence<UInt8>) throws(Malformed) -> [DnstapFrames.Control] {
+        pending += bytes
         var controls: [DnstapFrames.Control] = []
         while pending.count >= 8 {
             let length = Int(Self.number(pending[4..<8]))
@@ -153,7 +153,7 @@ package struct FrameStreamReplies: Sendable {
         return fields.isEmpty
     }
 
-    private static func number(_ octets: ArraySlice<UInt8>) -> UInt32 { octets.reduce(0) { $0 << 8 | UInt32($1) } }
+    private static func number(_ bytes: ArraySlice<UInt8>) -> UInt32 { bytes.reduce(0) { $0 << 8 | UInt32($1) } }
 }
 
 extension [UInt8] {

@@ -46,7 +46,7 @@ extension EngineBox {
                     let metadata = QueryMetadata(
                         endpoints: endpoints, isTCP: true, queryTime: queryTime,
                         answeredAt: SystemTime.unixNanoseconds())
-                    unsafe note(
+                    unsafe record(
                         metadata, query, UnsafeRawBufferPointer(start: out + 2, count: result.length), now: value.now)
                 }
                 if case .response(let length) = result {

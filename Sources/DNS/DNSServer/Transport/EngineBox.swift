@@ -103,15 +103,15 @@ final class EngineBox: @unchecked Sendable {
     /// Passes a query and its response to the taps.
     ///
     /// - Parameter now: The current time in monotonic milliseconds.
-    func note(
+    func record(
         _ metadata: QueryMetadata, _ query: UnsafeRawBufferPointer, _ answer: UnsafeRawBufferPointer, now: Int64
     ) {
-        for tap in taps { unsafe tap.note(metadata, query, answer, now: now) }
+        for tap in taps { unsafe tap.record(metadata, query, answer, now: now) }
     }
 
     /// Passes a query and its response, given as arrays, to the taps.
-    func note(_ metadata: QueryMetadata, _ query: [UInt8], _ answer: [UInt8], now: Int64) {
-        for tap in taps { tap.note(metadata, query, answer, now: now) }
+    func record(_ metadata: QueryMetadata, _ query: [UInt8], _ answer: [UInt8], now: Int64) {
+        for tap in taps { tap.record(metadata, query, answer, now: now) }
     }
 
     /// Calls `body` with the first `length` bytes of the scratch buffer.

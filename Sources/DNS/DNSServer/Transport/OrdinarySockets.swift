@@ -22,7 +22,7 @@ final class OrdinarySockets: Sendable {
     private let listeners = Mutex<[Listener]>([])
 
     /// Registers a socket, replacing the previous one for the address.
-    func note(_ socket: DatagramSocket, at address: SocketAddress, onlyIPv6: Bool) {
+    func register(_ socket: DatagramSocket, at address: SocketAddress, onlyIPv6: Bool) {
         let new = Listener(address: address, onlyIPv6: onlyIPv6, socket: socket)
         listeners.withLock { listeners in
             listeners.removeAll { $0.address == address }

@@ -46,7 +46,7 @@ final class TapRing: @unchecked Sendable {
     /// Appends a query and its response, which is empty if there was none. Never blocks.
     ///
     /// - Parameter now: The time in monotonic milliseconds, for sampling.
-    func note(
+    func record(
         _ metadata: QueryMetadata, _ query: UnsafeRawBufferPointer, _ answer: UnsafeRawBufferPointer, now: Int64
     ) {
         if !storesMessages, unsafe answer.isEmpty || metadata.isForwarded { return }
@@ -70,15 +70,15 @@ final class TapRing: @unchecked Sendable {
     }
 
     /// Appends a query and its response, given as arrays.
-    func note(_ metadata: QueryMetadata, _ query: [UInt8], _ answer: [UInt8], now: Int64) {
+    func record(_ metadata: QueryMetadata, _ query: [UInt8], _ answer: [UInt8], now: Int64) {
         unsafe query.withUnsafeBytes { query in
-            unsafe answer.withUnsafeBytes { answer in unsafe note(metadata, query, answer, now: now) }
+            unsafe answer.withUnsafeBytes { answer in unsafe record(metadata, query, answer, now: now) }
         }
     }
 
     /// Copies `count` bytes into the ring at `position`, wrapping around at the end.
-    private func copy(_ octets: UnsafeRawBufferPointer, _ count: Int, at position: Int) {
-        guard count > 0, let source = octets.baseAddress else { return }
+    private func copy(_ bytes: UnsafeRawBufferPointer, _ count: Int, at position: Int) {
+        guard count > 0, let source = bytes.baseAddress else { return }
         let offset = position % capacity
         let first = min(count, capacity - offset)
         unsafe block.pointer(at: offset, count: first).copyMemory(from: source, byteCount: first)
@@ -96,24 +96,24 @@ final class TapRing: @unchecked Sendable {
         guard end > start else { return }
         let offset = start % capacity
         let first = min(end - start, capacity - offset)
-        let octets = unsafe block.bytes(offset, first) + block.bytes(0, end - start - first)
+        let bytes = unsafe block.bytes(offset, first) + block.bytes(0, end - start - first)
         taken.store(end, ordering: .releasing)
-        read(octets, body)
+        read(bytes, body)
     }
 
     /// The total number of queries dropped because the ring was full.
     var droppedCount: Int { missed.load(ordering: .relaxed) }
 
-    private func read(_ octets: [UInt8], _ body: (TappedQuery) -> Void) {
+    private func read(_ bytes: [UInt8], _ body: (TappedQuery) -> Void) {
         var position = 0
-        while position + MemoryLayout<Head>.size <= octets.count {
-            let head = unsafe octets.withUnsafeBytes {
+        while position + MemoryLayout<Head>.size <= bytes.count {
+            let head = unsafe bytes.withUnsafeBytes {
                 unsafe $0.loadUnaligned(fromByteOffset: position, as: Head.self)
             }
             let query = position + MemoryLayout<Head>.size
             let answer = query + head.query
             position = answer + head.answer
-            body(TappedQuery(metadata: head.metadata, query: octets[query..<answer], answer: octets[answer..<position]))
+            body(TappedQuery(metadata: head.metadata, query: bytes[query..<answer], answer: bytes[answer..<position]))
         }
     }
 }

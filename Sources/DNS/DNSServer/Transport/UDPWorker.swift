@@ -186,7 +186,7 @@ final class UDPWorker: @unchecked Sendable {
                 slot, bytes, length: length, out: socket.sendBytes(staged), capacity: socket.sendSize,
                 transport: .udp, client: socket.client(slot))
             if isWanted, result != .deferred, length > 0 {
-                unsafe note(
+                unsafe record(
                     query: UnsafeRawBufferPointer(start: bytes, count: length),
                     answer: UnsafeRawBufferPointer(start: socket.sendBytes(staged), count: result.length),
                     endpoints: socket.endpoints(slot), queryTime: queryTime, now: now)
@@ -214,13 +214,13 @@ final class UDPWorker: @unchecked Sendable {
 
     /// Not inlined, to keep the serving loop small.
     @inline(never)
-    private func note(
+    private func record(
         query: UnsafeRawBufferPointer, answer: UnsafeRawBufferPointer, endpoints: MessageEndpoints, queryTime: Int64,
         now: Int64
     ) {
         let metadata = QueryMetadata(
             endpoints: endpoints, isTCP: false, queryTime: queryTime, answeredAt: SystemTime.unixNanoseconds())
-        unsafe engine.note(metadata, query, answer, now: now)
+        unsafe engine.record(metadata, query, answer, now: now)
     }
 }
 

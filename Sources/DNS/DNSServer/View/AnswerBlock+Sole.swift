@@ -1,7 +1,8 @@
 import DNSWire
 import RegistryStore
 
-/// The block of a `SoleRegistration`. It shares `Offset` up to the flags, and the lease slot, with all other blocks.
+/// The compact cached response for a name with exactly one registration (`SoleRegistration`). Its header fields up to
+/// the flags, and its lease slot, have the same offsets as in all other blocks.
 ///
 /// SAFETY: as for `AnswerBlock`. The accessors of this file apply only to blocks with `Flag.sole`.
 extension AnswerBlock {
@@ -48,8 +49,6 @@ extension AnswerBlock {
         return storedType == type.rawValue
             || storedType == Self.soleType && (type.rawValue == Self.addressType || type.rawValue == Self.serviceType)
     }
-
-    // The following accessors apply only to a `SoleRegistration` block.
 
     /// The SRV record's RDLENGTH, priority, weight and port in wire format.
     @inline(__always) var serviceData: UInt64 { unsafe block.load(SoleOffset.dataLength, as: UInt64.self) }

@@ -98,8 +98,8 @@ struct AnswerBlock {
         let count = answer.records.count + answer.addresses.count
         let bytes = answer.body.count + answer.addresses.count * addressSize
         let slots = Offset.records + count * recordSize
-        let more = slots + (flags & Flag.ownLeases == 0 ? 0 : count * slotSize)
-        let body = more + (flags & Flag.extended == 0 ? 0 : extensionSize)
+        let extensionStart = slots + (flags & Flag.ownLeases == 0 ? 0 : count * slotSize)
+        let body = extensionStart + (flags & Flag.extended == 0 ? 0 : extensionSize)
         let table = answer.routing == nil ? 0 : RoutingTable.size(count: answer.rotating.count)
         let result = unsafe AnswerBlock(block: .allocate(body + bytes + table))
         let block = unsafe result.block
@@ -138,12 +138,14 @@ struct AnswerBlock {
         }
         if flags & Flag.extended != 0 {
             unsafe block.store(
-                answer.viewStamp ?? UInt64(bitPattern: answer.cachedSince ?? 0), at: more + ExtensionOffset.stamp)
-            unsafe block.store(answer.validUntil, at: more + ExtensionOffset.validUntil)
-            unsafe block.store(answer.uniformTTLCap ?? UInt32.max, at: more + ExtensionOffset.ttlCap)
-            unsafe block.store(UInt16(answer.rotating.lowerBound), at: more + ExtensionOffset.firstRotating)
+                answer.viewStamp ?? UInt64(bitPattern: answer.cachedSince ?? 0),
+                at: extensionStart + ExtensionOffset.stamp)
+            unsafe block.store(answer.validUntil, at: extensionStart + ExtensionOffset.validUntil)
+            unsafe block.store(answer.uniformTTLCap ?? UInt32.max, at: extensionStart + ExtensionOffset.ttlCap)
+            unsafe block.store(UInt16(answer.rotating.lowerBound), at: extensionStart + ExtensionOffset.firstRotating)
             unsafe block.store(
-                UInt16(answer.rotatingAdditionals.lowerBound), at: more + ExtensionOffset.firstRotatingAdditional)
+                UInt16(answer.rotatingAdditionals.lowerBound),
+                at: extensionStart + ExtensionOffset.firstRotatingAdditional)
         }
         if let plan = answer.routing { result.routing.store(plan) }
         return result
@@ -182,7 +184,7 @@ struct AnswerBlock {
     }
 
     /// The size with malloc's overhead: an 8-byte header, and padding to a multiple of 16.
-    var octets: Int { max(32, (size + 23) & ~15) }
+    var allocatedBytes: Int { max(32, (size + 23) & ~15) }
 
     /// A copy of this answer that links to `next`.
     func copy(next: UInt) -> AnswerBlock {
@@ -228,19 +230,21 @@ struct AnswerBlock {
     @inline(__always) var deadlineSlot: UInt32 { unsafe block.load(Offset.deadlineSlot, as: UInt32.self) }
 
     /// Reads a field of the extension, or returns nil if the block has none.
-    @inline(__always) private func more<T: BitwiseCopyable>(_ offset: Int, as type: T.Type) -> T? {
+    @inline(__always) private func extensionField<T: BitwiseCopyable>(_ offset: Int, as type: T.Type) -> T? {
         unsafe flags & Flag.extended == 0 ? nil : block.load(bodyOffset &- Self.extensionSize &+ offset, as: type)
     }
-    @inline(__always) var viewStamp: UInt64 { more(ExtensionOffset.stamp, as: UInt64.self) ?? 0 }
+    @inline(__always) var viewStamp: UInt64 { extensionField(ExtensionOffset.stamp, as: UInt64.self) ?? 0 }
     /// When a forwarded response was cached, or nil if the TTLs don't count down.
     @inline(__always) var cachedSince: Int64? {
-        flags & Flag.forwarded == 0 ? nil : more(ExtensionOffset.stamp, as: Int64.self)
+        flags & Flag.forwarded == 0 ? nil : extensionField(ExtensionOffset.stamp, as: Int64.self)
     }
-    @inline(__always) var validUntil: Int64 { more(ExtensionOffset.validUntil, as: Int64.self) ?? .max }
-    @inline(__always) var ttlCap: UInt32 { more(ExtensionOffset.ttlCap, as: UInt32.self) ?? .max }
-    @inline(__always) var firstRotating: Int { Int(more(ExtensionOffset.firstRotating, as: UInt16.self) ?? 0) }
+    @inline(__always) var validUntil: Int64 { extensionField(ExtensionOffset.validUntil, as: Int64.self) ?? .max }
+    @inline(__always) var ttlCap: UInt32 { extensionField(ExtensionOffset.ttlCap, as: UInt32.self) ?? .max }
+    @inline(__always) var firstRotating: Int {
+        Int(extensionField(ExtensionOffset.firstRotating, as: UInt16.self) ?? 0)
+    }
     @inline(__always) var firstRotatingAdditional: Int {
-        Int(more(ExtensionOffset.firstRotatingAdditional, as: UInt16.self) ?? 0)
+        Int(extensionField(ExtensionOffset.firstRotatingAdditional, as: UInt16.self) ?? 0)
     }
 
     @inline(__always) var recordCount: Int { answerCount &+ authorityCount &+ additionalCount }

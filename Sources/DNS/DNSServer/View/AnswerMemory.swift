@@ -15,16 +15,16 @@ final class AnswerMemory: Sendable {
     init(limit: Int = defaultLimit) { self.limit = limit }
 
     /// The bytes used by published responses, including malloc overhead.
-    var octets: Int { used.load(ordering: .relaxed) }
+    var usedBytes: Int { used.load(ordering: .relaxed) }
 
     /// The number of evicted responses.
     var droppedCount: Int { dropped.load(ordering: .relaxed) }
 
-    func hasRoom(for answer: AnswerBlock) -> Bool { octets + answer.octets <= limit }
+    func hasRoom(for answer: AnswerBlock) -> Bool { usedBytes + answer.allocatedBytes <= limit }
 
-    func note(added answer: AnswerBlock) { used.add(answer.octets, ordering: .relaxed) }
-    func note(removed answer: AnswerBlock) { used.subtract(answer.octets, ordering: .relaxed) }
-    func note(dropped count: Int) { dropped.add(count, ordering: .relaxed) }
+    func record(added answer: AnswerBlock) { used.add(answer.allocatedBytes, ordering: .relaxed) }
+    func record(removed answer: AnswerBlock) { used.subtract(answer.allocatedBytes, ordering: .relaxed) }
+    func record(dropped count: Int) { dropped.add(count, ordering: .relaxed) }
 }
 
 /// The clock hand for evicting cached responses. It cycles through the registered names and then the names of each zone
@@ -73,6 +73,6 @@ extension ViewTree {
     }
 
     private mutating func drop(_ name: NameNode) {
-        retired.answers.note(dropped: name.dropAnswers(&retired, epochs))
+        retired.answers.record(dropped: name.dropAnswers(&retired, epochs))
     }
 }

@@ -9,7 +9,7 @@ struct ComposedAnswer: Sendable {
         var ttlOffset: Int
         /// The offset of the record's end in `body`.
         var end: Int
-        /// The slot of the lease that limits the TTL, or `LeaseDeadlines.none`.
+        /// The index in `LeaseDeadlines` of the lease that limits the TTL, or `LeaseDeadlines.none`.
         var deadlineSlot: UInt32
         /// The TTL in seconds, before it is capped by the lease.
         var ttl: UInt32

@@ -310,7 +310,7 @@ package final class DNSView: RegistryObserver, Sendable {
 
     /// The numbers of names in the tree, retired blocks and entries in `MemberCache`.
     package var counts: (names: Int, retired: Int, known: Int) {
-        state.withLock { ($0.tree.nameCount, $0.tree.retired.count, $0.tree.known.count) }
+        state.withLock { ($0.tree.nameCount, $0.tree.retired.count, $0.tree.memberCache.count) }
     }
 
     /// The numbers of services that have a routing policy and that are failing open.
@@ -319,7 +319,7 @@ package final class DNSView: RegistryObserver, Sendable {
     }
 
     /// The size of the cached responses in bytes, and the number evicted.
-    package var answerMemory: (octets: Int, dropped: Int) { (table.answers.octets, table.answers.droppedCount) }
+    package var answerMemory: (octets: Int, dropped: Int) { (table.answers.usedBytes, table.answers.droppedCount) }
 
     /// Returns the violated invariants of the tree, for tests.
     func invariantViolations() -> [String] { state.withLock { $0.tree.invariantViolations() } }
@@ -328,14 +328,14 @@ package final class DNSView: RegistryObserver, Sendable {
     var countedAnswerBytes: Int {
         parts.withLock { parts in
             state.withLock { state in
-                var octets = 0
-                for table in [table, synthesizedNames.table] { table.forEach { octets += $0.responseBytes } }
+                var total = 0
+                for table in [table, synthesizedNames.table] { table.forEach { total += $0.responseBytes } }
                 // A built-in zone retains its responses while a file replaces it.
                 let served = state.zones.zones.compactMap { $0 }
                 for zone in served + parts.own.filter({ own in !served.contains { $0 === own } }) {
-                    zone.names.forEach { octets += $0.responseBytes }
+                    zone.names.forEach { total += $0.responseBytes }
                 }
-                return octets
+                return total
             }
         }
     }

@@ -158,7 +158,7 @@ struct DerivedNames {
     }
 
     /// Returns a unique fallback host name, below the closest ancestor that is a valid host name.
-    func spare(_ name: [UInt8]) -> [UInt8]? {
+    func fallbackName(_ name: [UInt8]) -> [UInt8]? {
         guard let first = TreeName.labels(of: name).first else { return nil }
         var above = TreeName.parent(of: name)
         while let next = above, kind(of: next) != .host { above = TreeName.parent(of: next) }

@@ -12,10 +12,10 @@ extension Change {
     /// For a change with `hasSameRecordData`, whether it affects only the instance's health and status. Synthesized
     /// responses, which read other attributes too, then stay valid as well.
     var changesOnlyHealth: Bool {
-        guard let one = previous?.instance, let other = current?.instance else { return false }
-        return previous?.derivedIdentity == current?.derivedIdentity && one.endpointType == other.endpointType
-            && one.origin == other.origin && one.extra == other.extra && one.metadata == other.metadata
-            && one.endpoint == other.endpoint
+        guard let old = previous?.instance, let new = current?.instance else { return false }
+        return previous?.derivedIdentity == current?.derivedIdentity && old.endpointType == new.endpointType
+            && old.origin == new.origin && old.extra == new.extra && old.metadata == new.metadata
+            && old.endpoint == new.endpoint
     }
 }
 

@@ -15,8 +15,8 @@ struct EntryNames {
 
     /// Whether two versions of one key are certain to have the same possible names. This holds for plain keys, whose name
     /// depends only on the key.
-    func areSame(_ one: Entry, _ other: Entry) -> Bool {
-        one.instance == nil && other.instance == nil
+    func areSame(_ entry: Entry, _ other: Entry) -> Bool {
+        entry.instance == nil && other.instance == nil
     }
 
     /// Returns the names that an entry would have if it were served.

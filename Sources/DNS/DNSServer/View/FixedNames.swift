@@ -5,7 +5,7 @@ import Glibc
 /// SAFETY:
 /// - The zero-padded nodes (`NameNode`) are contiguous in one block, 16-byte aligned. The block grows only while it is
 ///   being built, and the slots get addresses once it no longer moves.
-/// - `octets` is the used size of the block, so walking from node to node ends exactly there.
+/// - `usedBytes` is the used size of the block, so walking from node to node ends exactly there.
 /// - Readers reach the blocks through a `ZoneTable` that the epochs keep alive, so `deinit` runs when no reader is
 ///   left.
 @safe
@@ -13,15 +13,15 @@ final class FixedNames: @unchecked Sendable {
     /// The hash slots, in the format of `NameTable`.
     let slots: RawBlock
     private let nodes: RawBlock
-    private let octets: Int
+    private let usedBytes: Int
     let count: Int
     private let answers: AnswerMemory
 
-    fileprivate init(slots: RawBlock, nodes: RawBlock, octets: Int, count: Int, answers: AnswerMemory) {
+    fileprivate init(slots: RawBlock, nodes: RawBlock, usedBytes: Int, count: Int, answers: AnswerMemory) {
         self.answers = answers
         unsafe self.slots = slots
         unsafe self.nodes = nodes
-        self.octets = octets
+        self.usedBytes = usedBytes
         self.count = count
     }
 
@@ -45,7 +45,7 @@ final class FixedNames: @unchecked Sendable {
 
     /// Returns the node at `offset` and the offset of the next one, or nil at the end. Start at 0.
     func name(at offset: Int) -> (name: NameNode, next: Int)? {
-        guard offset < octets else { return nil }
+        guard offset < usedBytes else { return nil }
         let node = unsafe NameNode(address: nodes.address &+ UInt(offset))
         return (node, offset + Self.size(node.nameLength))
     }
@@ -60,7 +60,7 @@ final class FixedNames: @unchecked Sendable {
         private let table: NameTable
         private var nodes: RawBlock
         private var capacity: Int
-        private var octets = 0
+        private var usedBytes = 0
         private var slots: [UInt32]
         private(set) var count = 0
         /// A padded buffer for the name being added.
@@ -119,17 +119,17 @@ final class FixedNames: @unchecked Sendable {
         /// Appends a node for the name in the `name` buffer, and returns its offset.
         private mutating func append(hash: UInt64, number: UInt32, length: Int) -> Int {
             let size = FixedNames.size(length)
-            if octets + size > capacity {
+            if usedBytes + size > capacity {
                 let larger = unsafe RawBlock.allocate(capacity * 2 + 512 + NameNode.slack)
-                // SAFETY: both blocks have at least `octets` bytes.
-                unsafe larger.pointer(at: 0, count: octets).copyMemory(
-                    from: nodes.pointer(at: 0, count: octets), byteCount: octets)
+                // SAFETY: both blocks have at least `usedBytes` bytes.
+                unsafe larger.pointer(at: 0, count: usedBytes).copyMemory(
+                    from: nodes.pointer(at: 0, count: usedBytes), byteCount: usedBytes)
                 unsafe nodes.free()
                 unsafe nodes = larger
                 capacity = capacity * 2 + 512
             }
-            let offset = octets
-            octets += size
+            let offset = usedBytes
+            usedBytes += size
             let node = unsafe NameNode(block: nodes.slice(at: offset, count: size))
             node.fill(hash: hash, number: number, length: length)
             // SAFETY: `size` has room for the name, and `name` holds it.
@@ -156,7 +156,7 @@ final class FixedNames: @unchecked Sendable {
                 unsafe NameTable.addSlot(node, node.hash, in: array)
             }
             let names = unsafe FixedNames(
-                slots: array, nodes: nodes, octets: octets, count: count, answers: table.answers)
+                slots: array, nodes: nodes, usedBytes: usedBytes, count: count, answers: table.answers)
             // `names` now owns the block. Leave a dummy for `deinit` to free.
             unsafe nodes = .allocate(1)
             return names

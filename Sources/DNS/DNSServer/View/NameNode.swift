@@ -81,11 +81,11 @@ struct NameNode: Equatable {
     ///
     /// - Parameter above: The parent node, or nil to store the full name so that descendants can share it.
     static func make(_ name: NewName, number: UInt32, below above: NameNode?, _ pages: NamePages) -> NameNode {
-        let end = above.map { $0.isShort ? $0.end : $0 }
-        let own = name.length - (end?.nameLength ?? 0)
-        let node = unsafe NameNode(block: pages.allocate(end == nil ? size(own) : shortSize(own)))
-        node.fill(hash: end.map { UInt64($0.address) } ?? name.hash, number: number, length: name.length)
-        if end != nil { node.set(flag: Flag.short) }
+        let suffix = above.map { $0.isShort ? $0.suffix : $0 }
+        let own = name.length - (suffix?.nameLength ?? 0)
+        let node = unsafe NameNode(block: pages.allocate(suffix == nil ? size(own) : shortSize(own)))
+        node.fill(hash: suffix.map { UInt64($0.address) } ?? name.hash, number: number, length: name.length)
+        if suffix != nil { node.set(flag: Flag.short) }
         unsafe node.block.copy(name.octets[..<own], at: Offset.name)
         return node
     }
@@ -116,13 +116,13 @@ struct NameNode: Equatable {
     @inline(__always) var hash: UInt64 { unsafe block.load(Offset.hashOrSuffix, as: UInt64.self) }
     @inline(__always) var isShort: Bool { flags & Flag.short != 0 }
     /// The node that holds a short name's suffix.
-    @inline(__always) var end: NameNode { unsafe NameNode(address: block.load(Offset.hashOrSuffix, as: UInt.self)) }
+    @inline(__always) var suffix: NameNode { unsafe NameNode(address: block.load(Offset.hashOrSuffix, as: UInt.self)) }
     /// The name's index in its owner: the tree or the zone.
     @inline(__always) var number: UInt32 { unsafe block.load(Offset.number, as: UInt32.self) }
     @inline(__always) var flags: UInt16 { unsafe block.load(Offset.flags, as: UInt16.self) }
     @inline(__always) var nameLength: Int { unsafe Int(block.load(Offset.nameLength, as: UInt16.self)) }
     /// The number of name bytes stored in this node.
-    @inline(__always) private var ownLength: Int { isShort ? nameLength &- end.nameLength : nameLength }
+    @inline(__always) private var ownLength: Int { isShort ? nameLength &- suffix.nameLength : nameLength }
 
     /// The part of the name that this node stores.
     @inline(__always) var ownBytes: UnsafeRawPointer {
@@ -141,14 +141,14 @@ struct NameNode: Equatable {
         // SAFETY: the block stores `ownLength` bytes there.
         let own = unsafe UnsafeRawBufferPointer(start: ownBytes, count: ownLength)
         unsafe bytes.append(contentsOf: own)
-        if isShort { end.append(to: &bytes) }
+        if isShort { suffix.append(to: &bytes) }
     }
 
     /// Writes the full name followed by 16 zeros.
     func write(to octets: UnsafeMutableRawPointer) {
         let own = ownLength
         unsafe octets.copyMemory(from: ownBytes, byteCount: own)
-        if isShort { return unsafe end.write(to: octets + own) }
+        if isShort { return unsafe suffix.write(to: octets + own) }
         unsafe (octets + own).initializeMemory(as: UInt8.self, repeating: 0, count: Self.slack)
     }
 
@@ -157,9 +157,9 @@ struct NameNode: Equatable {
     func hasName(_ name: UnsafeRawPointer) -> Bool {
         let octets = unsafe ownBytes
         guard isShort else { return unsafe NameHash.same(name, octets, nameLength) }
-        let (end, own) = (end, ownLength)
+        let (suffix, own) = (suffix, ownLength)
         return unsafe NameHash.sameStart(name, octets, own)
-            && NameHash.same(name + own, end.ownBytes, end.nameLength)
+            && NameHash.same(name + own, suffix.ownBytes, suffix.nameLength)
     }
     /// Whether the first label is `*`.
     var isWildcard: Bool {
@@ -193,13 +193,13 @@ struct NameNode: Equatable {
     ) -> Int {
         var address = answers
         guard address != 0 else { return 0 }
-        if let renewed { retired.answers.note(added: renewed) }
+        if let renewed { retired.answers.record(added: renewed) }
         setAnswers(renewed?.address ?? 0)
         var count = 0
         while address != 0 {
             let answer = unsafe AnswerBlock(address: address)
             let next = answer.next
-            retired.answers.note(removed: answer)
+            retired.answers.record(removed: answer)
             retired.retire(address, epochs)
             address = next
             count += 1
@@ -223,7 +223,7 @@ struct NameNode: Equatable {
         _ type: RRType, variant: ResponseVariant?, by answer: AnswerBlock?, _ retired: inout RetiredBlocks,
         _ epochs: Epochs
     ) {
-        if let answer { retired.answers.note(added: answer) }
+        if let answer { retired.answers.record(added: answer) }
         var retained: [AnswerBlock] = []
         var replaces = false
         var address = answers
@@ -240,7 +240,7 @@ struct NameNode: Equatable {
         var next: UInt = 0
         for old in retained.reversed() {
             let copy = old.copy(next: next)
-            retired.answers.note(added: copy)
+            retired.answers.record(added: copy)
             next = copy.address
         }
         dropAnswers(&retired, epochs)
@@ -255,7 +255,7 @@ struct NameNode: Equatable {
         while address != 0 {
             let answer = unsafe AnswerBlock(address: address)
             address = answer.next
-            memory.note(removed: answer)
+            memory.record(removed: answer)
             unsafe answer.free()
         }
     }
@@ -278,5 +278,5 @@ struct NameNode: Equatable {
     }
 
     /// The total size of this name's responses in bytes.
-    var responseBytes: Int { answerList.reduce(0) { $0 + $1.octets } }
+    var responseBytes: Int { answerList.reduce(0) { $0 + $1.allocatedBytes } }
 }

@@ -53,7 +53,7 @@ struct MemberCache {
         /// The distinct changed nodes, or nil if there were too many to track.
         var changed: [ChangedNode]?
 
-        mutating func note(_ treeIndex: ViewTree.Index, hasMoved: Bool) {
+        mutating func recordChange(_ treeIndex: ViewTree.Index, hasMoved: Bool) {
             // Mutate in place. Another reference to the array would force a copy.
             guard let count = changed?.count else { return }
             if let known = changed?.firstIndex(where: { $0.treeIndex == treeIndex }) {
@@ -79,8 +79,8 @@ struct MemberCache {
     fileprivate subscript(top: ViewTree.Index) -> Members { names[top] ?? Members() }
 
     /// Records a change at `treeIndex` for the list of `top`, which is at or above it.
-    mutating func note(_ treeIndex: ViewTree.Index, for top: ViewTree.Index, hasMoved: Bool) {
-        if count > 0 { names[top]?.note(treeIndex, hasMoved: hasMoved) }
+    mutating func recordChange(_ treeIndex: ViewTree.Index, for top: ViewTree.Index, hasMoved: Bool) {
+        if count > 0 { names[top]?.recordChange(treeIndex, hasMoved: hasMoved) }
     }
 
     fileprivate mutating func store(_ members: [PlainMember], of top: ViewTree.Index, changes: UInt64) {
@@ -137,8 +137,10 @@ extension ViewTree {
         case .notPlain: return nil
         case .undetermined: break
         }
-        guard let members = lookUp(below: top, count: count, known[top]), Self.areDistinct(members) else { return nil }
-        known.store(members, of: top, changes: changes)
+        guard let members = lookUp(below: top, count: count, memberCache[top]), Self.areDistinct(members) else {
+            return nil
+        }
+        memberCache.store(members, of: top, changes: changes)
         return members
     }
 
@@ -164,9 +166,9 @@ extension ViewTree {
     /// New nodes are inserted before their siblings and never reordered, so they are the first children. If the
     /// resulting count matches `count`, the list is complete and in tree order.
     private mutating func follow(below top: Index, count: Int, changes: UInt64) -> IncrementalResult {
-        guard let changed = known[top].changed else { return .undetermined }
+        guard let changed = memberCache[top].changed else { return .undetermined }
         if changed.isEmpty {
-            let members = known[top].members
+            let members = memberCache[top].members
             return members.count == count ? .members(members) : .undetermined
         }
         steps += changed.count
@@ -187,11 +189,11 @@ extension ViewTree {
             child = self[child].next
         }
         guard Self.areDistinct(new.isEmpty ? renewed : new + renewed),
-            let updates = Self.updates(of: known[top].members, changed, renewed, new)
+            let updates = Self.updates(of: memberCache[top].members, changed, renewed, new)
         else { return .notPlain }
-        let left = known[top].members.count - updates.count { $0.member == nil }
+        let left = memberCache[top].members.count - updates.count { $0.member == nil }
         guard left + new.count == count else { return .undetermined }
-        return .members(known.update(top, updates, new: new, changes: changes))
+        return .members(memberCache.update(top, updates, new: new, changes: changes))
     }
 
     /// Returns the updates for members whose nodes have changed, or nil if an unchanged member has the address of a

@@ -25,7 +25,9 @@ struct RegisteredNames: Sendable {
         guard kind != .host else { return name }
         guard let exactNode = exactNode(of: name) else { return nil }
         if let host = derivedNames.host(name), pointsAt(host, to: exactNode) { return kind == .uppercase ? name : host }
-        if let spare = derivedNames.spare(name), pointsAt(spare, to: exactNode) { return spare }
+        if let fallbackName = derivedNames.fallbackName(name), pointsAt(fallbackName, to: exactNode) {
+            return fallbackName
+        }
         return derivedNames.isQueryable(name) ? name : nil
     }
 

@@ -44,7 +44,7 @@ package final class StubMatcher: RegistryObserver, Sendable {
     }
 
     /// Returns the closest stub zone for a tenant that requests an explanation.
-    func zone(for name: [UInt8], asking notes: AnswerNotes) -> StubZone? {
+    func zone(for name: [UInt8], notes: AnswerNotes) -> StubZone? {
         guard isActive else { return nil }
         let owner = domains.owner(of: name)
         return owner != nil || notes.mayQuery(Domains.defaultTenant) ? zone(for: name, of: owner) : nil

@@ -19,7 +19,7 @@ final class SynthesizedNames: Sendable {
 
     /// The cache's current usage, protected by the view's lock.
     struct Usage {
-        fileprivate var octets = 0
+        fileprivate var usedBytes = 0
         fileprivate var names = 0
     }
 
@@ -31,15 +31,15 @@ final class SynthesizedNames: Sendable {
         _ epochs: Epochs
     ) -> Bool {
         let limit = table.answers.limit / Self.share
-        guard answer.octets <= limit else { return false }
-        if use.names >= Self.maxNames || use.octets + answer.octets > limit {
-            retired.answers.note(dropped: table.removeNames(changes, &retired, epochs))
+        guard answer.allocatedBytes <= limit else { return false }
+        if use.names >= Self.maxNames || use.usedBytes + answer.allocatedBytes > limit {
+            retired.answers.record(dropped: table.removeNames(changes, &retired, epochs))
             use = Usage()
         }
         let before = table.find(name)?.responseBytes
         let node = table.publish(answer, at: name, &retired, epochs)
         use.names += before == nil ? 1 : 0
-        use.octets += node.responseBytes - (before ?? 0)
+        use.usedBytes += node.responseBytes - (before ?? 0)
         return true
     }
 }

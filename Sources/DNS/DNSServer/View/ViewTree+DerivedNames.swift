@@ -43,8 +43,8 @@ extension ViewTree {
     mutating func releaseNames(of index: Index) {
         let name = name(of: index)
         for (rank, derived) in derivedNames.claimed(by: name) { release(derived, Claimant(rank: rank, index: index)) }
-        guard hasFallbackName(index), let spare = derivedNames.spare(name) else { return }
-        release(spare, Claimant(rank: 0, index: index))
+        guard hasFallbackName(index), let fallbackName = derivedNames.fallbackName(name) else { return }
+        release(fallbackName, Claimant(rank: 0, index: index))
         setFallbackName(of: index, false)
     }
 
@@ -52,10 +52,10 @@ extension ViewTree {
     /// it. The fallback is permanent because clients may have cached it.
     private mutating func ensureHostName(of index: Index, _ name: [UInt8]) {
         guard !hasFallbackName(index), let host = derivedNames.host(name), self.index(of: host) != index,
-            let spare = derivedNames.spare(name)
+            let fallbackName = derivedNames.fallbackName(name)
         else { return }
         setFallbackName(of: index, true)
-        claim(spare, Claimant(rank: 0, index: index))
+        claim(fallbackName, Claimant(rank: 0, index: index))
     }
 
     private mutating func claim(_ name: [UInt8], _ claimant: Claimant) {
@@ -66,7 +66,7 @@ extension ViewTree {
         claims[name]?.claimants = []
         claimants.insert(claimant, at: position)
         claims[name, default: Claim()].claimants = claimants
-        settle(name, hasExactNode: exactNode(of: name) != nil)
+        assignToBestClaimant(name, hasExactNode: exactNode(of: name) != nil)
     }
 
     private mutating func release(_ name: [UInt8], _ claimant: Claimant) {
@@ -76,7 +76,7 @@ extension ViewTree {
         claims[name]?.claimants = []
         claimants.remove(at: position)
         claims[name]?.claimants = claimants
-        settle(name, hasExactNode: exactNode(of: name) != nil, leaving: claimant.index)
+        assignToBestClaimant(name, hasExactNode: exactNode(of: name) != nil, leaving: claimant.index)
         if claimants.isEmpty { claims[name] = nil }
     }
 
@@ -101,7 +101,7 @@ extension ViewTree {
     /// name.
     ///
     /// - Parameter leaving: A node that is releasing its names.
-    mutating func settle(_ name: [UInt8], hasExactNode: Bool, leaving: Index? = nil) {
+    mutating func assignToBestClaimant(_ name: [UInt8], hasExactNode: Bool, leaving: Index? = nil) {
         guard let claim = claims[name] else { return }
         let next = hasExactNode ? nil : claim.claimants.first?.index
         let last = claim.derivedNode
@@ -110,9 +110,9 @@ extension ViewTree {
         let derivedNode = next.map { assign(name, to: $0) }
         claims[name]?.derivedNode = derivedNode
         guard let last else { return }
-        // Read this first, because `take` may free the node immediately.
+        // Read this first, because `unassign` may free the node immediately.
         let owner = last.number
-        take(last)
+        unassign(last)
         guard owner != leaving else { return }
         ensureHostName(of: owner, self.name(of: owner))
     }

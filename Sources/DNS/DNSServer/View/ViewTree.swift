@@ -96,7 +96,7 @@ struct ViewTree {
     /// The number of names visited by the current read (`ViewTree+Reads`).
     var steps = 0
     /// The cached member lists of large services.
-    var known = MemberCache()
+    var memberCache = MemberCache()
     /// The claims on each derived name.
     var claims: [[UInt8]: Claim] = [:]
     var reserved: ReservedNames
@@ -227,7 +227,7 @@ struct ViewTree {
         if index == nodes.count { nodes.append(node) } else { nodes[Int(index)] = node }
         changeBranch(of: parent) { $0.firstChild = index }
         table.insert(published, name.hash, &retired, epochs)
-        if !claims.isEmpty { settle(published.name, hasExactNode: true) }
+        if !claims.isEmpty { assignToBestClaimant(published.name, hasExactNode: true) }
         if name.kind != .host { claimNames(of: index) }
         return index
     }
@@ -248,7 +248,7 @@ struct ViewTree {
             moveCursors(from: index)
             let name = published.name
             if derivedNames.kind(of: name) != .host { releaseNames(of: index) }
-            if !claims.isEmpty { settle(name, hasExactNode: false) }
+            if !claims.isEmpty { assignToBestClaimant(name, hasExactNode: false) }
             published.dropAnswers(&retired, epochs)
             table.remove(published)
             retired.retire(name: published, epochs)
@@ -288,7 +288,7 @@ struct ViewTree {
             $0.below &+= 1
             $0.counts.add(counts)
         }
-        assert(isSound(from: index))
+        assert(satisfiesInvariants(from: index))
     }
 
     mutating func remove(_ entry: Entry, at name: [UInt8]) {
@@ -305,7 +305,7 @@ struct ViewTree {
     /// whose instances are being replaced.
     mutating func removeEmptied() {
         for slot in emptied.indices { emptied[slot] = prune(emptied[slot]) }
-        assert(emptied.allSatisfy { self[$0].published == nil || isSound(from: $0) })
+        assert(emptied.allSatisfy { self[$0].published == nil || satisfiesInvariants(from: $0) })
         emptied.removeAll(keepingCapacity: true)
     }
 
@@ -338,7 +338,7 @@ struct ViewTree {
             nodes[Int(index)].changed = upcomingChange
             let answer = index == start ? renewed : nil
             nodes[Int(index)].published?.dropAnswers(&retired, epochs, renewed: answer)
-            known.note(start, for: index, hasMoved: change != nil)
+            memberCache.recordChange(start, for: index, hasMoved: change != nil)
             let branch = nodes[Int(index)].branch
             if branch != Self.none {
                 if index != start { change?(&branches[Int(branch)]) }
@@ -365,7 +365,7 @@ struct ViewTree {
     }
 
     /// Undoes `assign`. The name may be freed when this returns.
-    mutating func take(_ derived: NameNode) {
+    mutating func unassign(_ derived: NameNode) {
         changeBranch(of: derived.number) { $0.derivedNodes.removeAll { $0 == derived } }
         walkUp(derived.number)
         derived.dropAnswers(&retired, epochs)
@@ -451,7 +451,7 @@ extension ViewTree {
         }
         let parent = parent(of: index)
         guard parent != Self.none else { return nil }
-        if published.isShort, !hasName(published.end, above: index) {
+        if published.isShort, !hasName(published.suffix, above: index) {
             return "the name suffix of slot \(index) is not an ancestor"
         }
         if members(of: index) == 0 { return "slot \(index) is empty" }
@@ -461,7 +461,7 @@ extension ViewTree {
     }
 
     /// Whether a node and its ancestors satisfy the invariants. Debug builds check this after every change.
-    private func isSound(from start: Index) -> Bool {
+    private func satisfiesInvariants(from start: Index) -> Bool {
         var index = start
         while index != Self.none {
             if violation(at: index) != nil { return false }
