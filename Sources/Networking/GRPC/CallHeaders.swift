@@ -19,10 +19,10 @@ enum CallHeaders {
     }
 
     static func trailers(_ status: GRPCStatus) -> HPACKHeaders {
-        status == .ok ? okTrailers : HPACKHeaders(unindexed: end(status))
+        status == .ok ? okTrailers : HPACKHeaders(unindexed: statusFields(status))
     }
 
-    private static func end(_ status: GRPCStatus) -> [(String, String)] {
+    private static func statusFields(_ status: GRPCStatus) -> [(String, String)] {
         let message = String(StatusText.encode(status.message).prefix(maxMessageBytes))
         return [("grpc-status", String(status.code.rawValue)), ("grpc-message", message)]
     }
@@ -31,7 +31,7 @@ enum CallHeaders {
     ///
     /// - Parameter http: The HTTP status. It is 200 unless the request is not a gRPC call.
     static func trailersOnly(_ status: GRPCStatus, contentType: String, http: Int = 200) -> HPACKHeaders {
-        HPACKHeaders(unindexed: [(":status", String(http)), ("content-type", contentType)] + end(status))
+        HPACKHeaders(unindexed: [(":status", String(http)), ("content-type", contentType)] + statusFields(status))
     }
 
     /// Returns the content type for the response, or nil if the request's content type is not gRPC. Accepts

@@ -25,7 +25,7 @@ final class ClientConnection: HTTP2Connection {
     private var ids: [ObjectIdentifier: HTTP2StreamID] = [:]
     private var nextID = 1
     /// The status that new calls fail with, once the connection stops accepting them.
-    private var refusal: GRPCStatus?
+    private var rejectionStatus: GRPCStatus?
     private var isShutDown = false
     private var timer: Scheduled<Void>?
     private var pingSent: NIODeadline?
@@ -44,7 +44,7 @@ final class ClientConnection: HTTP2Connection {
             maxHeaderBytes: 65_536, settings: [HTTP2Setting(parameter: .enablePush, value: 0)])
     }
 
-    var isUsable: Bool { refusal == nil && context != nil }
+    var isUsable: Bool { rejectionStatus == nil && context != nil }
 
     // MARK: Lifecycle
 
@@ -96,8 +96,8 @@ final class ClientConnection: HTTP2Connection {
         timer = nil
         let isFirst = !isShutDown
         isShutDown = true
-        let reason = refusal ?? status
-        refusal = reason
+        let reason = rejectionStatus ?? status
+        rejectionStatus = reason
         if !isHandshakeComplete { handshake.fail(reason) }
         ids = [:]
         for case let call as Call in takeStreams() {
@@ -139,8 +139,8 @@ final class ClientConnection: HTTP2Connection {
     // MARK: Sending
 
     func begin(_ stream: GRPCClientStream, _ head: ClientCallHead, first: ByteBuffer?, isLast: Bool) {
-        guard let context else { return stream.ended(refusal ?? GRPCStatus(.unavailable, "connection closed")) }
-        if let refusal { return stream.ended(refusal) }
+        guard let context else { return stream.ended(rejectionStatus ?? GRPCStatus(.unavailable, "connection closed")) }
+        if let rejectionStatus { return stream.ended(rejectionStatus) }
         guard !ids.keys.contains(ObjectIdentifier(stream)), !stream.hasEnded else { return }
         guard streams.count < configuration.maxCalls else {
             return stream.ended(
@@ -150,7 +150,7 @@ final class ClientConnection: HTTP2Connection {
         // Stream IDs run out after 2^30 calls.
         nextID += 2
         if nextID > Int(HTTP2StreamID.maxID) {
-            refusal = GRPCStatus(.unavailable, "connection has run out of stream IDs")
+            rejectionStatus = GRPCStatus(.unavailable, "connection has run out of stream IDs")
         }
         let call = Call(
             id: id, stream: stream, reader: MessageReader(maxBytes: configuration.maxMessageBytes, encoding: nil))
@@ -208,19 +208,21 @@ final class ClientConnection: HTTP2Connection {
         }
         // A server that is shutting down refuses the streams it has not processed. A call that already has a status
         // ignores this one.
-        if let code { call.stream.ended((code == .refusedStream ? refusal : nil) ?? ClientStatus.of(reset: code)) }
+        if let code {
+            call.stream.ended((code == .refusedStream ? rejectionStatus : nil) ?? ClientStatus.of(reset: code))
+        }
         scheduleCloseIfDrained()
     }
 
     private func scheduleCloseIfDrained() {
-        guard streams.isEmpty, refusal != nil, !isShutDown else { return }
+        guard streams.isEmpty, rejectionStatus != nil, !isShutDown else { return }
         context?.eventLoop.assumeIsolated().execute { self.closeIfDrained() }
     }
 
     /// Closes a draining connection once its last call has ended.
     private func closeIfDrained() {
         guard streams.isEmpty, !isShutDown else { return }
-        fail(refusal ?? GRPCStatus(.unavailable, "connection closed"))
+        fail(rejectionStatus ?? GRPCStatus(.unavailable, "connection closed"))
     }
 
     // MARK: Reading
@@ -237,7 +239,8 @@ final class ClientConnection: HTTP2Connection {
 
     override func receivedGoAway(_ code: HTTP2ErrorCode, _ text: String) {
         let reason = text.isEmpty ? "" : " \(text)"
-        refusal = refusal ?? GRPCStatus(.unavailable, "the server is closing the connection: \(code.name)\(reason)")
+        rejectionStatus =
+            rejectionStatus ?? GRPCStatus(.unavailable, "the server is closing the connection: \(code.name)\(reason)")
         scheduleCloseIfDrained()
     }
 

@@ -6,7 +6,7 @@ package struct GRPCServer: Sendable {
     let routes: GRPCRoutes
     let configuration: GRPCServerConfiguration
     /// The memory budget for requests and responses, shared by all connections.
-    let held: MemoryBudget
+    let memoryBudget: MemoryBudget
     package let metrics = GRPCMetrics()
 
     /// - Parameters:
@@ -15,7 +15,7 @@ package struct GRPCServer: Sendable {
     package init(routes: GRPCRoutes, configuration: GRPCServerConfiguration, held: MemoryBudget) {
         self.routes = routes
         self.configuration = configuration
-        self.held = held
+        self.memoryBudget = held
     }
 
     /// Appends the HTTP/2 and gRPC handlers to a channel's pipeline. Must be called on the channel's event loop, before
@@ -31,7 +31,7 @@ package struct GRPCServer: Sendable {
         _ channel: any Channel, requests: (any HTTP2RequestHandlerFactory)? = nil,
         farewell: @escaping (any Channel) -> Void
     ) throws {
-        try ServerConnection(server: self, channel: channel, requests: requests, farewell: farewell).addHandlers(
+        try ServerConnection(server: self, channel: channel, requests: requests, closeChannel: farewell).addHandlers(
             to: channel)
     }
 }

@@ -13,16 +13,16 @@ final class PlainStream: ConnectionStream, HTTP2Stream {
     /// Whether the last frame of the response has been queued. It may not have been sent yet.
     var isFinished = false
     /// The bytes charged to the memory budget until the stream closes.
-    let heldBytes: Int
+    let reservedBytes: Int
     /// The response bytes waiting for the client, and the time when it last made progress.
     var unsentBytes = 0
     var unsentSince = NIODeadline.distantPast
     /// Whether the stream is being reset because the client stopped reading.
     var isUnread = false
 
-    init(id: HTTP2StreamID, connection: ServerConnection, heldBytes: Int) {
+    init(id: HTTP2StreamID, connection: ServerConnection, reservedBytes: Int) {
         self.connection = connection
-        self.heldBytes = heldBytes
+        self.reservedBytes = reservedBytes
         super.init(id: id)
     }
 

@@ -55,7 +55,7 @@ extension ServerConnection {
         guard let method = server.routes.method(fields.path) else {
             return finish(stream, server.routes.unknownMethodStatus(fields.path))
         }
-        let call = GRPCCall(path: fields.path, fields: headers, peer: peer, arrival: arrival)
+        let call = GRPCCall(path: fields.path, fields: headers, peer: peer, arrival: localAddress)
         switch method {
         case .immediate, .immediateOrLater, .unary:
             stream.work = .collecting(method, call)
@@ -249,17 +249,17 @@ extension ServerConnection {
         var rest = messages[...]
         while let next = rest.first {
             var bytes = 0
-            let together = rest.prefix { message in
+            let batch = rest.prefix { message in
                 bytes += MessageFraming.prefixBytes + message.readableBytes
                 return bytes <= Self.maxBatchBytes
             }
-            if together.count < 2 {
+            if batch.count < 2 {
                 send(next, on: stream)
                 rest = rest.dropFirst()
             } else {
-                let frame = MessageFraming.frame(of: together, allocator: context.channel.allocator)
-                send(frame.readableBytes, messages: together.count, on: stream) { sendData(frame, on: stream) }
-                rest = rest.dropFirst(together.count)
+                let frame = MessageFraming.frame(of: batch, allocator: context.channel.allocator)
+                send(frame.readableBytes, messages: batch.count, on: stream) { sendData(frame, on: stream) }
+                rest = rest.dropFirst(batch.count)
             }
         }
     }
@@ -278,12 +278,12 @@ extension ServerConnection {
             stream.headSent = true
             sendHeaders(CallHeaders.responseHead(contentType: stream.responseContentType), on: stream)
         }
-        let hadNothing = stream.unsentBytes == 0
+        let wasDrained = stream.unsentBytes == 0
         stream.unsentBytes += count
         unsentBytes += count
         metrics.count { $0.messagesSent += messages }
         send()
-        if hadNothing, stream.unsentBytes > 0 { stream.unsentSince = context.eventLoop.now }
+        if wasDrained, stream.unsentBytes > 0 { stream.unsentSince = context.eventLoop.now }
     }
 
     /// Ends a call with a status. Messages that are already queued are still sent.

@@ -4,7 +4,7 @@ import NIOHTTP2
 /// Checks the timeouts of all calls every few seconds. A timer per call would cost more than most calls do.
 extension ServerConnection {
     func startChecking(_ context: ChannelHandlerContext) {
-        check = context.eventLoop.assumeIsolated().scheduleTask(in: TimeAmount(configuration.checkInterval)) {
+        deadlineTimer = context.eventLoop.assumeIsolated().scheduleTask(in: TimeAmount(configuration.checkInterval)) {
             self.checkDeadlines()
             if self.phase != .ended { self.startChecking(context) }
         }

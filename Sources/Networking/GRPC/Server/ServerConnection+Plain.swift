@@ -26,7 +26,7 @@ extension ServerConnection {
             metrics.count { $0.memoryOverLimit += 1 }
             return writeReset(id, .refusedStream)
         }
-        let stream = PlainStream(id: id, connection: self, heldBytes: bytes)
+        let stream = PlainStream(id: id, connection: self, reservedBytes: bytes)
         stream.remoteEnded = isEnd
         let request = requests.request(on: stream)
         stream.request = request
@@ -35,7 +35,7 @@ extension ServerConnection {
     }
 
     func receive(_ data: ByteBuffer, isLast: Bool, on stream: PlainStream) {
-        if data.readableBytes < Self.minFrameBytes, !isLast { spend("too many small frames") }
+        if data.readableBytes < Self.minFrameBytes, !isLast { chargeFloodLimit("too many small frames") }
         guard phase != .ended else { return }
         if data.readableBytes > 0 { stream.request?.received(Array(data.readableBytesView)) }
         if isLast { stream.request?.ended() }
@@ -80,7 +80,7 @@ extension ServerConnection {
     }
 
     func closed(_ stream: PlainStream) {
-        memory.release(stream.heldBytes)
+        memory.release(stream.reservedBytes)
         let request = stream.request
         stream.request = nil
         request?.closed(isUnread: stream.isUnread)

@@ -25,9 +25,9 @@ final class ServerConnection: HTTP2Connection {
     var metrics: GRPCMetrics { server.metrics }
     let peer: String
     /// The local address that the client connected to.
-    let arrival: SocketAddress?
+    let localAddress: SocketAddress?
     /// Closes the channel gracefully after the last frame has been flushed.
-    private let farewell: (any Channel) -> Void
+    private let closeChannel: (any Channel) -> Void
 
     private(set) var phase = Phase.serving
     /// Handles requests that are not gRPC calls. If nil, they are rejected.
@@ -36,7 +36,7 @@ final class ServerConnection: HTTP2Connection {
     var unsentBytes = 0
     /// Whether a stream became unwritable because of the connection-wide limit on unsent bytes.
     var isConnectionBlocked = false
-    private var budget: ControlBudget
+    private var controlBudget: ControlBudget
     private var resets = 0
     private var resetsSince: NIODeadline
 
@@ -52,21 +52,21 @@ final class ServerConnection: HTTP2Connection {
 
     // Timeouts; see `ServerConnection+Deadlines`.
     var pingSent: NIODeadline?
-    var check: Scheduled<Void>?
+    var deadlineTimer: Scheduled<Void>?
 
     init(
         server: GRPCServer, channel: any Channel, requests: (any HTTP2RequestHandlerFactory)?,
-        farewell: @escaping (any Channel) -> Void
+        closeChannel: @escaping (any Channel) -> Void
     ) {
         self.server = server
         self.requests = requests
-        self.farewell = farewell
+        self.closeChannel = closeChannel
         peer = channel.remoteAddress.map { "\($0.ipAddress ?? "?"):\($0.port ?? 0)" } ?? ""
-        arrival = channel.localAddress
-        memory = ConnectionMemoryBudget(shared: server.held, limit: server.configuration.maxConnectionBytes)
+        localAddress = channel.localAddress
+        memory = ConnectionMemoryBudget(shared: server.memoryBudget, limit: server.configuration.maxConnectionBytes)
         let now = channel.eventLoop.now
         resetsSince = now
-        budget = ControlBudget(
+        controlBudget = ControlBudget(
             limit: server.configuration.maxControlFrames, perSecond: server.configuration.controlFramesPerSecond,
             now: now)
         super.init(
@@ -89,8 +89,8 @@ final class ServerConnection: HTTP2Connection {
     /// Closes all streams and releases their resources. Idempotent.
     private func end() {
         phase = .ended
-        check?.cancel()
-        check = nil
+        deadlineTimer?.cancel()
+        deadlineTimer = nil
         for stream in takeStreams() { closed(stream, nil) }
         memory.releaseAll()
         ready = []
@@ -142,7 +142,7 @@ final class ServerConnection: HTTP2Connection {
         // the memory budget.
         let retainsData = !context.channel.isWritable && streams.values.contains(where: \.hasBlockedData)
         end()
-        if retainsData { context.close(promise: nil) } else { farewell(context.channel) }
+        if retainsData { context.close(promise: nil) } else { closeChannel(context.channel) }
     }
 
     // MARK: Reading
@@ -157,12 +157,12 @@ final class ServerConnection: HTTP2Connection {
 
     override func receivedOverhead(isPing: Bool) {
         // gRPC clients recognize this text and ping less often.
-        spend(isPing ? "too_many_pings" : "too many control frames")
+        chargeFloodLimit(isPing ? "too_many_pings" : "too many control frames")
     }
 
     /// Charges one frame to the flood limit. If the limit is exceeded, fails the connection with `reason`.
-    func spend(_ reason: String) {
-        guard let context, !budget.spend(now: context.eventLoop.now) else { return }
+    func chargeFloodLimit(_ reason: String) {
+        guard let context, !controlBudget.spend(now: context.eventLoop.now) else { return }
         goAway(.enhanceYourCalm, reason)
     }
 
@@ -176,7 +176,7 @@ final class ServerConnection: HTTP2Connection {
         guard phase == .serving else { return writeReset(id, .refusedStream) }
         guard let request = RequestHeaders(fields) else {
             writeReset(id, .protocolError)
-            return spend("too many malformed requests")
+            return chargeFloodLimit("too many malformed requests")
         }
         begin(request, fields, isEnd: isLast, id: id)
     }
@@ -191,7 +191,7 @@ final class ServerConnection: HTTP2Connection {
         if data.readableBytes < Self.minFrameBytes, !isLast, !call.isFinished {
             // A small whole message is not charged, because it advances the call. Fragments are.
             let completes = call.reader.bufferedBytes == 0 && data.readableBytes >= MessageFraming.prefixBytes
-            if !completes { spend("too many small frames") }
+            if !completes { chargeFloodLimit("too many small frames") }
             guard phase != .ended else { return }
         }
         receive(data, on: call)
@@ -213,7 +213,7 @@ final class ServerConnection: HTTP2Connection {
 
     override func sent(_ bytes: Int, isLast: Bool, on stream: ConnectionStream) {
         // Tiny frames forced by a small window earn no tokens, so the client pays for each window update.
-        if isLast || bytes >= Self.minFrameBytes || !stream.hasBlockedData { budget.sentFrame() }
+        if isLast || bytes >= Self.minFrameBytes || !stream.hasBlockedData { controlBudget.sentFrame() }
         guard let call = stream as? ServerStream else {
             if let request = stream as? PlainStream { sent(bytes, isLast: isLast, on: request) }
             return
