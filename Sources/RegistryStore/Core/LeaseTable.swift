@@ -87,7 +87,6 @@ struct LeaseTable {
         return tenants.tenant(of: id(slot))
     }
 
-    /// The name of this node.
     var node: String { ownerNodeNames.names[0] }
 
     func id(_ slot: UInt32) -> LeaseID { LeaseID(ids[Int(slot)]) }
@@ -95,7 +94,6 @@ struct LeaseTable {
     func length(_ slot: UInt32) -> Int64 { lengths[Int(slot)] }
     /// Returns whether the lease is suspended (does not count down), whichever node owns it.
     func isSuspended(_ slot: UInt32) -> Bool { ownerNodes[Int(slot)] & Self.suspendedBit != 0 }
-    /// Returns whether this node owns the lease.
     func isOwnedLocally(_ slot: UInt32) -> Bool { ownerNode(slot) == 0 }
     func ownerNodeName(_ slot: UInt32) -> String { isMirrored(slot) ? "" : ownerNodeNames.names[Int(ownerNode(slot))] }
     /// Returns whether an external store manages the lease.
@@ -393,7 +391,6 @@ struct LeaseTable {
         wheel.schedule(slot, deadline: deadline, now: now.monotonic)
     }
 
-    /// Marks a mirrored lease as suspended.
     mutating func suspendMirrored(_ slot: UInt32, length: Int64, renewedAt: Int64) {
         lengths[Int(slot)] = length
         renewals[Int(slot)] = renewedAt
